@@ -246,6 +246,18 @@ tests:
         eval_time: 11m
         exp_samples: [{ labels: '{alertname="InterlockReviewWaits"}', value: 1 }]
 
+  # It takes effect in one day and ten minutes.
+  - name: InterlockDisputeAwaitsApproval
+    interval: 1m
+    input_series:
+      - { series: 'interlock_approval_timeout_timestamp_seconds{job="interlock", instance="acme"}', values: '87000x20' }
+    alert_rule_test:
+      - { alertname: InterlockDisputeAwaitsApproval, eval_time: 9m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{ labels: '{alertname="InterlockDisputeAwaitsApproval"}', value: 1 }]
+
   # The deadline is in three days and ten minutes.
   - name: InterlockDisputeDeadline
     interval: 1m

@@ -213,6 +213,16 @@ groups:
             oldest first.
           runbook: docs/guides/review.md#the-review-queue
 
+      - alert: InterlockDisputeAwaitsApproval
+        expr: interlock_approval_timeout_timestamp_seconds - time() < 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "A dispute at {{ $labels.instance }} takes effect without approval in {{ $value | humanizeDuration }}"
+          description: >-
+            An employee has entered a borrower's dispute, and no second person has answered it.
+            `interlock review approvals` shows it.
+          runbook: docs/guides/four-eyes.md#requests
+
       - alert: InterlockDisputeDeadline
         expr: interlock_dispute_deadline_timestamp_seconds - time() < 3 * 86400
         labels: { severity: warning }

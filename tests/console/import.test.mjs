@@ -24,6 +24,7 @@ const link = await pausableLink(acme.address);
 const site = await startConsoleAt(acme, link.address);
 const boltSite = await bolt.startConsole();
 const token = await acme.createToken("li");
+const why = "Monthly list";
 const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
 
 const table = (header, count, row) => [header, ...Array.from({ length: count }, (_, n) => row(n)), ""].join("\r\n");
@@ -59,7 +60,7 @@ async function startConsoleAt(member, address) {
 /** Applies the plan, runs `interrupt` once so many bytes have gone to the node, and waits until the import stops. */
 async function interruptApply(page, bytes, interrupt) {
   const [paused, logged] = [link.pauseAfter(bytes), site.log.length];
-  const applying = post(page, `${page.url()}/apply`, { version: await page.locator("[name=version]").inputValue() });
+  const applying = post(page, `${page.url()}/apply`, { why, version: await page.locator("[name=version]").inputValue() });
   const resume = await paused;
   await interrupt();
   resume();
@@ -78,6 +79,7 @@ function gbk(source) {
 
 /** Presses a button, and waits until the work that it starts has ended. */
 async function press(page, name) {
+  if (["Apply", "确认导入"].includes(name)) await page.locator("#why").fill(why);
   const response = await navigating(page, () => page.getByRole("button", { name }).click());
   await page.locator("main:not(:has(progress)) ~ footer").waitFor();
   await page.waitForLoadState();
@@ -223,7 +225,7 @@ test("only the plan on the screen is applied, once, and many removals need a con
   await upload(page, "CUSTOMERS", customers(30));
   await planCustomers(page, "keep");
   const version = await page.locator("[name=version]").inputValue();
-  await Promise.all([1, 2].map(() => post(page, `${page.url()}/apply`, { version })));
+  await Promise.all([1, 2].map(() => post(page, `${page.url()}/apply`, { why, version })));
   await eventually("the customers are imported", async () => (await registered()) === 30);
   await page.reload();
   await page.getByText("Import finished").waitFor();
@@ -238,7 +240,7 @@ test("only the plan on the screen is applied, once, and many removals need a con
   await page.getByLabel("up to 25 customers").check();
   await press(page, "Show the plan");
   assert.equal(await figures(page), "0 0 5 25");
-  assert.match(await (await post(page, `${page.url()}/apply`, { version: harmless })).text(), /out of date/);
+  assert.match(await (await post(page, `${page.url()}/apply`, { why, version: harmless })).text(), /out of date/);
   assert.equal(await registered(), 30);
   await press(page, "Apply");
   assert.equal(await registered(), 5);

@@ -102,7 +102,7 @@ test("both logs are filtered, name customers, and export what matches", async (t
   const page = await signIn(t, site, token, { language: "zh" });
   const rows = page.locator("tbody tr");
   for (const [path, chooseAction, exported] of [
-    ["/audit", (field) => field.selectOption("EXEMPTED"), /^"审计序号".*\r\n.*"zhou".*"本机构放宽".*"'=1\+1".*"C-500".*$/],
+    ["/audit", (field) => field.selectOption("EXEMPTED"), /^"审计序号".*"员工".*\r\n.*"zhou".*"本机构放宽".*"'=1\+1".*"C-500".*$/],
     ["/audit/lookups?page=0", (field) => field.fill("客户咨询"), /^"时间".*\r\n.*"zhou".*"C-500","无限制".*$/],
   ]) {
     await page.goto(path);

@@ -82,7 +82,7 @@ fn customer() -> v1::Borrower {
     v1::Borrower { customer: "C-1".to_owned(), identifiers: Vec::new() }
 }
 
-fn by(id_type: v1::IdType, value: &str) -> v1::Borrower {
+pub(crate) fn by(id_type: v1::IdType, value: &str) -> v1::Borrower {
     let by = Some(v1::identifier::By::Value(value.to_owned()));
     v1::Borrower {
         identifiers: vec![v1::Identifier { id_type: id_type.into(), by }],

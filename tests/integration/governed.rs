@@ -25,7 +25,12 @@ pub(crate) struct CommandOutput {
 
 /// Runs a verb to whatever end.
 pub(crate) fn say(words: &[&str]) -> CommandOutput {
-    let ended = program().args(["-o", "json"]).args(words).output().expect("the program starts");
+    outcome(program().args(["-o", "json"]).args(words))
+}
+
+/// Runs a command that prints JSON.
+pub(crate) fn outcome(command: &mut std::process::Command) -> CommandOutput {
+    let ended = command.output().expect("the program starts");
     let stdout = String::from_utf8(ended.stdout).expect("text");
     let json = if stdout.is_empty() {
         Value::Null

@@ -14,7 +14,7 @@ const POLICY: &str = include_str!("../../node-config/policy.toml");
 const LIST: &str = "loan import --applied-measure LOCK --as-of";
 
 /// A valid identity number.
-fn person(number: usize) -> String {
+pub(crate) fn person(number: usize) -> String {
     const WEIGHTS: [usize; 17] = [7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2];
     let digits = format!("9901011980010{}{:03}", number / 1_000 + 1, number % 1_000);
     let sum: usize =
@@ -23,7 +23,7 @@ fn person(number: usize) -> String {
 }
 
 /// The date so many days ago.
-fn day(ago: i64) -> String {
+pub(crate) fn day(ago: i64) -> String {
     (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(24 * ago)).strftime("%F").to_string()
 }
 

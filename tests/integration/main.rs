@@ -80,6 +80,7 @@ mod reporting;
 mod restarting;
 mod retaining;
 mod reviewing;
+mod safeguards;
 mod sandbox;
 mod service_manager;
 mod sso;

@@ -23,6 +23,7 @@ const MAY: [(&str, &[&str]); 9] = [
         &[
             "Review/ListAudit",
             "Casework/SearchAudit",
+            "Casework/FindBorrower",
             "Review/ListLookups",
             "Governance/ListCharters",
         ],

@@ -56,6 +56,11 @@ fn the_customers_guide_prints_what_it_shows() {
     check_pages(&["guides/customers.md"]);
 }
 
+#[test]
+fn the_four_eyes_guide_prints_what_it_shows() {
+    check_pages(&["guides/four-eyes.md"]);
+}
+
 fn check_pages(names: &[&str]) {
     // The pages have fixed ports, so they get their own host, which a reserved port number makes unique.
     let [high, low] = ports::reserve().expect("a port is available").port().to_be_bytes();

@@ -47,6 +47,7 @@ pub(crate) struct Cli {
 }
 
 #[derive(Debug, Subcommand)]
+#[expect(clippy::large_enum_variant, reason = "there is one value per process")]
 enum Command {
     #[command(flatten)]
     Platform(PlatformCommand),

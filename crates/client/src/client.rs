@@ -5,13 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_wire::WARNING_HEADER;
+use tonic::metadata::BinaryMetadataValue;
 use tonic::transport::{self, Endpoint};
 use tonic::{Response, Status, Streaming};
 
 use crate::borrower::misses_subject;
 use crate::error::root_cause;
 use crate::nodes::Nodes;
-use crate::token::{Bearer, Channel};
+use crate::token::{Bearer, Channel, Headers};
 use crate::view::ErrorReason;
 use crate::{Error, NodeAddress, Rpc};
 
@@ -47,6 +48,7 @@ pub struct Client {
     address: NodeAddress,
     pub(crate) nodes: Arc<Nodes>,
     token: Bearer,
+    reason: Option<BinaryMetadataValue>,
     pub(crate) timeout: Duration,
     on_warning: Option<fn(&str)>,
 }
@@ -111,6 +113,14 @@ impl Client {
         Self { timeout, ..self.clone() }
     }
 
+    /// A client whose writes are audited with this reason, unless their requests give one. The audit
+    /// log keeps it permanently, so it must not contain a borrower's identifier.
+    #[must_use]
+    pub fn with_reason(&self, why: &str) -> Self {
+        let reason = (!why.is_empty()).then(|| BinaryMetadataValue::from_bytes(why.as_bytes()));
+        Self { reason, ..self.clone() }
+    }
+
     /// The address as given: one node's, or the whole list.
     pub const fn address(&self) -> &NodeAddress {
         &self.address
@@ -170,7 +180,10 @@ impl Client {
 
     /// Makes one attempt at one node, without a timeout.
     pub(crate) async fn send<Q: Rpc>(&self, node: usize, request: Q) -> Result<Q::Response, Error> {
-        let channel = Channel::new(self.nodes.connection(node), self.token.clone());
+        let channel = Channel::new(
+            self.nodes.connection(node),
+            Headers(self.token.clone(), self.reason.clone()),
+        );
         // Boxed, because gRPC futures are large and callers nest several.
         let result = Box::pin(request.send(channel)).await;
         let headers = result.as_ref().map_or_else(Status::metadata, Response::metadata);
@@ -218,7 +231,7 @@ impl Client {
         Options { timeout, on_warning, .. }: Options,
     ) -> Self {
         let nodes = Arc::new(Nodes::new(connections));
-        Self { address: address.clone(), nodes, token, timeout, on_warning }
+        Self { address: address.clone(), nodes, token, reason: None, timeout, on_warning }
     }
 }
 

@@ -48,7 +48,7 @@ macro_rules! paged {
 }
 
 paged!(page_token = next_page_token: GetFlagsRequest, ListFlagsRequest, ListCustomersRequest, ListHeldRequest);
-paged!(page = next_page: ListApprovalsRequest, ListQueueRequest, ListLocalRequest, ListDisputesRequest);
+paged!(page = next_page: ListApprovalsRequest, ListImportsRequest, ListQueueRequest, ListLocalRequest, ListDisputesRequest);
 
 impl Paged for v1::ListActivityRequest {
     fn after(&self, page: &v1::ListActivityResponse) -> Option<Self> {

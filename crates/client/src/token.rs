@@ -10,11 +10,24 @@ use tonic::{Request, Status};
 use crate::{Error, NodeAddress};
 
 /// A connection whose calls have the token.
-pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Bearer>;
+pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Headers>;
+
+/// Adds the token and the caller's reason to each call.
+#[derive(Debug, Clone)]
+pub struct Headers(pub(crate) Bearer, pub(crate) Option<tonic::metadata::BinaryMetadataValue>);
+
+impl Interceptor for Headers {
+    fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
+        if let Some(reason) = &self.1 {
+            request.metadata_mut().insert_bin(interlock_wire::REASON_HEADER, reason.clone());
+        }
+        self.0.call(request)
+    }
+}
 
 /// Adds the token to each call. Clones share it.
 #[derive(Debug, Clone)]
-pub struct Bearer(Arc<RwLock<Option<AsciiMetadataValue>>>);
+pub(crate) struct Bearer(Arc<RwLock<Option<AsciiMetadataValue>>>);
 
 impl Bearer {
     /// Checks that the token is well-formed and safe to send to every node of `address`.

@@ -157,6 +157,10 @@ impl Visitor {
         let Some(token) = lock(&session.caller).token.clone() else {
             return self.refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_open_api));
         };
+        // A backend's writes need no second person, and most are not audited.
+        if token.backend {
+            return self.refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_backend));
+        }
         tracing::info!(%address, token = token.name, "signed in");
         let previous = guard::cookie(headers, &app.site.cookie);
         let is_resumed = previous.is_some_and(|previous| app.sessions.resume(&previous, &session));

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 32] = [
+const LAYERS: [&str; 33] = [
     "clock",
     "interface",
     "not_signing",
@@ -36,8 +36,9 @@ const LAYERS: [&str; 32] = [
     "publish",
     "loans",
     "preview",
-    "dry_run",
     "returned",
+    "changes",
+    "dry_run",
     "trim",
     "start",
     "view",

@@ -609,7 +609,19 @@ report_act =
         [APPROVAL_GRANTED] Request approved
         [APPROVAL_REJECTED] Request rejected
         [APPROVAL_EXPIRED] Request expired
-        [APPROVAL_DROPPED] Request dropped because the documents changed
+        [APPROVAL_DROPPED] Request dropped, because the case has changed
+        [APPROVAL_TIMED_OUT] Dispute took effect without an answer
+        [FLAG_RAISED] Flag raised
+        [CURE] Repayment or verification reported
+        [RECEIPT] Enforced measure reported
+        [ACTIVITY] Application or loan recorded
+        [LOAN_REPORTED] Loan reported
+        [LOAN_CORRECTED] Loan report corrected
+        [LOAN_REPORTED_IN_ERROR] Loan withdrawn as an error
+        [CUSTOMER_REGISTERED] Customer registered or changed
+        [CUSTOMER_CORRECTED] Customer's identifiers corrected
+        [CUSTOMER_GROUP_CHANGED] Customer's group changed
+        [CUSTOMER_REMOVED] Customer removed
         [APPROVAL_BYPASSED] Emergency action without a second person
         [BRAKE_LET_THROUGH] Measures approved in bulk
         [BRAKE_KEPT_BACK] Measures refused in bulk

@@ -593,7 +593,19 @@ report_act =
         [APPROVAL_GRANTED] 第二人已批准
         [APPROVAL_REJECTED] 第二人未批准
         [APPROVAL_EXPIRED] 待批准的申请已过期
-        [APPROVAL_DROPPED] 证件变更，待批准的申请已作废
+        [APPROVAL_DROPPED] 情况有变，待批准的申请已作废
+        [APPROVAL_TIMED_OUT] 无人处理，异议自动生效
+        [FLAG_RAISED] 报送标记
+        [CURE] 报送还款或核实结果
+        [RECEIPT] 报送已执行的措施
+        [ACTIVITY] 登记申请或借款
+        [LOAN_REPORTED] 报送借款
+        [LOAN_CORRECTED] 更正借款报送
+        [LOAN_REPORTED_IN_ERROR] 声明借款误报
+        [CUSTOMER_REGISTERED] 登记或变更客户
+        [CUSTOMER_CORRECTED] 更正客户身份标识
+        [CUSTOMER_GROUP_CHANGED] 变更客户分组
+        [CUSTOMER_REMOVED] 移除客户
         [APPROVAL_BYPASSED] 紧急操作，未经第二人批准
         [BRAKE_LET_THROUGH] 批量确认措施
         [BRAKE_KEPT_BACK] 批量不予确认

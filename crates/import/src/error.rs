@@ -35,6 +35,16 @@ pub enum Error {
         /// How many are registered.
         known: usize,
     },
+    /// The import waits for a second person. Nothing changed.
+    #[error(
+        "nothing was sent yet: import {import} waits for a second person to approve request {approval}"
+    )]
+    ApprovalPending {
+        /// The import's id.
+        import: u64,
+        /// The id of the request for approval.
+        approval: u64,
+    },
     /// A call failed. While applying, earlier calls have taken effect.
     #[error(transparent)]
     Node(#[from] interlock_client::Error),

@@ -15,6 +15,7 @@ use crate::checks::unit_note;
 use crate::items::{Identifier, Items, Text, hash};
 use crate::refused::ADDED_TITLES;
 use crate::rows::RowId;
+use crate::session::Session;
 use crate::{Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Stage, Status};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
@@ -26,7 +27,7 @@ const ROWS_PER_PROGRESS: u32 = 1_024;
 /// A table that can be read more than once. Clones share the content, and a file's position.
 #[derive(Clone)]
 pub struct Source {
-    name: String,
+    pub(crate) name: String,
     content: Content,
     limits: Limits,
 }
@@ -37,7 +38,7 @@ enum Content {
     Bytes(SharedBytes),
 }
 
-trait Stream: Read + Seek + Send {}
+pub(crate) trait Stream: Read + Seek + Send {}
 
 impl<T: Read + Seek + Send> Stream for T {}
 
@@ -55,6 +56,8 @@ pub struct Input {
     pub gaps: Vec<String>,
     /// Warnings about the import as a whole.
     pub warnings: Vec<String>,
+    /// The import at the node, once applying has begun.
+    pub(crate) session: Option<Session>,
     pub(crate) source: Source,
     pub(crate) map: Map,
     pub(crate) kind: Kind,
@@ -169,7 +172,7 @@ impl Source {
         options
     }
 
-    fn stream(&self) -> Result<Box<dyn Stream>, Error> {
+    pub(crate) fn stream(&self) -> Result<Box<dyn Stream>, Error> {
         Ok(match &self.content {
             Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
             Content::File(file) => {
@@ -194,6 +197,7 @@ impl Input {
             layout: table.layout().clone(),
             gaps: Vec::new(),
             warnings: Vec::new(),
+            session: None,
             source,
             map: map.clone(),
             kind: R::KIND,

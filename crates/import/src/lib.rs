@@ -25,6 +25,7 @@ mod progress;
 mod questions;
 mod refused;
 mod rows;
+mod session;
 mod status;
 
 pub mod activity;
@@ -39,6 +40,7 @@ pub use measures::Measures;
 pub use progress::{OnProgress, Progress, Stage};
 pub use questions::{Answer, Entry, Question, Questions};
 pub use rows::{Counts, Remark, RowOutcome, Rows};
+pub use session::PendingImport;
 pub use status::Status;
 
 #[cfg(test)]

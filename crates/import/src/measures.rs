@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_client::term::Term;
 use interlock_record::Measure;
+use interlock_wire::v1;
 use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
@@ -32,6 +33,13 @@ impl Measures {
     /// Each move as the measure before, the measure after and the number of borrowers.
     pub fn moves(&self) -> impl Iterator<Item = (Term<Measure>, Term<Measure>, u64)> {
         self.0.iter().map(|((from, to), n)| (Term::from_wire(*from), Term::from_wire(*to), *n))
+    }
+
+    pub(crate) fn to_wire(&self) -> Vec<v1::MeasureChange> {
+        self.0
+            .iter()
+            .map(|(&(from, to), &subjects)| v1::MeasureChange { from, to, subjects })
+            .collect()
     }
 
     pub(crate) fn add(&mut self, from: i32, to: i32, borrowers: u64) {

@@ -369,6 +369,7 @@ impl Network {
             | Effect::Previewed { .. }
             | Effect::BrakeAnswered { .. }
             | Effect::LoansReported { .. }
+            | Effect::Changed { .. }
             | Effect::CustomersChanged { .. }
             | Effect::RatePeer { .. } => {}
         }

@@ -65,10 +65,12 @@ error_reasons! {
     PermissionDenied {
         CrossOrigin = "CROSS_ORIGIN",
         MissingRole = "MISSING_ROLE",
+        NotAPerson = "NOT_A_PERSON",
         NotEntitled = "NOT_ENTITLED",
         NoCaller = "NO_CALLER",
         OwnerOnly = "OWNER_ONLY",
         OwnRequest = "OWN_REQUEST",
+        UnmarkedToken = "UNMARKED_TOKEN",
     }
     FailedPrecondition {
         ActionConflict = "ACTION_CONFLICT",
@@ -79,6 +81,8 @@ error_reasons! {
         ApprovalRejected = "APPROVAL_REJECTED",
         ClockWrong = "CLOCK_WRONG",
         CursorOfOtherStore = "CURSOR_OF_OTHER_STORE",
+        ImportRefused = "IMPORT_REFUSED",
+        ItemsRefused = "ITEMS_REFUSED",
         JournalCut = "JOURNAL_CUT",
         LineExchanged = "LINE_EXCHANGED",
         NamesLenders = "NAMES_LENDERS",

@@ -11,6 +11,7 @@ mod refusal;
 mod terms;
 mod time;
 
+pub mod imports;
 pub mod methods;
 pub mod signer;
 
@@ -27,3 +28,6 @@ pub use refusal::{
 };
 pub use terms::{Unspecified, Vocabulary};
 pub use time::{BadTimestamp, time, timestamp};
+
+/// The request header with a reason for the audit log, in UTF-8, for calls that have no field `why`.
+pub const REASON_HEADER: &str = "interlock-reason-bin";

@@ -67,9 +67,9 @@ pub enum Retry {
 pub enum Audit {
     /// A call that changes or exports something gets an entry that names its caller.
     Audited,
-    /// Only the manual actions that a call moves get entries.
-    Moves,
-    /// No call gets an entry.
+    /// A backend's routine calls get no entry. A person's calls do, and so do corrections by anyone.
+    ByPeople,
+    /// No call gets an entry. A write cannot have this.
     Unaudited,
 }
 
@@ -91,7 +91,7 @@ impl Method {
     #[rustfmt::skip]
     #[expect(clippy::match_same_arms, reason = "one row for each method")]
     pub const fn spec(self) -> MethodSpec {
-        use Audit::{Audited, Moves, Unaudited};
+        use Audit::{Audited, ByPeople, Unaudited};
         use Callers::{AnyToken, Owner, Roles};
         use Effect::{Control, Read, Write};
         use Placement::{Current, CurrentOrWarned, Leader, LeaderOrLocal, Local, OnlyCurrent};
@@ -99,15 +99,15 @@ impl Method {
         use Role::{Apply, Disclose, Dispute, Flag, Govern, Lookup, Operate, Protect, Review, Watch};
 
         let (effect, placement, retry, audit, callers) = match self {
-            Self::RaiseFlags         => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Flag])),
+            Self::RaiseFlags         => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Flag])),
             Self::Withdraw           => (Write,   Leader,        Keyed,  Audited,   Roles(&[Flag])),
             Self::Recall             => (Write,   Leader,        Keyed,  Audited,   Roles(&[Flag])),
             Self::PreviewRecall      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag])),
             Self::OpenDispute        => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),
             Self::ResolveDispute     => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),
             Self::Protect            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Flag, Protect])),
-            Self::RaiseCure          => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Flag])),
-            Self::ReportReceipt      => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Flag])),
+            Self::RaiseCure          => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Flag])),
+            Self::ReportReceipt      => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Flag])),
             // Reviewers look people up before they decide.
             Self::Lookup             => (Read,    Current,       Hedged, Unaudited, Roles(&[Lookup, Review])),
             // The stream waits for the node to be current before each question.
@@ -119,21 +119,29 @@ impl Method {
             Self::WatchDecisions     => (Read,    OnlyCurrent,   Safe,   Unaudited, Roles(&[Watch])),
 
             // Whoever follows decisions on customers also registers them.
-            Self::AddCustomers       => (Write,   Leader,        Safe,   Moves,     Roles(&[Watch])),
-            Self::RemoveCustomers    => (Write,   Leader,        Safe,   Unaudited, Roles(&[Watch])),
+            Self::AddCustomers       => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Watch])),
+            Self::RemoveCustomers    => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Watch])),
             Self::ListCustomers      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Watch])),
             Self::PreviewCustomers   => (Read,    Leader,        Safe,   Unaudited, Roles(&[Watch])),
 
-            Self::CheckApplication   => (Write,   LeaderOrLocal, Hedged, Unaudited, Roles(&[Apply])),
-            Self::RecordActivity     => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Apply])),
-            Self::CloseActivity      => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Apply])),
+            Self::CheckApplication   => (Write,   LeaderOrLocal, Hedged, ByPeople,  Roles(&[Apply])),
+            Self::RecordActivity     => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Apply])),
+            Self::CloseActivity      => (Write,   Leader,        Keyed,  ByPeople,  Roles(&[Apply])),
             Self::DisputeActivity    => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),
             Self::PreviewActivity    => (Read,    Leader,        Safe,   Unaudited, Roles(&[Apply])),
             Self::ListActivity       => (Read,    Leader,        Safe,   Unaudited, Roles(&[Apply])),
 
-            Self::ReportLoans        => (Write,   Leader,        Safe,   Unaudited, Roles(&[Flag])),
+            Self::ReportLoans        => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Flag])),
             Self::PreviewLoans       => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag])),
             Self::GetLoans           => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag])),
+
+            // These also require the role of the import's kind.
+            Self::StartImport        => (Write,   Leader,        Safe,   Audited,   Roles(&[Flag, Apply, Watch])),
+            Self::SendImportBatch    => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Flag, Apply, Watch])),
+            Self::FinishImport       => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Flag, Apply, Watch])),
+            Self::UndoImport         => (Write,   Leader,        Safe,   Audited,   Roles(&[Flag, Apply, Watch])),
+            Self::PreviewUndo        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag, Apply, Review])),
+            Self::ListImports        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag, Apply, Watch, Review, Role::Audit])),
 
             Self::GetStatus          => (Read,    Current,       Safe,   Unaudited, Roles(&[Operate])),
             Self::ListPeers          => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate])),
@@ -146,7 +154,7 @@ impl Method {
             // A second attempt would make the new leader step down too.
             Self::StepDown           => (Control, Local,         Never,  Unaudited, Roles(&[Operate])),
 
-            Self::ApplyCharter       => (Write,   Leader,        Safe,   Unaudited, Roles(&[Govern])),
+            Self::ApplyCharter       => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Govern])),
             Self::ListCharters       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Govern, Operate, Review, Role::Audit])),
             Self::Release            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
             Self::ListHeld           => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
@@ -176,7 +184,7 @@ impl Method {
             Self::GetCaller          => (Read,    Current,       Safe,   Unaudited, AnyToken),
             Self::GetOverview        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
             // Staff can look people up while there is no leader.
-            Self::FindBorrower       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review])),
+            Self::FindBorrower       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review, Role::Audit])),
             Self::GetCase            => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review])),
             Self::MarkRemedied       => (Write,   Leader,        Never,  Audited,   Roles(&[Review])),
             Self::ListMembers        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate, Govern])),

@@ -49,6 +49,7 @@ fn every_row_matches_the_proto_files() {
 fn a_write_needs_a_role_and_reaches_the_leader() {
     for method in Method::ALL.iter().filter(|it| it.spec().effect == Effect::Write) {
         let spec = method.spec();
+        assert_ne!(spec.audit, Audit::Unaudited, "{method:?}");
         assert!(matches!(spec.callers, Callers::Roles([_, ..]) | Callers::Owner), "{method:?}");
         assert!(
             matches!(spec.placement, Placement::Leader | Placement::LeaderOrLocal),
@@ -62,9 +63,6 @@ fn an_audited_call_runs_at_the_leader() {
     // A standby passes on the audit entry of a backup, and no other.
     for method in Method::ALL.iter().filter(|it| **it != Method::MakeBackup) {
         let spec = method.spec();
-        assert!(
-            spec.audit == Audit::Unaudited || spec.placement == Placement::Leader,
-            "{method:?}"
-        );
+        assert!(spec.audit != Audit::Audited || spec.placement == Placement::Leader, "{method:?}");
     }
 }

@@ -70,7 +70,7 @@ class Member {
   async start() {
     this.node = new Server(["node", "run", "--config", join(this.directory, "node.toml")]);
     await this.node.waitFor(`${this.id} listens`, () => this.node.log.includes(": ready member="));
-    this.#backendToken ??= await this.createToken("backend");
+    this.#backendToken ??= await this.createToken("backend", ALL_ROLES, ["--backend"]);
   }
 
   /** Waits until the node signs and is not degraded. */
@@ -97,8 +97,8 @@ class Member {
   }
 
   /** Creates a token, and returns its text. */
-  async createToken(name, roles = ALL_ROLES) {
-    const created = await this.cli(["token", "create", "--name", name, "--role", roles.join(","), "-o", "json"]);
+  async createToken(name, roles = ALL_ROLES, options = []) {
+    const created = await this.cli(["token", "create", "--name", name, "--role", roles.join(","), ...options, "-o", "json"]);
     return created.match(/ilk_\w+/)[0];
   }
 

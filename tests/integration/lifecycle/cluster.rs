@@ -51,6 +51,7 @@ pub(super) struct Cluster<'a> {
     trimming: Option<Lender>,
     /// The tokens of the lenders with four eyes, by name.
     clerks: BTreeMap<Lender, BTreeMap<&'static str, String>>,
+    strict: Option<Lender>,
     seed: u64,
     dir: TempDir,
 }
@@ -78,6 +79,7 @@ impl<'a> Cluster<'a> {
             undialable: None,
             trimming: None,
             clerks: BTreeMap::new(),
+            strict: None,
             seed,
             dir,
         };
@@ -146,6 +148,20 @@ impl<'a> Cluster<'a> {
         self.restart(&[lender], 1).await;
         let create = |name| {
             crate::tokens::create(&self.nodes[lender as usize], name, &["--role", "review,lookup"])
+        };
+        self.clerks.insert(lender, ["clerk", "checker"].map(|name| (name, create(name))).into());
+    }
+
+    /// Replaces a lender's tokens with those of two people who have every role.
+    pub(super) async fn require_strict_four_eyes(&mut self, lender: Lender) {
+        for name in self.clerks.insert(lender, BTreeMap::new()).unwrap_or_default().keys() {
+            self.run(lender, None, &format!("token revoke {name}")).expect("the token exists");
+        }
+        self.strict = Some(lender);
+        self.restart(&[lender], 1).await;
+        let roles = "--role=lookup,watch,flag,apply,dispute,review,govern";
+        let create = |name| {
+            crate::tokens::create(&self.nodes[lender as usize], name, &[roles, "--person", name])
         };
         self.clerks.insert(lender, ["clerk", "checker"].map(|name| (name, create(name))).into());
     }
@@ -243,7 +259,9 @@ impl<'a> Cluster<'a> {
             let program = self.target.program.file_name().unwrap_or_default().to_string_lossy();
             let strict =
                 if program.starts_with("interlock-") { "" } else { "api.strict_input = true\n" };
-            let four_eyes = if self.clerks.contains_key(lender) {
+            let four_eyes = if self.strict == Some(*lender) {
+                "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
+            } else if self.clerks.contains_key(lender) {
                 "local.four_eyes = true\napi.tokens = 'tokens.toml'\n"
             } else {
                 ""

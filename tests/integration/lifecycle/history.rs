@@ -170,6 +170,8 @@ pub(super) enum Op {
     StartAlone(Lender),
     /// From now on nobody can dial this node, and everybody can dial the others.
     Firewall(Lender),
+    /// Turns `strict_four_eyes` on, and has one clerk try every kind of write. It ends the history.
+    ActAlone(Lender),
     /// Takes a backup, sets an override, and loses it by restoring the backup.
     Restore(Lender, Machine),
     /// Only where Acme runs three nodes. A node that was stopped or killed starts again.
@@ -369,6 +371,21 @@ fn trimming_lender(seed: u64) -> Option<Lender> {
         9 => Some(Lender::Coil),
         _ => None,
     }
+}
+
+/// Cuts a history after the last operation at which Ann is frozen or locked, and ends it with [`Op::ActAlone`].
+pub(super) fn act_alone(seed: u64, mut ops: Vec<Op>) -> Vec<Op> {
+    let lender = if seed % 3 == 2 { Lender::Bolt } else { Lender::Acme };
+    let (mut model, mut length) = (Model::default(), ops.len() / 2);
+    for (count, op) in (1..).zip(&ops) {
+        model.apply(*op);
+        if *model.applied(lender, Person::Ann).start() >= Measure::Freeze {
+            length = count;
+        }
+    }
+    ops.truncate(length);
+    ops.push(Op::ActAlone(lender));
+    ops
 }
 
 /// Adds a disruption after about every fourth operation. Those that wait for the lease to end are rare.

@@ -28,6 +28,11 @@ async fn random_histories() {
     check_seeds(target(), || coverage::seeds_reaching(coverage::COMMON, 0..20)).await;
 }
 
+#[tokio::test]
+async fn a_clerk_alone() {
+    check_clerk_alone(0..1).await;
+}
+
 mod ci {
     use super::coverage::{RARE, seeds_reaching};
 
@@ -35,6 +40,12 @@ mod ci {
     #[ignore = "slow: runs in `scripts/test ci`"]
     async fn random_histories() {
         super::check_seeds(super::target(), || seeds_reaching(RARE, 20..200)).await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_clerk_alone() {
+        super::check_clerk_alone(1..3).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -51,6 +62,12 @@ mod full {
         super::check_seeds(super::target(), || (0..200).collect()).await;
     }
 
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test full`"]
+    async fn a_clerk_alone() {
+        super::check_clerk_alone(3..60).await;
+    }
+
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn on_a_cluster() {
@@ -63,22 +80,39 @@ fn target() -> Target {
 }
 
 async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
+    if target.has_siblings {
+        check(target, "ci::on_a_cluster -- --ignored", default, |seed, ops| {
+            history::disrupt(seed, &ops)
+        })
+        .await;
+    } else {
+        check(target, "random", default, |_, ops| ops).await;
+    }
+}
+
+async fn check_clerk_alone(seeds: std::ops::Range<u64>) {
+    check(target(), "a_clerk_alone", || seeds.collect(), history::act_alone).await;
+}
+
+/// Runs each seed's history as `edit` changes it. `test` is for the command that repeats a failure.
+async fn check(
+    target: Target,
+    test: &str,
+    default: impl FnOnce() -> Vec<u64>,
+    edit: fn(u64, Vec<Op>) -> Vec<Op>,
+) {
     let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
     let seeds = std::env::var(SEED).ok().map_or_else(default, |text| match text.split_once("..") {
         Some((start, end)) => (number(start)..number(end)).collect(),
         None => vec![number(&text)],
     });
-    let test = if target.has_siblings { "ci::on_a_cluster -- --ignored" } else { "random" };
     let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
     for seed in seeds {
         let command =
             format!("{program}{SEED}={seed} scripts/test --test integration lifecycle::{test}");
         // Also identifies the history if a node crashes.
         println!("{command}");
-        let mut ops = history::generate(seed, |op| target.supports(op));
-        if target.has_siblings {
-            ops = history::disrupt(seed, &ops);
-        }
+        let ops = edit(seed, history::generate(seed, |op| target.supports(op)));
         if let Some((violation, length)) = driver::run(&target, seed, &ops, None).await {
             println!("{violation}\nShrinking {:?}", &ops[..length]);
             let (violation, ops) = shrink(&target, seed, violation, &ops[..length]).await;

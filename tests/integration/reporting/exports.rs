@@ -56,7 +56,8 @@ async fn csv_is_safe_in_a_spreadsheet_and_json_is_exact() {
     let refused = cli(acme, "", "export audit --out flags.csv").expect_err("the file exists");
     assert!(refused.contains("already exists"), "{refused}");
     assert_eq!(std::fs::read_to_string(&file).expect("it is still there"), csv);
-    let audit = rows(acme, "audit --by li --why @check");
+    let mut audit = rows(acme, "audit --by li --why @check");
+    assert_eq!(audit.as_array_mut().expect("rows").remove(0)["act"], "IMPORT");
     assert_eq!(
         fields(&audit, &["detail"]),
         json!([

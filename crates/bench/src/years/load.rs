@@ -232,14 +232,7 @@ impl<'a> Load<'a> {
             reports.push(report);
         }
         let seed = Seed::new(self.bytes());
-        let batch = LoanBatch {
-            is_backfill: false,
-            reports,
-            within_quota: false,
-            is_preview: false,
-            ignores_quota: false,
-            seed,
-        };
+        let batch = LoanBatch::new(reports, seed, interlock_engine::local::Actor::node());
         for effect in node.step(now, vec![Input::Loans { ticket: 0, batch }])? {
             if let Effect::LoansReported { result, .. } = effect
                 && let Some(outcome) =

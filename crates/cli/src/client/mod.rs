@@ -24,13 +24,13 @@ pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
 pub(crate) use connect::{connect, next_message};
 pub(crate) use list::{ListArgs, Origin};
 pub(crate) use own_flag::own_flag;
-pub(crate) use person::{OptionalPersonArgs, PersonArgs};
+pub(crate) use person::{OptionalPersonArgs, PersonArgs, ReasonArgs};
 pub(crate) use purpose::PurposeArgs;
 pub(crate) use readiness::ReadinessArgs;
 pub(crate) use refusal::{with_advice, write_failure};
 pub(crate) use subjects::{Named, SubjectArgs, Subjects};
 pub(crate) use usual::{ask_by_default, connect_anonymously, is_found_unnamed};
-pub(crate) use write::{OverQuota, WriteArgs, id_bytes, show_written};
+pub(crate) use write::{OverQuota, ReasonedWriteArgs, WriteArgs, id_bytes, show_written};
 
 use crate::exit::Failure;
 

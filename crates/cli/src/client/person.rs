@@ -1,6 +1,7 @@
 //! Who does something and why.
 
 use clap::Args;
+use interlock_client::Client;
 
 /// Who does it and why: both go into the node's audit log.
 #[derive(Debug, Clone, Args)]
@@ -28,5 +29,21 @@ impl OptionalPersonArgs {
     /// As requests have it.
     pub(crate) fn into_fields(self) -> (String, String) {
         (self.by.unwrap_or_default(), self.why.unwrap_or_default())
+    }
+}
+
+/// The reason for a write whose request has no field for it.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct ReasonArgs {
+    /// The reason, for the node's audit log. Never include a borrower's identifier: the text is
+    /// stored permanently.
+    #[arg(long, value_name = "TEXT", help_heading = "Audit")]
+    why: Option<String>,
+}
+
+impl ReasonArgs {
+    /// A client that sends the reason with each call.
+    pub(crate) fn attach(&self, node: &Client) -> Client {
+        node.with_reason(self.why.as_deref().unwrap_or_default())
     }
 }

@@ -6,7 +6,7 @@ use interlock_client::{Client, Error, random_key};
 use interlock_record::StatementId;
 use interlock_wire::v1;
 
-use super::{NodeArgs, write_failure};
+use super::{NodeArgs, ReasonArgs, write_failure};
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::view::{Render, warnings};
@@ -16,13 +16,37 @@ const MAX_KEY_BYTES: usize = 128;
 
 /// What every write has.
 #[derive(Debug, Clone, Args)]
-pub(crate) struct WriteArgs {
+pub(crate) struct WriteArgs<R: Args + AttachReason = NoReason> {
     #[command(flatten)]
     node: NodeArgs,
     /// A unique key for this write: retries with the same key write only once. Default: a random
     /// key.
     #[arg(long, value_name = "KEY", value_parser = key)]
     idempotency_key: Option<String>,
+    #[command(flatten)]
+    reason: R,
+}
+
+/// The same with `--why`, for a command whose request has no field for it.
+pub(crate) type ReasonedWriteArgs = WriteArgs<ReasonArgs>;
+
+/// For a command that sends its reason in the request.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct NoReason;
+
+/// Options that may add a reason to each call.
+pub(crate) trait AttachReason {
+    fn attach_to(&self, node: Client) -> Client {
+        node
+    }
+}
+
+impl AttachReason for NoReason {}
+
+impl AttachReason for ReasonArgs {
+    fn attach_to(&self, node: Client) -> Client {
+        self.attach(&node)
+    }
 }
 
 /// What becomes of flags for which the quota has no room.
@@ -48,13 +72,13 @@ fn key(text: &str) -> Result<String, String> {
     Ok(text.to_owned())
 }
 
-impl WriteArgs {
+impl<R: Args + AttachReason> WriteArgs<R> {
     /// Reaches the node, to ask it something before the write.
     ///
     /// # Errors
     /// [`Failure`] when nobody answers there.
     pub(crate) async fn connect(&self) -> Result<Client, Failure> {
-        self.node.connect().await
+        Ok(self.reason.attach_to(self.node.connect().await?))
     }
 
     /// Writes and shows what was written. `request` is given the key.

@@ -10,6 +10,10 @@ use crate::times::LocalTime;
 impl Render for ActView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let SubjectView { subject, apply, because, apply_until, .. } = &self.decision;
+        // An approved import or recall is about no single borrower.
+        if subject.is_empty() {
+            return write!(f, "entry {} of the audit log", self.audit);
+        }
         write!(f, "{subject}\n{apply} applies ({because})")?;
         if let Some(until) = apply_until.map(LocalTime) {
             write!(f, ", until {until}")?;

@@ -1,11 +1,11 @@
 //! Manual actions that wait for a second person.
 
-use interlock_record::{Measure, Time, hex};
+use interlock_record::{IdType, Measure, Reason, Severity, Time, hex};
 use interlock_wire::v1;
 use interlock_wire::v1::identifier::By;
 use serde::Serialize;
 
-use super::{ActKind, Term, time};
+use super::{ActKind, ImportView, LoanStateView, RecallView, Term, UndoPreviewView, time};
 
 /// A request for approval.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -34,6 +34,84 @@ pub struct ApprovalView {
     pub expires_at: Option<Time>,
     /// Whether the caller's own token requested it.
     pub own: bool,
+    /// The write, unless it is an exemption or an override.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub change: Option<PendingChangeView>,
+}
+
+/// A write that waits because of `strict_four_eyes`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PendingChangeView {
+    /// Its name in the audit log.
+    pub act: String,
+    /// Its first statements, loans or customers.
+    pub items: Vec<PendingItemView>,
+    /// How many there are.
+    pub item_count: u32,
+    /// The import to admit or to undo.
+    pub import: Option<ImportView>,
+    /// Whether it takes effect, instead of expiring, if nobody answers.
+    pub takes_effect: bool,
+    /// What a recall would change, if the request was selected by its id.
+    pub recall: Option<RecallView>,
+    /// What an undo would change. It takes a call of its own, so the caller has to set it.
+    pub undo: Option<UndoPreviewView>,
+}
+
+/// One statement, loan report or customer. [`v1::PendingItem`] describes the fields.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[expect(missing_docs, reason = "the fields are those of the API")]
+pub struct PendingItemView {
+    pub subject: String,
+    pub former_subject: String,
+    pub customers: Vec<String>,
+    pub reference: String,
+    pub issuer: String,
+    pub reason: Option<Term<Reason>>,
+    pub severity: Option<Term<Severity>>,
+    pub measure: Option<Term<Measure>>,
+    pub confidence: Option<u32>,
+    pub from: Option<Time>,
+    pub until: Option<Time>,
+    pub term: String,
+    pub loan: Option<LoanStateView>,
+    pub group: Option<String>,
+    pub added_identifiers: Vec<Term<IdType>>,
+    pub new_facts: bool,
+}
+
+impl From<v1::PendingChange> for PendingChangeView {
+    fn from(
+        v1::PendingChange { act, items, item_count, imported, takes_effect, recall }: v1::PendingChange,
+    ) -> Self {
+        let items = items.into_iter().map(|it| PendingItemView {
+            subject: hex(&it.subject),
+            former_subject: hex(&it.former_subject),
+            customers: it.customers,
+            reference: it.reference,
+            issuer: it.issuer,
+            reason: (it.reason != 0).then(|| Term::from_wire(it.reason)),
+            severity: (it.severity != 0).then(|| Term::from_wire(it.severity)),
+            measure: it.measure.map(Term::from_wire),
+            confidence: Some(it.confidence).filter(|percent| *percent != 0),
+            from: time(it.from),
+            until: time(it.until),
+            term: it.term,
+            loan: it.loan.map(Into::into),
+            group: it.group,
+            added_identifiers: it.added_identifiers.into_iter().map(Term::from_wire).collect(),
+            new_facts: it.new_facts,
+        });
+        Self {
+            act,
+            items: items.collect(),
+            item_count,
+            import: imported.map(Into::into),
+            takes_effect,
+            recall: recall.map(Into::into),
+            undo: None,
+        }
+    }
 }
 
 /// One page of the pending requests.
@@ -68,6 +146,7 @@ impl From<v1::Approval> for ApprovalView {
             requested_at: time(approval.requested_at),
             expires_at: time(approval.expires_at),
             own: approval.own,
+            change: approval.change.map(Into::into),
         }
     }
 }

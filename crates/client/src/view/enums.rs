@@ -85,6 +85,29 @@ macro_rules! string_enum {
 }
 
 api_enum! {
+    /// What an imported file contains.
+    ImportKind {
+        Unspecified = "UNSPECIFIED",
+        Loans = "LOANS",
+        Activity = "ACTIVITY",
+        Customers = "CUSTOMERS",
+    }
+}
+
+api_enum! {
+    /// How far an import has come.
+    ImportState {
+        Unspecified = "UNSPECIFIED",
+        Pending = "PENDING",
+        Open = "OPEN",
+        Finished = "FINISHED",
+        NotApproved = "NOT_APPROVED",
+        Undoing = "UNDOING",
+        Undone = "UNDONE",
+    }
+}
+
+api_enum! {
     /// Why a measure is enforced at this member.
     AppliedBecause {
         Unspecified = "UNSPECIFIED",

@@ -11,6 +11,7 @@ mod decision;
 mod diagnostic;
 mod enums;
 mod hint;
+mod import;
 mod journal;
 mod loan;
 mod lookup;
@@ -33,7 +34,7 @@ use prost_types::Timestamp;
 pub use crate::term::Term;
 pub use account::{Account, ExplanationView};
 pub use activity::{ActivityView, SeenView};
-pub use approval::{ApprovalPage, ApprovalView};
+pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};
 pub use clock::ClockView;
 pub use cluster::{ClusterNodeView, ClusterView};
@@ -44,10 +45,11 @@ pub use decision::{
 pub use diagnostic::DiagnosticView;
 pub use enums::{
     ActKind, AppliedBecause, ClockState, DecisionChange, DegradedReason, DerivedKind, DiskState,
-    EndedBecause, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope, Standing,
-    StatementEffect, Withholding,
+    EndedBecause, ImportKind, ImportState, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope,
+    Standing, StatementEffect, Withholding,
 };
 pub use hint::Hint;
+pub use import::{ImportEventView, ImportFileView, ImportView, UndoPreviewView};
 pub use interlock_engine::timeline::{Attributes, LenderWindow, OverdueWindow};
 pub use interlock_wire::ErrorReason;
 pub use journal::{

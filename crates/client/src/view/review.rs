@@ -154,6 +154,30 @@ pub struct AuditView {
     pub why: String,
     /// The entry's hash in the chain.
     pub hash: String,
+    /// The person whom the node authenticated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub person: Option<String>,
+    /// The measure concerned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub measure: Option<Term<Measure>>,
+    /// When the exemption or override ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<Time>,
+    /// The request for approval that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approval: Option<u64>,
+    /// The statement that was signed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub statement: Option<String>,
+    /// The import that it belongs to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub import: Option<u64>,
+    /// The action that this request is for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requested: Option<String>,
+    /// A customer's new group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
 }
 
 impl From<v1::QueueItem> for QueueView {
@@ -234,6 +258,14 @@ impl From<v1::AuditEntry> for AuditView {
             detail: entry.detail,
             why: entry.why,
             hash: hex(&entry.hash),
+            person: Some(entry.person).filter(|it| !it.is_empty()),
+            measure: entry.measure.map(Term::from_wire),
+            until: time(entry.until),
+            approval: Some(entry.approval).filter(|id| *id != 0),
+            statement: (!entry.statement.is_empty()).then(|| hex(&entry.statement)),
+            import: Some(entry.import_id).filter(|id| *id != 0),
+            requested: Some(entry.requested).filter(|it| !it.is_empty()),
+            group: entry.group,
         }
     }
 }

@@ -11,7 +11,6 @@ use axum::{Form, Router};
 use interlock_client::Measure;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::{AuditVerdict, AuditView, Term, time};
-use interlock_engine::local::AuditDetail;
 use interlock_i18n::{Message, msg};
 use interlock_record::unhex;
 use interlock_report::person::NO_REASON;
@@ -61,7 +60,7 @@ struct AuditPage<'a> {
 struct Entry {
     view: AuditView,
     act: Message,
-    measure: Option<Measure>,
+    measure: Option<Term<Measure>>,
     borrower: Option<(Message, String)>,
 }
 
@@ -203,8 +202,7 @@ impl Entry {
             ("REPORT", None) => "REPORT_MONTH",
             (act, _) => act,
         };
-        // The details of a manual action name its measure.
-        let measure = AuditDetail(&view.detail).measure().filter(|_| view.subject.is_some());
+        let measure = view.measure;
         let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
         let borrower =
             view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag, customers));

@@ -41,6 +41,12 @@ impl Untold {
                 facts.push((msg!(report_by), Message::verbatim(entry.by)));
                 facts.push((msg!(report_why), msg!(ui_quote, text = entry.why)));
             }
+            if !entry.requested.is_empty() {
+                facts.insert(
+                    0,
+                    (msg!(ui_approval_action), msg!(ui_change_act, act = entry.requested)),
+                );
+            }
             (msg!(report_act, act = entry.act), time(entry.at), facts)
         };
         facts.insert(0, (msg!(report_result), result.clone()));

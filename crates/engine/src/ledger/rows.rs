@@ -2,10 +2,12 @@
 //! except for those written for every statement, which are more compact.
 
 mod approvals;
+mod changes;
 mod compact;
 mod customers;
 mod decisions;
 mod evidence;
+mod imports;
 mod journal;
 mod loans;
 mod local;
@@ -18,6 +20,7 @@ mod upkeep;
 use prost::Message;
 
 pub use approvals::{ApprovalRow, UnapprovedRow};
+pub use changes::{AnswerRow, ChangeRow, DraftRow, PendingChangeRow, RegistrationRow, ReportRow};
 pub use customers::{
     BrakeAnswerRow, BrakeRow, BrakeWindowRow, CustomerCountsRow, CustomerRow, IdentifierRow,
     MembershipRow,
@@ -26,13 +29,17 @@ pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionR
 pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };
+pub use imports::{
+    ImportFile, ImportKind, ImportRow, ImportState, ImportedRecord, MeasureChangeRow,
+};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loans::{
-    DatedState, DocumentRow, GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus,
+    DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
+    LoanStatus,
 };
 pub use local::{
-    ActRow, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow, NoticeRow,
-    QueueRow, SealedRow, SettingsRow,
+    ActRow, AuditFacts, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow,
+    NoticeRow, QueueRow, SealedRow, SettingsRow,
 };
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
@@ -110,6 +117,8 @@ stored! {
     BrakeRow => Meta,
     BrakeWindowRow => Meta,
     ApprovalRow => Meta,
+    PendingChangeRow => Meta,
+    ImportRow => Meta,
     QueueRow => Queue,
     DisputeRow => Disputes,
     AuditHeadRow => Meta,

@@ -195,8 +195,10 @@ pub enum ActionError {
         "request {0} is not pending: it was approved, rejected or dropped, has expired, or never existed"
     )]
     NotPending(u64),
-    /// The approver's token has the same name as the requester's.
-    #[error("request {0} was made with this token: a second person must approve it")]
+    /// The approver is the requester, or has a token with the same name.
+    #[error(
+        "request {0} was made with this token or by the same person: a second person must approve it"
+    )]
     OwnRequest(u64),
     /// The limit of pending requests is reached.
     #[error(
@@ -218,4 +220,18 @@ pub enum ActionError {
     /// The caller's view is too old to be checked for conflicts.
     #[error("too much has happened since audit entry {0}: review the case again")]
     Outdated(u64),
+    /// Only a person can be the second person.
+    #[error("request {0} must be approved by a person, and this token is not marked as a person's")]
+    NotAPerson(u64),
+    /// The change's statements cannot be published.
+    #[error(transparent)]
+    Publish(#[from] crate::replica::PublishRefused),
+    /// A change that needs approval has items that would be refused.
+    #[error(
+        "some of its items would be refused, and a change that needs approval is applied whole or not at all: preview it to see which"
+    )]
+    Incomplete,
+    /// The import does not allow this.
+    #[error("import {0} {1}")]
+    Import(u64, &'static str),
 }

@@ -2,7 +2,7 @@
 
 use interlock_record::{Span, Time};
 
-use super::{ActKind, ActTarget, Actor, IdentifierTags, ManualAction, Registration};
+use super::{ActKind, ActTarget, IdentifierTags, ManualAction, Registration};
 use crate::ledger::rows::{ApprovalRow, CustomerRow, LoanIdentifierRow};
 
 /// The most requests that can be pending at once.
@@ -10,6 +10,9 @@ pub const MAX_PENDING_APPROVALS: usize = 1_000;
 
 /// How long a request waits for an answer, unless the action itself would end sooner.
 pub const APPROVAL_LIFETIME: Span = Span::from_days(7);
+
+/// How long a borrower's dispute waits for an answer before it takes effect without one.
+pub const DISPUTE_TIMEOUT: Span = Span::from_days(3);
 
 impl ApprovalRow {
     /// The kind of action that it sets or lifts.
@@ -53,10 +56,6 @@ impl ApprovalRow {
         let is_added =
             |it: &IdentifierTags| !it.all.iter().any(|tag| was_seen(*tag) || old.has(*tag));
         before.iter().any(is_dropped) || after.iter().any(is_added)
-    }
-
-    pub(crate) fn requester(&self) -> Actor {
-        Actor::from_stored(self.terms.by.clone(), self.terms.why.clone(), self.uid)
     }
 }
 

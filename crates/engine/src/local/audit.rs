@@ -5,12 +5,12 @@
 //! separately, to detect a truncated log. A person who can write the whole store can write a whole
 //! new chain: operators should copy the head elsewhere from time to time.
 
-use interlock_record::{Digest, Measure, SubjectTag, Time};
+use interlock_record::{Digest, Measure, SubjectTag, Time, unhex};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
 use super::Actor;
-use crate::ledger::rows::{AuditHeadRow, AuditRow, SealedRow};
+use crate::ledger::rows::{AuditFacts, AuditHeadRow, AuditRow, SealedRow};
 use crate::ledger::{Draft, LedgerError, MetaKey, number_key};
 
 const DOMAIN: &[u8] = b"interlock/audit/v1\0";
@@ -25,27 +25,42 @@ pub struct AuditEntry<'a> {
     /// The subject.
     pub subject: Option<SubjectTag>,
     /// More about it.
-    pub detail: String,
+    pub detail: AuditDetail,
 }
 
-/// Reads the terms in an entry's detail, such as `at most REVIEW until TIME`. Entries store them
-/// only as this text.
-#[derive(Debug, Clone, Copy)]
-pub struct AuditDetail<'a>(pub &'a str);
+/// What an entry says beyond its action.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct AuditDetail {
+    /// A description for people.
+    pub text: String,
+    /// The values in it, for programs.
+    pub facts: AuditFacts,
+}
 
-impl<'a> AuditDetail<'a> {
-    /// The first measure that it names.
-    pub fn measure(self) -> Option<Measure> {
-        self.words().find_map(|word| word.parse().ok())
+impl From<String> for AuditDetail {
+    fn from(text: String) -> Self {
+        Self { text, facts: AuditFacts::default() }
     }
+}
 
-    /// The time that follows a word.
-    pub fn time_after(self, word: &str) -> Option<Time> {
-        self.words().skip_while(|it| *it != word).nth(1)?.parse().ok()
-    }
-
-    fn words(self) -> impl Iterator<Item = &'a str> {
-        self.0.split([' ', ','])
+impl AuditRow {
+    /// The entry's typed values. Up to 0.2.0 they were stored only in its text, which cannot be
+    /// migrated without breaking the chain.
+    pub fn facts(&self) -> AuditFacts {
+        self.facts.clone().unwrap_or_else(|| {
+            let words = || self.detail.split([' ', ',']);
+            let after = |word| words().skip_while(|it| *it != word).nth(1);
+            let time_after = |word| after(word)?.parse().ok().map(Time::micros);
+            let measure = words().find_map(|word| word.parse::<Measure>().ok());
+            AuditFacts {
+                measure: measure.filter(|_| !self.subject.is_empty()).map(|it| it.number().into()),
+                until: time_after("until"),
+                ended_at: time_after("at").filter(|_| self.act == "REMEDIED"),
+                approval: after("request").and_then(|id| id.parse().ok()),
+                statement: after("statement").and_then(unhex).unwrap_or_default(),
+                ..AuditFacts::default()
+            }
+        })
     }
 }
 
@@ -97,7 +112,9 @@ pub fn append_audit(
         uid: person.uid(),
         act: act.to_owned(),
         subject: subject.map(|tag| tag.0.to_vec()).unwrap_or_default(),
-        detail,
+        detail: detail.text,
+        facts: Some(AuditFacts { import: person.import.or(detail.facts.import), ..detail.facts }),
+        person: person.person.clone(),
         why: person.why().to_owned(),
         previous: head.hash.0.to_vec(),
     };

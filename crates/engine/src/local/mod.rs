@@ -20,7 +20,7 @@ mod since;
 pub use act::{ActKind, ActTarget, ActionError, ActionOutcome, ManualAction};
 pub(crate) use apply::LEAST_GUARDED;
 pub use apply::{Applied, AppliedReason, ApplyInputs, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
-pub use approval::{APPROVAL_LIFETIME, MAX_PENDING_APPROVALS};
+pub use approval::{APPROVAL_LIFETIME, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS};
 pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags};

@@ -3,6 +3,8 @@
 
 use interlock_record::{IdType, has_card_check_digit, normalise};
 
+use crate::ledger::rows::AuditRow;
+
 /// The longest name of a person, in bytes.
 pub const MAX_BY_BYTES: usize = 64;
 /// The longest reason for an act, in bytes.
@@ -17,6 +19,10 @@ pub struct Actor {
     by: String,
     why: String,
     uid: Option<u32>,
+    /// The person whom the node has authenticated. `None` for backends, unmarked tokens and system users.
+    pub person: Option<String>,
+    /// The import that the write belongs to.
+    pub import: Option<u64>,
 }
 
 /// Why a name or a reason is refused.
@@ -52,18 +58,42 @@ impl Actor {
     ) -> Result<Self, (&'static str, InvalidActor)> {
         check(by, MAX_BY_BYTES).map_err(|error| ("by", error))?;
         check(why, MAX_WHY_BYTES).map_err(|error| ("why", error))?;
-        Ok(Self { by: by.to_owned(), why: why.to_owned(), uid })
+        Ok(Self::from_stored(by.to_owned(), why.to_owned(), uid))
     }
 
     /// The token or system user behind a request that names no person. An operator chose that name,
     /// so it is not checked.
     pub fn account(name: String, uid: Option<u32>) -> Self {
-        Self { by: name, why: NO_REASON.to_owned(), uid }
+        Self::from_stored(name, NO_REASON.to_owned(), uid)
     }
 
     /// Restores a stored value.
     pub(crate) const fn from_stored(by: String, why: String, uid: Option<u32>) -> Self {
-        Self { by, why, uid }
+        Self { by, why, uid, person: None, import: None }
+    }
+
+    /// The node itself.
+    pub fn node() -> Self {
+        Self::account("(node)".to_owned(), None)
+    }
+
+    /// The author of an audit entry.
+    pub(crate) fn of_entry(entry: AuditRow) -> Self {
+        Self { person: entry.person, ..Self::from_stored(entry.by, entry.why, entry.uid) }
+    }
+
+    /// The same author with this reason.
+    ///
+    /// # Errors
+    /// [`InvalidActor`].
+    pub fn with_reason(self, why: &str) -> Result<Self, InvalidActor> {
+        check(why, MAX_WHY_BYTES).map(|()| Self { why: why.to_owned(), ..self })
+    }
+
+    /// Whether even routine writes are audited: a person's, and those with a reason. An import has one
+    /// entry for all of its rows.
+    pub fn is_always_audited(&self) -> bool {
+        self.import.is_none() && (self.person.is_some() || self.gave_reason())
     }
 
     /// Whether the request gave a reason, as people do and backends do not.

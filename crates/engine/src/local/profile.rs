@@ -314,6 +314,11 @@ impl LocalRow {
 }
 
 impl CustomerRow {
+    /// The newest tag of the preferred identifier.
+    pub fn preferred(&self) -> Option<SubjectTag> {
+        self.identifier_tags(self.epoch).first().map(|it| it.current)
+    }
+
     /// The customer's identifiers while `epoch` is current. In a row of an older version, each tag
     /// counts as an identifier of unknown type.
     pub fn identifier_tags(&self, epoch: u32) -> Vec<IdentifierTags> {

@@ -24,6 +24,8 @@ pub struct LocalSettings {
     pub brake: Option<BrakeSettings>,
     /// Whether manual actions that can impose or lift FREEZE or more wait for a second person.
     pub four_eyes: bool,
+    /// Whether the same holds for every write by a person. It implies `four_eyes`.
+    pub strict_four_eyes: bool,
     /// How long the journal and idempotency keys are kept.
     pub retention: RetentionSettings,
 }

@@ -6,12 +6,12 @@ use std::collections::BTreeSet;
 use interlock_record::{Measure, SubjectTag, Time};
 
 use crate::ledger::rows::{
-    ApprovalRow, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
+    ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
 use crate::ledger::{Column, Feature, LedgerError, MetaKey, customer_key};
 use crate::local::{
-    ActionFate, ActionMove, ActionMoves, Actor, AuditEntry, Registration, RegistrationKind,
-    RegistrationWarning, append_audit,
+    ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, AuditEntry, Registration,
+    RegistrationKind, RegistrationWarning, append_audit,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::acts::drop_outdated_requests;
@@ -49,6 +49,7 @@ pub(crate) fn change_customers(
                 {
                     changed.warnings.push((index, RegistrationWarning::WrongDocumentFlagged));
                 }
+                audit_registration(new, &person, decisions, work)?;
                 store_moves(&moves, &person, work)?;
                 for id in drop_outdated_requests(&mut pending, new, &person, work)? {
                     changed.warnings.push((index, RegistrationWarning::RequestDropped(id)));
@@ -59,9 +60,9 @@ pub(crate) fn change_customers(
                 }
             }
         }
-        CustomersChange::Remove(references) => {
+        CustomersChange::Remove(references, person) => {
             for reference in references {
-                changed.removed += u32::from(remove(&reference, decisions, feeds, work)?);
+                changed.removed += u32::from(remove(&reference, &person, decisions, feeds, work)?);
             }
         }
     }
@@ -90,6 +91,40 @@ fn omits_flagged_document(
     Ok(omitted.own_flags(|_| true).iter().any(KnownFlag::is_live))
 }
 
+/// Audits a correction or a change of group by anyone, and any other change by a person. The ledger
+/// must still have the earlier registration.
+fn audit_registration(
+    new: Registration<'_>,
+    person: &Actor,
+    decisions: &Decisions,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?;
+    let group = &new.row.group;
+    let changes_group = match &old {
+        Some(old) => old.group != *group,
+        None => decisions.settings.groups.contains_key(group),
+    };
+    let old = old.unwrap_or_default();
+    let act =
+        if new.kind == RegistrationKind::Correction && old.subjects().any(|it| !new.row.has(it)) {
+            "CUSTOMER_CORRECTED"
+        } else if changes_group {
+            "CUSTOMER_GROUP_CHANGED"
+        } else if person.is_always_audited() && old.tags != new.row.tags {
+            "CUSTOMER_REGISTERED"
+        } else {
+            return Ok(());
+        };
+    let mut detail = AuditDetail::default();
+    if changes_group {
+        detail.text = format!("from group {:?} to {group:?}", old.group);
+        detail.facts.group = Some(group.clone());
+    }
+    let entry = AuditEntry { person, act, subject: new.row.preferred(), detail };
+    append_audit(&mut work.draft, work.now, entry).map(drop)
+}
+
 fn store_moves(
     planned: &ActionMoves,
     person: &Actor,
@@ -114,7 +149,10 @@ fn store_moves(
                 ("ACTION_LEFT", "gives way to the measure on an added document")
             }
         };
-        let detail = format!("{} of {measure} from entry {audit} {how}", kind.name());
+        let detail = AuditDetail {
+            text: format!("{} of {measure} from entry {audit} {how}", kind.name()),
+            facts: AuditFacts { measure: Some(measure.number().into()), ..AuditFacts::default() },
+        };
         let entry = AuditEntry { person, act, subject: Some(subject), detail };
         append_audit(&mut work.draft, work.now, entry)?;
     }
@@ -163,12 +201,19 @@ fn add(
 
 fn remove(
     reference: &str,
+    person: &Actor,
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
     let key = customer_key(reference);
     let Some(known) = work.draft.row::<CustomerRow>(&key)? else { return Ok(false) };
+    // Removing a customer also ends the limit of their group.
+    if person.is_always_audited() || decisions.settings.groups.contains_key(&known.group) {
+        let (subject, detail) = (known.preferred(), AuditDetail::default());
+        let entry = AuditEntry { person, act: "CUSTOMER_REMOVED", subject, detail };
+        append_audit(&mut work.draft, work.now, entry)?;
+    }
     decisions.count_customer(known.epoch, false);
     work.draft.remove(Column::Local, key);
     if let Some((applied, subject)) = known.applied.zip(known.subjects().next()) {

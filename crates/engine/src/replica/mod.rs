@@ -8,6 +8,7 @@
 mod accept;
 mod acts;
 mod backoff;
+mod changes;
 mod clock;
 mod content;
 mod customers;
@@ -39,6 +40,7 @@ mod work;
 mod wrongful;
 
 pub use accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
+pub use changes::UndoPage;
 pub use clock::{
     CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
     JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
@@ -68,14 +70,15 @@ pub use index::{
 };
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
-    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
-    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
-    EndCause, Ending, FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch,
-    LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY,
-    MissingContent, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, PULLS_PER_SECOND, Preview,
-    PreviewRequest, PreviewResult, PublishOptions, PublishRefused, Published, PullEnd, PullRange,
-    QuotaUse, REQUEST_MARK_BYTES, Repeated, RequestedRange, RetentionMark, SaltedDraft, Seed,
-    SignedHead, StatementOutcome, Step, WrongfulMeasure,
+    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, Change, ChangeRequest, Changed,
+    CharterClaim, ContentAnswer, CustomerDraft, CustomerIdentifier, CustomersChange,
+    CustomersChanged, Destruction, Effect, EndCause, Ending, FrontierCompleteness, HeadClaim,
+    IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
+    LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent, MissingHead, NoEffect,
+    OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PreviewRequest, PreviewResult,
+    PublishOptions, PublishRefused, Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES,
+    Repeated, RequestedRange, RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step,
+    WrongfulMeasure,
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
@@ -106,6 +109,7 @@ use crate::ledger::{Changes, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
 use acts::{ApprovalExpiry, BrakeAnswerRequest};
+use changes::{ChangeTimers, Changer};
 use clock::StepTime;
 use customers::CustomersRequest;
 use decide::{Decisions, MeasureCounts, RevisitCause};
@@ -126,6 +130,7 @@ pub struct Replica {
     checked_charter: Arc<Charter>,
     returned: ReturnedRecords,
     approval_expiry: ApprovalExpiry,
+    change_timers: ChangeTimers,
     trimmer: Trimmer,
     counters: CountersRow,
     encoding: Encoding,
@@ -137,6 +142,7 @@ pub struct Replica {
 struct Requests {
     publish: Vec<PublishRequest>,
     loans: Vec<(u64, LoanBatch)>,
+    changes: Vec<(u64, ChangeRequest)>,
     acts: Vec<(u64, ActRequest)>,
     previews: Vec<(u64, PreviewRequest)>,
     brake_answers: Vec<BrakeAnswerRequest>,
@@ -178,8 +184,7 @@ impl Replica {
         }
         self.check_charter(&mut work)?;
         self.feeds.recheck_clock(clock);
-        let Requests { publish, loans, acts, previews, brake_answers, customers, looked_up, ticks } =
-            requests;
+        let Requests { publish, loans, mut acts, brake_answers, customers, ticks, .. } = requests;
         let Self { feeds, decisions, publisher, returned, loss, approval_expiry, trimmer, .. } =
             self;
         returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
@@ -204,6 +209,10 @@ impl Replica {
                 loans::report_loans(&batch, publisher, feeds, &decisions.settings, &mut work)?;
             work.effects.push(Effect::LoansReported { ticket, result });
         }
+        let timers = &mut self.change_timers;
+        let mut changer =
+            Changer { feeds, decisions, publisher, returned, timers, work: &mut work };
+        changer.run(requests.changes, &mut acts, ticks)?;
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {
             feeds.erasures.destroy_expired(&feeds.charters, &mut work)?;
@@ -219,7 +228,7 @@ impl Replica {
             let result = customers::change_customers(change, decisions, feeds, &mut work)?;
             work.effects.push(Effect::CustomersChanged { ticket, result });
         }
-        for subject in looked_up {
+        for subject in requests.looked_up {
             customers::note_lookup(subject, decisions, feeds, &mut work)?;
         }
         acts::perform_all(acts, approval_expiry, decisions, feeds, &mut work)?;
@@ -237,7 +246,7 @@ impl Replica {
         feeds.pull_missing(&mut work)?;
         erasure::queue_destruction(&mut work)?;
         feeds.clock.save(now, work.counters.journal, &mut work.draft);
-        self.answer_previews(previews, &mut work)?;
+        self.answer_previews(requests.previews, &mut work)?;
         let (changes, effects, signed) = self.finish(before, work);
         Ok(Step { changes, effects, journal: self.counters.journal, signed })
     }
@@ -268,10 +277,11 @@ impl Replica {
             }
             Input::Loans { ticket, batch } => requests.loans.push((ticket, batch)),
             Input::Attested { ticket, statements, request, person } => {
-                publisher.note_attestation(ticket, &statements, person, work)?;
+                publisher.note_attestation(ticket, &statements, &person, work)?;
                 requests.publish.push(PublishRequest { ticket, drafts: statements, request });
             }
             Input::Local { ticket, request } => requests.acts.push((ticket, request)),
+            Input::Change { ticket, request } => requests.changes.push((ticket, *request)),
             Input::Preview { ticket, request } => requests.previews.push((ticket, request)),
             Input::AnswerBrake { ticket, lets_through, person, request } => {
                 let answer = BrakeAnswerRequest { ticket, lets_through, person, request };

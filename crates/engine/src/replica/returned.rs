@@ -27,7 +27,7 @@ const MAX_SEARCHED: usize = 65_536;
 type Mark = [u8; REQUEST_MARK_BYTES];
 
 /// This node's own records that came from other members.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct ReturnedRecords {
     range: Option<ReturnedRow>,
     /// The statements in them, read on first use.

@@ -67,6 +67,7 @@ ui_sign_in_token = Access token
 ui_sign_in_hint = Use the personal token from your administrator. Your look-ups and actions are recorded under its name.
 ui_sign_in_ended = Your session has ended. Please sign in again.
 ui_sign_in_refused = This token is not valid. It may be mistyped, expired or revoked.
+ui_sign_in_backend = This token belongs to a backend system. Sign in with your own account or token.
 ui_sign_in_too_many = Too many failed attempts. Try again in { $minutes } minutes.
 ui_sign_in_open_api = This node does not use tokens, so the console cannot tell who you are. Ask your administrator to set api.tokens.
 ui_sso_sign_in = Sign in with your company account
@@ -107,6 +108,9 @@ ui_error_refused =
         [MISSING_ROLE] Your role does not allow this.
         [ACTION_CONFLICT] Somebody else has acted on this borrower in the meantime. Nothing was changed. Check what applies now before you decide again.
         [OWN_REQUEST] A second person must approve your request.
+        [NOT_A_PERSON] Only a personal account can approve a request.
+        [ITEMS_REFUSED] Part of this change can no longer be applied, so nothing was changed. Reject the request, and make a new one.
+        [IMPORT_REFUSED] This import has been closed or undone. See the import history.
         [APPROVAL_EXPIRED] This request has expired. Nothing was changed.
         [APPROVAL_REJECTED] This request was not approved. Nothing was changed.
         [TOO_MANY_APPROVALS] Too many requests await a second person. Decide some of them first.

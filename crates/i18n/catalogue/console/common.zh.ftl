@@ -67,6 +67,7 @@ ui_sign_in_token = 访问令牌
 ui_sign_in_hint = 请使用管理员发给您的个人令牌。您的查询和操作会以该令牌的名义记录。
 ui_sign_in_ended = 会话已结束，请重新登录。
 ui_sign_in_refused = 令牌无效：可能输入有误、已过期或已被吊销。
+ui_sign_in_backend = 此令牌属于后台系统。请使用您本人的账号或令牌登录。
 ui_sign_in_too_many = 失败次数过多，请 { $minutes } 分钟后再试。
 ui_sign_in_open_api = 此节点未启用令牌，控制台无法确认您的身份。请联系管理员设置 api.tokens。
 ui_sso_sign_in = 使用公司账号登录
@@ -107,6 +108,9 @@ ui_error_refused =
         [MISSING_ROLE] 您的角色无权进行此操作。
         [ACTION_CONFLICT] 在此期间已有其他人处理了该借款人。本次未作任何更改，请先查看当前情况再作决定。
         [OWN_REQUEST] 您的申请须由另一人批准。
+        [NOT_A_PERSON] 只有个人账号才能批准申请。
+        [ITEMS_REFUSED] 此项变更的部分内容已无法执行，因此未作任何更改。请不予批准，并重新申请。
+        [IMPORT_REFUSED] 此次导入已结束或已撤销，请查看导入历史。
         [APPROVAL_EXPIRED] 该申请已过期，未作任何更改。
         [APPROVAL_REJECTED] 该申请未获批准，未作任何更改。
         [TOO_MANY_APPROVALS] 待第二人批准的申请过多，请先处理一部分。

@@ -70,7 +70,10 @@ ui_audit_act =
         [CLOCK_CONFIRMED] Clock confirmed
         [RECALL] Flags recalled
         [RELEASE] Held flags accepted
-        [CURE] Repayment or cure reported
+        [LOSS_ACKNOWLEDGED] Data loss acknowledged
+        [IMPORT] Import started
+        [IMPORT_UNDONE] Import undone
+        [CHARTER_SUBMITTED] Charter version submitted
         [EXPORT_DATA] Data exported
         [REPORT_MONTH] Monthly report made
        *[other] { $other }

@@ -70,7 +70,10 @@ ui_audit_act =
         [CLOCK_CONFIRMED] 确认节点时钟
         [RECALL] 批量召回标记
         [RELEASE] 接受暂扣标记
-        [CURE] 报送还款或补救
+        [LOSS_ACKNOWLEDGED] 确认数据丢失
+        [IMPORT] 发起导入
+        [IMPORT_UNDONE] 撤销导入
+        [CHARTER_SUBMITTED] 提交章程版本
         [EXPORT_DATA] 导出数据
         [REPORT_MONTH] 生成月度报告
        *[other] { $other }
@@ -145,6 +148,7 @@ export_column =
         [DETAIL] 详情
         [WHY] 理由
         [HASH] 校验值
+        [PERSON] 员工
         [CALLER] 查询账号
         [PURPOSE] 查询用途
         [CONSENT] 授权编号

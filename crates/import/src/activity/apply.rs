@@ -1,8 +1,8 @@
 //! Records and closes what a plan has selected.
 
+use interlock_client::Client;
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
-use interlock_client::{Client, Rpc};
 use interlock_record::{MAX_STATEMENTS, WithdrawCause};
 use interlock_wire::v1::{self, StatementEffect};
 use tonic::Code;
@@ -11,10 +11,11 @@ use super::{Changes, NO_MATCH, Plan};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
+use crate::session::{BatchRequest, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
-/// How many new rows one call records. They fit one record, by which an undo recognises the call.
-/// The number is prime, so that a book of a round size does not end with a full call.
+/// How many new rows one call records. They fit one record, by which an undo recognises the call at a
+/// node of 0.2.0. The number is prime, so that a book of a round size does not end with a full call.
 pub(super) const NEW_PER_CALL: usize = 251;
 const _: () = assert!(NEW_PER_CALL <= MAX_STATEMENTS);
 
@@ -24,6 +25,16 @@ impl Plan {
     /// # Errors
     /// [`Error::Node`].
     pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
+        if !self.is_undo && !self.selected.is_empty() {
+            let accepted = self.selected.iter().filter(|id| self.fate(**id) != RowOutcome::Refused);
+            let items = item_tree(accepted.map(|id| match self.end(*id) {
+                None => self.record_request(&[*id]).into_batch(),
+                Some(cause) => self.close_request(&[*id], cause).into_batch(),
+            }));
+            let changes = self.changes.recorded + self.changes.closed;
+            let plan = v1::ImportFile { changes, ..Default::default() };
+            self.input.start(node, items, plan, self.measures.as_ref()).await?;
+        }
         self.changes =
             Changes { too_old: self.changes.too_old, known: self.repeats, ..Changes::default() };
         let mut selected = std::mem::take(&mut self.selected);
@@ -51,7 +62,17 @@ impl Plan {
                 meter.advance(batch.len());
             }
         }
-        Ok(())
+        self.input.close(node).await
+    }
+
+    fn record_request(&self, batch: &[ItemId]) -> v1::RecordActivityRequest {
+        let activities = batch.iter().map(|id| self.draft(*id)).collect();
+        v1::RecordActivityRequest { activities, partial: true, ..Default::default() }
+    }
+
+    fn close_request(&self, batch: &[ItemId], cause: WithdrawCause) -> v1::CloseActivityRequest {
+        let activities = batch.iter().map(|id| self.case(*id)).collect();
+        v1::CloseActivityRequest { activities, cause: wire(cause), ..Default::default() }
     }
 
     async fn record<'a>(
@@ -60,9 +81,8 @@ impl Plan {
         batch: &'a [ItemId],
         pending: &mut Vec<&'a [ItemId]>,
     ) -> Result<(), Error> {
-        let activities = batch.iter().map(|id| self.draft(*id)).collect();
-        let request = v1::RecordActivityRequest { activities, partial: true, ..Default::default() };
-        let Some(answer) = self.send(node, &request, batch, pending).await? else { return Ok(()) };
+        let request = self.record_request(batch);
+        let Some(answer) = self.send(node, request, batch, pending).await? else { return Ok(()) };
         if answer.simulated {
             for id in batch {
                 self.set(*id, RowOutcome::Skipped, "a node in simulated mode records no activity");
@@ -101,10 +121,8 @@ impl Plan {
         cause: WithdrawCause,
         pending: &mut Vec<&'a [ItemId]>,
     ) -> Result<(), Error> {
-        let activities = batch.iter().map(|id| self.case(*id)).collect();
-        let request =
-            v1::CloseActivityRequest { activities, cause: wire(cause), ..Default::default() };
-        let Some(answer) = self.send(node, &request, batch, pending).await? else { return Ok(()) };
+        let request = self.close_request(batch, cause);
+        let Some(answer) = self.send(node, request, batch, pending).await? else { return Ok(()) };
         self.changes.closed += u64::from(answer.closed);
         for id in answer.unknown.iter().filter_map(|index| batch.get(*index as usize)) {
             self.set(*id, RowOutcome::Skipped, &format!("{NO_MATCH}, or was closed before"));
@@ -113,14 +131,14 @@ impl Plan {
     }
 
     /// Sends a batch. One that is refused for an invalid row is halved until that row is alone.
-    async fn send<'a, Q: Rpc>(
+    async fn send<'a, Q: BatchRequest>(
         &mut self,
         node: &Client,
-        request: &Q,
+        request: Q,
         batch: &'a [ItemId],
         pending: &mut Vec<&'a [ItemId]>,
     ) -> Result<Option<Q::Response>, Error> {
-        match node.call(request).await {
+        match self.input.send(node, request).await {
             Ok(answer) => return Ok(Some(answer)),
             Err(interlock_client::Error::Refused { refusal, .. })
                 if refusal.code == Code::InvalidArgument =>

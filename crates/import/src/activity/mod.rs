@@ -58,6 +58,9 @@ pub struct Plan {
     pub changes: Changes,
     /// How the announced measures change; `None` if the node cannot or may not tell.
     pub measures: Option<Measures>,
+    /// The import that this plan undoes, if the node knows it. Call `UndoImport` instead of applying the plan.
+    pub undoes: Option<u64>,
+    is_undo: bool,
     items: Items<Activity>,
     /// The items to send, in file order.
     selected: Vec<ItemId>,
@@ -139,6 +142,8 @@ impl Plan {
             measures,
             items,
             selected: Vec::new(),
+            undoes: None,
+            is_undo: false,
             repeats: 0,
             has_borrowers,
         })

@@ -1,8 +1,8 @@
 //! Plans the withdrawal of what an import recorded.
 //!
-//! The node stores no trace of an import, but each application or loan has the time of its record.
-//! An import sends its new rows in file order, and every call but the last fills one record. So the
-//! latest import is the latest record, and the full records that lead up to it.
+//! The node knows a file's imports by its digest. Those made with 0.2.0 left no trace, but they sent
+//! their new rows in file order, and every call but the last filled one record. So the latest of them
+//! is the latest record, and the full records that lead up to it.
 
 use std::collections::BTreeMap;
 
@@ -10,15 +10,15 @@ use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
 use interlock_record::{Span, Time, WithdrawCause};
 use interlock_wire::time;
-use interlock_wire::v1::ActivityState;
+use interlock_wire::v1::{self, ActivityState};
 
 use super::apply::NEW_PER_CALL;
 use super::preview::STAYS_ENDED;
 use super::{Book, Plan};
 use crate::items::ItemId;
-use crate::node::MAX_BATCH;
+use crate::node::{MAX_BATCH, if_supported};
 use crate::progress::Meter;
-use crate::{Error, OnProgress, RowOutcome, Stage};
+use crate::{Error, OnProgress, RowOutcome, Source, Stage};
 
 /// The longest pause between two calls of one import.
 const MAX_PAUSE: Span = Span::from_secs(60);
@@ -48,6 +48,10 @@ impl Book {
         }
         let mut plan = Plan::new(self, node).await?;
         plan.select();
+        let known =
+            if since.is_none() { latest_import(node, &plan.input.source).await? } else { None };
+        (plan.is_undo, plan.undoes) = (true, known.as_ref().map(|it| it.id));
+        let since = since.or_else(|| time(&known?.started?.at?).ok());
         if plan.skip_earlier_imports(node, since, progress).await? {
             let mut selected = std::mem::take(&mut plan.selected);
             selected.retain(|id| plan.fate(*id) == RowOutcome::Applied);
@@ -108,6 +112,22 @@ impl Plan {
         }
         Ok(true)
     }
+}
+
+/// The latest import of a file that has added something.
+async fn latest_import(node: &Client, source: &Source) -> Result<Option<v1::Import>, Error> {
+    let mut pages =
+        node.pages(v1::ListImportsRequest { file_digest: source.digest()?, ..Default::default() });
+    let is_activity =
+        |it: &v1::Import| it.file.as_ref().is_some_and(|it| it.kind() == v1::ImportKind::Activity);
+    while let Some(page) = if_supported(pages.next().await)?.flatten() {
+        if let Some(import) =
+            page.imports.into_iter().find(|it| is_activity(it) && it.applied > it.irreversible)
+        {
+            return Ok(Some(import));
+        }
+    }
+    Ok(None)
 }
 
 fn start_of_latest_import(records: &BTreeMap<Time, Recorded>) -> Option<Time> {

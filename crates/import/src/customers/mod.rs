@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
+use interlock_wire::imports::ItemTree;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -14,6 +15,7 @@ use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
 use crate::progress::Meter;
+use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
 
 /// The page size when reading the registered customers.
@@ -166,20 +168,25 @@ impl Plan {
     /// Adds and changes the customers, and then removes the others.
     ///
     /// # Errors
-    /// [`Error::Node`].
+    /// [`Error::ApprovalPending`] or [`Error::Node`].
     pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
+        if !self.is_empty() {
+            let Changes { added, changed, removed, .. } = self.changes;
+            let items = self.item_tree();
+            let plan = v1::ImportFile {
+                changes: (added + changed + removed).into(),
+                correction: self.is_correction,
+                ..Default::default()
+            };
+            self.input.start(node, items, plan, self.measures.as_ref()).await?;
+        }
         self.changes = Changes { not_removed: self.changes.not_removed, ..Changes::default() };
         let (customers, removals) =
             (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
         for batch in customers.chunks(MAX_BATCH) {
-            let request = v1::AddCustomersRequest {
-                customers: self.batch(batch),
-                partial: true,
-                correction: self.is_correction,
-            };
-            let answer = node.call(&request).await?;
+            let answer = self.input.send(node, self.request(batch)).await?;
             if answer.added + answer.changed == 0 {
                 for id in batch {
                     self.set(*id, RowOutcome::Unchanged, "");
@@ -189,9 +196,38 @@ impl Plan {
             meter.advance(batch.len());
         }
         if !self.withholds(removals.len()) {
-            self.changes.removed = remove(node, &removals).await?;
+            for request in removal_requests(&removals) {
+                self.changes.removed += self.input.send(node, request).await?.removed;
+            }
         }
-        Ok(())
+        self.input.close(node).await
+    }
+
+    /// The id of the import of exactly these rows that waits for approval. It shows an approver that
+    /// the request is for the file in front of them.
+    ///
+    /// # Errors
+    /// [`Error::Node`].
+    pub async fn find_pending(&self, node: &Client) -> Result<PendingImport, Error> {
+        find_pending(node, || self.item_tree()).await
+    }
+
+    fn item_tree(&self) -> ItemTree {
+        let additions =
+            self.customers.chunks(MAX_BATCH).map(|batch| self.request(batch).into_batch());
+        item_tree(
+            additions.chain(
+                removal_requests(&self.removals).map(v1::RemoveCustomersRequest::into_batch),
+            ),
+        )
+    }
+
+    fn request(&self, batch: &[ItemId]) -> v1::AddCustomersRequest {
+        v1::AddCustomersRequest {
+            customers: self.batch(batch),
+            partial: true,
+            correction: self.is_correction,
+        }
     }
 
     async fn plan_removals(&mut self, node: &Client, at_most: Option<usize>) -> Result<(), Error> {
@@ -307,9 +343,14 @@ impl Plan {
 /// When a call fails.
 pub async fn remove(node: &Client, references: &[String]) -> Result<u32, interlock_client::Error> {
     let mut removed = 0;
-    for batch in references.chunks(MAX_BATCH) {
-        removed +=
-            node.call(&v1::RemoveCustomersRequest { references: batch.to_vec() }).await?.removed;
+    for request in removal_requests(references) {
+        removed += node.call(&request).await?.removed;
     }
     Ok(removed)
+}
+
+fn removal_requests(references: &[String]) -> impl Iterator<Item = v1::RemoveCustomersRequest> {
+    references
+        .chunks(MAX_BATCH)
+        .map(|batch| v1::RemoveCustomersRequest { references: batch.to_vec() })
 }

@@ -1,15 +1,18 @@
 //! Sends a plan's reports as far as the quota allows.
 
+use interlock_client::term::wire;
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::Time;
-use interlock_wire::time;
+use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
+use interlock_wire::{time, timestamp};
 
 use super::plan::{code, history_waits};
 use super::{Plan, Queued, Quota, Remaining, Turn};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
+use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
 use crate::status::DAY;
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
@@ -24,13 +27,24 @@ impl Plan {
     /// [`Self::remaining`] is set, call this again later, or import the same file again.
     ///
     /// # Errors
-    /// [`Error::Node`].
+    /// [`Error::ApprovalPending`] or [`Error::Node`].
     pub async fn apply(
         &mut self,
         node: &Client,
         now: Time,
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
+        if self.input.session.is_none() && !self.queue.is_empty() {
+            let plan = v1::ImportFile {
+                changes: self.queue.len() as u64,
+                as_of: Some(timestamp(self.options.as_of)),
+                applied_measure: self.options.applied_measure.map(wire),
+                correction: self.options.correction,
+                backfill: self.options.backfill,
+                ..Default::default()
+            };
+            self.input.start(node, self.item_tree(), plan, self.measures.as_ref()).await?;
+        }
         if let Some(first) = self.queue.first() {
             // Other flags may have been raised, or have left the window, since the last answer.
             let answer = node.call(&PreviewLoans(self.request([first.id].into_iter()))).await?;
@@ -87,7 +101,24 @@ impl Plan {
         self.queue.append(&mut postponed);
         self.queue.sort_unstable();
         self.defer(0, now, room_at);
-        result
+        if result.is_ok() && self.queue.is_empty() { self.input.close(node).await } else { result }
+    }
+
+    /// The id of the import of exactly these rows that waits for approval. It shows an approver that
+    /// the request is for the file in front of them.
+    ///
+    /// # Errors
+    /// [`Error::Node`].
+    pub async fn find_pending(&self, node: &Client) -> Result<PendingImport, Error> {
+        find_pending(node, || self.item_tree()).await
+    }
+
+    /// Includes the unchanged loans, so that an interrupted import has the same items when it continues.
+    fn item_tree(&self) -> ItemTree {
+        let loans = self.items.groups().map(|group| group[0]);
+        let accepted =
+            loans.filter(|id| self.input.rows.fate(self.items.get(*id).row) != RowOutcome::Refused);
+        item_tree(accepted.map(|id| self.request([id].into_iter()).into_batch()))
     }
 
     async fn send(
@@ -99,9 +130,10 @@ impl Plan {
             over_quota: v1::OverQuota::Refuse.into(),
             ..self.request(ids)
         };
-        let answer = node.call(&request).await?;
+        let count = request.loans.len() + request.backfill.len();
+        let answer = self.input.send(node, request).await?;
         self.update_quota(&answer);
-        Ok(one_each(answer.outcomes, request.loans.len() + request.backfill.len())?)
+        Ok(one_each(answer.outcomes, count)?)
     }
 
     pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {

@@ -65,6 +65,11 @@ impl Caller {
         self.token().map(|token| token.shown.name.as_str())
     }
 
+    /// The person to whom the token belongs.
+    pub(crate) fn person(&self) -> Option<&str> {
+        self.token().map(|token| token.shown.person.as_str()).filter(|name| !name.is_empty())
+    }
+
     /// Whether the caller may see decisions on borrowers.
     pub(crate) fn may_look_up(&self) -> bool {
         self.has_any(&[Role::Lookup, Role::Review])

@@ -74,7 +74,7 @@ fn request_for(input: Input) -> Option<SubmitRequest> {
         Input::LookedUp(subject) => Submitted::LookedUp(subject.0.to_vec()),
         Input::Audit { person, act: BACKUP_ACT, detail, .. } => {
             let (account, uid) = (person.by().to_owned(), person.uid());
-            Submitted::BackupStarted(BackupStarted { account, uid, detail })
+            Submitted::BackupStarted(BackupStarted { account, uid, detail: detail.text })
         }
         Input::BackedUp { backup, records } => {
             Submitted::BackupMade(BackupMade { sha256: backup.0.to_vec(), records })
@@ -90,7 +90,7 @@ pub(crate) fn submitted_input(request: SubmitRequest) -> Option<Input> {
         Submitted::LookedUp(subject) => Input::LookedUp(SubjectTag::from_slice(&subject)?),
         Submitted::BackupStarted(BackupStarted { account, uid, detail }) => {
             let person = Actor::account(account, uid);
-            Input::Audit { person, act: BACKUP_ACT, subject: None, detail }
+            Input::Audit { person, act: BACKUP_ACT, subject: None, detail: detail.into() }
         }
         Submitted::BackupMade(BackupMade { sha256, records }) => {
             Input::BackedUp { backup: Digest::from_slice(&sha256)?, records }

@@ -10,7 +10,7 @@ use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Request, Response};
 use interlock_wire::methods::{Method, Placement};
-use interlock_wire::{ErrorReason, WARNING_HEADER};
+use interlock_wire::{ErrorReason, REASON_HEADER, WARNING_HEADER};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
 use tonic::Status;
@@ -66,13 +66,16 @@ impl Buffered {
         Request::from_parts(self.head.clone(), Body::new(Full::new(self.body.clone())))
     }
 
-    /// The request for another node: who the caller is, and none of its own headers.
+    /// The request for another node: who the caller is and their reason, but no other header.
     fn forwarded(&self, caller: &Caller) -> Request<Body> {
         let mut request = Request::new(Body::new(Full::new(self.body.clone())));
         (*request.method_mut(), *request.uri_mut()) = (hyper::Method::POST, self.head.uri.clone());
         let headers = request.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
         headers.insert(TE, HeaderValue::from_static("trailers"));
+        if let Some(reason) = self.head.headers.get(REASON_HEADER) {
+            headers.insert(REASON_HEADER, reason.clone());
+        }
         caller.forward(SystemUser::of(&self.head.extensions), headers);
         request
     }

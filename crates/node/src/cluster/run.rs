@@ -260,6 +260,9 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         settings.brake.is_some(),
     ];
     hash.update(switches.map(u8::from));
+    if settings.strict_four_eyes {
+        hash.update("strict_four_eyes");
+    }
     if let Some(amount) = config.loans.min_overdue_amount {
         hash.update(format!("min_overdue_amount={amount}"));
     }

@@ -9,12 +9,15 @@ use interlock_engine::local::{BrakeSettings, LocalSettings, Mode, Overlay};
 use interlock_record::{Measure, Reason, Span};
 use serde::Deserialize;
 
+use crate::access::Access;
+
 /// The most customers of a brake's window: they are counted in memory.
 const MAX_BRAKE_CUSTOMERS: u32 = 100_000;
 
 /// What is this member's own: it changes what this node applies, and nothing anywhere else.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct LocalConfig {
     /// The member's own overlay of the policy.
     pub overlay: Option<PathBuf>,
@@ -26,6 +29,8 @@ pub struct LocalConfig {
     pub require_notice: bool,
     /// Whether overrides and exemptions wait for approval by a second token.
     pub four_eyes: bool,
+    /// Whether every write by a person does, if it can impose or lift FREEZE or more.
+    pub strict_four_eyes: bool,
     /// The greatest measure for the customers of a group.
     pub groups: BTreeMap<String, Measure>,
 }
@@ -57,6 +62,23 @@ impl BrakeConfig {
 }
 
 impl LocalConfig {
+    /// Checks that the node can tell people from backends, if `strict_four_eyes` requires that.
+    pub(crate) fn check_tokens(&self, access: &Access) -> anyhow::Result<()> {
+        if !self.strict_four_eyes {
+            return Ok(());
+        }
+        let tokens =
+            access.tokens().context("local.strict_four_eyes: expected api.tokens as well")?.list();
+        let unmarked = tokens.into_iter().filter(|it| !it.backend && it.person.is_empty());
+        let names: Vec<_> = unmarked.map(|it| it.name).collect();
+        ensure!(
+            names.is_empty(),
+            "local.strict_four_eyes: these tokens are marked neither as a backend's nor as a person's: {}. Start the node without the setting, and run `interlock token mark` for each",
+            names.join(", ")
+        );
+        Ok(())
+    }
+
     /// What it comes to, the overlay read.
     pub(super) fn settings(&self) -> anyhow::Result<LocalSettings> {
         let overlay = match &self.overlay {
@@ -73,7 +95,8 @@ impl LocalConfig {
             mode: if self.simulated { Mode::Simulated } else { Mode::Real },
             simulated_reasons: self.simulated_reasons.iter().copied().collect(),
             groups: self.groups.clone(),
-            four_eyes: self.four_eyes,
+            four_eyes: self.four_eyes || self.strict_four_eyes,
+            strict_four_eyes: self.strict_four_eyes,
             ..LocalSettings::default()
         })
     }

@@ -80,8 +80,11 @@ impl Config {
         note(with, self.check_keyholder(charters.as_ref()));
         note(Requirement::Pepper, self.check_peppers(charters.as_ref()));
         note(Requirement::Certificate, self.check_certificate());
-        note(Requirement::Tokens, Access::open(self.tokens_file()).map(drop));
         note(Requirement::Settings, self.sso.as_ref().map(Sso::new).transpose().map(drop));
+        note(
+            Requirement::Tokens,
+            Access::open(self.tokens_file()).and_then(|it| self.local.check_tokens(&it)),
+        );
         note(Requirement::Settings, self.placeholders().map(drop));
         note(Requirement::Settings, self.local.settings().map(drop));
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose();

@@ -163,13 +163,16 @@ impl LeaderScrape {
 
     /// What somebody has to do by hand.
     fn people(&self, to: &mut MetricsBuilder) {
-        let ReviewBacklog { waiting, oldest, disputes, deadline, approvals } = self.backlog;
+        let ReviewBacklog { waiting, oldest, disputes, deadline, approvals, dispute_timeout } =
+            self.backlog;
         let help = "People whose measure awaits approval, including braked ones, up to 10,000";
         to.gauge("review_waiting", help, whole(waiting));
         let help = "When the oldest pending approval was queued; absent if none";
         to.moment("review_oldest_timestamp_seconds", help, oldest);
-        let help = "Overrides, exemptions and lifts that wait for a second person";
+        let help = "Requests that wait for a second person";
         to.gauge("approvals_pending", help, whole(approvals));
+        let help = "When the first unapproved dispute takes effect by itself; absent if none";
+        to.moment("approval_timeout_timestamp_seconds", help, dispute_timeout);
         let help = "Disputes that this member must answer, without moot ones, counted up to 10,000";
         to.gauge("disputes_to_answer", help, whole(disputes));
         to.moment(

@@ -1,6 +1,6 @@
 //! What waits for this member's people: measures to confirm, and disputes to answer.
 
-use interlock_engine::ledger::rows::ApprovalRow;
+use interlock_engine::ledger::rows::{ApprovalRow, PendingChangeRow};
 use interlock_engine::ledger::{DisputeOf, LedgerError};
 use interlock_record::Time;
 
@@ -20,8 +20,10 @@ pub(super) struct ReviewBacklog {
     pub disputes: usize,
     /// The first deadline among them.
     pub deadline: Option<Time>,
-    /// How many manual actions wait for a second person.
+    /// How many requests wait for a second person.
     pub approvals: usize,
+    /// When the first dispute among them takes effect without one.
+    pub dispute_timeout: Option<Time>,
 }
 
 impl ReviewBacklog {
@@ -29,12 +31,15 @@ impl ReviewBacklog {
     pub(super) fn read(context: &ReadContext, now: Time) -> Result<Self, LedgerError> {
         let measures = context.waiting_measures(MAX_BACKLOG_COUNTED)?;
         let disputes = context.waiting_disputes(DisputeOf::Own, MAX_BACKLOG_COUNTED)?;
+        let changes = PendingChangeRow::pending(&context.store, now)?;
+        let timeouts = changes.iter().filter(|it| it.is_dispute).map(|it| it.due_at);
         Ok(Self {
             waiting: measures.count,
             oldest: measures.first,
             disputes: disputes.count,
             deadline: disputes.first,
-            approvals: ApprovalRow::pending(&context.store, now)?.len(),
+            approvals: ApprovalRow::pending(&context.store, now)?.len() + changes.len(),
+            dispute_timeout: timeouts.min().and_then(Time::from_micros),
         })
     }
 }

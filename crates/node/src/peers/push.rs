@@ -316,6 +316,7 @@ impl PeerEffects {
             | Effect::Previewed { .. }
             | Effect::BrakeAnswered { .. }
             | Effect::LoansReported { .. }
+            | Effect::Changed { .. }
             | Effect::CustomersChanged { .. }
             | Effect::Destroy(_) => {}
         }

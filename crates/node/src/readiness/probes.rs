@@ -15,10 +15,11 @@ use super::Verdict;
 use crate::system::shutdown::Shutdown;
 
 /// The services that answer about borrowers. Their health follows `/readyz`.
-pub(crate) const BORROWER_SERVICES: [&str; 9] = [
+pub(crate) const BORROWER_SERVICES: [&str; 10] = [
     "interlock.v1.Platform",
     "interlock.v1.Customers",
     "interlock.v1.Activities",
+    "interlock.v1.Imports",
     "interlock.v1.Loans",
     "interlock.v1.Review",
     "interlock.v1.Approvals",

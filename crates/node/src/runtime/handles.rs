@@ -11,6 +11,7 @@ use interlock_wire::v1::backup_server::BackupServer;
 use interlock_wire::v1::casework_server::CaseworkServer;
 use interlock_wire::v1::customers_server::CustomersServer;
 use interlock_wire::v1::governance_server::GovernanceServer;
+use interlock_wire::v1::imports_server::ImportsServer;
 use interlock_wire::v1::loans_server::LoansServer;
 use interlock_wire::v1::operator_server::OperatorServer;
 use interlock_wire::v1::platform_server::PlatformServer;
@@ -28,9 +29,9 @@ use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::services::{
     AccessService, ActivitiesService, ApprovalsService, BackupService, CaseworkService,
-    CustomersService, GovernanceService, LoansService, OperatorService, PlatformService,
-    ProofService, ReadContext, ReadState, ReportsService, ReviewService, SteppingService,
-    WriteContext,
+    CustomersService, GovernanceService, ImportsService, LoansService, OperatorService,
+    PlatformService, ProofService, ReadContext, ReadState, ReportsService, ReviewService,
+    SteppingService, WriteContext,
 };
 use crate::system::shutdown::Shutdown;
 use crate::writer::{WriterHandle, WriterSide, WriterView};
@@ -72,6 +73,8 @@ impl NodeHandles {
         let (read, write) = (|| self.read.clone(), || self.write_context());
         let Self { needs_notice, restrict_lender_names, .. } = *self;
         let (summaries, content_keys) = (Arc::default(), self.content_keys.clone());
+        let min_overdue_amount = self.loans.min_overdue_amount;
+        let loans = LoansService { read: read(), write: write(), needs_notice, min_overdue_amount };
         let mut routes = Routes::builder();
         if let Some(clock) = self.read.clock.stepped() {
             let (writer, has_standbys) = (self.read.writer.clone(), self.cluster.is_some());
@@ -99,12 +102,8 @@ impl NodeHandles {
             }))
             .add_service(CustomersServer::new(CustomersService { read: read(), write: write() }))
             .add_service(GovernanceServer::new(GovernanceService { read: read(), write: write() }))
-            .add_service(LoansServer::new(LoansService {
-                read: read(),
-                write: write(),
-                needs_notice,
-                min_overdue_amount: self.loans.min_overdue_amount,
-            }))
+            .add_service(ImportsServer::new(ImportsService(loans.clone())))
+            .add_service(LoansServer::new(loans))
             .add_service(ProofServer::new(ProofService {
                 read: read(),
                 write: write(),

@@ -145,6 +145,7 @@ impl Node {
             tasks.spawn(sso.clone().reload_keys(shutdown.clone()));
         }
         let access = Access::open(config.tokens_file())?.with_sso(sso);
+        config.local.check_tokens(&access)?;
         let read = ReadState {
             readiness: Readiness::new(
                 *feed,

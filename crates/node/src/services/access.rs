@@ -103,6 +103,10 @@ impl AccessApi for AccessService {
             violations.add("roles", "expected known roles: this node may be older than its caller");
         }
         let holder = holder(request.backend, &request.person, &mut violations);
+        if self.write.settings.strict_four_eyes && matches!(holder, Holder::Unmarked) {
+            violations
+                .add("person", "expected either backend or person, because strict_four_eyes is on");
+        }
         let now = self.write.clock.now();
         let expires_at = match &request.expires_at {
             None => Some(None),

@@ -1,12 +1,15 @@
 //! The service for manual actions that wait for a second person. The engine decides which ones do.
 
+mod changes;
+
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::ApprovalRow;
+use interlock_engine::ledger::rows::{ApprovalRow, PendingChangeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
-use interlock_engine::local::{ActTarget, ActionError, IdentifierTags, TagRows};
+use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
 use interlock_engine::replica::{ActRequest, Action};
 use interlock_record::{SubjectTag, Time};
+use interlock_wire::methods::Method;
 use interlock_wire::v1::approvals_server::Approvals;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
@@ -19,6 +22,25 @@ use super::{
     responses,
 };
 use crate::access::Caller;
+
+/// How many items of a change a list shows.
+const ITEMS_LISTED: usize = 10;
+
+/// A request for approval.
+enum Request {
+    /// An exemption or an override.
+    Action(ApprovalRow),
+    Change(PendingChangeRow),
+}
+
+impl Request {
+    const fn id(&self) -> u64 {
+        match self {
+            Self::Action(row) => row.id(),
+            Self::Change(row) => row.id,
+        }
+    }
+}
 
 /// The `Approvals` service.
 #[derive(Clone)]
@@ -50,21 +72,28 @@ impl Approvals for ApprovalsService {
         let after = violations.finish(after)?;
         let (this, id) = (self.clone(), request.id);
         let listed = read_store(move || {
-            let mut rows = ApprovalRow::pending(&this.store, this.now())?;
+            let mut rows = this.requests()?;
             let total = rows.len() as u64;
             rows.retain(|row| row.id() > after && (id == 0 || row.id() == id));
             if let Some(borrower) = &borrower {
                 this.retain_person(&mut rows, borrower)?;
             }
             let next_page = (rows.len() > limit).then(|| rows[limit - 1].id().to_string());
-            let approvals = rows.iter().take(limit).map(|row| this.approval(row, caller.name()));
+            let items = if id == 0 { ITEMS_LISTED } else { usize::MAX };
+            let approvals = rows.iter().take(limit).map(|row| this.request(row, &caller, items));
             Ok(v1::ListApprovalsResponse {
                 approvals: approvals.collect::<Result<_, _>>()?,
                 next_page: next_page.unwrap_or_default(),
                 total,
             })
         });
-        Ok(Response::new(listed.await?))
+        let mut listed = listed.await?;
+        if let Some(change) =
+            listed.approvals.iter_mut().find(|it| it.id == id).and_then(|it| it.change.as_mut())
+        {
+            change.recall = self.pending_recall(id).await?;
+        }
+        Ok(Response::new(listed))
     }
 
     async fn approve(&self, call: Call<v1::ApproveRequest>) -> Reply<v1::ActResponse> {
@@ -91,6 +120,9 @@ impl ApprovalsService {
         requests::idempotency_key(&request.idempotency_key, &mut violations);
         let person = person::required(&request.by, &request.why, origin, &mut violations);
         let person = violations.finish(person)?;
+        if origin.method == Method::Approve && self.signs(request.id).await? {
+            self.write.check_can_sign()?;
+        }
         let borrower = self.borrower_of_approval(request.id).await?;
         let (action, key) = (action(request.id), std::mem::take(&mut request.idempotency_key));
         let request = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
@@ -110,52 +142,101 @@ impl ReadContext {
         self.settings.four_eyes
     }
 
-    /// The pending requests on a person, as the holder of `token` sees them. Blocks.
+    /// The pending requests on a person, as the caller sees them. Blocks.
     pub(super) fn approvals_of(
         &self,
         borrower: &Borrower,
-        token: Option<&str>,
+        caller: &Caller,
     ) -> Result<Vec<v1::Approval>, LedgerError> {
-        let mut rows = ApprovalRow::pending(&self.store, self.now())?;
+        let mut rows = self.requests()?;
         self.retain_person(&mut rows, borrower)?;
-        rows.iter().map(|row| self.approval(row, token)).collect()
+        // The items of a change may be about other people.
+        rows.iter().map(|row| self.request(row, caller, 0)).collect()
     }
 
-    /// The person whom a request is about. For a closed one, whose answer may be retried, only the
-    /// audit log knows.
-    pub(super) async fn borrower_of_approval(&self, id: u64) -> Result<Borrower, Status> {
+    /// The person whom a request is about, or the first of several. For a closed one, whose answer may
+    /// be retried, only the audit log knows.
+    pub(super) async fn borrower_of_approval(&self, id: u64) -> Result<Option<Borrower>, Status> {
         let this = self.clone();
         if let Some(row) =
             read_store(move || ApprovalRow::find(&this.store, id, this.now())).await?
         {
-            return self.affected_by(&row.act(), borrower_of(&row)).await;
+            return self.affected_by(&row.act(), borrower_of(&row)).await.map(Some);
         }
-        let (store, key) = (self.store.clone(), number_key(id));
-        let entry = read_store(move || {
-            Ok(store.get(Column::Audit, &key)?.map(|it| audit_entry(&key, &it)))
-        });
-        let subject = entry.await?.and_then(|entry| SubjectTag::from_slice(&entry.subject));
-        subject
-            .map(Borrower::of_tag)
-            .ok_or_else(|| responses::act_refused(&ActionError::NotPending(id)))
+        let this = self.clone();
+        read_store(move || match PendingChangeRow::find(&this.store, id, this.now())? {
+            Some(row) => this.first_borrower(&row),
+            None => {
+                Ok(SubjectTag::from_slice(&this.audit_entry(id)?.subject).map(Borrower::of_tag))
+            }
+        })
+        .await
+    }
+
+    /// The audit entry with this number, or an empty one. Blocks.
+    pub(super) fn audit_entry(&self, number: u64) -> Result<v1::AuditEntry, LedgerError> {
+        let key = number_key(number);
+        Ok(self
+            .store
+            .get(Column::Audit, &key)?
+            .map(|it| audit_entry(&key, &it))
+            .unwrap_or_default())
+    }
+
+    /// Whether approving a request signs statements.
+    async fn signs(&self, id: u64) -> Result<bool, Status> {
+        let this = self.clone();
+        let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
+        Ok(row.is_some_and(|it| !it.change.drafts.is_empty() || !it.change.reports.is_empty()))
+    }
+
+    /// All pending requests, the oldest first.
+    fn requests(&self) -> Result<Vec<Request>, LedgerError> {
+        let actions =
+            ApprovalRow::pending(&self.store, self.now())?.into_iter().map(Request::Action);
+        let changes =
+            PendingChangeRow::pending(&self.store, self.now())?.into_iter().map(Request::Change);
+        let mut rows: Vec<_> = actions.chain(changes).collect();
+        rows.sort_by_key(Request::id);
+        Ok(rows)
     }
 
     fn retain_person(
         &self,
-        rows: &mut Vec<ApprovalRow>,
+        rows: &mut Vec<Request>,
         borrower: &Borrower,
     ) -> Result<(), LedgerError> {
         let tags = self.profile(borrower)?.subjects();
-        rows.retain(|row| row.subjects().any(|tag| tags.contains(&tag)));
+        rows.retain(|row| match row {
+            Request::Action(row) => row.subjects().any(|tag| tags.contains(&tag)),
+            Request::Change(row) => row.subjects().any(|tag| tags.contains(&tag)),
+        });
         Ok(())
     }
 
-    fn approval(
+    fn request(
         &self,
-        row: &ApprovalRow,
-        token: Option<&str>,
+        request: &Request,
+        caller: &Caller,
+        items: usize,
     ) -> Result<v1::Approval, LedgerError> {
-        let borrower = borrower_of(row);
+        let entry = self.audit_entry(request.id())?;
+        let approval = match request {
+            Request::Action(row) => self.approval(row, caller.name())?,
+            Request::Change(row) => self.pending_change(row, items)?,
+        };
+        Ok(v1::Approval {
+            own: approval.own || caller.person() == Some(&entry.person),
+            id: entry.number,
+            requested_by: if entry.person.is_empty() { entry.by } else { entry.person },
+            why: entry.why,
+            requested_at: entry.at,
+            ..approval
+        })
+    }
+
+    /// An approval with only the fields that name a borrower.
+    fn approval_for(&self, borrower: Borrower) -> Result<v1::Approval, LedgerError> {
         let profile = self.profile(&borrower)?;
         let mut customers: BTreeSet<&String> = profile.customers.keys().collect();
         if customers.is_empty() {
@@ -174,20 +255,24 @@ impl ReadContext {
                 customer: String::new(),
             },
         };
+        let customers = customers.into_iter().cloned().collect();
+        Ok(v1::Approval { borrower: Some(named), customers, ..Default::default() })
+    }
+
+    fn approval(
+        &self,
+        row: &ApprovalRow,
+        token: Option<&str>,
+    ) -> Result<v1::Approval, LedgerError> {
         let kind = if row.is_override { v1::ActKind::Override } else { v1::ActKind::Exemption };
         Ok(v1::Approval {
-            id: row.id(),
             kind: kind.into(),
             lift: row.is_lift,
             measure: responses::measure_number(row.terms.measure()),
             until: row.terms.ends_at().map(timestamp),
-            borrower: Some(named),
-            requested_by: row.terms.by.clone(),
-            why: row.terms.why.clone(),
-            requested_at: Time::from_micros(row.terms.at).map(timestamp),
             expires_at: Time::from_micros(row.expires_at).map(timestamp),
             own: token == Some(row.token.as_str()),
-            customers: customers.into_iter().cloned().collect(),
+            ..self.approval_for(borrower_of(row))?
         })
     }
 }

@@ -65,7 +65,12 @@ impl Customers for CustomersService {
             CustomersChanged::default()
         } else {
             let (kind, person) = (kind(request.correction), origin.account());
-            self.write.submit(&origin, CustomersChange::Add { customers, kind, person }).await?
+            self.write
+                .submit(
+                    &origin.without(&answer.refused),
+                    CustomersChange::Add { customers, kind, person },
+                )
+                .await?
         };
         let CustomersChanged { added, changed, unchanged, warnings, .. } = changed;
         let warnings = warnings.into_iter().map(|(at, it)| warning(indexes[at], it)).collect();
@@ -105,7 +110,7 @@ impl Customers for CustomersService {
             violations.add("references", message);
         }
         violations.finish(Some(()))?;
-        let change = CustomersChange::Remove(references);
+        let change = CustomersChange::Remove(references, origin.account());
         let changed = self.write.submit(&origin, change).await?;
         Ok(Response::new(v1::RemoveCustomersResponse { removed: changed.removed }))
     }

@@ -6,7 +6,8 @@ mod report;
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{DatedState, LoanRow, measure};
+use interlock_engine::ledger::rows::{LoanRow, LoanState, measure};
+use interlock_engine::local::Actor;
 use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
@@ -114,16 +115,18 @@ impl LoansService {
                 Err(status) => invalid.push((index, InvalidItem(status))),
             }
         }
+        let author = match action {
+            Action::Report(origin) => origin.account(),
+            Action::Preview => Actor::node(),
+        };
         let batch = LoanBatch {
-            reports,
             is_backfill,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
-            is_preview: false,
             ignores_quota: request.ignore_quota,
-            seed: random_seed()?,
+            ..LoanBatch::new(reports, random_seed()?, author)
         };
         let answer = match action {
-            Action::Report(origin) => self.write.submit(origin, batch).await?,
+            Action::Report(origin) => self.write.submit(&origin.without(&invalid), batch).await?,
             Action::Preview => self.write.preview_loans(batch).await?,
         };
         let LoansReported { outcomes, sequence } =
@@ -194,16 +197,7 @@ impl ReadContext {
     pub(super) fn loan_of_row(&self, row: &LoanRow) -> v1::Loan {
         let time = |micros| Time::from_micros(micros).map(timestamp);
         let retention = self.charters.now().limits_at(self.now()).retention;
-        let amount =
-            |amount: Option<u64>| amount.map(|it| Amount(it).to_string()).unwrap_or_default();
-        let history = row.history.iter().map(|DatedState { state, .. }| v1::LoanState {
-            as_of: time(state.as_of),
-            status: state.status,
-            days_overdue: state.days_overdue,
-            balance: amount(state.balance),
-            overdue_amount: amount(state.overdue_amount),
-            buyer: state.buyer.clone().unwrap_or_default(),
-        });
+        let history = row.history.iter().map(|it| loan_state(&it.state));
         let shown = row.shown();
         v1::Loan {
             history: history.collect(),
@@ -216,6 +210,18 @@ impl ReadContext {
             expires_at: Some(timestamp(row.expires_at(retention))),
             ..Default::default()
         }
+    }
+}
+
+pub(super) fn loan_state(state: &LoanState) -> v1::LoanState {
+    let amount = |amount: Option<u64>| amount.map(|it| Amount(it).to_string()).unwrap_or_default();
+    v1::LoanState {
+        as_of: Time::from_micros(state.as_of).map(timestamp),
+        status: state.status,
+        days_overdue: state.days_overdue,
+        balance: amount(state.balance),
+        overdue_amount: amount(state.overdue_amount),
+        buyer: state.buyer.clone().unwrap_or_default(),
     }
 }
 

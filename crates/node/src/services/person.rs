@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use interlock_engine::local::Actor;
-use interlock_wire::Violations;
+use interlock_engine::replica::Oversight;
 use interlock_wire::methods::{Method, MethodRequest};
 use interlock_wire::v1::Role;
+use interlock_wire::{ErrorReason, REASON_HEADER, Violations, refusal};
 use nix::unistd::User;
+use tonic::metadata::BinaryMetadataValue;
 use tonic::{Request, Status};
 
 use super::diagnostics::InvalidPerson;
@@ -21,7 +23,16 @@ pub(super) struct Origin {
     caller: Caller,
     /// The system user id, if the call came through the Unix socket.
     uid: Option<u32>,
+    /// The reason in the call's header.
+    reason: Option<String>,
+    import: Option<ImportId>,
+    /// Whether the handler has left out items of the request, because they are invalid.
+    has_invalid_items: bool,
 }
+
+/// Marks a call that `SendImportBatch` makes for an import, after checking its items.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct ImportId(pub u64);
 
 impl Origin {
     /// Whether the caller has a token with this role, or needs none because it is on the Unix socket.
@@ -37,12 +48,56 @@ impl Origin {
     /// The caller's token, or else its system user.
     pub(super) fn account(&self) -> Actor {
         let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));
-        Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid)
+        let account = Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid);
+        let reasoned = self.reason.as_ref().and_then(|why| account.clone().with_reason(why).ok());
+        self.attribute(reasoned.unwrap_or(account))
+    }
+
+    /// The person whom the node has authenticated.
+    pub(super) fn person(&self) -> Option<&str> {
+        self.caller.person()
+    }
+
+    pub(super) const fn is_import(&self) -> bool {
+        self.import.is_some()
+    }
+
+    /// Whether the call is audited even if it is routine: a person makes it, or it gives a reason.
+    pub(super) fn is_always_audited(&self) -> bool {
+        !self.is_import() && (self.person().is_some() || self.reason.is_some())
+    }
+
+    /// The origin of a write from which the handler has left out these invalid items.
+    pub(super) fn without<T>(&self, invalid: &[T]) -> Self {
+        Self { has_invalid_items: !invalid.is_empty(), ..self.clone() }
+    }
+
+    /// How `strict_four_eyes` treats this caller's writes.
+    ///
+    /// # Errors
+    /// When the caller may be a person or a backend.
+    pub(super) fn oversight(&self) -> Result<Oversight, Status> {
+        match (&self.caller, self.person()) {
+            (Caller::Owner, _) => Ok(Oversight::Bypass),
+            (_, Some(_)) if self.has_invalid_items => Ok(Oversight::Refusal),
+            (_, Some(_)) => Ok(Oversight::Approval),
+            (Caller::Token(token), None) if token.shown.backend => Ok(Oversight::None),
+            _ => Err(refusal(
+                ErrorReason::UnmarkedToken,
+                "strict_four_eyes is on, and this token is marked neither as a backend's nor as a person's",
+            )),
+        }
+    }
+
+    fn attribute(&self, mut actor: Actor) -> Actor {
+        actor.person = self.person().map(str::to_owned);
+        actor.import = self.import.map(|ImportId(id)| id);
+        actor
     }
 
     /// An audit entry in the name of the caller's account, about no borrower.
     pub(super) fn entry(&self, act: &'static str, detail: String) -> AuditEntry {
-        AuditEntry { person: self.account(), act, subject: None, detail }
+        AuditEntry { person: self.account(), act, subject: None, detail: detail.into() }
     }
 }
 
@@ -52,7 +107,19 @@ impl Origin {
 /// When the call has no authorised caller.
 pub(super) fn origin<T: MethodRequest>(call: &Request<T>) -> Result<Origin, Status> {
     let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
-    Ok(Origin { method: T::METHOD, caller: Caller::require()?, uid })
+    let (caller, import) = (Caller::require()?, call.extensions().get().copied());
+    let reason = call.metadata().get_bin(REASON_HEADER).map(reason).transpose()?;
+    Ok(Origin { method: T::METHOD, caller, uid, reason, import, has_invalid_items: false })
+}
+
+fn reason(header: &BinaryMetadataValue) -> Result<String, Status> {
+    let mut violations = Violations::default();
+    let text = header.to_bytes().ok().and_then(|bytes| String::from_utf8(bytes.into()).ok());
+    let text = violations.check(REASON_HEADER, text.ok_or("expected UTF-8 text in Base64"));
+    if let Some(Err((field, error))) = text.as_ref().map(|why| Actor::new("-", why, None)) {
+        violations.add_coded(field, &InvalidPerson { error, note: "" });
+    }
+    violations.finish(text)
 }
 
 /// Who asks and why; both are required.
@@ -68,7 +135,7 @@ pub(super) fn required(
         (Some(name), "") => (name.to_owned(), ""),
         (Some(name), by) => (format!("{name}: {by}"), " (the token's name stands before `by`)"),
     };
-    let person = Actor::new(&by, why, origin.uid);
+    let person = Actor::new(&by, why, origin.uid).map(|it| origin.attribute(it));
     person
         .map_err(|(field, error)| violations.add_coded(field, &InvalidPerson { error, note }))
         .ok()

@@ -6,7 +6,7 @@ mod explain;
 mod lookup;
 mod notice;
 mod own_flags;
-mod preview_recall;
+pub(super) mod preview_recall;
 pub(super) mod protect;
 mod stream_lookup;
 mod watch_customers;
@@ -311,7 +311,10 @@ impl PlatformService {
         let FlagStatements { statements, malformed } = flags;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
-        let answer = self.write.publish_drafts(origin, request, statements, None).await?;
+        let answer = self
+            .write
+            .publish_drafts(&origin.without(&malformed), request, statements, None)
+            .await?;
         Ok(answer.map(|answer| with_malformed(answer, malformed)))
     }
 }

@@ -52,9 +52,10 @@ impl CaseworkService {
         require_role_of(method(&action), &caller)?;
         let Write { request, drafts, borrower } =
             Box::pin(self.read_write(action, &origin)).await?;
-        let Preview { result, changes } = self.write.preview(request).await?;
+        let Preview { result, changes, is_guarded } = self.write.preview(request).await?;
         let after = self.with_store(self.store.with_changes(changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
+        response.needs_approval = is_guarded && caller.person().is_some();
         let mut then = now;
         let disputed = drafts.iter().find_map(|draft| match &draft.statement {
             Statement::Dispute(dispute) => Some(dispute.flag),
@@ -62,7 +63,7 @@ impl CaseworkService {
         });
         match result {
             PreviewResult::NeedsApproval => response.needs_approval = true,
-            PreviewResult::Act(done) => _ = done.map_err(|it| responses::act_refused(&it))?,
+            PreviewResult::Act(done) => _ = done.map_err(|it| responses::act_refused(&it, now))?,
             // There is no activity left to dispute, which is not an error.
             PreviewResult::Publish(_) if drafts.is_empty() => {}
             PreviewResult::Publish(published) => {
@@ -177,7 +178,7 @@ impl CaseworkService {
         let mut violations = Violations::default();
         let (_, read) = self.read_action(&mut request, &mut violations).await?;
         let (borrower, action) = violations.finish(read)?;
-        Ok(Write::manual(action, borrower, origin, origin.token_name()))
+        Ok(Write::manual(action, Some(borrower), origin, origin.token_name()))
     }
 
     fn signed_write(
@@ -264,13 +265,14 @@ impl ReadContext {
 }
 
 impl Write {
-    fn manual(action: Action, borrower: Borrower, origin: &Origin, token: Option<String>) -> Self {
+    fn manual(
+        action: Action,
+        borrower: Option<Borrower>,
+        origin: &Origin,
+        token: Option<String>,
+    ) -> Self {
         let request = ActRequest { action, person: origin.account(), token, request: None };
-        Self {
-            request: PreviewRequest::Act(Box::new(request)),
-            drafts: Vec::new(),
-            borrower: Some(borrower),
-        }
+        Self { request: PreviewRequest::Act(Box::new(request)), drafts: Vec::new(), borrower }
     }
 }
 

@@ -92,8 +92,12 @@ impl Proof for ProofService {
             return Err(refusal(ErrorReason::NamesLenders, why));
         }
         let detail = if names_lenders { "proof that names lenders" } else { "proof" };
-        let entry =
-            AuditEntry { person, act: "EXPORT", subject: Some(subject), detail: detail.into() };
+        let entry = AuditEntry {
+            person,
+            act: "EXPORT",
+            subject: Some(subject),
+            detail: detail.to_owned().into(),
+        };
         self.write.submit(&origin, Disclosure(entry)).await?;
         logged.answered(self.now(), once(apply));
         let chunks: Vec<_> = file

@@ -451,8 +451,12 @@ pub(super) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
 }
 
 /// The status for a person's act that was refused.
-pub(super) fn act_refused(refused: &ActionError) -> Status {
+pub(super) fn act_refused(refused: &ActionError, now: Time) -> Status {
     let reason = match refused {
+        ActionError::Publish(refused) => return publish_refused(refused, now),
+        ActionError::NotAPerson(_) => ErrorReason::NotAPerson,
+        ActionError::Incomplete => ErrorReason::ItemsRefused,
+        ActionError::Import(..) => ErrorReason::ImportRefused,
         ActionError::NotProposed { .. } => ErrorReason::NotProposed,
         ActionError::AnotherProposal { .. } => ErrorReason::AnotherProposal,
         ActionError::NothingToLift(_) | ActionError::HolderNotNamed(_) => {

@@ -119,7 +119,7 @@ impl Review for ReviewService {
             request: requests::idempotency(&self.peppers, origin.method.name(), key, &request),
         };
         let done = self.write.submit(&origin, answer).await?;
-        let done = done.map_err(|refused| responses::act_refused(&refused))?;
+        let done = done.map_err(|refused| responses::act_refused(&refused, self.now()))?;
         Ok(Response::new(v1::AnswerBrakeResponse {
             audit: done.audit,
             subjects: done.subjects,
@@ -186,7 +186,26 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         Err(_) => (Vec::new(), value.to_vec()),
     };
     let row = <AuditRow as Message>::decode(entry.as_slice()).unwrap_or_default();
+    let (facts, time) = (row.facts(), |micros| Time::from_micros(micros).map(timestamp));
     v1::AuditEntry {
+        person: row.person.unwrap_or_default(),
+        measure: facts
+            .measure
+            .map(|it| responses::measure_number(interlock_engine::ledger::rows::measure(it))),
+        until: facts.until.and_then(time),
+        ended_at: facts.ended_at.and_then(time),
+        approval: facts.approval.unwrap_or_default(),
+        statement: facts.statement,
+        import_id: facts.import.unwrap_or_default(),
+        file: facts.file.map(|it| v1::AuditedFile {
+            name: it.name,
+            digest: it.digest,
+            items: it.items,
+            changes: it.changes,
+            refused: it.refused,
+        }),
+        group: facts.group,
+        requested: facts.requested,
         number: number_of_key(key).unwrap_or_default(),
         at: (row.number > 0).then(|| Time::from_micros(row.at)).flatten().map(timestamp),
         by: row.by,

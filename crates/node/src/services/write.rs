@@ -1,14 +1,14 @@
 //! The one function through which the API writes: [`WriteContext::submit`]. A safeguard that belongs to
-//! every write goes there. Handlers have no other way to the writer, because only this file holds its handle.
+//! every write goes there. Handlers have no other way to the writer, because only this module holds its handle.
+
+mod changes;
 
 use std::sync::Arc;
 
 use interlock_engine::charter::SignedCharter;
-use interlock_engine::local::Actor;
-use interlock_engine::replica::{
-    ActRequest, CustomersChange, CustomersChanged, Input, LoanBatch, Preview, PreviewRequest,
-};
-use interlock_record::{Digest, SubjectTag};
+use interlock_engine::local::{Actor, AuditDetail};
+use interlock_engine::replica::{Input, LoanBatch, Oversight, Preview, PreviewRequest};
+use interlock_record::{Digest, SubjectTag, Time};
 use interlock_wire::methods::{Audit, Effect};
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;
@@ -21,10 +21,7 @@ use crate::peers::Links;
 use crate::readiness::check_charter;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::threads::run_blocking;
-use crate::writer::{
-    ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
-    PublishRequest, PublishResult, WriterHandle,
-};
+use crate::writer::{CharterResult, LoansResult, NotQueued, WriterHandle};
 
 /// Write access to the node. Cheap to clone.
 #[derive(Clone)]
@@ -37,7 +34,7 @@ pub(crate) struct WriteContext {
 deref_to_read_context!(WriteContext);
 
 /// What only a [`Write`] may use.
-pub(super) struct WriteHandles {
+struct WriteHandles {
     writer: WriterHandle,
     links: Arc<Links>,
     disk: DiskWatch,
@@ -51,7 +48,15 @@ pub(super) trait Write {
     fn class(&self) -> (Effect, Audit);
 
     /// Only [`WriteContext::submit`] can call this.
-    async fn run(self, node: &WriteHandles) -> Result<Self::Output, Status>;
+    async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status>;
+}
+
+/// One call's access to the writer.
+pub(super) struct Writing<'a> {
+    handles: &'a WriteHandles,
+    origin: &'a Origin,
+    oversight: Oversight,
+    now: Time,
 }
 
 /// An audit entry for a call that publishes no statement.
@@ -59,7 +64,7 @@ pub(super) struct AuditEntry {
     pub person: Actor,
     pub act: &'static str,
     pub subject: Option<SubjectTag>,
-    pub detail: String,
+    pub detail: AuditDetail,
 }
 
 /// The audit entry of an export, a report or a backup.
@@ -104,7 +109,9 @@ impl WriteContext {
             tracing::error!(?method, ?class, "a write contradicts the method table");
             return Err(Status::internal("this call may not write that: see the node's log"));
         }
-        write.run(&self.handles).await
+        let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
+        let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
+        write.run(&Writing { handles: &self.handles, origin, oversight, now: self.now() }).await
     }
 
     /// What a write would do. Nothing is committed.
@@ -141,7 +148,7 @@ macro_rules! writes {
                 (Effect::$effect, Audit::$audit)
             }
 
-            async fn run(self, $node: &WriteHandles) -> Result<$output, Status> {
+            async fn run(self, $node: &Writing<'_>) -> Result<$output, Status> {
                 let $write = self;
                 $body
             }
@@ -150,58 +157,24 @@ macro_rules! writes {
 }
 
 writes! {
-    LoanBatch: Write, Unaudited, |batch, node| -> LoansResult {
-        node.check_can_sign()?;
-        node.writer.report_loans(batch).await.map_err(not_queued)
-    }
-    SignedCharter: Write, Unaudited, |charter, node| -> CharterResult {
-        node.writer.apply_charter(charter).await.map_err(not_queued)
-    }
-    ActRequest: Write, Audited, |request, node| -> ActResult {
-        node.writer.act(request).await.map_err(not_queued)
-    }
-    BrakeAnswerRequest: Write, Audited, |answer, node| -> BrakeResult {
-        node.writer.answer_brake(answer).await.map_err(not_queued)
+    // A charter needs no second person: a quorum of members has signed it.
+    SignedCharter: Write, ByPeople, |charter, node| -> CharterResult {
+        if node.origin.is_always_audited() {
+            let entry = node.origin.entry("CHARTER_SUBMITTED", String::new());
+            commit(&node.handles.writer, entry.into()).await?;
+        }
+        node.handles.writer.apply_charter(charter).await.map_err(not_queued)
     }
     AuditedChange: Write, Audited, |change, node| -> () {
-        commit(&node.writer, change.0.into()).await?;
+        commit(&node.handles.writer, change.0.into()).await?;
         let Some(input) = change.1 else { return Ok(()) };
-        commit(&node.writer, input).await
+        commit(&node.handles.writer, input).await
     }
     Disclosure: Read, Audited, |disclosure, node| -> () {
-        commit(&node.writer, disclosure.0.into()).await
+        commit(&node.handles.writer, disclosure.0.into()).await
     }
     BackupMade: Read, Audited, |made, node| -> () {
-        commit(&node.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
-    }
-}
-
-impl Write for CustomersChange {
-    type Output = CustomersChanged;
-
-    fn class(&self) -> (Effect, Audit) {
-        let is_add = matches!(self, Self::Add { .. });
-        (Effect::Write, if is_add { Audit::Moves } else { Audit::Unaudited })
-    }
-
-    async fn run(self, node: &WriteHandles) -> Result<CustomersChanged, Status> {
-        if matches!(self, Self::Add { .. }) {
-            node.disk.check()?;
-        }
-        node.writer.change_customers(self).await.map_err(not_queued)
-    }
-}
-
-impl Write for PublishRequest {
-    type Output = PublishResult;
-
-    fn class(&self) -> (Effect, Audit) {
-        (Effect::Write, if self.person.is_some() { Audit::Audited } else { Audit::Unaudited })
-    }
-
-    async fn run(self, node: &WriteHandles) -> Result<PublishResult, Status> {
-        node.check_can_sign()?;
-        node.writer.publish(self).await.map_err(not_queued)
+        commit(&node.handles.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
     }
 }
 
@@ -216,8 +189,8 @@ where
         (Effect::Write, Audit::Audited)
     }
 
-    async fn run(self, node: &WriteHandles) -> Result<Self::Output, Status> {
-        let (Self(entry, change), writer) = (self, node.writer.clone());
+    async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status> {
+        let (Self(entry, change), writer) = (self, node.handles.writer.clone());
         // On its own task, so that the change is audited even if the caller disconnects in between.
         let task = tokio::spawn(async move {
             let result = run_blocking(change).await.map_err(|_| shutting_down())?;

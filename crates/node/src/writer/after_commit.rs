@@ -7,7 +7,10 @@ use interlock_engine::replica::{CustomersChanged, Effect, Preview};
 use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
-use super::{ActResult, BrakeResult, CharterResult, Freshness, LoansResult, PublishResult, Report};
+use super::{
+    ActResult, BrakeResult, ChangeResult, CharterResult, Freshness, LoansResult, PublishResult,
+    Report,
+};
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::peers::PeerEffects;
 use crate::storage::destroyer::PurgeHandle;
@@ -46,6 +49,7 @@ pub(super) enum Action {
     ReplyToBrakeAnswer(Option<oneshot::Sender<BrakeResult>>, BrakeResult),
     ReplyToCustomers(Option<oneshot::Sender<CustomersChanged>>, CustomersChanged),
     ReplyToLoans(Option<oneshot::Sender<LoansResult>>, LoansResult),
+    ReplyToChange(Option<oneshot::Sender<ChangeResult>>, ChangeResult),
     Run(Effect),
 }
 
@@ -72,6 +76,7 @@ impl EffectRunner {
                 Action::ReplyToBrakeAnswer(caller, result) => reply(caller, result),
                 Action::ReplyToCustomers(caller, result) => reply(caller, result),
                 Action::ReplyToLoans(caller, result) => reply(caller, result),
+                Action::ReplyToChange(caller, result) => reply(caller, result),
                 Action::Run(Effect::Destroy(_)) => {
                     if let Some(destructions) = &self.destructions {
                         destructions.wake();

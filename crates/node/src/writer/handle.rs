@@ -3,8 +3,9 @@
 use interlock_engine::charter::{BadCharter, SignedCharter};
 use interlock_engine::local::{ActionError, ActionOutcome, Actor};
 use interlock_engine::replica::{
-    ActRequest, BrakeAnswered, CustomersChange, CustomersChanged, IdempotencyKey, Input, LoanBatch,
-    LoansReported, Preview, PreviewRequest, PublishRefused, Published, SaltedDraft,
+    ActRequest, BrakeAnswered, Change, ChangeRequest, Changed, CustomersChange, CustomersChanged,
+    IdempotencyKey, Input, LoanBatch, LoansReported, Preview, PreviewRequest, PublishRefused,
+    Published, SaltedDraft,
 };
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
@@ -24,6 +25,9 @@ pub type ActResult = Result<ActionOutcome, ActionError>;
 /// The audit entry of a person's answer to the brake, or why it was refused.
 pub type BrakeResult = Result<BrakeAnswered, ActionError>;
 
+/// The answer to a change, or why it was refused or has to wait.
+pub type ChangeResult = Result<Changed, ActionError>;
+
 /// An entry of the writer's queue, with the channel for its reply.
 #[derive(Debug)]
 pub(super) enum Command {
@@ -38,6 +42,7 @@ pub(super) enum Command {
     AnswerBrake(BrakeAnswerRequest, oneshot::Sender<BrakeResult>),
     Customers(CustomersChange, oneshot::Sender<CustomersChanged>),
     Loans(LoanBatch, oneshot::Sender<LoansResult>),
+    Change(Box<ChangeRequest>, oneshot::Sender<ChangeResult>),
     Report(ReportCaller),
     Shutdown,
 }
@@ -49,8 +54,13 @@ impl Command {
             Self::Publish(request, _) => request.statements.len(),
             Self::Loans(batch, _) => batch.reports.len(),
             // Each writes some rows, as a statement does.
-            Self::Customers(CustomersChange::Add { customers, .. }, _) => customers.len(),
-            Self::Customers(CustomersChange::Remove(references), _) => references.len(),
+            Self::Customers(change, _) => change.count(),
+            Self::Change(request, _) => match &request.change {
+                Change::Statements { drafts, .. } => drafts.len(),
+                Change::Loans(batch) => batch.reports.len(),
+                Change::Customers(change) => change.count(),
+                _ => 0,
+            },
             Self::Submit(Input::Records { records, .. })
             | Self::Commit(Input::Records { records, .. }, _) => {
                 records.iter().map(|record| record.signed().body.len()).sum()
@@ -64,6 +74,9 @@ impl Command {
     fn is_by_person(&self) -> bool {
         match self {
             Self::Publish(request, _) => request.person.as_ref().is_some_and(Actor::gave_reason),
+            Self::Change(request, _) => {
+                request.author.gave_reason() && request.author.import.is_none()
+            }
             Self::ApplyCharter(..) | Self::Act(..) | Self::Preview(..) | Self::AnswerBrake(..) => {
                 true
             }
@@ -80,6 +93,7 @@ impl Command {
             Self::Act(_, caller) => caller.is_closed(),
             Self::Preview(_, caller) => caller.is_closed(),
             Self::AnswerBrake(_, caller) => caller.is_closed(),
+            Self::Change(_, caller) => caller.is_closed(),
             Self::Loans(_, caller) => caller.is_closed(),
             Self::Customers(_, caller) => caller.is_closed(),
             _ => false,
@@ -225,6 +239,14 @@ impl WriterHandle {
         change: CustomersChange,
     ) -> Result<CustomersChanged, NotQueued> {
         self.write(|reply| Command::Customers(change, reply)).await
+    }
+
+    /// Applies a change, or stores a request for its approval. Either is on disk when this returns.
+    ///
+    /// # Errors
+    /// [`NotQueued`]; a refusal by the replica is in the inner result.
+    pub async fn change(&self, request: ChangeRequest) -> Result<ChangeResult, NotQueued> {
+        self.write(|reply| Command::Change(Box::new(request), reply)).await
     }
 
     /// Queues an input; waits while the queue is full.

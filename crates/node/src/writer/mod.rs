@@ -49,8 +49,8 @@ use charter_watch::CharterWatch;
 use commit::{CommitPipeline, Disk};
 use handle::Command;
 pub use handle::{
-    ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
-    PendingCommit, PublishRequest, PublishResult, WriterGone, WriterHandle,
+    ActResult, BrakeAnswerRequest, BrakeResult, ChangeResult, CharterResult, LoansResult,
+    NotQueued, PendingCommit, PublishRequest, PublishResult, WriterGone, WriterHandle,
 };
 pub(crate) use mirror::{Delegated, Mirror, MirrorQueue, mirror};
 pub use progress::Progress;
@@ -159,6 +159,7 @@ pub fn spawn(
             brake_callers: HashMap::new(),
             customers_callers: HashMap::new(),
             loans_callers: HashMap::new(),
+            change_callers: HashMap::new(),
             last_ticket: 0,
             unconfirmed,
             seen_every,
@@ -192,6 +193,7 @@ struct Writer {
     brake_callers: HashMap<u64, oneshot::Sender<BrakeResult>>,
     customers_callers: HashMap<u64, oneshot::Sender<CustomersChanged>>,
     loans_callers: HashMap<u64, oneshot::Sender<LoansResult>>,
+    change_callers: HashMap<u64, oneshot::Sender<ChangeResult>>,
     last_ticket: u64,
     unconfirmed: Option<UnconfirmedMarker>,
     seen_every: Span,
@@ -292,6 +294,11 @@ impl Writer {
                 let ticket = self.next_ticket();
                 self.loans_callers.insert(ticket, caller);
                 batch.inputs.push(Input::Loans { ticket, batch: loans });
+            }
+            Command::Change(request, caller) => {
+                let ticket = self.next_ticket();
+                self.change_callers.insert(ticket, caller);
+                batch.inputs.push(Input::Change { ticket, request });
             }
             Command::ApplyCharter(charter, caller) => {
                 let ticket = self.next_ticket();
@@ -405,6 +412,9 @@ impl Writer {
             }
             Effect::LoansReported { ticket, result } => {
                 Action::ReplyToLoans(self.loans_callers.remove(&ticket), result)
+            }
+            Effect::Changed { ticket, result } => {
+                Action::ReplyToChange(self.change_callers.remove(&ticket), result)
             }
             effect => Action::Run(effect),
         }

@@ -112,6 +112,7 @@ pub(super) const AUDIT: &[Column<AuditRow>] = &[
     ("detail", |it| text(&it.entry.detail)),
     ("why", |it| text(&it.entry.why)),
     ("hash", |it| text(&it.entry.hash)),
+    ("person", |it| it.entry.person.as_ref().map_or(Value::Absent, text)),
     ("customers", |it| Value::List(it.customers.clone())),
 ];
 

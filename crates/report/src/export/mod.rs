@@ -100,7 +100,9 @@ impl Export {
                 self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags).await
             }
             Request::Audit(request) => {
-                let columns = &AUDIT[..AUDIT.len() - usize::from(request.filter.is_none())];
+                // The unfiltered export keeps the columns that it had in 0.2.0.
+                let columns =
+                    if request.filter.is_some() { AUDIT } else { &AUDIT[..AUDIT.len() - 2] };
                 self.write_rows(format, out, columns, |part| part.audit).await
             }
             Request::Lookups(_) => self.write_rows(format, out, LOOKUPS, |part| part.lookups).await,

@@ -173,7 +173,10 @@ fn play(policy: &str, ops: Vec<Op>) {
                 lone.step(now, vec![Input::Customers { ticket: 1, change }]);
             }
             Op::Remove(customer) => {
-                let change = CustomersChange::Remove(vec![format!("C-{customer}")]);
+                let change = CustomersChange::Remove(
+                    vec![format!("C-{customer}")],
+                    interlock_engine::local::Actor::node(),
+                );
                 lone.step(now, vec![Input::Customers { ticket: 1, change }]);
             }
             Op::LookUp(number) => {

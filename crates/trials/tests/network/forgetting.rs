@@ -170,7 +170,8 @@ impl World {
     }
 
     fn unregister(&mut self) {
-        let change = CustomersChange::Remove(vec!["C-1".to_owned()]);
+        let change =
+            CustomersChange::Remove(vec!["C-1".to_owned()], interlock_engine::local::Actor::node());
         self.step(Input::Customers { ticket: 1, change });
     }
 

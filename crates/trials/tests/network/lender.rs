@@ -2,7 +2,7 @@
 
 use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
-use interlock_engine::local::IdentifierTags;
+use interlock_engine::local::{Actor, IdentifierTags};
 use interlock_engine::replica::{
     Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
     PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, subject_evidence,
@@ -92,15 +92,7 @@ pub(crate) fn kinds(outcome: &LoanOutcome) -> String {
 }
 
 pub(crate) fn batch(reports: Vec<LoanReport>) -> LoanBatch {
-    let seed = Seed::new([3; 32]);
-    LoanBatch {
-        reports,
-        is_backfill: false,
-        within_quota: false,
-        is_preview: false,
-        ignores_quota: false,
-        seed,
-    }
+    LoanBatch::new(reports, Seed::new([3; 32]), Actor::node())
 }
 
 pub(crate) fn reported(step: Step) -> Result<LoansReported, PublishRefused> {

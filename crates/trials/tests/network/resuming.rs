@@ -252,7 +252,10 @@ fn the_brake_remembers_how_many_and_whom_it_has_counted() {
 fn a_removed_customer_still_counts_but_is_not_named() {
     let mut lender = Lender::new();
     assert!(lender.freezes(0, 1) && lender.freezes(1, 4));
-    lender.change(CustomersChange::Remove(vec!["customer-0".to_owned()]));
+    lender.change(CustomersChange::Remove(
+        vec!["customer-0".to_owned()],
+        interlock_engine::local::Actor::node(),
+    ));
     for column in [Column::Meta, Column::Local] {
         for (key, value) in lender.lone.ledger.all(column).expect("readable") {
             let row = [key, value].concat();

@@ -1,6 +1,8 @@
 //! A signer that remembers what it signed, and whose answers get lost: the node asks for the very same
 //! record again, and goes on.
 
+mod changes;
+
 use std::sync::{Arc, Mutex};
 
 use interlock_engine::ledger::rows::LoanStatus;

@@ -1,5 +1,6 @@
 //! Runs a history on a cluster and on the model, and compares them after every operation.
 
+mod alone;
 mod approvals;
 mod attributes;
 mod audit;
@@ -131,6 +132,10 @@ impl Driver<'_> {
             self.fill_quota(loan.0).await?;
         }
         self.cluster.step(self.model.now, &[]).await?;
+        // The model does not follow the harmless writes that succeed.
+        if let Op::ActAlone(lender) = self.op {
+            return self.act_alone(lender).await;
+        }
         let down = self.begin_outage();
         let preview = self.preview_manual_action().await?;
         let opened = self.open_case().await?;
@@ -230,7 +235,8 @@ impl Driver<'_> {
             }
             Op::ShortenRetention(lender) => self.cluster.shorten_retention(lender).await,
             Op::Rules3 => self.cluster.switch_rules(3).await,
-            Op::Delay(..)
+            Op::ActAlone(_)
+            | Op::Delay(..)
             | Op::FillQuota(..)
             | Op::Respell(..)
             | Op::UseReports(_)

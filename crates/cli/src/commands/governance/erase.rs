@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{EraseGround, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{WriteArgs, own_flag};
+use crate::client::{ReasonedWriteArgs, own_flag};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
@@ -35,7 +35,7 @@ pub(crate) struct Erase {
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
-    write: WriteArgs,
+    write: ReasonedWriteArgs,
 }
 
 impl Erase {

@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::CureKind;
 use interlock_wire::v1;
 
-use crate::client::{BorrowerArgs, WriteArgs};
+use crate::client::{BorrowerArgs, ReasonedWriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -27,7 +27,7 @@ pub(crate) struct Cure {
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     case_ref: String,
     #[command(flatten)]
-    write: WriteArgs,
+    write: ReasonedWriteArgs,
 }
 
 impl Cure {

@@ -45,6 +45,9 @@ pub(crate) enum PlatformCommand {
     /// Register this platform's customers, so that decisions include its references.
     #[command(subcommand)]
     Customers(customers::CustomersCommand),
+    /// List the imports of files, or undo one.
+    #[command(subcommand)]
+    Imports(import::history::ImportsCommand),
     Watch(watch::Watch),
 }
 
@@ -62,6 +65,7 @@ impl PlatformCommand {
             Self::Protect(command) => block_on(command.run(output)),
             Self::Receipt(command) => block_on(command.run(output)),
             Self::Customers(command) => block_on(command.run(output)),
+            Self::Imports(command) => block_on(command.run(output)),
             Self::Watch(command) => block_on(command.run(output)),
         }
     }

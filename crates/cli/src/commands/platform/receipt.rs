@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{Measure, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{SubjectArgs, WriteArgs, id_bytes};
+use crate::client::{ReasonedWriteArgs, SubjectArgs, id_bytes};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -26,7 +26,7 @@ pub(crate) struct Receipt {
     #[arg(long, value_name = "FLAG")]
     caused_by: Vec<StatementId>,
     #[command(flatten)]
-    write: WriteArgs,
+    write: ReasonedWriteArgs,
 }
 
 impl Receipt {

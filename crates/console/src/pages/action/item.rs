@@ -28,7 +28,13 @@ pub(super) async fn facts(
         Task::Review(_) => case.and_then(|case| case.queued(task)).map(|it| review(staff, it)),
         Task::Approval(id) => {
             let mut approvals = case.iter().flat_map(|case| &case.approvals);
-            approvals.find(|it| it.id == *id).map(|it| approval(staff, it))
+            match approvals.find(|it| it.id == *id) {
+                // A case omits the items of a change.
+                Some(it) if it.change.is_some() => {
+                    super::change::find(staff, *id).await?.map(|it| approval(staff, &it))
+                }
+                found => found.map(|it| approval(staff, it)),
+            }
         }
         Task::Dispute(id) | Task::Withdraw(id) => case.and_then(|case| flag(staff, case, id)),
         Task::DisputeActivity(kind) => {
@@ -64,6 +70,9 @@ async fn own_dispute(staff: &Staff, flag: Vec<u8>) -> Result<Option<v1::OpenDisp
 
 /// A request for approval in a few words.
 pub(crate) fn requested(staff: &Staff, approval: &v1::Approval) -> Message {
+    if let Some(change) = &approval.change {
+        return msg!(ui_change_act, act = change.act);
+    }
     let kind = ActKind::from(approval.kind());
     if approval.lift {
         let task = if kind == ActKind::Override { Task::EndOverride } else { Task::EndExemption };
@@ -88,13 +97,17 @@ fn review(staff: &Staff, item: &v1::QueueItem) -> Facts {
     vec![(msg!(ui_queue_proposed), measure), (msg!(ui_queue_since), at(staff, time(item.since)))]
 }
 
-fn approval(staff: &Staff, approval: &v1::Approval) -> Facts {
-    vec![
+pub(super) fn approval(staff: &Staff, approval: &v1::Approval) -> Facts {
+    let mut facts = vec![
         (msg!(ui_approval_action), requested(staff, approval)),
         (msg!(ui_approval_by), Message::verbatim(&approval.requested_by)),
         (msg!(report_why), msg!(ui_quote, text = approval.why)),
         (msg!(report_deadline), at(staff, time(approval.expires_at))),
-    ]
+    ];
+    facts.extend(
+        approval.change.iter().flat_map(|it| super::change::facts(staff, it.clone().into())),
+    );
+    facts
 }
 
 fn wrongful(staff: &Staff, measure: v1::WrongfulMeasure) -> Facts {

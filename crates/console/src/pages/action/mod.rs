@@ -1,5 +1,6 @@
 //! One form for every action: its choices, each with its effect, and a reason.
 
+pub(super) mod change;
 mod effect;
 pub(crate) mod entry;
 mod item;
@@ -50,6 +51,7 @@ pub(super) fn routes() -> Router {
     Router::new()
         .route("/borrower/{handle}/action/{name}", get(show).post(submit))
         .merge(entry::routes())
+        .route("/approvals/{id}", get(change::show).post(change::submit))
 }
 
 #[derive(Deserialize)]

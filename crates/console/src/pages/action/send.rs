@@ -16,7 +16,7 @@ type Notice = (Tone, Message);
 impl Request {
     /// Performs the request for the reason `why`. Having to wait for a second person is not an error.
     pub(crate) async fn send(self, staff: &Staff, why: &str) -> Result<Notice, Error> {
-        match Box::pin(self.write(&staff.client, why.to_owned())).await {
+        match Box::pin(self.write(&staff.client.with_reason(why), why.to_owned())).await {
             Err(error) if error.pending_approval().is_some() => {
                 Ok((Tone::Warning, msg!(ui_done_pending)))
             }

@@ -149,6 +149,9 @@ impl Trouble {
 impl From<Error> for Trouble {
     fn from(error: Error) -> Self {
         match error {
+            Error::ApprovalPending { import, .. } => {
+                Self::Other(msg!(ui_import_awaits_approval, id = import.to_string()))
+            }
             Error::KindNeeded(_) => Self::Answer("KIND"),
             Error::MeasureNeeded => Self::Answer("MEASURE"),
             Error::InvalidDate(_) => Self::Answer("INVALID_DATE"),

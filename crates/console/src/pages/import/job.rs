@@ -49,6 +49,8 @@ pub(super) struct State {
     pub inspection: Arc<Inspection>,
     /// The form as it was last sent.
     pub answers: Arc<Fields>,
+    /// The reason that was last given, for an import that has to continue.
+    pub why: String,
 }
 
 #[derive(Clone)]
@@ -69,7 +71,8 @@ pub(super) enum Task {
     Submit(Fields),
     /// Plans with the map and answers as they are.
     Plan,
-    Apply,
+    /// With the reason for the audit log.
+    Apply(String),
 }
 
 /// The form was rendered from an earlier state, and was not carried out.
@@ -97,6 +100,7 @@ impl Upload {
             map: Arc::new(map),
             inspection: Arc::default(),
             answers: Arc::default(),
+            why: String::new(),
         });
         let (id, plan) = (secret(), Mutex::default());
         Arc::new(Self { id, kind, name, source, shared, state, plan, is_wanted, _memory: memory })
@@ -149,8 +153,8 @@ impl Upload {
     fn run(&self, task: &Task, caller: &Caller) -> Option<Stage> {
         let (mut plan, mut is_wanted) = (lock(&self.plan), self.is_wanted.clone());
         let work = async {
-            if let (Task::Apply, Some((plan, _))) = (task, &mut *plan) {
-                return self.apply(plan, caller).await;
+            if let (Task::Apply(why), Some((plan, _))) = (task, &mut *plan) {
+                return self.apply(plan, caller, why).await;
             }
             *plan = None;
             match self.prepare(task, caller).await {
@@ -197,8 +201,12 @@ impl Upload {
         Ok((plan.map_err(failed)?, memory))
     }
 
-    async fn apply(&self, plan: &mut Plan, caller: &Caller) -> Stage {
-        let result = plan.apply(&caller.client, caller.now(), &|it| self.report(it)).await;
+    async fn apply(&self, plan: &mut Plan, caller: &Caller, why: &str) -> Stage {
+        let result =
+            plan.apply(&caller.client.with_reason(why), caller.now(), &|it| self.report(it)).await;
+        if let Err(error @ Error::ApprovalPending { .. }) = result {
+            return Stage::Planned(Arc::new(Summary::pending(plan, &error.into())), Instant::now());
+        }
         let (done, total) = match self.state.borrow().stage {
             Stage::Working(Progress { done, total, .. }) => (done, total),
             _ => (0, 0),
@@ -220,15 +228,18 @@ impl Upload {
 impl State {
     /// Returns the task to run, if any, and whether the person gets what they asked for.
     fn begin(&mut self, version: u64, task: Task) -> (Option<Task>, Result<(), Outdated>) {
+        if let Task::Apply(why) = &task {
+            self.why.clone_from(why);
+        }
         let (task, result) = match (task, &self.stage) {
-            (Task::Apply, Stage::Applied(_)) | (_, Stage::Working(_)) => {
+            (Task::Apply(_), Stage::Applied(_)) | (_, Stage::Working(_)) => {
                 return (None, Ok(()));
             }
             _ if version != self.version => return (None, Err(Outdated)),
-            (Task::Apply, Stage::Planned(_, at)) if at.elapsed() < MAX_PLAN_AGE => {
-                (Task::Apply, Ok(()))
+            (task @ Task::Apply(_), Stage::Planned(_, at)) if at.elapsed() < MAX_PLAN_AGE => {
+                (task, Ok(()))
             }
-            (Task::Apply, _) => (Task::Plan, Err(Outdated)),
+            (Task::Apply(_), _) => (Task::Plan, Err(Outdated)),
             (Task::Submit(fields), _) => {
                 let map = answers::map(&fields, &self.map, &self.inspection);
                 self.answers = Arc::new(fields);
@@ -247,7 +258,7 @@ impl State {
             (task, _) => (task, Ok(())),
         };
         let stage = match task {
-            Task::Apply => interlock_import::Stage::Applying,
+            Task::Apply(_) => interlock_import::Stage::Applying,
             _ => interlock_import::Stage::Reading,
         };
         self.stage = Stage::Working(Progress { stage, done: 0, total: 0 });

@@ -6,6 +6,7 @@
 mod answers;
 mod causes;
 mod check;
+pub(super) mod history;
 mod job;
 mod plan;
 mod summary;
@@ -83,6 +84,9 @@ struct Unusable<'a> {
 #[derive(Deserialize)]
 struct Seen {
     version: u64,
+    /// The reason for applying a plan.
+    #[serde(default)]
+    why: String,
 }
 
 pub(super) fn routes() -> Router {
@@ -102,6 +106,7 @@ pub(super) fn routes() -> Router {
         .route("/import/{id}/map", get(map))
         .route("/import/{id}/discard", post(discard))
         .with_state(shared)
+        .merge(history::routes())
 }
 
 async fn show(staff: Staff, Path(id): Path<String>) -> Page {
@@ -150,7 +155,10 @@ async fn submit(staff: Staff, Path(id): Path<String>, Form(fields): Form<Fields>
 }
 
 async fn apply(staff: Staff, Path(id): Path<String>, Form(seen): Form<Seen>) -> Page {
-    start(&staff, &id, seen.version, Task::Apply).await
+    match super::action::reason(&seen.why) {
+        Ok(why) => start(&staff, &id, seen.version, Task::Apply(why)).await,
+        Err(problem) => Ok(staff.redirect(&find(&staff, &id)?.path(), Tone::Warning, problem)),
+    }
 }
 
 async fn resume(staff: Staff, Path(id): Path<String>, Form(seen): Form<Seen>) -> Page {

@@ -32,6 +32,10 @@ pub(super) struct Summary {
     pub counts: Counts,
     is_plan: bool,
     is_empty: bool,
+    /// The import's id at the node, once it has started.
+    import: Option<u64>,
+    /// Says that it waits for a second person.
+    pending: Option<Message>,
     figures: Vec<(&'static str, u64)>,
     measures: Option<Measures>,
     quota: Option<Quota>,
@@ -57,6 +61,7 @@ struct Remark {
 struct SummaryPage<'a> {
     path: String,
     version: u64,
+    why: &'a str,
     summary: &'a Summary,
     /// What has to wait for the quota, and until when.
     waiting: Vec<Message>,
@@ -77,6 +82,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
     staff.locale.render(&SummaryPage {
         path: upload.path(),
         version: state.version,
+        why: &state.why,
         summary,
         waiting: waiting.collect(),
         moves: summary.measures.iter().flat_map(Measures::moves).collect(),
@@ -89,6 +95,10 @@ impl Summary {
         let mut summary = Self { is_plan: true, ..Self::default() };
         summary.describe(plan);
         summary
+    }
+
+    pub(super) fn pending(plan: &Plan, trouble: &Trouble) -> Self {
+        Self { pending: Some(trouble.message()), ..Self::planned(plan) }
     }
 
     pub(super) fn applied(plan: &Plan) -> Self {
@@ -136,7 +146,7 @@ impl Summary {
             let lines = lines.filter(|_| matches!(cause, Cause::Known(..))).map(Message::verbatim);
             self.warnings.extend(cause.is_news().then(|| (cause.message(), lines)));
         }
-        self.counts = input.rows.counts();
+        (self.counts, self.import) = (input.rows.counts(), input.import_id());
         self.remarks = remarks(input);
         let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);
         self.unlisted = unlisted.map(|remark| remark.rows).sum();

@@ -39,7 +39,7 @@ const MAX_UPLOADS_PER_SESSION: usize = 3;
 const MAX_NAME_CHARS: usize = 80;
 /// How long a browser may take to send a file.
 const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
-const KINDS: [(Kind, Role); 3] =
+pub(super) const KINDS: [(Kind, Role); 3] =
     [(Kind::Loans, Role::Flag), (Kind::Customers, Role::Watch), (Kind::Activity, Role::Apply)];
 
 /// A session's uploads, oldest first.
@@ -118,7 +118,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         };
     staff.require(&[role])?;
     let (wanted, is_wanted) = watch::channel(());
-    let source = Source::bytes("upload", bytes).with_limits(LIMITS);
+    let source = Source::bytes(&name, bytes).with_limits(LIMITS);
     let offset = staff.locale.zoned(staff.source.as_of).map(|now| now.strftime("%:z").to_string());
     map.time_zone = map.time_zone.or_else(|| offset?.parse().ok());
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);

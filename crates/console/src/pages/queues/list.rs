@@ -210,6 +210,10 @@ impl Reader<'_> {
             let mut row = self.row(subject, what, time(approval.requested_at), Some(task));
             row.detail =
                 Some(msg!(ui_approval_detail, by = approval.requested_by, why = approval.why));
+            if approval.borrower.is_none() {
+                (row.label, row.path) =
+                    (msg!(ui_change_several), Some(action::change::path(approval.id)));
+            }
             if approval.own {
                 // "Next" passes over it, since its requester cannot approve it.
                 (row.task, row.badge) = (None, Some((msg!(ui_approval_own), "")));

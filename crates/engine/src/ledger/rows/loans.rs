@@ -100,9 +100,33 @@ pub struct DatedState {
     /// Whether the state comes from a correction.
     #[prost(bool, tag = "4")]
     pub is_corrected: bool,
+    /// Whether only a back-fill has reported it.
+    #[prost(bool, tag = "5")]
+    pub is_backfilled: bool,
+    /// The import that added it, unless another call has reported it since.
+    #[prost(message, optional, tag = "6")]
+    pub imported: Option<ImportMark>,
+}
+
+/// What an import added to a loan together with one state.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct ImportMark {
+    /// The import's id.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// The id prefixes of the cures and withdrawals that were derived from the state.
+    #[prost(fixed64, repeated, tag = "2")]
+    pub ends: Vec<u64>,
+    /// The tag prefixes of the state's documents, if only imports have named them.
+    #[prost(fixed32, repeated, tag = "3")]
+    pub documents: Vec<u32>,
 }
 
 impl DatedState {
+    pub(crate) fn is_from(&self, import: u64) -> bool {
+        self.imported.as_ref().is_some_and(|mark| mark.id == import)
+    }
+
     /// The observation time of its flags. A flag from the future would be inert.
     pub(crate) fn observed_at(&self) -> i64 {
         self.arrived_at.unwrap_or(self.state.as_of)
@@ -172,6 +196,12 @@ pub struct LoanRow {
     /// A dispute has cleared the borrower of all arrears up to this time.
     #[prost(sint64, optional, tag = "20")]
     pub cleared_until: Option<i64>,
+    /// The loan number, only while a state belongs to an import: its undo has no other source for it.
+    #[prost(string, optional, tag = "21")]
+    pub number: Option<String>,
+    /// The id prefixes of the flags that an undo has withdrawn. Their states may be reported again.
+    #[prost(fixed64, repeated, tag = "22")]
+    pub undone: Vec<u64>,
 }
 
 /// A document that a report has named.

@@ -296,6 +296,44 @@ pub struct AuditRow {
     /// The hash of the entry before, 32 bytes; zeros before the first.
     #[prost(bytes = "vec", tag = "9")]
     pub previous: Vec<u8>,
+    /// The person whom the node authenticated.
+    #[prost(string, optional, tag = "10")]
+    pub person: Option<String>,
+    /// Absent in entries up to 0.2.0: read it with [`Self::facts`].
+    #[prost(message, optional, tag = "11")]
+    pub facts: Option<AuditFacts>,
+}
+
+/// The typed values of an audit entry. Each action has only some of them.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct AuditFacts {
+    /// The number of the measure.
+    #[prost(uint32, optional, tag = "1")]
+    pub measure: Option<u32>,
+    /// When an exemption or override ends, µs.
+    #[prost(sint64, optional, tag = "2")]
+    pub until: Option<i64>,
+    /// When a remedied measure ended, µs.
+    #[prost(sint64, optional, tag = "3")]
+    pub ended_at: Option<i64>,
+    /// The id of the request for approval.
+    #[prost(uint64, optional, tag = "4")]
+    pub approval: Option<u64>,
+    /// The id of the statement that was signed.
+    #[prost(bytes = "vec", tag = "5")]
+    pub statement: Vec<u8>,
+    /// The id of the import.
+    #[prost(uint64, optional, tag = "6")]
+    pub import: Option<u64>,
+    /// The file, in the entry that starts an import.
+    #[prost(message, optional, boxed, tag = "7")]
+    pub file: Option<Box<super::ImportFile>>,
+    /// A customer's new group; empty for none.
+    #[prost(string, optional, tag = "8")]
+    pub group: Option<String>,
+    /// The name of the action that an entry about an approval refers to.
+    #[prost(string, tag = "9")]
+    pub requested: String,
 }
 
 impl AuditRow {

@@ -16,8 +16,12 @@ fn written(entries: u64) -> (Log, AuditHead) {
         let mut draft = Draft::new(&ledger);
         let person = Actor::new("li", "a test", Some(1_000)).expect("a person");
         let subject = (number % 2 == 0).then_some(SubjectTag([7; 32]));
-        let entry =
-            AuditEntry { person: &person, act: "CONFIRMED", subject, detail: "LOCK".to_owned() };
+        let entry = AuditEntry {
+            person: &person,
+            act: "CONFIRMED",
+            subject,
+            detail: "LOCK".to_owned().into(),
+        };
         let now = Time::from_micros(1_000 * number.cast_signed()).expect("in range");
         assert_eq!(append_audit(&mut draft, now, entry).expect("memory"), number);
         let changes = draft.into_changes();
@@ -111,4 +115,22 @@ proptest! {
         let broken = vec![log[0].clone(), (2, bytes)];
         prop_assert_eq!(verify(&broken, head), Err(AuditBroken::Changed(2)));
     }
+}
+
+#[test]
+fn an_entry_of_an_earlier_release_has_the_values_in_its_text() {
+    let time: Time = "2026-03-01T08:00:00Z".parse().expect("a time");
+    let facts = |act: &str, detail: String| {
+        AuditRow { act: act.to_owned(), detail, subject: vec![1; 32], ..AuditRow::default() }
+            .facts()
+    };
+    let (measure, at) = (Some(Measure::Review.number().into()), Some(time.micros()));
+    assert_eq!(
+        facts("APPROVAL_GRANTED", format!("request 7, EXEMPTED at most REVIEW until {time}")),
+        AuditFacts { measure, until: at, approval: Some(7), ..AuditFacts::default() }
+    );
+    assert_eq!(
+        facts("REMEDIED", format!("REVIEW that ended at {time}")),
+        AuditFacts { measure, ended_at: at, ..AuditFacts::default() }
+    );
 }

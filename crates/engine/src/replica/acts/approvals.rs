@@ -7,12 +7,13 @@ use interlock_record::{SubjectTag, Time};
 use super::coverage::Coverage;
 use super::{Checked, Performed, applied_to, audit_after, authored, conflict, detail, read_audit};
 use crate::ledger::rows::{
-    ApprovalRow, CustomerRow, DecisionRow, LocalRow, RequestRow, UnapprovedRow, measure,
+    ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, PendingChangeRow, RequestRow,
+    UnapprovedRow, measure,
 };
 use crate::ledger::{Column, LedgerError, approval_key, customer_key};
 use crate::local::{
-    APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditEntry, LEAST_GUARDED,
-    MAX_PENDING_APPROVALS, ManualAction, Registration, append_audit,
+    APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditDetail, AuditEntry,
+    LEAST_GUARDED, MAX_PENDING_APPROVALS, ManualAction, Registration, append_audit,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
@@ -32,7 +33,7 @@ impl ApprovalExpiry {
         if self.next.is_some_and(|next| horizon.micros() < next) {
             return Ok(());
         }
-        let (mut next, node) = (i64::MAX, Actor::account("(node)".to_owned(), None));
+        let (mut next, node) = (i64::MAX, Actor::node());
         for row in ApprovalRow::stored(&work.draft)? {
             if row.is_expired(horizon) {
                 close(&row, "APPROVAL_EXPIRED", &node, work)?;
@@ -72,6 +73,11 @@ fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerEr
         let customer = work.draft.row::<CustomerRow>(&customer_key(&member.reference))?;
         tags.extend(customer.iter().flat_map(CustomerRow::subjects));
     }
+    is_guarded(tags, work)
+}
+
+/// Whether FREEZE or more is set by an override, in force, announced or scheduled on any of these tags.
+pub(crate) fn is_guarded(tags: BTreeSet<SubjectTag>, work: &Work<'_>) -> Result<bool, LedgerError> {
     for tag in tags {
         let overriding = work.draft.row::<LocalRow>(&tag.0)?.and_then(|local| local.overriding);
         let decided = work.draft.row::<DecisionRow>(&tag.0)?.unwrap_or_default();
@@ -132,27 +138,40 @@ pub(super) fn request(
         request_key: request.as_ref().map(|request| request.stored_key().to_owned()),
         superseded_by: None,
     };
-    let (subject, detail) =
-        (Some(checked.subject()), format!("{} {}", act.name(), detail(act, *terms)));
+    let (subject, mut detail) = (Some(checked.subject()), detail(act, *terms));
+    detail.text = format!("{} {}", act.name(), detail.text);
+    (detail.facts.approval, detail.facts.requested) = (Some(row.id()), act.name().to_owned());
     let entry = AuditEntry { person, act: "APPROVAL_REQUESTED", subject, detail };
     let id = append_audit(&mut work.draft, work.now, entry)?;
     work.draft.put(approval_key(id), &row);
     if let Some(request) = request {
-        let unapproved =
-            UnapprovedRow { id, digest: request.digest.0.to_vec(), is_rejected: false };
-        let stored = RequestRow { unapproved: Some(unapproved), ..RequestRow::default() };
-        work.draft.put(request.stored_key().into(), &stored);
+        remember_unapproved(&request, id, false, work);
     }
     Ok(ActionError::Pending(id))
 }
 
-/// The answer to a retry of an action that has not been approved.
-pub(super) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError, LedgerError> {
+/// Stores under an idempotency key that its write has not been approved.
+pub(crate) fn remember_unapproved(
+    request: &IdempotencyKey,
+    id: u64,
+    is_rejected: bool,
+    work: &mut Work<'_>,
+) {
+    let unapproved = UnapprovedRow { id, digest: request.digest.0.to_vec(), is_rejected };
+    let stored = RequestRow { unapproved: Some(unapproved), ..RequestRow::default() };
+    work.draft.put(request.stored_key().into(), &stored);
+}
+
+/// The answer to a retry of a write that has not been approved.
+pub(crate) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError, LedgerError> {
     Ok(match ApprovalRow::find(&work.draft, row.id, work.now)? {
         Some(ApprovalRow { superseded_by: Some(audit), .. }) => conflict::with(audit, work)?,
         Some(_) => ActionError::Pending(row.id),
         None if row.is_rejected => ActionError::Rejected(row.id),
-        None => ActionError::Expired(row.id),
+        None => match PendingChangeRow::find(&work.draft, row.id, work.now)? {
+            Some(_) => ActionError::Pending(row.id),
+            None => ActionError::Expired(row.id),
+        },
     })
 }
 
@@ -164,7 +183,7 @@ pub(super) fn bypass(
     work: &mut Work<'_>,
 ) -> Result<ActionOutcome, LedgerError> {
     let done = checked.apply(decisions, feeds, work)?;
-    audit_bypass(&checked.person, checked.subject(), done.audit, work)?;
+    audit_bypass(&checked.person, Some(checked.subject()), done.audit, work)?;
     Ok(done)
 }
 
@@ -179,9 +198,13 @@ pub(super) fn approve(
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
         return Ok(Err(ActionError::NotPending(id)));
     };
+    let requester = Actor::of_entry(read_audit(&work.draft, id)?.unwrap_or_default());
     // By name, which survives re-creating the token.
     if token == Some(row.token.as_str()) {
         return Ok(Err(ActionError::OwnRequest(id)));
+    }
+    if let Err(refused) = check_approver(id, &requester, (approver, token), decisions) {
+        return Ok(Err(refused));
     }
     let (target, act) = (row.target(), row.act());
     let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
@@ -189,16 +212,15 @@ pub(super) fn approve(
     if let Some(audit) = row.superseded_by.max(stored) {
         return Ok(Err(conflict::with(audit, work)?));
     }
-    let checked =
-        match Checked::of((target, act, row.requester()), coverage, decisions, feeds, work)? {
-            Ok(checked) => checked,
-            Err(refused) => return Ok(Err(refused)),
-        };
+    let checked = match Checked::of((target, act, requester), coverage, decisions, feeds, work)? {
+        Ok(checked) => checked,
+        Err(refused) => return Ok(Err(refused)),
+    };
     let done = checked.apply(decisions, feeds, work)?;
     close(&row, "APPROVAL_GRANTED", approver, work)?;
     // Without a token, nothing shows that the approver is a second person.
     if token.is_none() && decisions.settings.four_eyes {
-        audit_bypass(approver, checked.subject(), done.audit, work)?;
+        audit_bypass(approver, Some(checked.subject()), done.audit, work)?;
     }
     update_request(&row, work, |unapproved| RequestRow {
         digest: unapproved.digest,
@@ -206,6 +228,22 @@ pub(super) fn approve(
         ..RequestRow::default()
     })?;
     Ok(Ok(done))
+}
+
+/// Refuses an approver who is not a second person. One without a token is the socket's owner.
+pub(crate) fn check_approver(
+    id: u64,
+    requester: &Actor,
+    (approver, token): (&Actor, Option<&str>),
+    decisions: &Decisions,
+) -> Result<(), ActionError> {
+    match (token, &approver.person) {
+        (Some(_), None) if decisions.settings.strict_four_eyes => Err(ActionError::NotAPerson(id)),
+        (Some(_), Some(_)) if approver.person == requester.person => {
+            Err(ActionError::OwnRequest(id))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Discards a pending action.
@@ -275,20 +313,33 @@ fn close(
     work: &mut Work<'_>,
 ) -> Result<u64, LedgerError> {
     work.draft.remove(Column::Meta, approval_key(row.id()));
-    let requested = read_audit(&work.draft, row.id())?.unwrap_or_default();
-    let detail = format!("request {}, {}", row.id(), requested.detail);
+    audit_answer(row.id(), act, person, work)
+}
+
+/// Audits the end of a request, and returns the entry's number.
+pub(crate) fn audit_answer(
+    id: u64,
+    act: &str,
+    person: &Actor,
+    work: &mut Work<'_>,
+) -> Result<u64, LedgerError> {
+    let requested = read_audit(&work.draft, id)?.unwrap_or_default();
+    let detail = AuditDetail {
+        text: format!("request {id}, {}", requested.detail),
+        facts: AuditFacts { approval: Some(id), ..requested.facts() },
+    };
     let entry = AuditEntry { person, act, subject: requested.subject(), detail };
     append_audit(&mut work.draft, work.now, entry)
 }
 
-fn audit_bypass(
+pub(crate) fn audit_bypass(
     person: &Actor,
-    subject: SubjectTag,
+    subject: Option<SubjectTag>,
     audit: u64,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let detail = format!("entry {audit}, without a second token");
-    let entry = AuditEntry { person, act: "APPROVAL_BYPASSED", subject: Some(subject), detail };
+    let detail = format!("entry {audit}, without a second token").into();
+    let entry = AuditEntry { person, act: "APPROVAL_BYPASSED", subject, detail };
     append_audit(&mut work.draft, work.now, entry).map(drop)
 }
 

@@ -2,10 +2,10 @@
 
 use interlock_record::SubjectTag;
 
-use crate::ledger::rows::BrakeAnswerRow;
+use crate::ledger::rows::{BrakeAnswerRow, RequestRow};
 use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey};
 use crate::local::{ActionError, Actor, AuditEntry, append_audit};
-use crate::replica::acts::{audit_after, remember_audited};
+use crate::replica::acts::{audit_after, remember_audited, state};
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::PriorRequest;
 use crate::replica::interface::{BrakeAnswered, IdempotencyKey, Repeated};
@@ -28,6 +28,9 @@ pub(crate) fn answer_brake(
     let BrakeAnswerRequest { lets_through, person, request, .. } = asked;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
+        PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
+            return Ok(Err(state(&row, work)?));
+        }
         PriorRequest::Done(done) => {
             let repeated = Repeated::Yes;
             return Ok(Ok(BrakeAnswered { audit: done.sequence, subjects: 0, repeated }));
@@ -59,7 +62,7 @@ pub(crate) fn answer_brake(
     append_audit(
         &mut work.draft,
         work.now,
-        AuditEntry { person: &person, act, subject: None, detail },
+        AuditEntry { person: &person, act, subject: None, detail: detail.into() },
     )?;
     remember_audited(request, audit, work);
     Ok(Ok(BrakeAnswered { audit, subjects, repeated: Repeated::No }))

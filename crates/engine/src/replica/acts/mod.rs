@@ -6,7 +6,10 @@ mod brake;
 mod conflict;
 mod coverage;
 
-pub(crate) use approvals::{ApprovalExpiry, drop_outdated_requests};
+pub(crate) use approvals::{
+    ApprovalExpiry, audit_answer, audit_bypass, check_approver, drop_outdated_requests, is_guarded,
+    remember_unapproved, state,
+};
 pub(crate) use brake::{BrakeAnswerRequest, answer_brake};
 
 use std::cmp::Reverse;
@@ -17,12 +20,12 @@ use prost::Message as _;
 
 use self::coverage::{Changes, Coverage};
 use crate::ledger::rows::{
-    ActRow, AuditRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow,
+    ActRow, AuditFacts, AuditRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow,
 };
 use crate::ledger::{Column, Draft, LedgerError, MetaKey, number_key};
 use crate::local::{
-    ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditEntry, MAX_OVERRIDE,
-    ManualAction, append_audit,
+    ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditDetail, AuditEntry,
+    MAX_OVERRIDE, ManualAction, append_audit,
 };
 use crate::policy::Schedule;
 use crate::replica::accept::Feeds;
@@ -110,7 +113,7 @@ pub(crate) fn perform(
 }
 
 /// Stores under a request's idempotency key that this audit entry records its result.
-fn remember_audited(request: Option<IdempotencyKey>, audit: u64, work: &mut Work<'_>) {
+pub(crate) fn remember_audited(request: Option<IdempotencyKey>, audit: u64, work: &mut Work<'_>) {
     let done = Published {
         statements: Vec::new(),
         outcomes: Vec::new(),
@@ -346,25 +349,31 @@ fn check_lift(local: &LocalRow, kind: ActKind, now: Time) -> Result<ActTerms, Ac
     Ok(ActTerms { measure: act.measure(), until: None, announced_since: None })
 }
 
-fn detail(act: &ManualAction, terms: ActTerms) -> String {
+fn detail(act: &ManualAction, terms: ActTerms) -> AuditDetail {
     let ActTerms { measure, until, announced_since } = terms;
+    let facts = AuditFacts {
+        measure: Some(measure.number().into()),
+        until: until.map(Time::micros),
+        ..AuditFacts::default()
+    };
     let until = until.map(|until| format!(" until {until}")).unwrap_or_default();
     let since = announced_since.map(|at| format!(", announced since {at}")).unwrap_or_default();
-    match act {
+    let text = match act {
         ManualAction::Exempt { .. } => format!("at most {measure}{until}"),
         ManualAction::Override { .. } => format!("{measure}{until}"),
         ManualAction::Confirm { .. } | ManualAction::Refuse { .. } => format!("{measure}{since}"),
         ManualAction::Lift(kind) => format!("{} of {measure}", kind.name()),
-    }
+    };
+    AuditDetail { text, facts }
 }
 
 /// The number that the next entry of the audit log gets.
-fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerError> {
+pub(crate) fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerError> {
     let head = draft.row(MetaKey::AuditHead.bytes())?;
     Ok(crate::local::AuditHead::of_row(head.as_ref()).number + 1)
 }
 
-fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerError> {
+pub(crate) fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerError> {
     let sealed = draft.row::<SealedRow>(&number_key(number))?;
     Ok(sealed.and_then(|sealed| AuditRow::decode(sealed.entry.as_slice()).ok()))
 }

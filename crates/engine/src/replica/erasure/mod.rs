@@ -34,7 +34,7 @@ pub(crate) use aged::note_expiry;
 pub(crate) use holes::{Hole, Witnesses, close_hole, holes_of, note_holes};
 pub(crate) use loans::destroy_loan;
 pub use queue::{destruction_begun, has_unqueued_destruction};
-pub(crate) use queue::{destruction_done, queue_destruction};
+pub(crate) use queue::{destruction_done, purge, queue_destruction};
 pub use retention::{ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound};
 pub(crate) use retention::{advance_mark, rewind_mark};
 pub use revival::flags_revived_by;

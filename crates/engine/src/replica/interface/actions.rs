@@ -1,7 +1,8 @@
 //! Requests for manual actions, and previews.
 
 use crate::ledger::Changes;
-use crate::local::{ActTarget, ActionError, ActionOutcome, Actor, ManualAction};
+use crate::local::{ActKind, ActTarget, ActionError, ActionOutcome, Actor, ManualAction};
+use crate::replica::interface::changes::Change;
 use crate::replica::interface::publishing::{
     IdempotencyKey, PublishRefused, Published, SaltedDraft,
 };
@@ -45,6 +46,24 @@ pub enum Action {
     Reject(u64),
 }
 
+impl Action {
+    /// The action as a change, if only `strict_four_eyes` can make it wait. Overrides and exemptions
+    /// have their own requests for approval, and confirming needs none.
+    pub fn as_change(&self) -> Option<Change> {
+        let Self::Take { target, act, unchanged_since } = self else { return None };
+        match act {
+            ManualAction::Refuse { .. }
+            | ManualAction::Lift(ActKind::Confirmation | ActKind::Refusal) => {
+                Some(Change::Answer(target.clone(), act.clone(), *unchanged_since))
+            }
+            ManualAction::Confirm { .. }
+            | ManualAction::Exempt { .. }
+            | ManualAction::Override { .. }
+            | ManualAction::Lift(ActKind::Exemption | ActKind::Override) => None,
+        }
+    }
+}
+
 /// A write to try without committing it.
 #[derive(Debug)]
 pub enum PreviewRequest {
@@ -61,6 +80,8 @@ pub struct Preview {
     pub result: PreviewResult,
     /// The rows that it would change. They must never be committed.
     pub changes: Changes,
+    /// Whether `strict_four_eyes` would make a person wait for approval.
+    pub is_guarded: bool,
 }
 
 /// The answer to a previewed write.

@@ -62,11 +62,21 @@ pub enum CustomersChange {
         customers: Vec<CustomerDraft>,
         /// What the request says about the identifiers that it omits.
         kind: RegistrationKind,
-        /// The caller, for the audit entries of manual actions that move.
+        /// The caller, for the audit log.
         person: Actor,
     },
     /// Those with these references are customers no more.
-    Remove(Vec<String>),
+    Remove(Vec<String>, Actor),
+}
+
+impl CustomersChange {
+    /// How many customers it names.
+    pub const fn count(&self) -> usize {
+        match self {
+            Self::Add { customers, .. } => customers.len(),
+            Self::Remove(references, _) => references.len(),
+        }
+    }
 }
 
 /// What a change of customers came to.

@@ -9,6 +9,7 @@ use crate::charter::{BadCharter, Charters, UnreadableCharter};
 use crate::ledger::Changes;
 use crate::local::{ActionError, ActionOutcome};
 use crate::replica::interface::actions::Preview;
+use crate::replica::interface::changes::Changed;
 use crate::replica::interface::claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, PullRange, SignedHead,
 };
@@ -33,6 +34,13 @@ pub enum Effect {
         ticket: u64,
         /// The result.
         result: Result<ActionOutcome, ActionError>,
+    },
+    /// Answer a request for a change.
+    Changed {
+        /// The caller.
+        ticket: u64,
+        /// The result.
+        result: Result<Changed, ActionError>,
     },
     /// Answer a request for a preview.
     Previewed {

@@ -5,9 +5,10 @@ use interlock_record::{
 };
 
 use crate::charter::SignedCharter;
-use crate::local::Actor;
+use crate::local::{Actor, AuditDetail};
 use crate::replica::clock::ClockSample;
 use crate::replica::interface::actions::{ActRequest, PreviewRequest};
+use crate::replica::interface::changes::ChangeRequest;
 use crate::replica::interface::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 use crate::replica::interface::customers::CustomersChange;
 use crate::replica::interface::loans::LoanBatch;
@@ -110,6 +111,13 @@ pub enum Input {
         /// The action and its author.
         request: ActRequest,
     },
+    /// A write that may need a second person, or that belongs to an import.
+    Change {
+        /// Names the caller; comes back in [`Effect::Changed`](crate::replica::Effect::Changed).
+        ticket: u64,
+        /// The write and its author.
+        request: Box<ChangeRequest>,
+    },
     /// Asks what a write would do.
     Preview {
         /// Names the caller; comes back in [`Effect::Previewed`](crate::replica::Effect::Previewed).
@@ -172,7 +180,7 @@ pub enum Input {
         /// The subject that it concerns.
         subject: Option<SubjectTag>,
         /// A short description.
-        detail: String,
+        detail: AuditDetail,
     },
     /// A backup was made.
     BackedUp {

@@ -3,7 +3,7 @@
 use interlock_record::{Measure, Statement, StatementId, Time};
 
 use crate::ledger::rows::LoanState;
-use crate::local::IdentifierTags;
+use crate::local::{Actor, IdentifierTags};
 use crate::replica::interface::publishing::Seed;
 
 /// A batch of loan reports.
@@ -22,6 +22,26 @@ pub struct LoanBatch {
     pub ignores_quota: bool,
     /// The source of salts and content ids.
     pub seed: Seed,
+    /// Who reports, for the audit log.
+    pub author: Actor,
+    /// The import whose states are removed from these loans, instead of storing the reports.
+    pub undo: Option<u64>,
+}
+
+impl LoanBatch {
+    /// A batch without any of the options.
+    pub const fn new(reports: Vec<LoanReport>, seed: Seed, author: Actor) -> Self {
+        Self {
+            reports,
+            is_backfill: false,
+            within_quota: false,
+            is_preview: false,
+            ignores_quota: false,
+            seed,
+            author,
+            undo: None,
+        }
+    }
 }
 
 /// A validated report on one loan.
@@ -67,6 +87,10 @@ pub struct LoanOutcome {
     pub after: Measure,
     /// Whether the loan had been reported for a different borrower.
     pub borrower_corrected: bool,
+    /// Whether the report has changed the loan.
+    pub is_change: bool,
+    /// Whether it has replaced or voided an earlier report.
+    pub is_correction: bool,
     /// In that case, the former borrower's measure before and after the report.
     pub former: (Measure, Measure),
     /// For a repayment that matched no flag: this member's open cases that may be the same loan, because

@@ -1,6 +1,7 @@
 //! The replica's interface: inputs, outputs, and the values in them. No logic.
 
 mod actions;
+mod changes;
 mod claims;
 mod customers;
 mod effect;
@@ -13,6 +14,7 @@ mod publishing;
 mod upkeep;
 
 pub use actions::{ActRequest, Action, Preview, PreviewRequest, PreviewResult};
+pub use changes::{Change, ChangeRequest, Changed, Oversight};
 pub use claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
     RequestedRange, SignedHead,

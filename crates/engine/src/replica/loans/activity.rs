@@ -97,6 +97,22 @@ impl<'a> Derivation<'a> {
         }
     }
 
+    /// For a loan that an undo leaves without a current state: withdraws the activity that the import
+    /// recorded, or records again the one from another call that it ended.
+    pub(super) fn undo_activity(&mut self) {
+        let (loan, known) = (self.loan, self.grants());
+        let Some(&(id, last)) = known.iter().max_by_key(|(_, it)| it.position) else { return };
+        if loan.row.has_derived(id) {
+            if loan.stored.grant.is_some() {
+                self.withdraw_as_error(id);
+            }
+        } else if self.history.withdrawals(id).any(|(end, _)| loan.is_undone_end(end.id)) {
+            self.derived
+                .statements
+                .extend(self.activity(None, Some((id, last))).map(Statement::Activity));
+        }
+    }
+
     /// When this member last agreed that the loan is not the borrower's.
     pub(super) fn activity_upheld_at(&self) -> Option<Time> {
         let policies = self.history.reader.charters.policies();

@@ -11,7 +11,7 @@ use interlock_record::{
 };
 
 use crate::evidence;
-use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
+use crate::ledger::rows::{DatedState, LoanRow, LoanState, LoanStatus, measure};
 use crate::local::IdentifierTags;
 use crate::replica::interface::LoanCaveat;
 use crate::replica::known::{History, KnownFlag, TagHistory, is_signed_case};
@@ -37,7 +37,7 @@ pub(super) struct Derived {
     pub was_flagged: bool,
     /// Whether fraud flags outlast the retraction of the loan's other statements.
     pub keeps_fraud_flags: bool,
-    /// See [`LoanRow::upheld_at`](crate::ledger::rows::LoanRow::upheld_at).
+    /// See [`LoanRow::upheld_at`].
     pub upheld_at: Option<i64>,
     /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
     pub history: Vec<(i64, Flag)>,
@@ -47,7 +47,7 @@ pub(super) struct Derived {
     pub repaid: Vec<Statement>,
     /// Why past states are not flagged, by `as_of`.
     pub past_caveats: BTreeMap<i64, LoanCaveat>,
-    /// See [`LoanRow::cleared_until`](crate::ledger::rows::LoanRow::cleared_until).
+    /// See [`LoanRow::cleared_until`].
     pub cleared_until: Option<i64>,
     /// Whether a dispute keeps the current flag off one of the documents.
     pub has_waiting_document: bool,
@@ -55,6 +55,8 @@ pub(super) struct Derived {
     pub activity_ended: Option<WithdrawCause>,
     /// Whether the loan is flagged once the statements are signed.
     pub is_flagged: bool,
+    /// The additions to [`LoanRow::undone`].
+    pub undone: Vec<u64>,
 }
 
 /// `history` must cover the borrower's tags and the retracted ones.
@@ -62,6 +64,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     let derived = Derived { upheld_at: loan.row.upheld_at, ..Derived::default() };
     let mut this = Derivation { number, loan, history, derived };
     this.retract();
+    this.undo();
     this.withdraw_corrected_states();
     if loan.is_current() {
         if loan.row.latest.status() == LoanStatus::Sold {
@@ -253,6 +256,7 @@ impl<'a> Derivation<'a> {
             self.withdraw_corrected();
             self.check_disputes(&flag)?;
             self.check_sold_arrears(state)?;
+            self.check_restored(state)?;
             self.check_age(&flag)?;
             let has_ended = self.derived.was_flagged && same.is_none_or(|it| !self.is_open(&it));
             if has_ended && !self.is_restated(state) {
@@ -280,9 +284,11 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    /// Whether a correction calls for the flag of this state, even if an earlier one has ended.
+    /// Whether a correction or an undo calls for the flag of this state, even if an earlier one has ended.
     fn is_restated(&self, state: &LoanState) -> bool {
-        self.loan.is_correction || self.loan.corrected.contains(&state.as_of)
+        self.loan.is_correction
+            || self.loan.is_restored()
+            || self.loan.corrected.contains(&state.as_of)
     }
 
     /// Whether a known flag says what `flag`, derived from `state`, would say.
@@ -292,7 +298,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// Refuses a flag that is too old, or older than what other calls said about the loan.
-    fn check_age(&self, flag: &Flag) -> Result<(), LoanCaveat> {
+    pub(super) fn check_age(&self, flag: &Flag) -> Result<(), LoanCaveat> {
         let (reader, as_of) = (self.history.reader, flag.observed_at);
         // Past the retention, the row that superseded this report may have expired.
         if reader.policy().outlived(flag.reason, as_of, reader.now)
@@ -364,6 +370,14 @@ impl<'a> Derivation<'a> {
 
     /// The loan's first-hand OVERDUE flags, including its history flags.
     pub(super) fn all_flags(&self) -> Vec<KnownFlag<'a>> {
+        let undone = || self.loan.row.undone.iter().chain(&self.derived.undone);
+        let mut flags = self.signed_flags();
+        flags.retain(|it| undone().all(|prefix| *prefix != LoanRow::id_prefix(it.placed.id)));
+        flags
+    }
+
+    /// The same, including those of undone imports.
+    pub(super) fn signed_flags(&self) -> Vec<KnownFlag<'a>> {
         self.history.own_flags(|it| {
             it.flag.reason == Reason::Overdue
                 && it.flag.derived_from.is_empty()
@@ -374,13 +388,22 @@ impl<'a> Derivation<'a> {
 
     /// Whether a flag is live and no REPAID cure of this member has lowered it.
     pub(super) fn is_open(&self, it: &KnownFlag<'_>) -> bool {
+        it.is_live() && !self.is_repaid(it)
+    }
+
+    pub(super) fn is_repaid(&self, it: &KnownFlag<'_>) -> bool {
+        let is_undone = |cure: &evidence::Cure| {
+            let mut statements = it.on.known.statements.iter();
+            statements.any(|it| it.position == cure.position && self.loan.is_undone_end(it.id))
+        };
         let repaid = |cure: &evidence::Cure| {
             (cure.kind, cure.position.member) == (CureKind::Repaid, self.history.reader.member)
                 && cure.position > it.placed.position
                 && cure.withdrawn_at.is_none()
                 && (cure.case.is_none() || cure.case == it.flag.case_ref)
+                && !is_undone(cure)
         };
-        it.is_live() && !(it.is_cured() && it.on.known.evidence.cures.iter().any(repaid))
+        it.is_cured() && it.on.known.evidence.cures.iter().any(repaid)
     }
 
     /// Whether a flag has the observation time that this state gives, or gave when it was stored.

@@ -52,7 +52,7 @@ impl<'a> Derivation<'a> {
 
     /// When this member last conceded a dispute of the loan.
     pub(super) fn upheld_at(&self) -> Option<Time> {
-        let flags = self.all_flags();
+        let flags = self.signed_flags();
         let withdrawals = flags.iter().flat_map(|it| self.history.withdrawals(it.placed.id));
         let conceded = withdrawals.filter(|(_, cause)| *cause == WithdrawCause::DisputeUpheld);
         let closed = flags.iter().flat_map(KnownFlag::closed_disputes);

@@ -2,6 +2,7 @@
 //! value with the latest `as_of`, so the result does not depend on the order of delivery.
 
 mod documents;
+mod imports;
 mod past;
 mod states;
 
@@ -9,7 +10,9 @@ use interlock_record::{IdType, SubjectTag, Time};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
+use crate::ledger::rows::{
+    DatedState, GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus,
+};
 use crate::local::IdentifierTags;
 use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
 
@@ -39,8 +42,14 @@ pub(super) struct MergedLoan {
     pub has_new_identifier: bool,
     /// The `as_of` of each accepted report.
     pub reported: Vec<i64>,
+    /// The tag prefix of each document that an accepted report names, with that report's `as_of`.
+    named: Vec<(u32, i64)>,
     /// The `as_of` of each state that a report has corrected.
     pub corrected: Vec<i64>,
+    /// The states that an undo has removed.
+    pub undone: Vec<DatedState>,
+    /// When their import was started.
+    pub imported_at: i64,
     pub is_backfill: bool,
     /// When the loan was repaid according to erased statements, once it is adopted.
     pub erased_repayment: Option<Time>,
@@ -74,7 +83,10 @@ impl MergedLoan {
             borrower_corrected: false,
             has_new_identifier: false,
             reported: Vec::new(),
+            named: Vec::new(),
             corrected: Vec::new(),
+            undone: Vec::new(),
+            imported_at: 0,
             is_backfill,
             erased_repayment: None,
             is_upgraded,
@@ -84,6 +96,13 @@ impl MergedLoan {
 
     pub(super) fn is_changed(&self) -> bool {
         self.row != self.stored || self.has_new_identifier || self.borrower_corrected
+    }
+
+    /// Whether a merged report has replaced or voided something that was reported before.
+    pub(super) fn is_corrected_by(&self, report: &LoanReport) -> bool {
+        self.borrower_corrected
+            || report.state.status() == LoanStatus::ReportedInError
+            || (report.correction && self.stored.state_at(report.state.as_of).is_some())
     }
 
     pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {

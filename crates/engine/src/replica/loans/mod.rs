@@ -4,6 +4,7 @@
 
 mod activity;
 mod adopt;
+mod audit;
 mod derive;
 mod disputes;
 mod documents;
@@ -13,6 +14,7 @@ mod merge;
 mod outcome;
 mod plan;
 mod sale;
+mod undo;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 
@@ -22,7 +24,7 @@ use crate::local::{IdentifierTags, LocalSettings};
 use crate::replica::accept::Feeds;
 use crate::replica::erasure::destroy_loan;
 use crate::replica::interface::{
-    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
+    LoanBatch, LoanCaveat, LoanOutcome, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::known::EvidenceReader;
 use crate::replica::loans::activity::{grants, is_disproved};
@@ -62,6 +64,10 @@ impl EvidenceReader<'_> {
     pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
         let Some(mut row) = self.loan_row(number)? else { return Ok(None) };
         upgrade(&mut row);
+        // An undo has removed all of its states.
+        if row.history.is_empty() {
+            return Ok(None);
+        }
         let borrower = row.borrower();
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
         let mut flags =
@@ -92,6 +98,16 @@ impl EvidenceReader<'_> {
         let mut members = self.charters.newest().active().map(|(member, _)| member);
         buyer.is_some_and(|buyer| members.any(|it| it.as_str().eq_ignore_ascii_case(buyer)))
     }
+}
+
+/// The outcomes that a batch would have.
+pub(crate) fn planned_outcomes(
+    batch: &LoanBatch,
+    feeds: &Feeds,
+    settings: &LocalSettings,
+    work: &Work<'_>,
+) -> Result<Vec<LoanOutcome>, LedgerError> {
+    Ok(plan(batch, feeds, settings, reader(feeds, work))?.outcomes)
 }
 
 /// Applies or previews a batch. After a refusal, the batch can be sent again as it is.
@@ -132,6 +148,9 @@ pub(crate) fn report_loans(
             let statements = std::mem::take(&mut write.statements);
             for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
                 note(write, *report, (id, sequence), &mut answer);
+                if matches!(statement, Statement::Cure(_) | Statement::Withdraw(_)) {
+                    write.loan.mark_end(id);
+                }
                 if write.is_held && matches!(statement, Statement::Flag(_)) {
                     answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
                 }
@@ -153,6 +172,7 @@ pub(crate) fn report_loans(
         for write in writes {
             let number = &batch.reports[write.report].loan;
             store(number, &write, &mut seed, work)?;
+            audit::audit(batch, &write, &answer.outcomes, work)?;
             if let Some(flag) = &write.simulated
                 && let Err(refused) = publisher.raise_simulated(
                     &[draft(flag, &write, &mut seed)],
@@ -210,7 +230,10 @@ fn store(
         }
         return Ok(());
     }
-    if row.content_id.is_empty() || !loan.retracted.is_empty() {
+    if row.content_id.is_empty()
+        || !loan.retracted.is_empty()
+        || (row.history.is_empty() && !loan.undone.is_empty())
+    {
         // The previous row has expired or named the wrong person: it must leave the disk and backups.
         if let Some(previous) = work.draft.row::<LoanRow>(&key)? {
             destroy_loan(&key, &previous, work);
@@ -219,7 +242,7 @@ fn store(
     }
     if loan.stored.simulated {
         // The current flag is derived again, and so replaced.
-        let replaced = loan.tags().filter(|_| loan.is_current());
+        let replaced = loan.tags().filter(|_| loan.is_current() || loan.is_restored());
         for tag in replaced.chain(loan.retracted.iter().copied()) {
             drop_simulated_case(tag, number, work)?;
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use interlock_record::{Measure, Reason, Statement, StatementId, SubjectTag};
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::LoanRow;
+use crate::ledger::rows::{ImportRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanResult};
@@ -31,6 +31,8 @@ pub(super) struct Plan {
 pub(super) struct LoanWrite {
     /// The index of one of its reports.
     pub report: usize,
+    /// The indexes of all of them.
+    pub reports: Vec<usize>,
     /// The statements to sign, each with the index of the report whose outcome lists it.
     pub statements: Vec<(usize, Statement)>,
     pub loan: MergedLoan,
@@ -63,6 +65,8 @@ pub(super) fn plan(
         before: Measure::None,
         after: Measure::None,
         borrower_corrected: false,
+        is_change: false,
+        is_correction: false,
         former: (Measure::None, Measure::None),
         similar_cases: Vec::new(),
     };
@@ -75,6 +79,7 @@ pub(super) fn plan(
             writes: Vec::new(),
             grants: Vec::new(),
         },
+        undo: batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten(),
         planned: BTreeMap::new(),
         budget: Budget::new(batch, feeds, reader),
     };
@@ -88,6 +93,8 @@ struct Planner<'a> {
     batch: &'a LoanBatch,
     settings: &'a LocalSettings,
     reader: EvidenceReader<'a>,
+    /// The import that the batch undoes.
+    undo: Option<ImportRow>,
     plan: Plan,
     /// The planned statements that will count, by tag.
     planned: BTreeMap<SubjectTag, Vec<Statement>>,
@@ -149,7 +156,18 @@ impl Planner<'_> {
             self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
         }
         let is_stored = admitted.is_ok() && !accepted.is_empty() && loan.is_changed();
-        if is_stored || !statements.is_empty() {
+        let is_change = is_stored || !statements.is_empty();
+        for (index, merged) in &accepted {
+            let outcome = &mut self.plan.outcomes[*index];
+            outcome.is_change =
+                is_change && (*index == report || merged.result != LoanResult::Unchanged);
+            outcome.is_correction =
+                outcome.is_change && loan.is_corrected_by(&self.batch.reports[*index]);
+        }
+        let import = self.batch.author.import;
+        // Otherwise an importer could keep a colleague's undo from working.
+        let may_confirm = import.is_none() && self.batch.author.person.is_none();
+        if is_change || (may_confirm && loan.confirms_import()) {
             let former = former.map(|(before, it)| (before, self.measure(&it)));
             let outcome = &mut self.plan.outcomes[report];
             outcome.former = former.unwrap_or(outcome.former);
@@ -158,9 +176,18 @@ impl Planner<'_> {
             let end = derived.activity_ended.map(|cause| withdrawal(StatementId([0; 32]), cause));
             outcome.statements.extend(end);
             self.finish_row(&mut loan, &derived, &history);
+            loan.mark_states(number, import);
             let (is_held, is_refused) = (admitted == Ok(true), admitted.is_err());
-            let write =
-                LoanWrite { report, statements, loan, derived, simulated, is_held, is_refused };
+            let write = LoanWrite {
+                report,
+                reports: reports.to_vec(),
+                statements,
+                loan,
+                derived,
+                simulated,
+                is_held,
+                is_refused,
+            };
             self.plan.writes.push(write);
         }
         Ok(())
@@ -168,6 +195,9 @@ impl Planner<'_> {
 
     /// Merges one loan's reports, and returns the accepted ones with their indexes.
     fn merge(&mut self, loan: &mut MergedLoan, reports: &[usize]) -> Vec<(usize, Merged)> {
+        if let Some(import) = &self.undo {
+            return vec![(reports[0], loan.undo(import))];
+        }
         let simulated = self.settings.simulates(Reason::Overdue);
         let mut accepted: Vec<(usize, Merged)> = Vec::new();
         for index in reports {
@@ -296,6 +326,7 @@ impl Planner<'_> {
                 dated.flagged.push(prefix);
             }
         }
+        row.undone.extend(&derived.undone);
         (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
         // The history lacks the statements about a former borrower, to whom the loan may return.
         if row.voided_at.is_none() {

@@ -1,9 +1,12 @@
 //! Audit entries for statements that a person has published.
 
-use interlock_record::{Statement, StatementId, SubjectTag};
+use std::collections::BTreeSet;
+
+use interlock_record::{Reason, Statement, StatementId, SubjectTag};
 
 use crate::ledger::LedgerError;
-use crate::local::{Actor, AuditEntry, append_audit};
+use crate::ledger::rows::AuditFacts;
+use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::index::subject_of;
 use crate::replica::interface::{Effect, Repeated, SaltedDraft};
 use crate::replica::publish::Publisher;
@@ -15,6 +18,8 @@ use crate::replica::work::Work;
 #[derive(Debug)]
 pub(crate) struct Attestation {
     pub(crate) ticket: u64,
+    /// The statement's place in the request.
+    pub(crate) index: u32,
     pub(crate) person: Actor,
     pub(crate) act: String,
     pub(crate) subject: Option<SubjectTag>,
@@ -27,36 +32,41 @@ impl Publisher {
         &mut self,
         ticket: u64,
         statements: &[SaltedDraft],
-        person: Actor,
+        person: &Actor,
         work: &Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Some(first) = statements.first() else { return Ok(()) };
-        let statement = &first.statement;
-        let target = target(statement);
-        let subject = match target {
-            Some(target) => subject_of(&work.draft, target)?,
-            None => statement.subject(),
-        };
-        let act = statement.kind().to_ascii_uppercase();
-        let detail = detail(statement);
-        self.attestations.push(Attestation { ticket, person, act, subject, detail });
+        // A person answers for each borrower. Other callers get one entry for the call.
+        let most = if person.person.is_some() { statements.len() } else { 1 };
+        let mut subjects = BTreeSet::new();
+        for (index, SaltedDraft { statement, .. }) in (0..).zip(statements).take(most) {
+            let subject = match target(statement) {
+                Some(target) => subject_of(&work.draft, target)?,
+                None => statement.subject(),
+            };
+            if subjects.insert(subject) {
+                let (act, detail) = (audit_name(statement), detail(statement));
+                let person = person.clone();
+                self.attestations.push(Attestation { ticket, index, person, act, subject, detail });
+            }
+        }
         Ok(())
     }
 
     /// Writes an audit entry for every person's request that was published in this step.
     pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         for attestation in std::mem::take(&mut self.attestations) {
-            let Attestation { ticket, person, act, subject, detail } = attestation;
+            let Attestation { ticket, index, person, act, subject, detail } = attestation;
             let done = work.effects.iter().find_map(|effect| match effect {
                 Effect::Published { ticket: of, result: Ok(published) }
                     if *of == ticket && published.repeated == Repeated::No =>
                 {
-                    published.statements.first().copied()
+                    published.statements.get(index as usize).copied()
                 }
                 _ => None,
             });
             let Some(id) = done else { continue };
-            let detail = format!("{detail}, statement {id}");
+            let facts = AuditFacts { statement: id.0.to_vec(), ..AuditFacts::default() };
+            let detail = AuditDetail { text: format!("{detail}, statement {id}"), facts };
             let entry = AuditEntry { person: &person, act: &act, subject, detail };
             append_audit(&mut work.draft, work.now, entry)?;
         }
@@ -71,6 +81,16 @@ impl Publisher {
             all.into_iter().partition(|attestation| is_of_caller(attestation.ticket));
         self.attestations = others;
         theirs
+    }
+}
+
+/// The name of the action in the audit log. FLAG has always meant a victim marker there.
+pub(crate) fn audit_name(statement: &Statement) -> String {
+    match statement {
+        Statement::Flag(flag) if flag.reason != Reason::IdentityTheftVictim => {
+            "FLAG_RAISED".to_owned()
+        }
+        other => other.kind().to_ascii_uppercase(),
     }
 }
 

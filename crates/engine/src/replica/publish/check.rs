@@ -41,6 +41,10 @@ impl Publisher {
     ) -> Result<Result<CheckedRequest, PublishRefused>, LedgerError> {
         match PriorRequest::of(request, &work.draft)? {
             PriorRequest::None => {}
+            // The key belongs to a person's request that has not been approved.
+            PriorRequest::Done(row) if row.unapproved.is_some() => {
+                return Ok(Err(PublishRefused::KeyReused));
+            }
             PriorRequest::Done(row) => {
                 if !is_request_voided(&row, feeds.own.member, feeds.charters.newest(), &work.draft)?
                 {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_record::{Dispute, SALT_BYTES, Signer, StatementId, Time};
+use interlock_record::{Dispute, SALT_BYTES, Signer, Statement, StatementId, Time};
 
 use crate::ledger::{Column, LedgerError};
 use crate::replica::accept::Feeds;
@@ -48,6 +48,7 @@ pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
 pub use activity_cases::{numbered_activities, own_case_number};
 pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
+pub(crate) use attestation::audit_name;
 pub(crate) use cases::remove_sealed_under;
 pub use cases::{case_number, notice_ref};
 pub use dispute_copies::DisputeRole;
@@ -223,6 +224,20 @@ impl Publisher {
         }
         self.sign_pack(pack, feeds, work)
     }
+}
+
+/// The statements that a request stands for, on the tags that they would get, with their copies.
+pub(crate) fn with_copies(
+    drafts: &[SaltedDraft],
+    reader: EvidenceReader<'_>,
+) -> Result<Vec<Statement>, LedgerError> {
+    let (mut drafts, mut statements) = (drafts.to_vec(), Vec::new());
+    routing::route(&mut drafts, reader)?;
+    for draft in drafts {
+        statements.extend(FanOut::of(&draft, reader)?.statements);
+        statements.push(draft.statement);
+    }
+    Ok(statements)
 }
 
 /// Reads ahead the rows that checking the requests reads several times.

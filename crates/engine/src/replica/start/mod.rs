@@ -12,6 +12,7 @@ use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::accept::{Feeds, corrupt_charter, signed_charters};
 use crate::replica::acts::ApprovalExpiry;
+use crate::replica::changes::ChangeTimers;
 use crate::replica::decide::Decisions;
 use crate::replica::interface::BatchLimits;
 use crate::replica::loss::Loss;
@@ -133,6 +134,7 @@ impl Replica {
             loss,
             checked_charter,
             returned,
+            change_timers: ChangeTimers::default(),
             approval_expiry: ApprovalExpiry::default(),
             trimmer: Trimmer::default(),
             counters,

@@ -4,7 +4,7 @@ use interlock_record::Span;
 
 use super::MAX_TRIMMED_PER_STEP;
 use super::sweep::Sweep;
-use crate::ledger::rows::{ApprovalRow, RequestRow, StoredRow as _};
+use crate::ledger::rows::{ApprovalRow, PendingChangeRow, RequestRow, StoredRow as _};
 use crate::ledger::{Column, LedgerError, MetaKey};
 use crate::replica::work::Work;
 
@@ -43,5 +43,6 @@ fn executed_by(row: &RequestRow) -> Option<i64> {
 
 fn awaits_approval(row: &RequestRow, work: &Work<'_>) -> Result<bool, LedgerError> {
     let Some(unapproved) = &row.unapproved else { return Ok(false) };
-    Ok(ApprovalRow::find(&work.draft, unapproved.id, work.horizon())?.is_some())
+    Ok(ApprovalRow::find(&work.draft, unapproved.id, work.horizon())?.is_some()
+        || PendingChangeRow::find(&work.draft, unapproved.id, work.horizon())?.is_some())
 }

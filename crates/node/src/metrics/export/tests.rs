@@ -84,6 +84,7 @@ fn leader() -> LeaderScrape {
             oldest: Time::from_micros(1_800_000_000_999_999),
             disputes: 2,
             approvals: 3,
+            dispute_timeout: Time::from_micros(1_850_000_000_000_000),
             deadline: Time::from_micros(1_900_000_000_000_000),
         },
         at: now(),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use interlock_engine::ledger::rows::AuditFacts;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
@@ -42,9 +43,14 @@ impl AuditIndex {
     }
 }
 
-/// The detail of a [`REMEDIED`] entry. The index reads the time back.
-pub(super) fn remedy_detail(measure: Measure, ended: Time) -> String {
-    format!("{measure} that ended at {ended}")
+/// The detail of a [`REMEDIED`] entry.
+pub(super) fn remedy_detail(measure: Measure, ended: Time) -> AuditDetail {
+    let facts = AuditFacts {
+        measure: Some(measure.number().into()),
+        ended_at: Some(ended.micros()),
+        ..AuditFacts::default()
+    };
+    AuditDetail { text: format!("{measure} that ended at {ended}"), facts }
 }
 
 impl Summary for AuditIndex {
@@ -62,7 +68,7 @@ impl Summary for AuditIndex {
             }
             self.entries.push_back((prefix(subject), entry.number));
             if entry.act == REMEDIED {
-                let ended = AuditDetail(&entry.detail).time_after("at");
+                let ended = entry.ended_at.and_then(|at| interlock_wire::time(&at).ok());
                 self.remedied.extend(ended.map(|ended| (ended, subject)));
             }
         }

@@ -4,19 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
-use interlock_engine::local::{AuditDetail, ManualAction, Profile, TagRows};
+use interlock_engine::local::{ManualAction, Profile, TagRows};
 use interlock_engine::timeline::may_dispute_activity;
 use interlock_i18n::Language;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::Role;
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::{Violations, v1};
 use tonic::Status;
 use zeroize::Zeroizing;
 
 use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, PersonEvidence, Timing, Usage};
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
-use super::super::responses::measure_number;
 use super::super::review::audit_entry;
 use super::super::{CaseworkService, read_store};
 use super::View;
@@ -116,7 +115,7 @@ impl CaseworkService {
                 case.disputable_activities.clear();
             }
             if may_review {
-                case.approvals = this.approvals_of(&borrower, caller.name())?;
+                case.approvals = this.approvals_of(&borrower, &caller)?;
             }
             Ok((case, search))
         });
@@ -271,9 +270,7 @@ fn keep_latest<T>(list: &mut Vec<T>, time: fn(&T) -> Option<prost_types::Timesta
 fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
     if let Some(entry) = action.entry.as_ref().filter(|it| ManualAction::NAMES.contains(&&*it.act))
     {
-        let detail = AuditDetail(&entry.detail);
-        action.measure = detail.measure().map(measure_number);
-        action.until = detail.time_after("until").map(timestamp);
+        (action.measure, action.until) = (entry.measure, entry.until);
     }
     action
 }

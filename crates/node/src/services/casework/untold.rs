@@ -67,6 +67,8 @@ impl Summary for Untold {
             match entry.act.as_str() {
                 BORROWER_TOLD => _ = self.told.insert(id(subject, &entry.detail), at),
                 "DISPUTE" => _ = self.cases.insert(entry.number, (subject, Kind::Dispute)),
+                // No borrower has asked for these, and a fraud suspect must not be warned.
+                _ if matches!(entry.requested.as_str(), "FLAG_RAISED" | "RECEIPT") => {}
                 act if DECIDED.contains(&act) => {
                     self.cases.insert(entry.number, (subject, Kind::Approval));
                 }

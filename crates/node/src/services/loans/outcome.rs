@@ -185,7 +185,7 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         ),
         LoanCaveat::Voided(at) => (
             Code::LoanPastMismatch.into(),
-            format!("not part of the history, because the loan was reported in error, or for another borrower, as of {at}: mark this report as a correction if it is true"),
+            format!("not part of the history, because the loan was reported in error, or for another borrower, as of {at}: if this report is true, report the loan's present state first, and then mark this report as a correction"),
         ),
         LoanCaveat::NotPast(at) => (
             Code::LoanNotPast.with("at", at),

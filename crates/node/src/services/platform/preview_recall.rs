@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::replica::{RecallPreview, case_number, preview_recall};
+use interlock_engine::replica::{RecallPreview, own_case_number, preview_recall};
 use interlock_record::{Flag, Measure, Recall, StatementId};
 use interlock_wire::{timestamp, v1};
 use tokio_stream::Stream;
@@ -17,7 +16,7 @@ use crate::access::Caller;
 type Message = v1::PreviewRecallResponse;
 
 /// The messages for a client.
-pub(super) fn preview(
+pub(in crate::services) fn preview(
     context: &ReadContext,
     caller: &Caller,
     recall: Recall,
@@ -78,8 +77,7 @@ impl ReadContext {
     /// What raises a flag again.
     fn again(&self, id: StatementId, flag: &Flag) -> Result<v1::FlagDraft, LedgerError> {
         let signed = flag.case_ref.clone().unwrap_or_default();
-        let local = self.row::<LocalRow>(flag.subject)?.unwrap_or_default();
-        let case = case_number(&self.store, &local, (id, &signed))?;
+        let case = own_case_number(&self.store, id)?;
         Ok(v1::FlagDraft {
             subject: Some(v1::Subject { by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())) }),
             id_type: v1::IdType::from(flag.id_type).into(),

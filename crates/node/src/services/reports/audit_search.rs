@@ -57,7 +57,7 @@ impl AuditSearch {
         let matches = self.period.contains(at)
             && (self.act.is_empty() || self.act == entry.act)
             && self.tags.as_ref().is_none_or(|tags| subject.is_some_and(|it| tags.contains(&it)))
-            && entry.by.to_lowercase().contains(&self.by);
+            && [&entry.by, &entry.person].iter().any(|it| it.to_lowercase().contains(&self.by));
         if let Some(subject) = subject.filter(|_| matches && self.with_customers) {
             entry.customers = context.references(subject)?;
         }

@@ -160,7 +160,9 @@ impl ReportsService {
         subject: Option<SubjectTag>,
         detail: String,
     ) -> Result<(), Status> {
-        self.write.submit(origin, Disclosure(AuditEntry { person, act, subject, detail })).await
+        self.write
+            .submit(origin, Disclosure(AuditEntry { person, act, subject, detail: detail.into() }))
+            .await
     }
 
     fn respond<M, F>(

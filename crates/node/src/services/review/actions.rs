@@ -69,7 +69,7 @@ impl ReviewService {
         self.write
             .take_action(
                 &origin,
-                borrower,
+                Some(borrower),
                 ActRequest { action, person, token: origin.token_name(), request },
             )
             .await
@@ -134,14 +134,17 @@ impl WriteContext {
     pub(in crate::services) async fn take_action(
         &self,
         origin: &person::Origin,
-        borrower: Borrower,
+        borrower: Option<Borrower>,
         request: ActRequest,
     ) -> Reply<v1::ActResponse> {
         let done = self.submit(origin, request).await?;
-        let done = done.map_err(|refused| responses::act_refused(&refused))?;
+        let done = done.map_err(|refused| responses::act_refused(&refused, self.now()))?;
         Ok(Response::new(v1::ActResponse {
             audit: done.audit,
-            decision: Some(self.decision_on(borrower, self.now()).await?),
+            decision: match borrower {
+                Some(borrower) => Some(self.decision_on(borrower, self.now()).await?),
+                None => None,
+            },
             repeated_request: done.repeated == Repeated::Yes,
         }))
     }

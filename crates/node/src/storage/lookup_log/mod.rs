@@ -164,7 +164,9 @@ impl LookupLog {
             let why = "the log of look-ups cannot be written fast enough, and nobody is looked up without it";
             return Err(refusal_for_now(ErrorReason::LookupLogFull, why, RETRY_AFTER));
         };
-        let caller = caller.name().unwrap_or_default().to_owned();
+        let name = caller.name().unwrap_or_default();
+        let person = caller.person().filter(|person| !name.contains(person));
+        let caller = person.map_or_else(|| name.to_owned(), |person| format!("{name}: {person}"));
         let at = Time::MIN;
         let lookup = AnsweredLookup { caller, purpose, consent, at, answers, _room: room };
         Ok(PendingLookup(Some((log.clone(), lookup))))

@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::FeedId;
 use interlock_wire::v1;
 
-use crate::client::WriteArgs;
+use crate::client::ReasonedWriteArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
@@ -30,7 +30,7 @@ pub(crate) struct Accept {
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
-    write: WriteArgs,
+    write: ReasonedWriteArgs,
 }
 
 impl Accept {

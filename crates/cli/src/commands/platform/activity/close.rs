@@ -8,7 +8,7 @@ use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs};
+use crate::client::{BorrowerArgs, NodeArgs, ReasonArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -32,6 +32,8 @@ pub(crate) struct Close {
         value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
     #[command(flatten)]
+    audit: ReasonArgs,
+    #[command(flatten)]
     node: NodeArgs,
 }
 
@@ -54,7 +56,7 @@ impl Close {
             cause: wire(self.cause),
             idempotency_key: random_key()?,
         };
-        let node = self.node.connect().await?;
+        let node = self.audit.attach(&self.node.connect().await?);
         let closed = node.close_activity(request).await?.closed;
         output.result(&Closed { closed })?;
         Ok(if closed == 0 { Exit::No } else { Exit::Done })

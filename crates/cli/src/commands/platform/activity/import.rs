@@ -9,7 +9,7 @@ use interlock_record::ActivityKind;
 use interlock_tables::UtcOffset;
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Reading, Summary, failure};
+use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, history};
 use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::exit::Exit;
@@ -68,7 +68,7 @@ impl Import {
             lacks_measure: false,
         };
         let book = self.table.read(source, map, reading).await?;
-        let node = self.node.connect().await?;
+        let node = self.table.reason.attach(&self.node.connect().await?);
         let plan = if self.undo {
             let since = self.since.map(|it| it.told("--since"));
             book.plan_undo(&node, since, &Bar::new().callback()).await
@@ -78,7 +78,10 @@ impl Import {
         let mut plan = plan.map_err(failure)?;
         if !self.table.dry_run {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
-            plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?;
+            match plan.undoes {
+                Some(id) => _ = history::undo(&node, id).await?,
+                None => plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?,
+            }
         }
         self.table.finish(output, &summary(&plan))
     }

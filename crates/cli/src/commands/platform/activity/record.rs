@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{ActivityKind, IdType};
 use interlock_wire::v1;
 
-use crate::client::{BorrowerArgs, WriteArgs};
+use crate::client::{BorrowerArgs, ReasonedWriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -39,7 +39,7 @@ pub(crate) struct Record {
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     observed_at: Option<Moment>,
     #[command(flatten)]
-    write: WriteArgs,
+    write: ReasonedWriteArgs,
 }
 
 impl Record {

@@ -7,7 +7,7 @@ use interlock_import::customers::{Changes, CustomerList, Others, Plan};
 use interlock_import::{Kind, Map};
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Reading, Summary, failure};
+use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};
 use crate::output::{Output, counted};
@@ -62,14 +62,16 @@ impl Import {
         };
         let mut list = self.table.read(source, map, reading).await?;
         list.is_correction = self.correction;
-        let node = self.node.connect().await?;
+        let node = self.table.reason.attach(&self.node.connect().await?);
         let others = if self.remove_others {
             Others::Remove { at_most: self.remove_at_most }
         } else {
             Others::Keep
         };
         let mut plan = list.plan(&node, others, &Bar::new().callback()).await.map_err(failure)?;
-        if !self.table.dry_run {
+        if self.table.dry_run {
+            say_pending(plan.find_pending(&node).await.map_err(failure)?);
+        } else {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?;
         }

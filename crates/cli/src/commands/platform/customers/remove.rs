@@ -6,7 +6,7 @@ use clap::Args;
 use interlock_import::customers::remove;
 use serde::Serialize;
 
-use crate::client::NodeArgs;
+use crate::client::{NodeArgs, ReasonArgs};
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 
@@ -22,6 +22,8 @@ pub(crate) struct Remove {
     #[arg(value_name = "REFERENCE", required = true)]
     references: Vec<String>,
     #[command(flatten)]
+    audit: ReasonArgs,
+    #[command(flatten)]
     node: NodeArgs,
 }
 
@@ -32,7 +34,7 @@ struct Removed {
 
 impl Remove {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let node = self.node.connect().await?;
+        let node = self.audit.attach(&self.node.connect().await?);
         output.result(&Removed { removed: remove(&node, &self.references).await? })?;
         Ok(Exit::Done)
     }

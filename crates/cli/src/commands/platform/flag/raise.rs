@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{Digest, IdType, Measure, Reason, Severity, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{ListArgs, Named, OverQuota, SubjectArgs, WriteArgs, id_bytes};
+use crate::client::{ListArgs, Named, OverQuota, ReasonedWriteArgs, SubjectArgs, id_bytes};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -73,7 +73,7 @@ pub(crate) struct Raise {
     #[command(flatten)]
     list: ListArgs,
     #[command(flatten)]
-    write: WriteArgs,
+    write: ReasonedWriteArgs,
 }
 
 impl Raise {

@@ -87,10 +87,11 @@ impl Recall {
             return Ok(Exit::Done);
         }
         self.consent.ask(summary).await?;
-        let exit = self.write.publish_as(output, request, Client::recall).await?;
+        let recalled = self.write.publish_as(output, request, Client::recall).await;
         if !self.restore {
-            return Ok(exit);
+            return recalled;
         }
+        let exit = recalled.context("nothing is restored until you repeat the command")?;
         say(&format!("{flags} on {borrowers} taken back"));
         let mut restore = node.restore(&preview, &key);
         let later = "what had stood before is not raised again: repeat the command to do it";

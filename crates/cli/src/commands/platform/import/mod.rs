@@ -1,5 +1,6 @@
 //! What the import commands share: options, files, the progress bar and the prompt.
 
+pub(super) mod history;
 mod questions;
 mod view;
 
@@ -13,11 +14,14 @@ use std::time::Duration;
 use anyhow::Context as _;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use interlock_import::{Error, Input, Kind, Map, Measures, Progress, Questions, Source, Stage};
+use interlock_import::{
+    Error, Input, Kind, Map, Measures, PendingImport, Progress, Questions, Source, Stage,
+};
 use serde::Serialize;
 
 pub(in crate::commands) use self::view::remarks;
 use self::view::{Outcome, PlanView};
+use crate::client::ReasonArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::file::{GZIP_MAGIC, read_bytes, read_text};
@@ -50,6 +54,8 @@ pub(super) struct ImportArgs {
     pub(super) dry_run: bool,
     #[command(flatten)]
     consent: Consent,
+    #[command(flatten)]
+    pub(super) reason: ReasonArgs,
 }
 
 /// A planned or finished import.
@@ -194,6 +200,10 @@ impl ImportArgs {
             // The released commands wrote one line to a pipe.
             if screen::is_for_people() {
                 output.line(view::rows(counts))?;
+                input
+                    .import_id()
+                    .map(|id| output.line(format_args!("Recorded as import {id}.")))
+                    .transpose()?;
             } else if counts.skipped + counts.refused > 0 {
                 say(&view::rows(counts));
             }
@@ -226,6 +236,19 @@ impl ImportArgs {
     }
 }
 
+/// Tells an approver that a dry run has read the rows of a pending import.
+pub(super) fn say_pending(import: PendingImport) {
+    match import {
+        PendingImport::None => {}
+        PendingImport::Other => {
+            say("no import that waits for approval has these rows with these options");
+        }
+        PendingImport::Same(id) => {
+            say(&format!("these are exactly the rows of import {id}, which waits for approval"));
+        }
+    }
+}
+
 /// The error with the advice and exit code of the command line.
 pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
     let advice = match error {
@@ -234,6 +257,12 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
         Error::Write(error) => return error.into(),
         Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
         Error::BackfillUnsupported => return Failure::new(Exit::Refused, error.to_string()).into(),
+        Error::ApprovalPending { approval, .. } => {
+            let text = format!(
+                "{error}. After `interlock review approve {approval}`, run this command again [APPROVAL_PENDING]"
+            );
+            return Failure::new(Exit::Pending, text).into();
+        }
         Error::KindNeeded(_) => ": add --kind APPLIED or --kind GRANTED".to_owned(),
         Error::MeasureNeeded => {
             ": add --applied-measure MEASURE, or a column applied_measure".to_owned()

@@ -10,7 +10,7 @@ use interlock_record::{Measure, Span, Time};
 use interlock_tables::moment;
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Reading, Summary, failure};
+use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::{NodeArgs, duration};
 use crate::clock::now;
 use crate::exit::{Exit, Failure, say};
@@ -110,9 +110,10 @@ impl Import {
             lacks_measure: self.applied_measure.is_none(),
         };
         let list = self.table.read(source, map, reading).await?;
-        let node = self.node.connect().await?;
+        let node = self.table.reason.attach(&self.node.connect().await?);
         let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
         if self.table.dry_run {
+            say_pending(plan.find_pending(&node).await.map_err(failure)?);
             return self.table.finish(output, &summary(&plan, as_of, plan.planned));
         }
         self.table.confirm(&summary(&plan, as_of, plan.planned), plan.is_empty()).await?;

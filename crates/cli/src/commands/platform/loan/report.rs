@@ -11,7 +11,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;
 
-use crate::client::{BorrowerArgs, NodeArgs, OverQuota};
+use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::term::{term, wire};
@@ -86,6 +86,8 @@ pub(crate) struct Report {
     #[command(flatten)]
     borrower: BorrowerArgs,
     #[command(flatten)]
+    audit: ReasonArgs,
+    #[command(flatten)]
     node: NodeArgs,
 }
 
@@ -115,7 +117,7 @@ impl Report {
         let over_quota = self.over_quota.wire();
         let mut request = v1::ReportLoansRequest { over_quota, ..Default::default() };
         if self.backfill { &mut request.backfill } else { &mut request.loans }.push(self.item()?);
-        let node = self.node.connect().await?;
+        let node = self.audit.attach(&self.node.connect().await?);
         self.check_release(&node, &request).await?;
         let outcomes = if self.dry_run {
             node.preview_loans(request).await

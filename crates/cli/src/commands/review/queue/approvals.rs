@@ -3,21 +3,24 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::ApprovalPage;
+use interlock_client::view::{ApprovalPage, PendingItemView};
 use interlock_wire::v1;
 
 use crate::client::{NodeArgs, PersonArgs};
 use crate::exit::Exit;
-use crate::output::Output;
+use crate::output::{Output, counted, printable};
 use crate::table::Table;
+use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};
 
-/// List overrides and exemptions that wait for a second person, oldest first.
+/// List the requests that wait for a second person, oldest first.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock review approvals")]
 pub(crate) struct Approvals {
+    /// Only this request, with all of its items.
+    id: Option<u64>,
     /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     limit: u32,
@@ -28,7 +31,7 @@ pub(crate) struct Approvals {
     node: NodeArgs,
 }
 
-/// Approve another person's override or exemption, which puts it in force.
+/// Approve another person's request, which puts it in force.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -38,7 +41,7 @@ pub(crate) struct Approve {
     answer: ApprovalAnswer,
 }
 
-/// Reject a requested override or exemption, or withdraw your own request.
+/// Reject a request, or withdraw your own.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -60,10 +63,21 @@ struct ApprovalAnswer {
 
 impl Approvals {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let request =
-            v1::ListApprovalsRequest { limit: self.limit, page: self.page, ..Default::default() };
+        let request = v1::ListApprovalsRequest {
+            limit: self.limit,
+            page: self.page,
+            id: self.id.unwrap_or(0),
+            borrower: None,
+        };
         let node = self.node.connect().await?;
-        output.result(&node.list_approvals(request).await?.shown())?;
+        let mut page = node.list_approvals(request).await?;
+        for change in page.approvals.iter_mut().filter_map(|it| it.change.as_mut()) {
+            if let Some(import) = change.import.as_ref().filter(|_| change.act == "IMPORT_UNDONE") {
+                change.undo =
+                    Some(node.call(&v1::PreviewUndoRequest { id: import.id }).await?.into());
+            }
+        }
+        output.result(&page.shown())?;
         Ok(Exit::Done)
     }
 }
@@ -101,7 +115,12 @@ impl Render for ApprovalPage {
             };
             table.row([
                 it.id.to_string(),
-                format!("{}{} {}", if it.lift { "lift " } else { "" }, it.kind, it.measure),
+                match &it.change {
+                    Some(change) => change.act.clone(),
+                    None => {
+                        format!("{}{} {}", if it.lift { "lift " } else { "" }, it.kind, it.measure)
+                    }
+                },
                 time_or_dash(it.until),
                 borrower,
                 it.requested_by.clone(),
@@ -110,10 +129,90 @@ impl Render for ApprovalPage {
             ]);
         }
         write!(f, "{table}")?;
+        for (id, change) in
+            self.approvals.iter().filter_map(|it| Some((it.id, it.change.as_ref()?)))
+        {
+            match (&change.import, &change.undo) {
+                (Some(import), Some(undo)) => {
+                    let (name, at_least) =
+                        (printable(&import.file.name), if undo.partial { "at least " } else { "" });
+                    write!(f, "\n{id}: undoes import {} ({name}) by removing ", import.id)?;
+                    write!(f, "{at_least}{}{}", counted(undo.items, "loan state"), undo.shown())?;
+                }
+                (Some(import), None) => write!(f, "\n{id}: {}", import.shown())?,
+                _ => {}
+            }
+            change
+                .items
+                .iter()
+                .try_for_each(|it| write!(f, "\n{id}: {}", printable(&describe(it))))?;
+            if change.items.len() < change.item_count as usize {
+                write!(
+                    f,
+                    "\n{id}: `interlock review approvals {id}` shows all {} items",
+                    change.item_count
+                )?;
+            }
+            if let Some(recall) = &change.recall {
+                write!(f, "\n{id}: {}", recall.shown())?;
+            } else if change.act == "RECALL" {
+                write!(
+                    f,
+                    "\n{id}: `interlock review approvals {id}` shows its effect, unless it is very large"
+                )?;
+            }
+            if change.takes_effect {
+                write!(
+                    f,
+                    "\n{id}: unless it is answered, this dispute takes effect when the request expires"
+                )?;
+            }
+        }
         if self.next_page.is_empty() {
             Ok(())
         } else {
             write!(f, "\nand more: --page {}", self.next_page)
         }
     }
+}
+
+/// The fields that an item has, each after its label.
+fn describe(it: &PendingItemView) -> String {
+    fn text(value: Option<impl ToString>) -> String {
+        value.map(|it| it.to_string()).unwrap_or_default()
+    }
+    let loan = it.loan.as_ref();
+    let fields = [
+        (
+            "",
+            if it.customers.is_empty() {
+                it.subject.chars().take(8).collect()
+            } else {
+                it.customers.join(" ")
+            },
+        ),
+        ("", it.term.clone()),
+        ("", it.reference.clone()),
+        ("reported by ", it.issuer.clone()),
+        ("", text(it.reason)),
+        ("", text(it.severity)),
+        ("", text(loan.map(|it| it.status))),
+        ("days overdue ", text(loan.map(|it| it.days_overdue).filter(|days| *days > 0))),
+        ("amount overdue ", text(loan.and_then(|it| it.overdue_amount.as_ref()))),
+        ("buyer ", text(loan.and_then(|it| it.buyer.as_ref()))),
+        ("as of ", text(loan.and_then(|it| it.as_of).map(LocalTime))),
+        ("measure ", text(it.measure)),
+        ("confidence ", text(it.confidence)),
+        ("from ", text(it.from.map(LocalTime))),
+        ("until ", text(it.until.map(LocalTime))),
+        ("group ", text(it.group.as_ref().map(|it| format!("{it:?}")))),
+        ("", text(it.new_facts.then_some("new facts"))),
+        (
+            "newly names ",
+            it.added_identifiers.iter().map(ToString::to_string).collect::<Vec<_>>().join(" and "),
+        ),
+        ("no longer names ", it.former_subject.chars().take(8).collect()),
+    ];
+    let given = fields.iter().filter(|(_, value)| !value.is_empty());
+    given.map(|(label, value)| format!("{label}{value}")).collect::<Vec<_>>().join(", ")
 }

@@ -7,6 +7,7 @@ use interlock_client::{Reason, timestamp};
 use interlock_i18n::msg;
 use interlock_record::WithdrawCause;
 
+use super::super::change::recall_notes;
 use super::super::request::Replaced;
 use super::fields::{Field, Input, TEXT, Values, invalid};
 use super::{Effect, EntryForm, Plan, Refusal, Request};
@@ -70,11 +71,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
     if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
         return Err(msg!(ui_recall_nothing).into());
     }
-    let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
-    notes.extend(summary.changes.iter().filter(|it| it.from != it.to).map(|change| {
-        let [from, to] = [change.from, change.to].map(|measure| msg!(ui_measure, measure));
-        msg!(ui_recall_change, from, to, count = change.subjects)
-    }));
+    let mut notes = recall_notes(&summary);
     if summary.replaced > 0 {
         notes.push(msg!(
             ui_recall_earlier,

@@ -19,13 +19,12 @@ impl MergedLoan {
     pub(super) fn note_documents(&mut self, named: &[IdentifierTags], as_of: i64) {
         let is_named = |known: &&IdentifierTags| named.iter().any(|new| overlap(known, new));
         for known in self.borrower.iter().filter(|it| it.is_document()).filter(is_named) {
+            let mut tag = LoanRow::tag_prefix(known.current);
             match self.row.documents.iter_mut().find(|it| is_listed(&[it.tag], known)) {
-                Some(document) => document.as_of = document.as_of.max(as_of),
-                None => self
-                    .row
-                    .documents
-                    .push(DocumentRow { tag: LoanRow::tag_prefix(known.current), as_of }),
+                Some(document) => (tag, document.as_of) = (document.tag, document.as_of.max(as_of)),
+                None => self.row.documents.push(DocumentRow { tag, as_of }),
             }
+            self.named.push((tag, as_of));
         }
     }
 

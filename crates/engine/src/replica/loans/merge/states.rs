@@ -36,8 +36,8 @@ impl MergedLoan {
                 let new = DatedState {
                     state: state.clone(),
                     arrived_at,
-                    flagged: Vec::new(),
                     is_corrected,
+                    ..DatedState::default()
                 };
                 row.history.insert(place, new);
                 is_corrected
@@ -90,6 +90,7 @@ pub(in crate::replica::loans) fn upgrade(row: &mut LoanRow) {
         arrived_at: Some(row.reported_at).filter(|at| *at < row.latest.as_of),
         flagged: Vec::from_iter(prefix.filter(|_| row.flagged_as_of == Some(row.latest.as_of))),
         is_corrected: !row.corrections.is_empty(),
+        ..DatedState::default()
     });
     let number = |index: usize| borrower[index].id_type.map(|it| u32::from(it.number()));
     let leading = row

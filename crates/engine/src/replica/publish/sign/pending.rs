@@ -50,8 +50,8 @@ struct StoredCaller {
     statements: u64,
     #[prost(message, optional, tag = "2")]
     request: Option<StoredRequest>,
-    #[prost(message, optional, tag = "3")]
-    attestation: Option<StoredAttestation>,
+    #[prost(message, repeated, tag = "3")]
+    attestations: Vec<StoredAttestation>,
     #[prost(message, repeated, tag = "4")]
     skipped: Vec<StoredSkipped>,
 }
@@ -91,6 +91,10 @@ struct StoredAttestation {
     subject: Vec<u8>,
     #[prost(string, tag = "6")]
     detail: String,
+    #[prost(uint32, tag = "7")]
+    index: u32,
+    #[prost(string, optional, tag = "8")]
+    person: Option<String>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -132,7 +136,7 @@ impl SigningBatch {
 }
 
 fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
-    let attestation = attestations.iter().find(|it| it.ticket == caller.ticket);
+    let attestations = attestations.iter().filter(|it| it.ticket == caller.ticket);
     StoredCaller {
         statements: caller.statements as u64,
         request: caller.request.as_ref().map(|request| StoredRequest {
@@ -140,14 +144,18 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
             digest: request.digest.0.to_vec(),
             unknown: request.unknown.clone(),
         }),
-        attestation: attestation.map(|it| StoredAttestation {
-            by: it.person.by().to_owned(),
-            why: it.person.why().to_owned(),
-            uid: it.person.uid(),
-            act: it.act.clone(),
-            subject: it.subject.map(|subject| subject.0.to_vec()).unwrap_or_default(),
-            detail: it.detail.clone(),
-        }),
+        attestations: attestations
+            .map(|it| StoredAttestation {
+                by: it.person.by().to_owned(),
+                why: it.person.why().to_owned(),
+                uid: it.person.uid(),
+                act: it.act.clone(),
+                subject: it.subject.map(|subject| subject.0.to_vec()).unwrap_or_default(),
+                detail: it.detail.clone(),
+                index: it.index,
+                person: it.person.person.clone(),
+            })
+            .collect(),
         skipped: caller.skipped.iter().filter_map(write_skipped).collect(),
     }
 }
@@ -212,7 +220,8 @@ impl Publisher {
         let (mut callers_of_batch, mut attestations) = (Vec::new(), Vec::new());
         // These callers are gone: use tickets that no caller has.
         for (ticket, caller) in (0..u64::MAX).rev().zip(callers) {
-            attestations.extend(caller.attestation.map(|it| read_attestation(ticket, it)));
+            attestations
+                .extend(caller.attestations.into_iter().map(|it| read_attestation(ticket, it)));
             callers_of_batch.push(Caller {
                 ticket,
                 statements: usize::try_from(caller.statements).ok()?,
@@ -237,9 +246,12 @@ fn read_body(body: StoredBody) -> Option<Vec<SaltedStatement>> {
 }
 
 fn read_attestation(ticket: u64, kept: StoredAttestation) -> Attestation {
+    let mut person = Actor::from_stored(kept.by, kept.why, kept.uid);
+    person.person = kept.person;
     Attestation {
         ticket,
-        person: Actor::from_stored(kept.by, kept.why, kept.uid),
+        index: kept.index,
+        person,
         act: kept.act,
         subject: SubjectTag::from_slice(&kept.subject),
         detail: kept.detail,

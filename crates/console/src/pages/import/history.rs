@@ -1,0 +1,123 @@
+//! The imports of all colleagues, and their undo.
+
+use askama::Template;
+use axum::extract::{Path, Query};
+use axum::routing::get;
+use axum::{Form, Router};
+use interlock_client::v1;
+use interlock_client::view::{ImportEventView, ImportState, ImportView, UndoPreviewView};
+use interlock_i18n::{Message, msg};
+use serde::Deserialize;
+
+use super::kind_code;
+use super::upload::KINDS;
+use crate::filters;
+use crate::layout::{Section, Tone};
+use crate::pages::action::reason;
+use crate::problem::{Page, Problem};
+use crate::staff::Staff;
+
+const PAGE_SIZE: u32 = 50;
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Fields {
+    page: String,
+    why: String,
+}
+
+#[derive(Template)]
+#[template(path = "import/history.html")]
+struct HistoryPage {
+    imports: Vec<ImportView>,
+    next_page: String,
+}
+
+#[derive(Template)]
+#[template(path = "import/recorded.html")]
+struct ImportPage {
+    details: ImportDetails,
+}
+
+/// An import, and what its undo would change.
+#[derive(Template)]
+#[template(path = "import/details.html")]
+pub(crate) struct ImportDetails {
+    import: ImportView,
+    undo: Option<UndoPreviewView>,
+    as_of: Option<String>,
+}
+
+pub(super) fn routes() -> Router {
+    Router::new().route("/imports", get(list)).route("/imports/{id}", get(show).post(undo))
+}
+
+async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
+    let request = v1::ListImportsRequest { limit: PAGE_SIZE, page, ..Default::default() };
+    let v1::ListImportsResponse { imports, next_page } = staff.client.call(&request).await?;
+    let page = HistoryPage { imports: imports.into_iter().map(Into::into).collect(), next_page };
+    Ok(staff.page(Section::Import, &msg!(ui_imports_title), &page))
+}
+
+async fn show(staff: Staff, Path(id): Path<u64>) -> Page {
+    let found =
+        staff.client.call(&v1::ListImportsRequest { id, ..Default::default() }).await?.imports;
+    let import =
+        ImportView::from(found.into_iter().find(|it| it.id == id).ok_or(Problem::NotFound)?);
+    let may_undo = KINDS
+        .iter()
+        .any(|(kind, role)| kind_code(*kind) == import.file.kind.name() && staff.may(&[*role]));
+    let page = ImportPage { details: ImportDetails::read(&staff, import, may_undo).await? };
+    Ok(staff.page(Section::Import, &msg!(ui_imports_one, id = id.to_string()), &page))
+}
+
+async fn undo(staff: Staff, Path(id): Path<u64>, Form(Fields { why, .. }): Form<Fields>) -> Page {
+    let (tone, notice) = match reason(&why) {
+        Err(problem) => (Tone::Warning, problem),
+        Ok(why) => match staff.client.with_reason(&why).call(&v1::UndoImportRequest { id }).await {
+            Err(error) if error.pending_approval().is_some() => {
+                (Tone::Warning, msg!(ui_done_pending))
+            }
+            result => (
+                Tone::Done,
+                msg!(ui_imports_undo_started, state = ImportState::from(result?.state())),
+            ),
+        },
+    };
+    Ok(staff.redirect(&format!("/imports/{id}"), tone, notice))
+}
+
+impl ImportDetails {
+    pub(crate) async fn read(
+        staff: &Staff,
+        import: ImportView,
+        previews_undo: bool,
+    ) -> Result<Self, Problem> {
+        let mut undo = None;
+        if previews_undo && import.can_undo {
+            undo = Some(staff.client.call(&v1::PreviewUndoRequest { id: import.id }).await?.into());
+        }
+        Ok(Self { as_of: import.file.as_of.map(|at| staff.locale.date(at)), import, undo })
+    }
+
+    fn options(&self) -> Option<Message> {
+        let (file, term) = (&self.import.file, |term: &str| msg!(ui_change_term, term));
+        let parts = [
+            self.as_of.as_deref().map(|value| msg!(ui_change_field, field = "AS_OF", value)),
+            file.applied_measure.map(|measure| {
+                msg!(ui_change_field, field = "MEASURE", value = msg!(ui_measure, measure))
+            }),
+            file.correction.then(|| term("CORRECTION")),
+            file.backfill.then(|| term("BACKFILL")),
+        ];
+        Message::list(parts.into_iter().flatten(), Message::verbatim(" · "))
+    }
+
+    fn events(&self) -> impl Iterator<Item = (Message, &ImportEventView)> {
+        let ImportView { started, answered, undone, state, .. } = &self.import;
+        let answer = if *state == ImportState::NotApproved { "NOT_APPROVED" } else { "APPROVED" };
+        let events =
+            [("STARTED", Some(started)), (answer, answered.as_ref()), ("UNDONE", undone.as_ref())];
+        events.into_iter().filter_map(|(event, it)| Some((msg!(ui_imports_event, event), it?)))
+    }
+}

@@ -1,0 +1,188 @@
+//! Changes that wait for a second person. They name borrowers only by tags.
+
+use interlock_record::{SubjectTag, Time};
+use prost::Message;
+
+use super::{CustomerRow, LoanIdentifierRow, LoanState, StoredRow};
+use crate::ledger::{Column, Ledger, LedgerError, row};
+
+/// The key prefix in the column `meta`, where older programs ignore these rows.
+const PREFIX: &[u8] = b"pending-change/";
+
+/// A request to approve a change. Its requester and reason are in the audit entry with the same number.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct PendingChangeRow {
+    /// The request's id.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// The change.
+    #[prost(message, required, tag = "2")]
+    pub change: ChangeRow,
+    /// When it expires, or takes effect if it is a dispute, µs.
+    #[prost(sint64, tag = "3")]
+    pub due_at: i64,
+    /// Whether it is a borrower's dispute.
+    #[prost(bool, tag = "4")]
+    pub is_dispute: bool,
+    /// The key of its row in the column `requests`.
+    #[prost(string, tag = "5")]
+    pub request_key: String,
+    /// The hash of the API request.
+    #[prost(bytes = "vec", tag = "6")]
+    pub request_digest: Vec<u8>,
+    /// The tags that it concerns.
+    #[prost(bytes = "vec", repeated, tag = "7")]
+    pub tags: Vec<Vec<u8>>,
+    /// A digest of what the change would overwrite, as it was at the time of the request.
+    #[prost(bytes = "vec", tag = "8")]
+    pub basis: Vec<u8>,
+    /// The audit entry of its approval, if only the signature is missing. It can no longer be rejected.
+    #[prost(uint64, optional, tag = "9")]
+    pub granted: Option<u64>,
+}
+
+/// A stored [`Change`](crate::replica::Change). Exactly one kind of content is present.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct ChangeRow {
+    /// Statements to publish.
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: Vec<DraftRow>,
+    /// Loan reports.
+    #[prost(message, repeated, tag = "2")]
+    pub reports: Vec<ReportRow>,
+    /// Customers to register.
+    #[prost(message, repeated, tag = "3")]
+    pub customers: Vec<RegistrationRow>,
+    /// The references of customers to remove.
+    #[prost(string, repeated, tag = "4")]
+    pub removed: Vec<String>,
+    /// A refusal, or the end of a refusal or confirmation.
+    #[prost(message, optional, tag = "5")]
+    pub answer: Option<AnswerRow>,
+    /// The import to admit.
+    #[prost(uint64, optional, tag = "6")]
+    pub import: Option<u64>,
+    /// The import to undo.
+    #[prost(uint64, optional, tag = "7")]
+    pub undo: Option<u64>,
+    /// Whether it refuses the measures that the brake holds.
+    #[prost(bool, tag = "8")]
+    pub keeps_braked: bool,
+    /// Whether the reports are a back-fill.
+    #[prost(bool, tag = "9")]
+    pub is_backfill: bool,
+    /// Whether the reports are refused if the breaker would hold their flags.
+    #[prost(bool, tag = "10")]
+    pub within_quota: bool,
+}
+
+/// A statement to publish. It gets its salt when it is signed.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct DraftRow {
+    /// The encoded statement.
+    #[prost(bytes = "vec", tag = "1")]
+    pub statement: Vec<u8>,
+    /// The borrower's identifiers.
+    #[prost(message, repeated, tag = "2")]
+    pub borrower: Vec<LoanIdentifierRow>,
+    /// The reference of the notice to the borrower.
+    #[prost(string, optional, tag = "3")]
+    pub notice: Option<String>,
+    /// See [`PublishOptions`](crate::replica::PublishOptions).
+    #[prost(bool, tag = "4")]
+    pub is_new: bool,
+    /// Likewise.
+    #[prost(bool, tag = "5")]
+    pub within_quota: bool,
+}
+
+/// A stored [`LoanReport`](crate::replica::LoanReport).
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct ReportRow {
+    /// The loan number.
+    #[prost(string, tag = "1")]
+    pub loan: String,
+    /// The borrower's identifiers.
+    #[prost(message, repeated, tag = "2")]
+    pub borrower: Vec<LoanIdentifierRow>,
+    /// The pepper epochs of their tags.
+    #[prost(uint32, repeated, tag = "3")]
+    pub epochs: Vec<u32>,
+    /// The loan's state.
+    #[prost(message, required, tag = "4")]
+    pub state: LoanState,
+    /// Whether it is a correction.
+    #[prost(bool, tag = "5")]
+    pub correction: bool,
+    /// Whether the arrears are new since an upheld dispute.
+    #[prost(bool, tag = "6")]
+    pub new_facts: bool,
+}
+
+/// A customer to register.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct RegistrationRow {
+    /// The customer's reference.
+    #[prost(string, tag = "1")]
+    pub reference: String,
+    /// The group and the identifiers.
+    #[prost(message, required, tag = "2")]
+    pub customer: CustomerRow,
+    /// Whether the omitted identifiers were never the customer's.
+    #[prost(bool, tag = "3")]
+    pub is_correction: bool,
+}
+
+/// A manual action on a measure that needs a confirmation.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct AnswerRow {
+    /// The identifiers that the requester named.
+    #[prost(message, repeated, tag = "1")]
+    pub identifiers: Vec<LoanIdentifierRow>,
+    /// The customer reference, if the requester named that.
+    #[prost(string, optional, tag = "2")]
+    pub customer: Option<String>,
+    /// The number of the measure to refuse. Without it, an earlier answer is lifted.
+    #[prost(uint32, optional, tag = "3")]
+    pub refused: Option<u32>,
+    /// Since when that measure was announced, as the requester saw it, µs.
+    #[prost(sint64, optional, tag = "4")]
+    pub seen_since: Option<i64>,
+    /// Whether the answer to lift is a refusal, rather than a confirmation.
+    #[prost(bool, tag = "5")]
+    pub lifts_refusal: bool,
+}
+
+impl PendingChangeRow {
+    pub(crate) fn key(id: u64) -> Vec<u8> {
+        [PREFIX, &id.to_be_bytes()].concat()
+    }
+
+    /// The request with this id, if it is pending at `now`.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>, LedgerError> {
+        Ok(row::<Self>(ledger, &Self::key(id))?.filter(|it| it.is_pending(now)))
+    }
+
+    /// The requests that are pending at `now`, the oldest first.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerError> {
+        let rows = ledger.prefix(Column::Meta, PREFIX)?;
+        let rows = rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value));
+        rows.filter(|row| row.as_ref().map_or(true, |it| it.is_pending(now))).collect()
+    }
+
+    /// The tags that it concerns.
+    pub fn subjects(&self) -> impl Iterator<Item = SubjectTag> {
+        self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag))
+    }
+
+    /// A dispute or an approved change never expires: it stays until the node has signed it.
+    const fn is_pending(&self, now: Time) -> bool {
+        self.is_dispute || self.granted.is_some() || now.micros() < self.due_at
+    }
+}

@@ -1,0 +1,178 @@
+//! The imports that this member has made. Older programs ignore these rows.
+
+use prost::{Enumeration, Message};
+
+use super::StoredRow;
+use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix, row};
+
+const PREFIX: &[u8] = b"import/";
+
+/// What a file contains. The numbers are those of the API.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
+#[repr(i32)]
+pub enum ImportKind {
+    /// Loan reports.
+    Loans = 1,
+    /// Applications and granted loans.
+    Activity = 2,
+    /// Customers.
+    Customers = 3,
+}
+
+/// How far an import has come. The numbers are those of the API.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
+#[repr(i32)]
+pub enum ImportState {
+    /// It waits for a second person.
+    Pending = 1,
+    /// Its rows may be sent.
+    Open = 2,
+    /// All of its rows were sent.
+    Finished = 3,
+    /// Its request was rejected or has expired.
+    NotApproved = 4,
+    /// The node is undoing it.
+    Undoing = 5,
+    /// It is undone.
+    Undone = 6,
+}
+
+/// A file, and the plan that its importer has made for it.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct ImportFile {
+    /// What it contains.
+    #[prost(enumeration = "ImportKind", required, tag = "1")]
+    pub kind: i32,
+    /// Its name.
+    #[prost(string, tag = "2")]
+    pub name: String,
+    /// A keyed digest of its bytes.
+    #[prost(bytes = "vec", tag = "3")]
+    pub digest: Vec<u8>,
+    /// A keyed digest of the Merkle root of the items that may be sent.
+    #[prost(bytes = "vec", tag = "4")]
+    pub items_digest: Vec<u8>,
+    /// How many items that root covers.
+    #[prost(uint64, tag = "5")]
+    pub items: u64,
+    /// How many of them change something.
+    #[prost(uint64, tag = "6")]
+    pub changes: u64,
+    /// How many rows were refused.
+    #[prost(uint64, tag = "7")]
+    pub refused: u64,
+    /// The planned changes of measures.
+    #[prost(message, repeated, tag = "8")]
+    pub measures: Vec<MeasureChangeRow>,
+    /// The date of a list of loans, µs.
+    #[prost(sint64, optional, tag = "9")]
+    pub as_of: Option<i64>,
+    /// The number of the applied measure for the loans whose rows give none.
+    #[prost(int32, optional, tag = "10")]
+    pub applied_measure: Option<i32>,
+    /// Whether it corrects earlier reports or registrations.
+    #[prost(bool, tag = "11")]
+    pub correction: bool,
+    /// Whether it is a past list of loans.
+    #[prost(bool, tag = "12")]
+    pub backfill: bool,
+}
+
+/// How many borrowers go from one measure to another.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct MeasureChangeRow {
+    /// The number of the measure before.
+    #[prost(int32, tag = "1")]
+    pub from: i32,
+    /// The number of the measure after.
+    #[prost(int32, tag = "2")]
+    pub to: i32,
+    /// How many.
+    #[prost(uint64, tag = "3")]
+    pub subjects: u64,
+}
+
+/// An import. Its author and reason are in the audit entry with the same number.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct ImportRow {
+    /// Its id.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// The file.
+    #[prost(message, required, tag = "2")]
+    pub file: ImportFile,
+    /// How far it has come.
+    #[prost(enumeration = "ImportState", required, tag = "3")]
+    pub state: i32,
+    /// The person or account that may send its rows.
+    #[prost(string, tag = "4")]
+    pub owner: String,
+    /// When it was started, µs.
+    #[prost(sint64, tag = "5")]
+    pub started_at: i64,
+    /// The id of its request for approval, if it needed one.
+    #[prost(uint64, optional, tag = "6")]
+    pub approval: Option<u64>,
+    /// The audit entry of the answer to that request.
+    #[prost(uint64, optional, tag = "7")]
+    pub answer: Option<u64>,
+    /// The audit entry of its undo.
+    #[prost(uint64, optional, tag = "8")]
+    pub undo: Option<u64>,
+    /// How many items have changed something.
+    #[prost(uint64, tag = "9")]
+    pub applied: u64,
+    /// How many of those replaced or ended something that an undo cannot bring back.
+    #[prost(uint64, tag = "10")]
+    pub irreversible: u64,
+    /// The records with its activities. They contain no other statements.
+    #[prost(message, repeated, tag = "11")]
+    pub records: Vec<ImportedRecord>,
+    /// Whether each item must be proven to be the file's. A person's import has no other audit entry.
+    #[prost(bool, tag = "12")]
+    pub needs_proofs: bool,
+}
+
+/// A record of this member.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct ImportedRecord {
+    /// The feed's number.
+    #[prost(uint32, tag = "1")]
+    pub feed: u32,
+    /// The sequence number.
+    #[prost(uint64, tag = "2")]
+    pub sequence: u64,
+    /// If its signature was lost, another record may have this number. These salt prefixes then tell.
+    #[prost(fixed64, repeated, tag = "3")]
+    pub salts: Vec<u64>,
+}
+
+impl ImportRow {
+    /// The newest import sorts first.
+    pub(crate) fn key(id: u64) -> Vec<u8> {
+        [PREFIX, &(!id).to_be_bytes()].concat()
+    }
+
+    /// The import with this id.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn find(ledger: &dyn Ledger, id: u64) -> Result<Option<Self>, LedgerError> {
+        row(ledger, &Self::key(id))
+    }
+
+    /// At most `limit` imports whose ids are at most `last`, the newest first.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn list(ledger: &dyn Ledger, last: u64, limit: usize) -> Result<Vec<Self>, LedgerError> {
+        let rows = ledger.range(Column::Meta, &Self::key(last), &end_of_prefix(PREFIX), limit)?;
+        rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value)).collect()
+    }
+
+    /// Whether an undo can start.
+    pub fn can_undo(&self) -> bool {
+        self.file.kind() != ImportKind::Customers
+            && matches!(self.state(), ImportState::Open | ImportState::Finished)
+    }
+}

@@ -1,0 +1,171 @@
+//! Converts a change to the row that waits for approval, and back.
+
+use interlock_record::{IdType, Statement, SubjectTag, Time};
+
+use crate::ledger::rows::{
+    AnswerRow, ChangeRow, DraftRow, LoanIdentifierRow, RegistrationRow, ReportRow, measure,
+};
+use crate::local::{ActKind, ActTarget, Actor, IdentifierTags, ManualAction, RegistrationKind};
+use crate::replica::interface::{
+    Change, CustomerDraft, CustomerIdentifier, CustomersChange, LoanBatch, LoanReport,
+    PublishOptions, PublishRefused, SaltedDraft, Seed,
+};
+
+impl ChangeRow {
+    /// Fixes the change's meaning as of `now`. `signed_until` follows all of this member's records.
+    pub(super) fn of(
+        change: &Change,
+        now: Time,
+        signed_until: Time,
+    ) -> Result<Self, PublishRefused> {
+        let mut row = Self::default();
+        match change {
+            Change::Statements { drafts, .. } => {
+                for (index, draft) in drafts.iter().enumerate() {
+                    let mut statement = draft.statement.clone();
+                    match &mut statement {
+                        Statement::Flag(flag) => flag.observed_at = flag.observed_at.min(now),
+                        Statement::Recall(recall) => {
+                            recall.to = Some(recall.to.unwrap_or(Time::MAX).min(signed_until));
+                        }
+                        _ => {}
+                    }
+                    row.drafts.push(DraftRow {
+                        statement: statement
+                            .encode()
+                            .map_err(|error| PublishRefused::Statement { index, error })?,
+                        borrower: rows(&draft.borrower),
+                        notice: draft.notice.clone(),
+                        is_new: draft.terms.is_new,
+                        within_quota: draft.terms.within_quota,
+                    });
+                }
+            }
+            Change::Loans(batch) => {
+                (row.is_backfill, row.within_quota) = (batch.is_backfill, batch.within_quota);
+                for LoanReport { loan, borrower, epochs, state, correction, new_facts } in
+                    batch.reports.clone()
+                {
+                    row.reports.push(ReportRow {
+                        loan,
+                        borrower: rows(&borrower),
+                        epochs,
+                        state,
+                        correction,
+                        new_facts,
+                    });
+                }
+            }
+            Change::Customers(CustomersChange::Add { customers, kind, .. }) => {
+                row.customers.extend(customers.iter().map(|it| RegistrationRow {
+                    reference: it.reference.clone(),
+                    customer: it.row(),
+                    is_correction: *kind == RegistrationKind::Correction,
+                }));
+            }
+            Change::Customers(CustomersChange::Remove(references, _)) => {
+                row.removed.clone_from(references);
+            }
+            Change::Answer(target, act, _) => {
+                let answer = row.answer.insert(AnswerRow {
+                    identifiers: rows(&target.identifiers),
+                    customer: target.customer.clone(),
+                    lifts_refusal: *act == ManualAction::Lift(ActKind::Refusal),
+                    ..AnswerRow::default()
+                });
+                if let ManualAction::Refuse { measure, seen_since } = act {
+                    answer.refused = Some(measure.number().into());
+                    answer.seen_since = seen_since.map(Time::micros);
+                }
+            }
+            Change::KeepBraked => row.keeps_braked = true,
+            Change::AdmitImport(id) => row.import = Some(*id),
+            Change::UndoImport(id) => row.undo = Some(*id),
+            Change::StartImport(_) | Change::FinishImport(_) => unreachable!("these never wait"),
+        }
+        Ok(row)
+    }
+
+    /// The change that request `id` stands for; `None` if a later release has stored a new kind.
+    pub fn change(&self, id: u64, author: Actor, mut seed: Seed) -> Option<Change> {
+        Some(if !self.drafts.is_empty() {
+            let drafts = self.drafts.iter().map(|it| {
+                Some(SaltedDraft {
+                    salt: seed.bytes(),
+                    statement: Statement::reread(&it.statement)?,
+                    terms: PublishOptions { is_new: it.is_new, within_quota: it.within_quota },
+                    notice: it.notice.clone(),
+                    borrower: identifiers(&it.borrower),
+                    seed: Some(seed.split()),
+                })
+            });
+            Change::Statements { drafts: drafts.collect::<Option<_>>()?, is_audited: true }
+        } else if !self.reports.is_empty() {
+            let reports = self.reports.iter().cloned().map(|it| {
+                let ReportRow { loan, borrower, epochs, state, correction, new_facts } = it;
+                LoanReport {
+                    loan,
+                    borrower: identifiers(&borrower),
+                    epochs,
+                    state,
+                    correction,
+                    new_facts,
+                }
+            });
+            let batch = LoanBatch::new(reports.collect(), seed, author);
+            Change::Loans(LoanBatch {
+                is_backfill: self.is_backfill,
+                within_quota: self.within_quota,
+                ..batch
+            })
+        } else if let Some(first) = self.customers.first() {
+            let kind = if first.is_correction {
+                RegistrationKind::Correction
+            } else {
+                RegistrationKind::Update
+            };
+            let customers = self.customers.iter().map(customer).collect();
+            Change::Customers(CustomersChange::Add { customers, kind, person: author })
+        } else if !self.removed.is_empty() {
+            Change::Customers(CustomersChange::Remove(self.removed.clone(), author))
+        } else if let Some(answer) = &self.answer {
+            let seen_since = answer.seen_since.and_then(Time::from_micros);
+            let act = match answer.refused {
+                Some(refused) => ManualAction::Refuse { measure: measure(refused), seen_since },
+                None if answer.lifts_refusal => ManualAction::Lift(ActKind::Refusal),
+                None => ManualAction::Lift(ActKind::Confirmation),
+            };
+            let target = ActTarget {
+                identifiers: identifiers(&answer.identifiers),
+                customer: answer.customer.clone(),
+            };
+            Change::Answer(target, act, Some(id))
+        } else if self.keeps_braked {
+            Change::KeepBraked
+        } else {
+            self.import.map(Change::AdmitImport).or(self.undo.map(Change::UndoImport))?
+        })
+    }
+}
+
+fn rows(identifiers: &[IdentifierTags]) -> Vec<LoanIdentifierRow> {
+    identifiers.iter().map(Into::into).collect()
+}
+
+fn identifiers(rows: &[LoanIdentifierRow]) -> Vec<IdentifierTags> {
+    rows.iter().filter_map(LoanIdentifierRow::identifier).collect()
+}
+
+fn customer(RegistrationRow { reference, customer, .. }: &RegistrationRow) -> CustomerDraft {
+    let tag = |index: &u32| SubjectTag::from_slice(customer.tags.get(*index as usize)?);
+    let identifiers = customer.identifiers.iter().map(|it| CustomerIdentifier {
+        id_type: IdType::from_number(it.id_type),
+        tags: it.epochs.iter().copied().zip(it.tags.iter().filter_map(tag)).collect(),
+    });
+    CustomerDraft {
+        reference: reference.clone(),
+        group: customer.group.clone(),
+        identifiers: identifiers.collect(),
+        epoch: customer.epoch,
+    }
+}

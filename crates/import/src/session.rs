@@ -1,0 +1,190 @@
+//! Registers an import with the node, and sends its calls under that id. A node of 0.2.0 knows no
+//! imports, and gets the calls as they are.
+
+use std::io::{BufRead as _, BufReader};
+
+use interlock_client::{Client, Rpc};
+use interlock_engine::local::identifier_in;
+use interlock_tables::mask_identifiers;
+use interlock_wire::imports::ItemTree;
+use interlock_wire::v1::send_import_batch_request::Batch;
+use interlock_wire::v1::send_import_batch_response::Outcome;
+use interlock_wire::v1::{self, ImportKind, ImportState};
+use sha2::{Digest as _, Sha256};
+
+use crate::node::if_supported;
+use crate::{Error, Input, Kind, Measures, Source};
+
+/// The node takes 255 bytes.
+const MAX_NAME_CHARS: usize = 63;
+
+/// An import that the node has admitted.
+#[derive(Debug)]
+pub(crate) struct Session {
+    id: u64,
+    /// Kept only if each item has to be proven.
+    items: Option<ItemTree>,
+}
+
+/// Whether a plan's rows are those of an import that waits for approval.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PendingImport {
+    /// No import is pending.
+    None,
+    /// Only imports of other rows are.
+    Other,
+    /// The import with this id has exactly these rows.
+    Same(u64),
+}
+
+/// A request that can be part of an import.
+pub(crate) trait BatchRequest: Rpc {
+    fn into_batch(self) -> Batch;
+    fn response(outcome: Outcome) -> Option<Self::Response>;
+}
+
+macro_rules! batch_requests {
+    ($($kind:ident($request:ident)),+) => {$(
+        impl BatchRequest for v1::$request {
+            fn into_batch(self) -> Batch {
+                Batch::$kind(self)
+            }
+
+            fn response(outcome: Outcome) -> Option<Self::Response> {
+                if let Outcome::$kind(response) = outcome { Some(response) } else { None }
+            }
+        }
+    )+};
+}
+
+batch_requests!(
+    ReportLoans(ReportLoansRequest),
+    RecordActivity(RecordActivityRequest),
+    CloseActivity(CloseActivityRequest),
+    AddCustomers(AddCustomersRequest),
+    RemoveCustomers(RemoveCustomersRequest)
+);
+
+pub(crate) fn item_tree(batches: impl Iterator<Item = Batch>) -> ItemTree {
+    ItemTree::new(batches.flat_map(|batch| batch.leaves()).collect())
+}
+
+/// The pending import of exactly these items. They are hashed only if some import is pending.
+pub(crate) async fn find_pending(
+    node: &Client,
+    items: impl FnOnce() -> ItemTree,
+) -> Result<PendingImport, Error> {
+    let pending = async |items_root| {
+        let listed = if_supported(
+            node.call(&v1::ListImportsRequest { items_root, ..Default::default() }).await,
+        )?;
+        Ok::<_, Error>(
+            listed
+                .unwrap_or_default()
+                .imports
+                .iter()
+                .find(|it| it.state() == ImportState::Pending)
+                .map(|it| it.id),
+        )
+    };
+    if pending(Vec::new()).await?.is_none() {
+        return Ok(PendingImport::None);
+    }
+    Ok(pending(items().root().to_vec()).await?.map_or(PendingImport::Other, PendingImport::Same))
+}
+
+impl Input {
+    /// The id that the node gave this import, once applying has begun.
+    pub fn import_id(&self) -> Option<u64> {
+        self.session.as_ref().map(|session| session.id)
+    }
+
+    /// Starts the import, or continues the caller's unfinished import of the same items. `plan` has the
+    /// options and the number of changes.
+    pub(crate) async fn start(
+        &mut self,
+        node: &Client,
+        items: ItemTree,
+        plan: v1::ImportFile,
+        measures: Option<&Measures>,
+    ) -> Result<(), Error> {
+        let kind = match self.kind {
+            Kind::Loans => ImportKind::Loans,
+            Kind::Activity => ImportKind::Activity,
+            Kind::Customers => ImportKind::Customers,
+        };
+        let file = v1::ImportFile {
+            kind: kind.into(),
+            name: stored_name(&self.source.name),
+            digest: self.source.digest()?,
+            items: items.items(),
+            refused: self.rows.counts().refused,
+            measures: measures.map(Measures::to_wire).unwrap_or_default(),
+            ..plan
+        };
+        let request =
+            v1::StartImportRequest { file: Some(file), items_root: items.root().to_vec() };
+        let Some(import) = if_supported(node.call(&request).await)? else { return Ok(()) };
+        if import.state() == ImportState::Pending {
+            return Err(Error::ApprovalPending { import: import.id, approval: import.approval });
+        }
+        self.session = Some(Session { id: import.id, items: import.needs_proofs.then_some(items) });
+        Ok(())
+    }
+
+    pub(crate) async fn send<Q: BatchRequest>(
+        &self,
+        node: &Client,
+        request: Q,
+    ) -> Result<Q::Response, interlock_client::Error> {
+        let Some(Session { id, items }) = &self.session else { return node.call(&request).await };
+        let batch = request.into_batch();
+        let proofs =
+            items.as_ref().map(|tree| batch.leaves().iter().map(|leaf| tree.proof(leaf)).collect());
+        let request = v1::SendImportBatchRequest {
+            id: *id,
+            proofs: proofs.unwrap_or_default(),
+            batch: Some(batch),
+        };
+        let response = node.call(&request).await?.outcome.and_then(Q::response);
+        response.ok_or_else(|| {
+            interlock_client::Error::InvalidResponse(
+                "the node answered another kind of batch".to_owned(),
+            )
+        })
+    }
+
+    pub(crate) async fn close(&self, node: &Client) -> Result<(), Error> {
+        if let Some(id) = self.import_id() {
+            node.call(&v1::FinishImportRequest { id }).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Source {
+    /// The SHA-256 of the table's bytes.
+    ///
+    /// # Errors
+    /// [`Error::File`].
+    pub fn digest(&self) -> Result<Vec<u8>, Error> {
+        let (mut stream, mut hash) = (BufReader::new(self.stream()?), Sha256::new());
+        loop {
+            let bytes =
+                stream.fill_buf().map_err(|error| Error::at(&self.name, 1, error.to_string()))?;
+            if bytes.is_empty() {
+                return Ok(hash.finalize().to_vec());
+            }
+            hash.update(bytes);
+            let read = bytes.len();
+            stream.consume(read);
+        }
+    }
+}
+
+/// A file's name without its directory, and without anything that the node would take for an identifier.
+fn stored_name(path: &str) -> String {
+    let name = mask_identifiers(path.rsplit('/').next().unwrap_or(path));
+    let name: String = name.chars().filter(|it| !it.is_control()).take(MAX_NAME_CHARS).collect();
+    if identifier_in(&name).is_some() { name.replace(char::is_numeric, "*") } else { name }
+}

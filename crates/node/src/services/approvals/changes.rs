@@ -1,0 +1,286 @@
+//! Describes a pending change to the person who has to approve it.
+
+use std::pin::pin;
+use std::time::Duration;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::{ImportRow, PendingChangeRow, measure};
+use interlock_engine::local::{Actor, IdentifierTags, ManualAction, RegistrationKind};
+use interlock_engine::replica::{
+    Change, CustomerDraft, CustomersChange, LoanReport, SaltedDraft, Seed, own_case_number,
+    subject_evidence, subject_of,
+};
+use interlock_record::{Flag, Statement, Time};
+use interlock_wire::{timestamp, v1};
+use tokio::time::timeout;
+use tokio_stream::StreamExt as _;
+use tonic::Status;
+
+use crate::access::Caller;
+use crate::services::borrower::Borrower;
+use crate::services::loans::loan_state;
+use crate::services::platform::preview_recall;
+use crate::services::responses::measure_number;
+use crate::services::{ReadContext, read_store};
+
+const CORRECTION: &str = "CORRECTION";
+/// Clients wait 10 s for the request.
+const MAX_COUNTING: Duration = Duration::from_secs(5);
+
+/// An item, and the identifiers of the borrower that it is about.
+type Item = (v1::PendingItem, Vec<IdentifierTags>);
+
+impl ReadContext {
+    /// A request with at most `limit` of its items, but without its requester.
+    pub(super) fn pending_change(
+        &self,
+        row: &PendingChangeRow,
+        limit: usize,
+    ) -> Result<v1::Approval, LedgerError> {
+        let stored = &row.change;
+        let count = stored.drafts.len()
+            + stored.reports.len()
+            + stored.customers.len()
+            + stored.removed.len()
+            + usize::from(stored.answer.is_some());
+        let import =
+            stored.import.or(stored.undo).map(|id| ImportRow::find(&self.store, id)).transpose()?;
+        let mut items = Vec::new();
+        for (mut item, identifiers) in self.pending_items(row, limit)? {
+            if let Some(borrower) = borrower(identifiers) {
+                item.subject = borrower.preferred().current.0.to_vec();
+                if item.customers.is_empty() {
+                    item.customers = self.approval_for(borrower)?.customers;
+                }
+            }
+            items.push(item);
+        }
+        let change = v1::PendingChange {
+            act: change_of(row).map(|it| it.name()).unwrap_or_default(),
+            items,
+            item_count: u32::try_from(count).unwrap_or(u32::MAX),
+            imported: import.flatten().map(|it| self.import(it)).transpose()?,
+            takes_effect: row.is_dispute,
+            recall: None,
+        };
+        let borrower = self.first_borrower(row)?.filter(|_| count == 1);
+        Ok(v1::Approval {
+            change: Some(change),
+            expires_at: Time::from_micros(row.due_at).map(timestamp),
+            ..borrower.map(|it| self.approval_for(it)).transpose()?.unwrap_or_default()
+        })
+    }
+
+    /// The effect of request `id` if it is a recall, unless counting takes too long.
+    pub(super) async fn pending_recall(
+        &self,
+        id: u64,
+    ) -> Result<Option<v1::RecallSummary>, Status> {
+        let this = self.clone();
+        let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
+        let first = row.and_then(|it| Statement::reread(&it.change.drafts.first()?.statement));
+        let Some(Statement::Recall(recall)) = first else { return Ok(None) };
+        let parts = preview_recall::preview(self, &Caller::require()?, recall);
+        let mut summary = pin!(parts.filter_map(|part| part.map(|it| it.summary).transpose()));
+        timeout(MAX_COUNTING, summary.next()).await.ok().flatten().transpose()
+    }
+
+    pub(super) fn first_borrower(
+        &self,
+        row: &PendingChangeRow,
+    ) -> Result<Option<Borrower>, LedgerError> {
+        Ok(self.pending_items(row, 1)?.pop().and_then(|(_, identifiers)| borrower(identifiers)))
+    }
+
+    fn pending_items(
+        &self,
+        row: &PendingChangeRow,
+        limit: usize,
+    ) -> Result<Vec<Item>, LedgerError> {
+        match change_of(row) {
+            Some(Change::Statements { drafts, .. }) => {
+                drafts.into_iter().take(limit).map(|it| self.pending_statement(it)).collect()
+            }
+            Some(Change::Loans(batch)) => batch
+                .reports
+                .into_iter()
+                .take(limit)
+                .map(|it| self.pending_report(it, batch.is_backfill))
+                .collect(),
+            Some(Change::Customers(CustomersChange::Add { customers, kind, .. })) => customers
+                .into_iter()
+                .take(limit)
+                .map(|it| self.pending_customer(it, kind))
+                .collect(),
+            Some(Change::Customers(CustomersChange::Remove(references, _))) => {
+                let removal = |reference: String| {
+                    let identifiers = self.registered_identifiers(&reference)?;
+                    Ok((
+                        v1::PendingItem { customers: vec![reference], ..Default::default() },
+                        identifiers,
+                    ))
+                };
+                references.into_iter().take(limit).map(removal).collect()
+            }
+            Some(Change::Answer(target, act, _)) if limit > 0 => {
+                let mut item = v1::PendingItem::default();
+                match act {
+                    ManualAction::Refuse { measure, .. } => {
+                        item.measure = Some(measure_number(measure));
+                    }
+                    ManualAction::Lift(kind) => item.term = kind.name().into(),
+                    _ => {}
+                }
+                Ok(vec![(item, target.identifiers)])
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    fn pending_statement(
+        &self,
+        SaltedDraft { statement, mut borrower, terms, .. }: SaltedDraft,
+    ) -> Result<Item, LedgerError> {
+        let mut item = v1::PendingItem::default();
+        let (mut subject, mut id_type) = (statement.subject(), None);
+        if let Some(id) = statement.target()
+            && let Some(tag) = subject_of(&self.store, id)?
+        {
+            subject = Some(tag);
+            let known = subject_evidence(&self.store, &self.charters.now(), tag)?.statements;
+            if let Some(named) = known.iter().find(|it| it.id == id) {
+                if let Statement::Flag(flag) = &named.statement {
+                    (item, id_type) = (of_flag(flag), Some(flag.id_type));
+                }
+                item.issuer = named.position.member.to_string();
+                if named.position.member == self.me {
+                    item.reference = own_case_number(&self.store, id)?.unwrap_or_default();
+                }
+            }
+        }
+        match statement {
+            Statement::Flag(flag) => {
+                item = v1::PendingItem {
+                    reference: flag.case_ref.clone().unwrap_or_default(),
+                    new_facts: terms.is_new,
+                    confidence: flag.confidence.into(),
+                    from: Some(timestamp(flag.observed_at)),
+                    until: flag.expires_at.map(timestamp),
+                    term: if flag.derived_from.is_empty() { "" } else { "ECHO" }.to_owned(),
+                    ..of_flag(&flag)
+                };
+            }
+            Statement::Recall(it) => {
+                (item.from, item.until) = (it.from.map(timestamp), it.to.map(timestamp));
+                (item.term, item.reference) =
+                    (it.cause.to_string(), it.rule_version.unwrap_or_default());
+                item.set_reason(it.reason.map(Into::into).unwrap_or_default());
+            }
+            Statement::Cure(it) => {
+                (item.term, item.reference) =
+                    (it.kind.to_string(), it.case_ref.unwrap_or_default());
+            }
+            Statement::Withdraw(it) => item.term = it.cause.to_string(),
+            Statement::Dispute(it) => {
+                item.term = it.ground.map(|it| it.to_string()).unwrap_or_default();
+            }
+            Statement::Resolve(it) => item.term = it.outcome.to_string(),
+            Statement::Erase(it) => item.term = it.ground.to_string(),
+            Statement::Receipt(it) => item.measure = Some(measure_number(it.measure)),
+            Statement::Release(it) => {
+                (item.issuer, item.reference) =
+                    (it.feed.member.to_string(), format!("#{}", it.sequence));
+            }
+            Statement::Activity(_) | Statement::Seen(_) => {}
+        }
+        if borrower.is_empty() {
+            borrower.extend(subject.map(|tag| IdentifierTags::of_tag(tag, id_type)));
+        }
+        Ok((item, borrower))
+    }
+
+    fn pending_report(&self, report: LoanReport, is_backfill: bool) -> Result<Item, LedgerError> {
+        let stored = self.evidence_reader(&self.charters.now()).loan(&report.loan)?;
+        let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
+        let term = if report.correction {
+            CORRECTION
+        } else if is_backfill {
+            "BACKFILL"
+        } else {
+            ""
+        };
+        let applied = measure_number(measure(report.state.applied_measure));
+        let borrower = if report.borrower.is_empty() { stored.clone() } else { report.borrower };
+        let item = v1::PendingItem {
+            reference: report.loan,
+            term: term.to_owned(),
+            measure: report.state.status().is_in_arrears().then_some(applied),
+            loan: Some(loan_state(&report.state)),
+            // A report need not repeat every identifier, unless it is a correction.
+            former_subject: omitted(
+                if report.correction { &stored } else { &stored[..stored.len().min(1)] },
+                &borrower,
+            ),
+            added_identifiers: added(&stored, &borrower),
+            new_facts: report.new_facts,
+            ..Default::default()
+        };
+        Ok((item, borrower))
+    }
+
+    fn pending_customer(
+        &self,
+        customer: CustomerDraft,
+        kind: RegistrationKind,
+    ) -> Result<Item, LedgerError> {
+        let identifiers = customer.row().identifier_tags(self.epoch());
+        let stored = self.registered_identifiers(&customer.reference)?;
+        let item = v1::PendingItem {
+            former_subject: omitted(&stored, &identifiers),
+            added_identifiers: added(&stored, &identifiers),
+            customers: vec![customer.reference],
+            group: Some(customer.group),
+            term: if kind == RegistrationKind::Correction { CORRECTION } else { "" }.to_owned(),
+            ..Default::default()
+        };
+        Ok((item, identifiers))
+    }
+
+    fn registered_identifiers(&self, reference: &str) -> Result<Vec<IdentifierTags>, LedgerError> {
+        Ok(self.customer(reference)?.unwrap_or_default().identifier_tags(self.epoch()))
+    }
+}
+
+/// The change, only to read it: its salts are not random.
+fn change_of(row: &PendingChangeRow) -> Option<Change> {
+    row.change.change(row.id, Actor::node(), Seed::new([0; 32]))
+}
+
+fn borrower(identifiers: Vec<IdentifierTags>) -> Option<Borrower> {
+    let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
+    (!identifiers.is_empty()).then_some(Borrower { identifiers, customer: None, gap: None, by_tag })
+}
+
+fn of_flag(flag: &Flag) -> v1::PendingItem {
+    v1::PendingItem {
+        reason: v1::Reason::from(flag.reason).into(),
+        severity: v1::Severity::from(flag.severity).into(),
+        measure: Some(measure_number(flag.applied_measure)),
+        ..Default::default()
+    }
+}
+
+/// The tag of the first old identifier that is not among the new ones.
+fn omitted(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<u8> {
+    old.iter().find(|it| !is_among(it, new)).map(|it| it.current.0.to_vec()).unwrap_or_default()
+}
+
+/// The types of the new identifiers that are not among the old ones.
+fn added(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<i32> {
+    let added = new.iter().filter(|it| !is_among(it, old));
+    added.map(|it| it.id_type.map(v1::IdType::from).unwrap_or_default().into()).collect()
+}
+
+fn is_among(identifier: &IdentifierTags, others: &[IdentifierTags]) -> bool {
+    others.iter().flat_map(|it| &it.all).any(|tag| identifier.all.contains(tag))
+}

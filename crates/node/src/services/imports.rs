@@ -1,0 +1,329 @@
+//! The service for imports. Their batches go to the usual handlers, marked with the import's id.
+
+mod undo;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::{ImportFile, ImportKind, ImportRow, MeasureChangeRow};
+use interlock_engine::local::{ActionError, Actor, identifier_in};
+use interlock_engine::replica::Change;
+use interlock_record::{Measure, Time, hex};
+use interlock_wire::imports::proven_root;
+use interlock_wire::methods::Method;
+use interlock_wire::v1::activities_server::Activities as _;
+use interlock_wire::v1::customers_server::Customers as _;
+use interlock_wire::v1::imports_server::Imports;
+use interlock_wire::v1::loans_server::Loans as _;
+use interlock_wire::v1::send_import_batch_request::Batch;
+use interlock_wire::v1::send_import_batch_response::Outcome;
+use interlock_wire::{Violations, timestamp, v1};
+use tonic::{Request as Call, Response, Status};
+
+use super::person::{self, ImportId, Origin};
+use super::responses::act_refused;
+use super::review::pages::ANY_PAGE;
+use super::{
+    ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store, requests,
+};
+use crate::access::{Caller, require_role_of};
+
+const MAX_NAME_BYTES: usize = 255;
+
+/// The `Imports` service.
+#[derive(Clone)]
+pub(crate) struct ImportsService(pub LoansService);
+
+#[tonic::async_trait]
+impl Imports for ImportsService {
+    async fn start_import(&self, call: Call<v1::StartImportRequest>) -> Reply<v1::Import> {
+        let origin = person::origin(&call)?;
+        let file = self.0.read_file(call.into_inner())?;
+        require_role(file.kind())?;
+        require_reason(&origin)?;
+        self.submit(&origin, Change::StartImport(file)).await
+    }
+
+    async fn send_import_batch(
+        &self,
+        call: Call<v1::SendImportBatchRequest>,
+    ) -> Reply<v1::SendImportBatchResponse> {
+        let (metadata, mut extensions, v1::SendImportBatchRequest { id, proofs, batch }) =
+            call.into_parts();
+        let ImportRow { file, needs_proofs, .. } = self.permitted(id).await?;
+        let batch = batch.filter(|it| i32::from(it.kind()) == file.kind);
+        let batch = batch.ok_or_else(|| self.refusal(id, "is of another kind than this batch"))?;
+        if needs_proofs
+            && !proven_root(&batch, &proofs, file.items)
+                .is_some_and(|root| self.0.keyed(&root).contains(&file.items_digest))
+        {
+            return Err(
+                self.refusal(id, "admits only the items of the file with which it was started")
+            );
+        }
+        extensions.insert(ImportId(id));
+        let (read, write) = (self.0.read.clone(), self.0.write.clone());
+        macro_rules! forward {
+            ($($kind:ident => $service:expr, $method:ident;)+) => {
+                match batch {$(
+                    Batch::$kind(it) => Outcome::$kind($service.$method(Call::from_parts(metadata, extensions, it)).await?.into_inner()),
+                )+}
+            };
+        }
+        let outcome = forward! {
+            ReportLoans => self.0, report_loans;
+            RecordActivity => ActivitiesService { read, write }, record_activity;
+            CloseActivity => ActivitiesService { read, write }, close_activity;
+            AddCustomers => CustomersService { read, write }, add_customers;
+            RemoveCustomers => CustomersService { read, write }, remove_customers;
+        };
+        Ok(Response::new(v1::SendImportBatchResponse { outcome: Some(outcome) }))
+    }
+
+    async fn finish_import(&self, call: Call<v1::FinishImportRequest>) -> Reply<v1::Import> {
+        let (origin, import) = (person::origin(&call)?, self.permitted(call.get_ref().id).await?);
+        self.submit(&origin, Change::FinishImport(import.id)).await
+    }
+
+    async fn list_imports(
+        &self,
+        call: Call<v1::ListImportsRequest>,
+    ) -> Reply<v1::ListImportsResponse> {
+        let v1::ListImportsRequest { limit, page, id, file_digest, items_root } = call.into_inner();
+        let (caller, mut violations) = (Caller::require()?, Violations::default());
+        let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
+        let last = if page.is_empty() { Ok(u64::MAX) } else { page.parse() };
+        let last =
+            violations.check("page", last.map_err(|_| "expected `next_page` of the previous page"));
+        let (last, this) = (violations.finish(last)?, self.0.read.clone());
+        let listed = read_store(move || {
+            let mut rows = match id {
+                0 => ImportRow::list(&this.store, last, limit + 1)?,
+                id => Vec::from_iter(ImportRow::find(&this.store, id)?),
+            };
+            let next_page = rows.get(limit).map(|it| it.id.to_string()).unwrap_or_default();
+            rows.truncate(limit);
+            let matches =
+                |given: &[u8], stored| given.is_empty() || this.keyed(given).contains(&stored);
+            rows.retain(|it| {
+                matches(&file_digest, it.file.digest.clone())
+                    && matches(&items_root, it.file.items_digest.clone())
+            });
+            rows.iter_mut()
+                .filter(|_| !caller.may_look_up())
+                .for_each(|it| it.file.measures.clear());
+            let imports = rows.into_iter().map(|it| this.import(it)).collect::<Result<_, _>>()?;
+            Ok(v1::ListImportsResponse { imports, next_page })
+        });
+        Ok(Response::new(listed.await?))
+    }
+
+    async fn preview_undo(
+        &self,
+        call: Call<v1::PreviewUndoRequest>,
+    ) -> Reply<v1::PreviewUndoResponse> {
+        let (caller, id) = (Caller::require()?, call.get_ref().id);
+        // A reviewer may have to approve the undo.
+        let import = if caller.has_any(&[v1::Role::Review]) {
+            self.find(id).await?
+        } else {
+            self.permitted(id).await?
+        };
+        if import.file.kind() == ImportKind::Customers {
+            return Err(self.refusal(
+                id,
+                "is a list of customers, which has no undo: import the right list instead",
+            ));
+        }
+        let mut preview = undo::preview(&self.0.write, import, !caller.may_look_up()).await?;
+        if let Some(quota) = self.0.write.quota().await? {
+            preview.over_quota =
+                preview.restored_flags.saturating_sub(quota.flags.saturating_sub(quota.used));
+        }
+        Ok(Response::new(preview))
+    }
+
+    async fn undo_import(&self, call: Call<v1::UndoImportRequest>) -> Reply<v1::Import> {
+        let (origin, import) = (person::origin(&call)?, self.permitted(call.get_ref().id).await?);
+        require_reason(&origin)?;
+        self.0.write.check_can_sign()?;
+        self.submit(&origin, Change::UndoImport(import.id)).await
+    }
+}
+
+impl ImportsService {
+    async fn submit(&self, origin: &Origin, change: Change) -> Reply<v1::Import> {
+        let id = self.0.write.submit(origin, change).await?;
+        let (mut row, this) = (self.find(id).await?, self.0.read.clone());
+        if !Caller::require()?.may_look_up() {
+            row.file.measures.clear();
+        }
+        read_store(move || this.import(row)).await.map(Response::new)
+    }
+
+    async fn find(&self, id: u64) -> Result<ImportRow, Status> {
+        let store = self.0.store.clone();
+        read_store(move || ImportRow::find(&store, id))
+            .await?
+            .ok_or_else(|| self.refusal(id, "does not exist"))
+    }
+
+    /// The import, if the caller has the role for its kind.
+    async fn permitted(&self, id: u64) -> Result<ImportRow, Status> {
+        let import = self.find(id).await?;
+        require_role(import.file.kind()).map(|()| import)
+    }
+
+    fn refusal(&self, id: u64, why: &'static str) -> Status {
+        act_refused(&ActionError::Import(id, why), self.0.now())
+    }
+}
+
+impl ReadContext {
+    /// An import with its history from the audit log. Blocks.
+    pub(super) fn import(&self, row: ImportRow) -> Result<v1::Import, LedgerError> {
+        let event = |number| {
+            let v1::AuditEntry { at, by, person, why, .. } = self.audit_entry(number)?;
+            let why = if why == Actor::node().why() { String::new() } else { why };
+            Ok::<_, LedgerError>(v1::ImportEvent {
+                at,
+                by: if person.is_empty() { by } else { person },
+                why,
+            })
+        };
+        Ok(v1::Import {
+            id: row.id,
+            state: row.state,
+            started: Some(event(row.id)?),
+            approval: row.approval(),
+            answered: row.answer.map(event).transpose()?,
+            undone: row.undo.map(event).transpose()?,
+            applied: row.applied,
+            irreversible: row.irreversible,
+            needs_proofs: row.needs_proofs,
+            can_undo: row.can_undo(),
+            file: Some(file(row.file)),
+        })
+    }
+
+    fn read_file(
+        &self,
+        v1::StartImportRequest { file, items_root }: v1::StartImportRequest,
+    ) -> Result<ImportFile, Status> {
+        let v1::ImportFile {
+            kind,
+            name,
+            digest,
+            items,
+            changes,
+            refused,
+            measures,
+            as_of,
+            applied_measure,
+            correction,
+            backfill,
+        } = file.unwrap_or_default();
+        let mut violations = Violations::default();
+        let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
+            .flatten()
+            .map(Time::micros);
+        let is_plain = !name.contains(char::is_control) && identifier_in(&name).is_none();
+        for (is_valid, field, expected) in [
+            (ImportKind::is_valid(kind), "file.kind", "a kind of import"),
+            (
+                name.len() <= MAX_NAME_BYTES && is_plain,
+                "file.name",
+                "at most 255 bytes, without a borrower's identifier",
+            ),
+            (digest.len() == 32, "file.digest", "32 bytes"),
+            (
+                measures.len() <= Measure::ALL.len().pow(2),
+                "file.measures",
+                "each pair of measures once",
+            ),
+            (items_root.len() == 32, "items_root", "32 bytes"),
+        ] {
+            if !is_valid {
+                violations.add(field, format!("expected {expected}"));
+            }
+        }
+        // The oldest pepper, so that an import can continue when a new one arrives.
+        let [digest, items_digest] =
+            [digest, items_root].map(|it| self.keyed(&it).into_iter().next().unwrap_or_default());
+        let measures = measures
+            .iter()
+            .map(|it| MeasureChangeRow { from: it.from, to: it.to, subjects: it.subjects })
+            .collect();
+        violations.finish(Some(ImportFile {
+            kind,
+            name,
+            digest,
+            items_digest,
+            items,
+            changes,
+            refused,
+            measures,
+            as_of,
+            applied_measure,
+            correction,
+            backfill,
+        }))
+    }
+
+    /// A hash's keyed digest under each pepper. The plain hash of a short list would reveal its identifiers.
+    fn keyed(&self, hash: &[u8]) -> Vec<Vec<u8>> {
+        let text = format!("import/{}", hex(hash));
+        self.peppers.all().map(|(_, pepper)| pepper.key_digest(&text).0.to_vec()).collect()
+    }
+}
+
+fn file(
+    ImportFile {
+        kind,
+        name,
+        digest,
+        items,
+        changes,
+        refused,
+        measures,
+        as_of,
+        applied_measure,
+        correction,
+        backfill,
+        ..
+    }: ImportFile,
+) -> v1::ImportFile {
+    let measures = measures
+        .iter()
+        .map(|it| v1::MeasureChange { from: it.from, to: it.to, subjects: it.subjects })
+        .collect();
+    let as_of = as_of.and_then(Time::from_micros).map(timestamp);
+    v1::ImportFile {
+        kind,
+        name,
+        digest,
+        items,
+        changes,
+        refused,
+        measures,
+        as_of,
+        applied_measure,
+        correction,
+        backfill,
+    }
+}
+
+fn require_role(kind: ImportKind) -> Result<(), Status> {
+    let method = match kind {
+        ImportKind::Loans => Method::ReportLoans,
+        ImportKind::Activity => Method::RecordActivity,
+        ImportKind::Customers => Method::AddCustomers,
+    };
+    require_role_of(method, &Caller::require()?)
+}
+
+fn require_reason(origin: &Origin) -> Result<(), Status> {
+    let mut violations = Violations::default();
+    if origin.person().is_some() && !origin.account().gave_reason() {
+        violations.add("why", "a person must give a reason for an import or its undo");
+    }
+    violations.finish(Some(()))
+}

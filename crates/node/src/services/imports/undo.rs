@@ -1,0 +1,84 @@
+//! Previews the undo of an import, with the code that would carry it out.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use interlock_engine::ledger::rows::ImportRow;
+use interlock_engine::local::Actor;
+use interlock_engine::replica::{LoanBatch, UndoPage};
+use interlock_record::Statement;
+use interlock_wire::v1;
+use tokio::time::Instant;
+use tonic::Status;
+
+use crate::services::responses::{measure_number, publish_refused};
+use crate::services::{WriteContext, random_seed, read_store};
+
+/// How long a preview collects statements. Evaluating them takes about as long, and clients wait 10 s.
+const MAX_COLLECTING: Duration = Duration::from_secs(3);
+/// How many of the latest imports are searched for one of the same kind.
+const MAX_LATER_IMPORTS: usize = 1_000;
+
+pub(super) async fn preview(
+    node: &WriteContext,
+    import: ImportRow,
+    measures_hidden: bool,
+) -> Result<v1::PreviewUndoResponse, Status> {
+    let (undo, import, deadline) =
+        (Some(import.id), Arc::new(import), Instant::now() + MAX_COLLECTING);
+    let (mut place, mut statements, mut items) = (Some(Vec::new()), Vec::new(), 0);
+    while let Some(from) = place.take_if(|_| Instant::now() < deadline) {
+        let (this, import) = (node.clone(), import.clone());
+        let page = read_store(move || {
+            this.evidence_reader(&this.charters.now()).undo_page(&import, &from)
+        });
+        let UndoPage { loans, withdrawals, next } = page.await?;
+        (place, items) = (next, items + (loans.len() + withdrawals.len()) as u64);
+        statements.extend(withdrawals);
+        if !loans.is_empty() {
+            let batch = LoanBatch {
+                undo,
+                ignores_quota: true,
+                ..LoanBatch::new(loans, random_seed()?, Actor::node())
+            };
+            let planned =
+                node.preview_loans(batch).await?.map_err(|it| publish_refused(&it, node.now()))?;
+            statements.extend(planned.outcomes.into_iter().flat_map(|it| it.statements));
+        }
+    }
+    // History flags have an expiry, and change no measure.
+    statements.retain(
+        |it| !matches!(it, Statement::Flag(flag) if flag.expires_at == Some(flag.observed_at)),
+    );
+    let restored_flags =
+        statements.iter().filter(|it| matches!(it, Statement::Flag(_))).count() as u64;
+    statements.retain(|_| !measures_hidden);
+    let this = node.clone();
+    let changes =
+        read_store(move || this.evidence_reader(&this.charters.now()).measure_changes(statements))
+            .await?;
+    let store = node.store.clone();
+    let latest = read_store(move || ImportRow::list(&store, u64::MAX, MAX_LATER_IMPORTS)).await?;
+    let has_later_import = latest
+        .iter()
+        .any(|it| it.id > import.id && it.file.kind == import.file.kind && it.can_undo());
+    let measures = changes.into_iter().map(|((from, to), subjects)| v1::MeasureChange {
+        from: measure_number(from),
+        to: measure_number(to),
+        subjects,
+    });
+    Ok(v1::PreviewUndoResponse {
+        items,
+        restored_flags,
+        measures: measures.collect(),
+        measures_hidden,
+        has_later_import,
+        partial: place.is_some(),
+        kept: if place.is_none() && import.can_undo() {
+            import.applied.saturating_sub(items)
+        } else {
+            0
+        },
+        over_quota: 0,
+    })
+}

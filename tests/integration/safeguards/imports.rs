@@ -1,0 +1,192 @@
+//! The node knows imports: their audit entry, their approval and their undo.
+
+use interlock_client::view::ErrorReason;
+use interlock_wire::imports::ItemTree;
+use interlock_wire::v1::send_import_batch_request::Batch;
+use interlock_wire::v1::{self, Measure};
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+
+use super::methods::customer;
+use super::{ANN, BOB, Office, PENDING, STRICT};
+use crate::approvals::{pending, reason};
+
+pub(super) const LIST: &str =
+    "loan import list.csv --as-of DAY --applied-measure LOCK --why monthly";
+
+#[tokio::test]
+async fn a_colleague_sees_an_import_and_undoes_it_but_later_reports_stay() {
+    let office = Office::open("").await;
+    let list = format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},95\n");
+    office.write("list.csv", &list);
+    let refused = office.run("li", LIST.trim_end_matches(" --why monthly"));
+    assert!(refused.stderr.contains("must give a reason"), "{refused:?}");
+    let id = office.done("li", LIST)["import"].clone();
+    let [entry] = &office.audit().await[..] else { panic!("an import has one entry") };
+    let file = entry.file.clone().expect("a file");
+    assert_eq!([&entry.person, &entry.why, &file.name], ["李娜", "monthly", "list.csv"]);
+    assert_eq!((file.items, file.changes, file.digest.len()), (2, 2, 32));
+    assert_ne!(file.digest, Sha256::digest(&list).to_vec());
+
+    let listed = &office.done("wang", "imports list --file list.csv")["imports"][0];
+    assert_eq!(
+        json!([listed["id"], listed["state"], listed["applied"]]),
+        json!([id, "FINISHED", 2])
+    );
+    assert_eq!(office.done("wang", "imports list --file node.toml")["imports"], json!([]));
+    let later = crate::importing::day(1);
+    office.done("backend", &format!("loan report L-2 BOB --as-of {later} --status OVERDUE --days-overdue 65 --applied-measure LOCK"));
+    let preview = office.done("wang", &format!("imports undo {id} --dry-run"));
+    assert_eq!(
+        preview["effect"]["measures"],
+        json!([{"from": "LOCK", "to": "NONE", "subjects": 1}])
+    );
+    assert_eq!(office.announced(ANN).await, Measure::Lock);
+
+    let undone = office.done("wang", &format!("imports undo {id} --why wrong"));
+    assert_eq!(undone["import"]["undone"]["by"], "Wang");
+    assert_eq!(
+        [office.announced(ANN).await, office.announced(BOB).await],
+        [Measure::None, Measure::Freeze]
+    );
+    assert_eq!(office.acts().await, ["IMPORT", "IMPORT_UNDONE"]);
+}
+
+#[tokio::test]
+async fn an_approval_is_for_one_file_and_survives_a_restart() {
+    let mut office = Office::open(STRICT).await;
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},5\n"));
+    for _ in 0..2 {
+        assert_eq!(office.run("li", LIST).code, PENDING);
+    }
+    let checked = office.run("wang", &format!("{LIST} --dry-run"));
+    assert!(checked.stderr.contains("exactly the rows of import"), "{checked:?}");
+    let other = office.run("wang", &format!("{LIST} --correction --dry-run"));
+    assert!(other.stderr.contains("no import that waits"), "{other:?}");
+    office.consortium.nodes[0].restart().await;
+    office.consortium.connected(2).await;
+    let file = &office.approve()["change"]["import"]["file"];
+    assert_eq!([&file["measures"][0]["to"], &file["applied_measure"]], ["LOCK", "LOCK"]);
+    assert!(file["as_of"].is_string(), "{file}");
+    assert_eq!(
+        office.run("li", &LIST.replace("LOCK", "FREEZE")).code,
+        PENDING,
+        "other options make other rows"
+    );
+    assert_eq!(office.announced(ANN).await, Measure::None);
+    office.done("li", LIST);
+    assert_eq!(office.announced(ANN).await, Measure::Lock);
+}
+
+#[tokio::test]
+async fn an_import_by_a_person_admits_only_its_own_items_from_its_own_author() {
+    for settings in [STRICT, ""] {
+        check_admission(settings).await;
+    }
+}
+
+async fn check_admission(settings: &str) {
+    let office = Office::open(settings).await;
+    let (li, wang) = (office.client("li").with_reason("monthly"), office.client("wang"));
+    let batch = |group| Batch::AddCustomers(customer("C-1", ANN, group));
+    let file = v1::ImportFile {
+        kind: v1::ImportKind::Customers.into(),
+        digest: vec![0; 32],
+        items: 1,
+        ..Default::default()
+    };
+    let items_root = ItemTree::new(batch("").leaves()).root().to_vec();
+    let id = li
+        .call(&v1::StartImportRequest { file: Some(file), items_root })
+        .await
+        .expect("it starts")
+        .id;
+    let send = |group| v1::SendImportBatchRequest {
+        id,
+        proofs: vec![Vec::new()],
+        batch: Some(batch(group)),
+    };
+    if settings == STRICT {
+        pending(li.call(&send("")).await);
+        office.approve();
+    }
+    assert_eq!(reason(li.call(&send("good")).await), ErrorReason::ImportRefused);
+    assert_eq!(reason(wang.call(&send("")).await), ErrorReason::ImportRefused);
+    li.call(&send("")).await.expect("it is admitted");
+    assert_eq!(li.call(&v1::FinishImportRequest { id }).await.expect("it closes").applied, 1);
+    assert_eq!(reason(li.call(&send("")).await), ErrorReason::ImportRefused);
+    assert_eq!(reason(li.call(&v1::UndoImportRequest { id }).await), ErrorReason::ImportRefused);
+}
+
+#[tokio::test]
+async fn an_undo_of_activity_spares_an_import_that_ended_with_a_full_record() {
+    let office = Office::open(STRICT).await;
+    let book = |rows| {
+        (0..rows)
+            .map(|it| format!("L-{it},{},{}", crate::importing::person(it), office.day))
+            .collect::<Vec<_>>()
+            .join("\n")
+    };
+    for rows in [251, 260] {
+        office.write("book.csv", &format!("loan,id_number,granted_at\n{}\n", book(rows)));
+        office.done("li", "activity import book.csv --why daily");
+    }
+    let first = &office.done("wang", "imports list")["imports"][1]["id"];
+    assert_eq!(
+        office.done("wang", &format!("imports undo {first} --dry-run"))["effect"]["has_later_import"],
+        true
+    );
+    assert_eq!(office.done("wang", "activity import book.csv --undo --why wrong")["closed"], 9);
+    assert_eq!(office.done("li", "activity import book.csv --dry-run")["known"], 251);
+    assert_eq!(office.acts().await, ["IMPORT", "IMPORT", "IMPORT_UNDONE"]);
+}
+
+#[tokio::test]
+async fn an_approver_sees_what_an_undo_or_a_recall_changes_and_what_stays() {
+    let office = Office::open(STRICT).await;
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},95\n"));
+    let id = office.done("backend", &LIST.replace("DAY", "DAYT00:00:00Z"))["import"].clone();
+    office.done("backend", "loan report L-2 BOB --as-of DAYT00:00:00Z --status OVERDUE --days-overdue 96 --applied-measure LOCK --correction");
+    let lifted = json!([{"from": "LOCK", "to": "NONE", "subjects": 1}]);
+    assert_eq!(office.run("li", &format!("imports undo {id} --why wrong")).code, PENDING);
+    let undo = &office.approve()["change"]["undo"];
+    assert_eq!(json!([undo["items"], undo["kept"], undo["measures"]]), json!([1, 1, lifted]));
+
+    let recall = office.run("li", "flag recall --reason OVERDUE --cause ERROR --by li --why wrong");
+    assert_eq!(recall.code, PENDING, "{recall:?}");
+    let id = &office.done("wang", "review approvals")["approvals"][0]["id"];
+    let shown = office.done("wang", &format!("review approvals {id}"));
+    let changes = shown["approvals"][0]["change"]["recall"]["changes"].as_array().expect("changes");
+    assert!(changes.contains(&lifted[0]), "{shown}");
+}
+
+#[tokio::test]
+async fn an_undo_spares_activity_that_a_loan_report_has_asked_for_too() {
+    let office = Office::open("").await;
+    office.write(
+        "book.csv",
+        &format!("loan,id_number,granted_at\nL-1,{ANN},{0}\nL-2,{BOB},{0}\n", office.day),
+    );
+    let id = office.done("li", "activity import book.csv --why daily")["import"].clone();
+    office.done(
+        "backend",
+        "loan report L-2 BOB --as-of DAY --status CURRENT --record-activity --granted-at DAY",
+    );
+    let effect = &office.done("wang", &format!("imports undo {id} --why wrong"))["effect"];
+    assert_eq!([&effect["items"], &effect["kept"]], [1, 1]);
+    let loan = office.done("backend", "loan show L-2");
+    assert_eq!(loan["loans"][0]["running"], true, "{loan}");
+}
+
+#[tokio::test]
+async fn a_preview_counts_the_earlier_flags_that_would_wait_for_the_quota() {
+    let office = Office::open("").await;
+    let bolt = format!("--node {}", office.consortium.nodes[1].api());
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"));
+    office.done("", &format!("{LIST} {bolt}"));
+    office.write("list.csv", &format!("loan,id_number,status,buyer\nL-1,{ANN},SOLD,acme\n"));
+    let id = &office
+        .done("", &format!("{} {bolt}", LIST.replace("DAY", &crate::importing::day(1))))["import"];
+    let effect = &office.done("", &format!("imports undo {id} --dry-run {bolt}"))["effect"];
+    assert_eq!([&effect["restored_flags"], &effect["over_quota"]], [1, 1]);
+}

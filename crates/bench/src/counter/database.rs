@@ -87,7 +87,10 @@ impl Database {
                 "counter_index",
                 "overlay(key PLACING sha256(key || int4send(n)) FROM length(key) - 31), value"
             ),
-            copy("counter_log", "at - n, member, call, sha256(subject || int4send(n))"),
+            copy(
+                "counter_log",
+                "at - n * 3600000000, member, call, sha256(subject || int4send(n))"
+            ),
         )?;
         self.vacuum(name)
     }

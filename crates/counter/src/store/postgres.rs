@@ -28,7 +28,15 @@ const COMMIT: &str = "SELECT counter_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, 
 const INITIALISE: &str =
     "INSERT INTO counter_settings VALUES (1, $1, $2, $3, $4) ON CONFLICT DO NOTHING";
 
-const QUESTIONS: &str = "SELECT at, member, call FROM counter_log WHERE subject = $1 ORDER BY at";
+/// Probes the index once for each hour that has questions. `OFFSET 0` keeps the planner from scanning the table.
+const QUESTIONS: &str = "
+    WITH RECURSIVE hours (number) AS (
+        SELECT min(at / 3600000000) FROM counter_log
+        UNION ALL SELECT (SELECT min(at / 3600000000) FROM counter_log WHERE at / 3600000000 > number)
+            FROM hours WHERE number IS NOT NULL)
+    SELECT at, member, call FROM hours,
+        LATERAL (SELECT * FROM counter_log WHERE at / 3600000000 = number AND subject = $1 OFFSET 0) found
+    ORDER BY at";
 
 /// Aurora replicates its storage instead of using standbys.
 const SYNCHRONOUS: &str = "
@@ -36,7 +44,8 @@ const SYNCHRONOUS: &str = "
 
 const TRIM_LOG: &str = "
     DELETE FROM counter_log WHERE ctid = ANY (ARRAY(
-        SELECT ctid FROM counter_log WHERE at < $1 ORDER BY at LIMIT 10000 FOR UPDATE SKIP LOCKED))";
+        SELECT ctid FROM counter_log WHERE at / 3600000000 < $1::bigint / 3600000000
+        ORDER BY at / 3600000000 LIMIT 10000 FOR UPDATE SKIP LOCKED))";
 
 /// A connection to the primary, which is opened when needed. Clones share it.
 #[derive(Clone)]

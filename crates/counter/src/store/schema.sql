@@ -27,8 +27,8 @@ CREATE TABLE IF NOT EXISTS counter_log (
     call text NOT NULL,
     subject bytea NOT NULL
 );
-CREATE INDEX IF NOT EXISTS counter_log_at ON counter_log (at);
-CREATE INDEX IF NOT EXISTS counter_log_subject ON counter_log (subject);
+-- The hour comes first, so that inserts touch few pages however long the log is.
+CREATE INDEX IF NOT EXISTS counter_log_hour ON counter_log ((at / 3600000000), subject);
 
 CREATE TABLE IF NOT EXISTS counter_usage (account text PRIMARY KEY, day bigint NOT NULL, used bigint NOT NULL);
 

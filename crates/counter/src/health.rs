@@ -9,7 +9,7 @@ use interlock_record::MemberId;
 use interlock_wire::counter::time;
 use tokio::sync::watch;
 
-use crate::server::{Options, Shared};
+use crate::server::{InstanceState, Options};
 use crate::store::{Commit, Query, Store, StoreError};
 use crate::transaction::{Consortium, Transaction};
 
@@ -58,12 +58,12 @@ async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, S
 /// The latest health of a running instance, so that probes never wait for the database.
 #[derive(Clone)]
 pub struct Monitor {
-    pub(crate) shared: Arc<Shared>,
+    pub(crate) shared: Arc<InstanceState>,
     latest: watch::Sender<Result<Health, StoreError>>,
 }
 
 impl Monitor {
-    pub(crate) async fn new(shared: Arc<Shared>) -> Self {
+    pub(crate) async fn new(shared: Arc<InstanceState>) -> Self {
         Self { latest: watch::Sender::new(shared.options.health().await), shared }
     }
 

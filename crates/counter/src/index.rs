@@ -72,7 +72,7 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
                 .map(|it| List::Disputed.key(member, &[&it.deadline.to_be_bytes(), id])),
         );
         // Who has used a disputed identifier is not for the member that disputes it.
-        if let Some(dispute) = &entry.dispute {
+        for dispute in entry.dispute_results() {
             keys.push(List::Opened.key(member, &[subject]));
             keys.extend((!entry.is_link()).then(|| List::Opened.key(&dispute.member, &[subject])));
         }

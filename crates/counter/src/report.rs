@@ -219,7 +219,7 @@ impl Report {
             let is_own = |dispute: &EntryDispute| {
                 !it.is_link() || own.iter().any(|own| dispute.subject == own.0)
             };
-            if let Some(it) = it.dispute_result().filter(is_own) {
+            for it in it.dispute_results().filter(is_own) {
                 self.disputes.push(Dispute { entry: Some(entry.id.clone()), ..dispute(&it, rows) });
             }
             self.entries.push(entry);
@@ -248,7 +248,7 @@ fn has_trace_of(row: &SubjectRow, member: &str, at: i64) -> bool {
     row.entries.iter().any(|it| {
         let is_check = it.recorded_at == at || it.answer.iter().any(|it| it.at == at);
         (is_check && it.member == member)
-            || it.dispute.iter().any(|it| it.since == at && it.member == member)
+            || it.dispute_results().any(|it| it.since == at && it.member == member)
     })
 }
 

@@ -144,7 +144,7 @@ impl Options {
 }
 
 /// What the tasks of an instance share.
-pub(crate) struct Shared {
+pub(crate) struct InstanceState {
     pub options: Options,
     pub consortium: watch::Sender<Arc<Consortium>>,
     /// Why the database cannot be used, if it cannot.
@@ -154,7 +154,7 @@ pub(crate) struct Shared {
     pub meters: Meters,
 }
 
-impl Shared {
+impl InstanceState {
     /// A filter that closes the connections beyond a feed's limit.
     fn admission<S>(self: Arc<Self>) -> impl FnMut(PeerConnection<S>) -> Option<PeerConnection<S>> {
         // Each open connection holds one reference, and the map another.
@@ -189,7 +189,7 @@ impl Shared {
     }
 }
 
-impl Roster for Shared {
+impl Roster for InstanceState {
     fn consortium(&self) -> ConsortiumId {
         self.consortium.borrow().charters.consortium()
     }
@@ -204,7 +204,7 @@ impl Roster for Shared {
 pub struct Counter {
     /// Where it listens.
     pub addresses: Vec<SocketAddr>,
-    pub(crate) shared: Arc<Shared>,
+    pub(crate) shared: Arc<InstanceState>,
     shutdown: ShutdownTrigger,
     server: JoinSet<()>,
     tasks: JoinSet<()>,
@@ -219,8 +219,13 @@ impl Counter {
         let consortium = watch::Sender::new(Arc::new(options.stored().await?));
         let Options { signer, clock, charter, .. } = options.clone();
         let (problem, meters) = (watch::Sender::new(None), Meters::new());
-        let shared =
-            Arc::new(Shared { options, consortium, problem, commits_fail: false.into(), meters });
+        let shared = Arc::new(InstanceState {
+            options,
+            consortium,
+            problem,
+            commits_fail: false.into(),
+            meters,
+        });
         let sweeper = Worker::new(&shared);
         while sweeper.attempt(|_, _| (), |rows| offer(&charter, rows)).await?.transpose()?.is_none()
         {
@@ -312,7 +317,7 @@ impl Drop for Counter {
 }
 
 struct Service {
-    shared: Arc<Shared>,
+    shared: Arc<InstanceState>,
     checks: mpsc::Sender<Queued>,
     others: mpsc::Sender<Queued>,
 }

@@ -10,7 +10,7 @@ use tokio::sync::{mpsc, oneshot};
 use tonic::Status;
 
 use crate::operations::Call;
-use crate::server::{Options, Shared};
+use crate::server::{InstanceState, Options};
 use crate::store::{Query, Settings, Store, StoreError};
 use crate::transaction::{Consortium, Transaction};
 
@@ -23,12 +23,12 @@ pub(crate) type Queued = (Call, oneshot::Sender<Result<CallResponse, Status>>);
 
 /// A task with its own connection to the store.
 pub(crate) struct Worker {
-    shared: Arc<Shared>,
+    shared: Arc<InstanceState>,
     store: Store,
 }
 
 impl Worker {
-    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+    pub(crate) fn new(shared: &Arc<InstanceState>) -> Self {
         Self { shared: shared.clone(), store: shared.options.store.reconnected() }
     }
 
@@ -101,7 +101,7 @@ impl Worker {
         want: impl Fn(&Transaction, &mut Query),
         run: impl FnOnce(&mut Transaction) -> T,
     ) -> Result<Option<T>, StoreError> {
-        let Shared { options, consortium, .. } = &*self.shared;
+        let InstanceState { options, consortium, .. } = &*self.shared;
         let mut rows = Transaction::new(consortium.borrow().clone());
         for round in 0.. {
             let now = options.clock.stepped().map(|_| options.clock.now());

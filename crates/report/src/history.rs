@@ -163,7 +163,9 @@ impl From<v1::DisputeHistory> for Dispute {
             moot: dispute.moot,
             result: match (optional_term(dispute.outcome), dispute.closed_at) {
                 (Some(outcome), _) => DisputeResult::Answered(outcome),
-                (None, Some(_)) if dispute.shared_id_type != 0 => DisputeResult::Undisclosed,
+                (None, Some(_)) if dispute.shared_id_type != 0 && !dispute.own => {
+                    DisputeResult::Undisclosed
+                }
                 (None, Some(_)) => DisputeResult::Lapsed,
                 (None, None) => DisputeResult::Open,
             },

@@ -145,10 +145,13 @@ impl Postgres {
         let file = self.directory.join("dump.sql");
         fs::write(&file, dump)?;
         let options = ["-Xq1", "--set=ON_ERROR_STOP=1", "--dbname", database, "--file"];
+        let mut retries = 0..20;
         loop {
             match run(self.client("psql").args(options).arg(&file)) {
                 // A restore can deadlock with running nodes, and is then rolled back.
-                Err(error) if error.to_string().contains("deadlock detected") => {}
+                Err(error)
+                    if error.to_string().contains("deadlock detected")
+                        && retries.next().is_some() => {}
                 result => return result.map(drop),
             }
         }

@@ -64,6 +64,11 @@ impl Entry {
         self.dispute.as_ref().filter(is_open).filter(|_| self.closed_at.is_none())
     }
 
+    /// All of its disputes, the oldest first.
+    pub fn dispute_results(&self) -> impl Iterator<Item = EntryDispute> {
+        self.earlier_disputes.iter().cloned().chain(self.dispute_result())
+    }
+
     /// Its dispute, where closing the entry before the deadline counts as a correction.
     pub fn dispute_result(&self) -> Option<EntryDispute> {
         let mut dispute = self.dispute.clone()?;

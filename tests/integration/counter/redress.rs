@@ -2,18 +2,60 @@
 
 use interlock_record::hex;
 use interlock_wire::v1::{self, Measure, Outcome};
+use serde_json::Value;
 
 use super::{
     Backing, Rig, about, borrower, check, counts, document, found, on_both_stores, open_disputes,
     report, resolve,
 };
 use crate::approvals::{owner, pending};
+use crate::node::Node;
 use crate::tokens::create;
 
 on_both_stores!(
     a_review_is_explained_and_disputed_and_unanswered_entries_end,
-    upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag
+    upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag,
+    a_resumed_loan_keeps_the_record_of_its_disputes,
+    the_monthly_report_names_a_disputed_identifier_and_its_missed_deadline
 );
+
+fn monthly_disputes(node: &Node, dispute: &v1::OpenDispute) -> Vec<Value> {
+    let since = jiff::Timestamp::from_second(dispute.since.expect("a time").seconds);
+    let month = since.expect("a time").to_zoned(jiff::tz::TimeZone::system()).strftime("%Y-%m");
+    let report = node.ask(&format!("report month {month}")).success();
+    report["disputes"].as_array().expect("a list").clone()
+}
+
+async fn a_resumed_loan_keeps_the_record_of_its_disputes(backing: Backing) {
+    let rig = Rig::new(found(2), backing).run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    report(acme, 1, "CURRENT");
+    for expected in 1..=2 {
+        about(bolt, 1, "activity dispute --kind GRANTED");
+        let dispute = open_disputes(acme).await.remove(0);
+        report(acme, 1, "SETTLED");
+        report(acme, 1, "CURRENT");
+        assert_eq!(counts(bolt, 1).await.1, 1);
+        for node in [acme, bolt] {
+            assert_eq!(monthly_disputes(node, &dispute).len(), expected);
+        }
+    }
+}
+
+async fn the_monthly_report_names_a_disputed_identifier_and_its_missed_deadline(backing: Backing) {
+    let rig = Rig::new(found(2), backing).stepped().run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    for (node, who) in [(acme, 1), (bolt, 2)] {
+        check(node, who, &[(v1::IdType::Device, "tablet-7")]).await;
+    }
+    about(bolt, 2, "activity dispute --shared --device tablet-7");
+    let dispute = open_disputes(acme).await.remove(0);
+    rig.wait_days(40);
+    for (node, result) in [(acme, "LAPSED"), (bolt, "UNDISCLOSED")] {
+        let listed = &monthly_disputes(node, &dispute)[0];
+        assert_eq!([&listed["shared_id_type"], &listed["result"]], ["DEVICE", result]);
+    }
+}
 
 async fn a_review_is_explained_and_disputed_and_unanswered_entries_end(backing: Backing) {
     let rig = Rig::new(found(3), backing).stepped().run().await;
@@ -77,22 +119,7 @@ async fn a_review_is_explained_and_disputed_and_unanswered_entries_end(backing: 
     outcomes.sort();
     assert_eq!(outcomes, [Outcome::Unspecified, Outcome::Upheld, Outcome::Rejected]);
 
-    let month = jiff::Timestamp::from_second(own.since.expect("a time").seconds)
-        .expect("a time")
-        .to_zoned(jiff::tz::TimeZone::system())
-        .strftime("%Y-%m")
-        .to_string();
-    for (node, expected) in [(acme, 3), (rig.node(1), 1)] {
-        let mut parts = owner(node)
-            .call(&v1::ReportMonthRequest { month: month.clone(), ..Default::default() })
-            .await
-            .expect("it begins");
-        let mut listed = 0;
-        while let Some(part) = parts.message().await.expect("it continues") {
-            listed += part.disputes.len();
-        }
-        assert_eq!(listed, expected);
-    }
+    assert_eq!([acme, rig.node(1)].map(|node| monthly_disputes(node, &own).len()), [3, 1]);
 
     acme.ask(&format!("erase {} --ground LAW", hex(&own.flag))).success();
     assert_eq!(client.call(&request).await.expect("it answers").activities, []);

@@ -250,6 +250,11 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
     assert_eq!(report(&["--document", &"ab".repeat(32)])["entries"], json!([]));
     assert_fails(site.command("report").args(["--document", &phone]), 3, "not of a document");
 
+    let link_end = || report(&words)["entries"][2]["disproved_at"].clone();
+    assert_eq!(link_end(), Value::Null);
+    ask(acme, &format!("activity close {LI} --case-ref A-1 --cause DISPUTE_UPHELD"));
+    assert!(link_end().is_string(), "a link ends with its last application");
+
     // Only the log still knows this device.
     ask(coin, &format!("activity check {WANG} --device d-1 --case-ref C-2"));
     ask(coin, &format!("activity close {WANG} --case-ref C-2 --cause ERROR"));

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::MemberId;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{
-    self, CallResponse, DisputeTotal, Entry, EntryDispute, Identifier, MAX_BATCH, Usage, time,
+    self, CallResponse, DisputeTotal, Entry, Identifier, MAX_BATCH, Usage, time,
 };
 
 use super::{Call, Found, entries, pseudonyms};
@@ -27,12 +27,11 @@ pub(super) fn want(range: Range, rows: &Transaction, query: &mut Query) {
 
 /// An entry for its owner, who must not learn which borrower has disputed an identifier.
 pub(super) fn shown(entry: &Entry) -> Entry {
-    let dispute = entry.dispute.clone().map(|it| EntryDispute {
-        subject: Vec::new(),
-        token: Vec::new(),
-        ..it
-    });
-    Entry { dispute, documents: Vec::new(), answer: None, ..entry.clone() }
+    let mut shown = Entry { documents: Vec::new(), answer: None, ..entry.clone() };
+    for dispute in shown.dispute.iter_mut().chain(&mut shown.earlier_disputes) {
+        (dispute.subject, dispute.token) = Default::default();
+    }
+    shown
 }
 
 impl Call {
@@ -69,7 +68,8 @@ impl Call {
                 let own = entries(&subjects, rows)
                     .map(|(_, it)| it)
                     .filter(|it| it.member == self.member());
-                response.entries = own.filter(|it| it.dispute.is_some()).map(shown).collect();
+                response.entries =
+                    own.filter(|it| it.dispute_results().next().is_some()).map(shown).collect();
                 response.disputes = self.totals(&subjects, rows);
             }
             _ => {}
@@ -116,7 +116,7 @@ impl Call {
     ) -> Vec<DisputeTotal> {
         let mut groups = BTreeMap::<_, DisputeTotal>::new();
         let activities = entries(subjects, rows).filter(|(_, it)| !it.is_link());
-        for dispute in activities.filter_map(|(_, it)| it.dispute_result()) {
+        for dispute in activities.flat_map(|(_, it)| it.dispute_results()) {
             let key = (
                 dispute.since,
                 dispute.member.clone(),

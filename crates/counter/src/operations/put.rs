@@ -13,6 +13,8 @@ use crate::transaction::Transaction;
 
 /// An entry that more files than this have sent stays when they are undone.
 const MAX_SENDERS: usize = 8;
+/// A loan that is closed and resumed more often keeps only its latest disputes.
+const MAX_EARLIER_DISPUTES: usize = 8;
 
 impl Call {
     pub(super) fn want_update(&self, update: &Update, rows: &Transaction, query: &mut Query) {
@@ -197,6 +199,10 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
         let has_lost = entry.cause() == WithdrawCause::DisputeUpheld
             || entry.disproved_at().is_some_and(|at| at <= now);
         if !has_lost && (is_shared || !(is_closed_by_call || entry.is_retracted())) {
+            entry.earlier_disputes.extend(entry.dispute_result());
+            if entry.earlier_disputes.len() > MAX_EARLIER_DISPUTES {
+                entry.earlier_disputes.remove(0);
+            }
             (entry.closed_at, entry.cause, entry.dispute) = Default::default();
         }
     }

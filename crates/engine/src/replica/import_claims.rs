@@ -18,7 +18,7 @@ const NO_IMPORT: u64 = 0;
 
 /// Who has sent one activity, from the point of view of an undo.
 #[derive(Debug, Default)]
-pub(crate) struct Claims {
+pub(crate) struct ActivitySenders {
     /// An import of activity wrote it.
     pub is_imported: bool,
     /// The import that is being undone wrote or repeated it.
@@ -68,9 +68,9 @@ impl<'a> UndoScope<'a> {
         Ok(removed)
     }
 
-    pub(crate) fn claims(&mut self, at: Position) -> Result<Claims, LedgerError> {
+    pub(crate) fn claims(&mut self, at: Position) -> Result<ActivitySenders, LedgerError> {
         let (prefix, (byte, bit)) = (record_prefix(at.feed.0, at.sequence), bit_of(at));
-        let mut claims = Claims::default();
+        let mut claims = ActivitySenders::default();
         for (key, bitmap) in self.ledger.prefix(Column::Meta, &prefix)? {
             if bitmap.get(byte).is_none_or(|it| it & bit != 0) {
                 let sender = number_of_key(&key[prefix.len()..]).unwrap_or(NO_IMPORT);

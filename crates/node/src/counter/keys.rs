@@ -22,7 +22,7 @@ pub struct CounterKey {
 }
 
 /// What only an entry's owner reads in it.
-pub(crate) struct Owned {
+pub(crate) struct UnsealedEntry {
     pub subject: SubjectTag,
     /// Empty if it has none.
     pub case_ref: String,
@@ -102,11 +102,11 @@ impl CounterKey {
     }
 
     /// `None` if the entry is not this member's.
-    pub(crate) fn open(&self, member: MemberId, entry: &Entry) -> Option<Owned> {
+    pub(crate) fn open(&self, member: MemberId, entry: &Entry) -> Option<UnsealedEntry> {
         let (nonce, sealed) = entry.sealed.split_first_chunk::<NONCE_BYTES>()?;
         let text = self.cipher(member).decrypt(nonce.into(), sealed).ok()?;
         let (subject, [length, case @ ..]) = text.split_first_chunk()? else { return None };
-        Some(Owned {
+        Some(UnsealedEntry {
             subject: SubjectTag(*subject),
             case_ref: str::from_utf8(case.get(..usize::from(*length))?).ok()?.to_owned(),
         })

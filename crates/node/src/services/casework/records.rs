@@ -7,14 +7,14 @@ use interlock_record::{Statement, StatementId, statement_id, unhex};
 use interlock_wire::v1;
 
 use super::super::{CaseworkService, decode_row};
-use crate::counter::Owned;
+use crate::counter::UnsealedEntry;
 
 /// A record reference is this many bytes from the start of a statement's id.
 const REFERENCE_BYTES: usize = 4;
 
 impl CaseworkService {
     /// This member's entries at the counter with this reference.
-    pub(super) async fn counted_records(&self, reference: &str) -> Vec<Owned> {
+    pub(super) async fn counted_records(&self, reference: &str) -> Vec<UnsealedEntry> {
         let Some(prefix) = id_prefix(reference) else { return Vec::new() };
         self.entries_with(prefix).await
     }
@@ -23,11 +23,11 @@ impl CaseworkService {
     pub(super) fn records_with(
         &self,
         reference: &str,
-        entries: Vec<Owned>,
+        entries: Vec<UnsealedEntry>,
     ) -> Result<Vec<v1::FoundRecord>, LedgerError> {
         let mut found = Vec::new();
         let Some(prefix) = id_prefix(reference) else { return Ok(found) };
-        for Owned { subject, .. } in entries {
+        for UnsealedEntry { subject, .. } in entries {
             found.push(v1::FoundRecord {
                 subject: subject.0.to_vec(),
                 customers: self.references(subject)?,

@@ -24,7 +24,9 @@ impl CounterSharing<'_> {
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let (node, at) = (self.node, self.node.now());
         let mut read = node.read_applicant(&application, at, |_, _, _| Ok(None)).await?;
-        let (response, mut answer) = match self.ask(origin, &application, &read.profile).await {
+        let most = self.most_for_person(&read.profile, at);
+        let asked = self.ask(origin, &application, &read.profile, most).await;
+        let (response, mut answer) = match asked {
             Ok(answered) => answered,
             // Released clients always accept an unrecorded application, and read absent counts as zero.
             Err(error) if application.allows_unknown_counts => {
@@ -37,7 +39,6 @@ impl CounterSharing<'_> {
             }
             Err(error) => return Err(error),
         };
-        let most = self.most_for_person(&read.profile, at);
         for (identifier, measure, until) in self.counter.measures(&mut answer) {
             let is_shared =
                 read.profile.identifiers.get(identifier).is_some_and(|it| !it.is_document());
@@ -99,6 +100,7 @@ impl CounterSharing<'_> {
         origin: &Origin,
         application: &Application,
         profile: &Profile,
+        most_for_person: Measure,
     ) -> Result<(CallResponse, Answer), Status> {
         let (Self { node, counter }, Application { activity, recorded, .. }) = (self, application);
         node.sandbox.disturb_counter(application.applicant.borrower.tags())?;
@@ -124,7 +126,7 @@ impl CounterSharing<'_> {
         let (at, mut exempt) = (node.now(), shared.clone());
         exempt.retain(|index| {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);
-            own.min(self.most_for_person(profile, at)) < Measure::Review
+            own.min(most_for_person) < Measure::Review
         });
         let mut response = counter
             .call(

@@ -14,7 +14,7 @@ use tokio::time::{Instant, timeout};
 use tonic::Status;
 
 use super::CounterSharing;
-use crate::counter::{Owned, sender_of};
+use crate::counter::{UnsealedEntry, sender_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
 pub(super) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
@@ -117,7 +117,7 @@ impl ReadContext {
     }
 
     /// This member's entries with a short reference; none during an outage.
-    pub(in crate::services) async fn entries_with(&self, prefix: Vec<u8>) -> Vec<Owned> {
+    pub(in crate::services) async fn entries_with(&self, prefix: Vec<u8>) -> Vec<UnsealedEntry> {
         let Ok(Some(counter)) = self.counter() else { return Vec::new() };
         let listed =
             counter.list(self, Of::Prefix(prefix), Vec::new(), 1).await.unwrap_or_default();

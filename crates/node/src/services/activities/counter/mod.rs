@@ -27,7 +27,7 @@ use super::feeds::FeedSharing;
 use super::in_effect;
 use super::own::OwnCase;
 use super::sharing::{ActivityDispute, Sharing};
-use crate::counter::{Counter, Owned, sender_of};
+use crate::counter::{Counter, UnsealedEntry, sender_of};
 use crate::services::borrower::Borrower;
 use crate::services::person::Origin;
 use crate::services::requests::Draft;
@@ -241,7 +241,7 @@ impl Sharing for CounterSharing<'_> {
         counter.flush(node).await?;
         let page = counter.list(node, Of::Prefix(Vec::new()), from, PAGES_LISTED).await?;
         let activities = page.entries.iter().filter(|it| !it.is_link()).filter_map(|entry| {
-            let Owned { subject, case_ref } =
+            let UnsealedEntry { subject, case_ref } =
                 counter.key.open(node.me, entry).filter(|it| !it.case_ref.is_empty())?;
             let subject = Some(v1::Subject { by: Some(v1::subject::By::Tag(subject.0.to_vec())) });
             Some(v1::ActivityCase { subject, kind: entry.kind, case_ref, borrower: None })

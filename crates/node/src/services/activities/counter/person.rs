@@ -11,7 +11,7 @@ use interlock_wire::counter::{Answer, CallResponse, DisputeTotal, Entry, time};
 use interlock_wire::{timestamp, v1};
 use tonic::Status;
 
-use crate::counter::{Counter, Owned, unavailable};
+use crate::counter::{Counter, UnsealedEntry, unavailable};
 use crate::services::ReadContext;
 use crate::services::borrower::Borrower;
 use crate::services::responses::measure_number;
@@ -72,7 +72,7 @@ impl ReadContext {
         &self,
     ) -> Result<Vec<v1::DisputeHistory>, Status> {
         let CallResponse { at, entries, disputes, .. } = self.all_disputes().await?;
-        let received = entries.iter().filter_map(|it| self.received_dispute(it, at));
+        let received = entries.iter().flat_map(|it| self.received_disputes(it, at));
         Ok(received.chain(disputes.into_iter().map(|it| history(it, at))).collect())
     }
 
@@ -89,18 +89,25 @@ impl ReadContext {
         }
     }
 
-    /// Another member's dispute of an entry. This member's own are among the totals.
-    fn received_dispute(&self, entry: &Entry, now: i64) -> Option<v1::DisputeHistory> {
-        let dispute = entry.dispute_result().filter(|it| it.member != self.me.as_str())?;
-        let Owned { subject, case_ref } =
-            self.configured_counter.as_ref()?.key.open(self.me, entry)?;
-        Some(v1::DisputeHistory {
-            subject: subject.0.to_vec(),
-            own: true,
-            opened_here: false,
-            issuer_name: self.reporter(self.me).name,
-            case_ref,
-            ..history(DisputeTotal { dispute: Some(dispute), entries: 1, shared: 0 }, now)
+    /// Other members' disputes of an entry. This member's own are among the totals.
+    fn received_disputes(
+        &self,
+        entry: &Entry,
+        now: i64,
+    ) -> impl Iterator<Item = v1::DisputeHistory> {
+        let shared = if entry.is_link() { entry.id_type } else { 0 };
+        let received = entry.dispute_results().filter(|it| it.member != self.me.as_str());
+        received.filter_map(move |dispute| {
+            let UnsealedEntry { subject, case_ref } =
+                self.configured_counter.as_ref()?.key.open(self.me, entry)?;
+            Some(v1::DisputeHistory {
+                subject: subject.0.to_vec(),
+                own: true,
+                opened_here: false,
+                issuer_name: self.reporter(self.me).name,
+                case_ref,
+                ..history(DisputeTotal { dispute: Some(dispute), entries: 1, shared }, now)
+            })
         })
     }
 
@@ -115,10 +122,10 @@ impl ReadContext {
         let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
         let (mut activities, mut running) = (Vec::new(), Vec::new());
         for entry in entries.iter().filter(|it| !it.is_link()) {
-            let Some(Owned { subject, case_ref }) = counter.key.open(self.me, entry) else {
+            let Some(UnsealedEntry { subject, case_ref }) = counter.key.open(self.me, entry) else {
                 continue;
             };
-            disputes.extend(self.received_dispute(entry, at));
+            disputes.extend(self.received_disputes(entry, at));
             running.extend(
                 (entry.kind() == v1::ActivityKind::Granted && entry.is_running(at))
                     .then(|| case_ref.clone()),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::replica::activity_kept;
 use interlock_record::Span;
 use interlock_wire::counter::{Entry, LINK_LIFE, SubjectRow};
-use interlock_wire::v1::WithdrawCause;
+use interlock_wire::v1::{Outcome, WithdrawCause};
 
 /// How long after its deadline the dispute of an identifier is shown.
 const RESULT_KEPT: i64 = Span::from_days(90).micros();
@@ -50,7 +50,7 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
 fn is_deleted(entry: &Entry) -> bool {
     entry.is_retracted()
         && entry.cause() != WithdrawCause::DisputeUpheld
-        && entry.disproved_at().is_none()
+        && entry.dispute_results().all(|it| it.outcome() == Outcome::Rejected)
 }
 
 fn drop_surplus(entries: &mut Vec<Entry>) {

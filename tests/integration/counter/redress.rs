@@ -39,6 +39,12 @@ async fn a_resumed_loan_keeps_the_record_of_its_disputes(backing: Backing) {
         for node in [acme, bolt] {
             assert_eq!(monthly_disputes(node, &dispute).len(), expected);
         }
+        if expected == 2 {
+            report(acme, 1, "REPORTED_IN_ERROR");
+            assert_eq!((counts(bolt, 1).await.1, monthly_disputes(bolt, &dispute).len()), (0, 2));
+            acme.ask(&format!("erase {} --ground LAW", hex(&dispute.flag))).success();
+            assert_eq!(monthly_disputes(bolt, &dispute).len(), 0);
+        }
     }
 }
 

@@ -48,7 +48,7 @@ impl Call {
                 }
             }),
             Some(Action::Erase(_)) => self.change(id, rows, |entry| {
-                (entry.dispute, entry.closed_at) = (None, None);
+                (entry.dispute, entry.earlier_disputes, entry.closed_at) = Default::default();
                 close(entry, WithdrawCause::Error, now);
             }),
             _ if is_trustee => {}
@@ -138,7 +138,8 @@ impl Call {
                 && entry.closed_at.is_none()
                 && entry.id != draft.ids[0]
             {
-                rows.put(&subject, &Entry { cause: WithdrawCause::Error.into(), ..entry.clone() });
+                let (cause, earlier_disputes) = (WithdrawCause::Error.into(), Vec::new());
+                rows.put(&subject, &Entry { cause, earlier_disputes, ..entry.clone() });
                 let Draft { ids, id_type, sealed, .. } = draft.clone();
                 (subject, entry) =
                     (draft.subject.clone(), Entry { id: ids[0].clone(), id_type, sealed, ..entry });

@@ -109,6 +109,14 @@ const ID_NUMBER_PUNCTUATION: [char; 2] = [' ', '-'];
 /// GB 11643-1999: 6 digits of region, 8 of birth date, 3 of sequence, and a check digit. The old
 /// form of 15 digits has a year of two digits, always 19.., and no check digit. `id_type` is what it was given as.
 fn id_number(id_type: IdType, raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
+    // Backends nearly always send the normal form.
+    if let Some((digits, check)) = raw.split_at_checked(17)
+        && digits.bytes().all(|byte| byte.is_ascii_digit())
+        && check.chars().eq([id_check_digit(digits)])
+        && is_date(&digits[6..14])
+    {
+        return Ok(Zeroizing::new(raw.to_owned()));
+    }
     let length = typed(raw, &ID_NUMBER_PUNCTUATION).count();
     if length != 15 && length != 18 {
         return Err(IdentifierError::Length { id_type, length });
@@ -136,7 +144,7 @@ fn id_number(id_type: IdType, raw: &str) -> Result<Zeroizing<String>, Identifier
 
 /// ISO 7064 MOD 11-2 over the first 17 digits.
 fn id_check_digit(digits: &str) -> char {
-    let remainder = digits.bytes().fold(0, |sum, digit| (sum + u32::from(digit - b'0')) * 2 % 11);
+    let remainder = digits.bytes().fold(0, |sum, digit| (sum + u32::from(digit - b'0')) * 2) % 11;
     match (12 - remainder) % 11 {
         10 => 'X',
         digit => char::from_digit(digit, 10).expect("a remainder of 11 other than 10 is a digit"),

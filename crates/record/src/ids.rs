@@ -103,11 +103,9 @@ hash_id! {
 /// Small hexadecimal digits of `bytes`.
 pub fn hex(bytes: &[u8]) -> String {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    let mut text = String::with_capacity(bytes.len() * 2);
-    for byte in bytes {
-        text.extend([byte >> 4, byte & 0xf].map(|half| char::from(DIGITS[usize::from(half)])));
-    }
-    text
+    let digits = |byte: &u8| [byte >> 4, byte & 0xf].map(|half| DIGITS[usize::from(half)]);
+    let pairs: Vec<[u8; 2]> = bytes.iter().map(digits).collect();
+    String::from_utf8(pairs.into_flattened()).unwrap_or_default()
 }
 
 /// The bytes of hexadecimal digits in either case, or nothing if `text` is something else.

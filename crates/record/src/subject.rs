@@ -8,7 +8,7 @@ use std::fmt;
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::{Digest as _, Sha256};
-use zeroize::{Zeroize, ZeroizeOnDrop};
+use zeroize::ZeroizeOnDrop;
 
 use crate::{Digest, Normalised, SubjectTag};
 
@@ -16,18 +16,24 @@ use crate::{Digest, Normalised, SubjectTag};
 const PREFIX: &[u8] = b"interlock/subject/v1";
 
 /// The consortium's secret of one epoch; wiped from memory when dropped, never shown.
-#[derive(Clone, Zeroize, ZeroizeOnDrop)]
-pub struct Pepper([u8; 32]);
+#[derive(Clone, ZeroizeOnDrop)]
+pub struct Pepper {
+    secret: [u8; 32],
+    /// Keying takes half of a tag's hashing, so it is done once. SHA-256 wipes its own state on drop.
+    #[zeroize(skip)]
+    keyed: Box<Hmac<Sha256>>,
+}
 
 impl Pepper {
     /// The pepper of 32 random bytes.
-    pub const fn from_bytes(bytes: [u8; 32]) -> Self {
-        Self(bytes)
+    #[expect(clippy::missing_panics_doc, reason = "HMAC takes keys of any length")]
+    pub fn from_bytes(secret: [u8; 32]) -> Self {
+        Self { secret, keyed: Box::new(Hmac::new_from_slice(&secret).expect("any length will do")) }
     }
 
     /// The secret itself, for a member that the charter names.
     pub const fn reveal(&self) -> &[u8; 32] {
-        &self.0
+        &self.secret
     }
 
     /// The form in which a node stores an idempotency key: HMAC-SHA-256 under the pepper of
@@ -38,7 +44,7 @@ impl Pepper {
     }
 
     fn mac(&self) -> Hmac<Sha256> {
-        Hmac::new_from_slice(&self.0).expect("HMAC takes keys of any length")
+        Hmac::clone(&self.keyed)
     }
 
     /// A public value by which nodes check that they have the same pepper: SHA-256 of
@@ -47,7 +53,7 @@ impl Pepper {
     pub fn check(&self) -> Digest {
         let mut hash = Sha256::new();
         hash.update(b"interlock/pepper-check/v1\0");
-        hash.update(self.0);
+        hash.update(self.secret);
         Digest(hash.finalize().into())
     }
 }

@@ -99,7 +99,18 @@ impl<'a> Draft<'a> {
         column: Column,
         subjects: &[SubjectTag],
     ) -> Result<(), LedgerError> {
-        let keys = subjects.iter().map(|subject| subject.0.as_slice());
+        self.prefetch_keys(column, subjects.iter().map(|subject| subject.0.as_slice()))
+    }
+
+    /// Reads these rows in one batch, and keeps them for later reads.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn prefetch_keys<'k>(
+        &mut self,
+        column: Column,
+        keys: impl Iterator<Item = &'k [u8]>,
+    ) -> Result<(), LedgerError> {
         let keys: Vec<&[u8]> = keys.filter(|key| self.in_memory(column, key).is_none()).collect();
         for (key, value) in keys.iter().zip(self.ledger.get_many(column, &keys)?) {
             self.prefetched.set(column, key, value);
@@ -147,7 +158,11 @@ impl Ledger for Draft<'_> {
         to: &[u8],
         most: usize,
     ) -> Result<Vec<Row>, LedgerError> {
-        let changed = self.changes.range(column, from, to).collect();
-        merged(self.ledger, changed, (column, from, to), most)
+        merged(
+            |most| self.ledger.range(column, from, to, most),
+            &self.changes,
+            (column, from, to),
+            most,
+        )
     }
 }

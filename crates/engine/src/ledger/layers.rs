@@ -1,10 +1,13 @@
 //! A ledger with uncommitted changes on top, so that the next step can run while earlier ones are
 //! written to disk.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Changes, Column, Ledger, LedgerError, Row};
+
+/// A column, its first key, and the key after its last.
+type KeyRange<'a> = (Column, &'a [u8], &'a [u8]);
 
 /// A ledger with the changes of steps that are not committed yet. The next step reads from it.
 #[derive(Debug)]
@@ -33,6 +36,22 @@ impl<L: Ledger> Layers<L> {
     /// How many steps are not committed.
     pub fn uncommitted(&self) -> usize {
         self.steps.len()
+    }
+
+    /// A range as the first `steps` leave it.
+    fn range_after(
+        &self,
+        steps: usize,
+        range: KeyRange<'_>,
+        most: usize,
+    ) -> Result<Vec<Row>, LedgerError> {
+        let (column, from, to) = range;
+        match steps.checked_sub(1) {
+            Some(last) => {
+                merged(|most| self.range_after(last, range, most), &self.steps[last], range, most)
+            }
+            None => self.ledger.range(column, from, to, most),
+        }
     }
 
     #[expect(clippy::option_option, reason = "as `Changes::get`")]
@@ -64,12 +83,7 @@ impl<L: Ledger> Ledger for Layers<L> {
         to: &[u8],
         most: usize,
     ) -> Result<Vec<Row>, LedgerError> {
-        if from >= to {
-            return Ok(Vec::new());
-        }
-        // For each key, the latest step wins.
-        let steps = self.steps.iter().flat_map(|changes| changes.range(column, from, to));
-        merged(&self.ledger, steps.collect(), (column, from, to), most)
+        self.range_after(self.steps.len(), (column, from, to), most)
     }
 }
 
@@ -91,27 +105,33 @@ pub(super) fn merged_values<'a>(
     Ok(values.collect())
 }
 
-/// Rows of a ledger with changes applied. `changed` must have all changes in the range.
+/// A range with changes applied. `below` reads a number of its rows without them.
 pub(super) fn merged(
-    ledger: &dyn Ledger,
-    changed: BTreeMap<&[u8], Option<&[u8]>>,
-    (column, from, to): (Column, &[u8], &[u8]),
+    below: impl FnOnce(usize) -> Result<Vec<Row>, LedgerError>,
+    changes: &Changes,
+    (column, from, to): KeyRange<'_>,
     most: usize,
 ) -> Result<Vec<Row>, LedgerError> {
-    if changed.is_empty() {
-        return ledger.range(column, from, to, most);
+    let mut changed = changes.range(column, from, to).peekable();
+    if changed.peek().is_none() {
+        return below(most);
     }
     // Each removed row may be among the first `most`, so read that many more.
-    let removed = changed.values().filter(|value| value.is_none()).count();
-    let below = ledger.range(column, from, to, most.saturating_add(removed))?;
-    let mut rows: BTreeMap<Vec<u8>, Vec<u8>> = below.into_iter().collect();
-    for (key, value) in changed {
-        match value {
-            Some(value) => rows.insert(key.to_vec(), value.to_vec()),
-            None => rows.remove(key),
-        };
+    let removed = changes.range(column, from, to).filter(|(_, value)| value.is_none()).count();
+    let mut below = below(most.saturating_add(removed))?.into_iter().peekable();
+    let mut rows = Vec::new();
+    while rows.len() < most {
+        if let Some(row) =
+            below.next_if(|(key, _)| changed.peek().is_none_or(|(next, _)| key[..] < **next))
+        {
+            rows.push(row);
+            continue;
+        }
+        let Some((key, value)) = changed.next() else { break };
+        below.next_if(|(replaced, _)| replaced == key);
+        rows.extend(value.map(|value| (key.to_vec(), value.to_vec())));
     }
-    Ok(rows.into_iter().take(most).collect())
+    Ok(rows)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use crate::ledger::rows::{
     ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
-use crate::ledger::{Column, Feature, LedgerError, MetaKey, customer_key};
+use crate::ledger::{Column, Draft, Feature, Ledger as _, LedgerError, MetaKey, customer_key};
 use crate::local::{
     ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, AuditEntry, Registration,
     RegistrationKind, RegistrationWarning, append_audit,
@@ -27,6 +27,16 @@ pub(crate) struct CustomersRequest {
     pub change: CustomersChange,
 }
 
+/// Reads ahead the rows that registering these customers reads.
+fn prefetch(customers: &[CustomerDraft], draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+    let keys: Vec<_> = customers.iter().map(|it| customer_key(&it.reference)).collect();
+    let identifiers = customers.iter().flat_map(|it| &it.identifiers);
+    let tags: Vec<_> = identifiers.flat_map(|it| &it.tags).map(|(_, tag)| *tag).collect();
+    draft.prefetch_keys(Column::Local, keys.iter().map(Vec::as_slice))?;
+    draft.prefetch(Column::Local, &tags)?;
+    draft.prefetch(Column::Decisions, &tags)
+}
+
 /// Adds customers, or removes them.
 pub(crate) fn change_customers(
     change: CustomersChange,
@@ -39,6 +49,7 @@ pub(crate) fn change_customers(
     match change {
         CustomersChange::Add { customers, kind, person } => {
             work.draft.add_feature(Feature::Customers)?;
+            prefetch(&customers, &mut work.draft)?;
             let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
             for (index, customer) in customers.into_iter().enumerate() {
                 let row = customer.row();
@@ -193,10 +204,31 @@ fn add(
     work.draft.put(key, &row);
     let member = MembershipRow { reference, group };
     for subject in before.union(&tags) {
+        if known.is_none() && add_unknown_tag(*subject, &member, decisions, work)? {
+            continue;
+        }
         let now = tags.contains(subject).then_some(&member);
         set_membership(*subject, (&member.reference, now), decisions, feeds, work)?;
     }
     Ok(())
+}
+
+/// Registers a new customer's tag if it has no rows, and returns whether it did. Such a tag has no measure to journal.
+fn add_unknown_tag(
+    tag: SubjectTag,
+    member: &MembershipRow,
+    decisions: &Decisions,
+    work: &mut Work<'_>,
+) -> Result<bool, LedgerError> {
+    for column in [Column::Local, Column::Decisions] {
+        if work.draft.get(column, &tag.0)?.is_some() {
+            return Ok(false);
+        }
+    }
+    let customers = vec![member.clone()];
+    let group_limit = decisions.settings.group_limit(&customers).map(|it| it.number().into());
+    work.draft.put(tag.0.to_vec(), &LocalRow { customers, group_limit, ..LocalRow::default() });
+    Ok(true)
 }
 
 fn remove(

@@ -109,7 +109,7 @@ use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
 use crate::charter::Charter;
 use crate::ledger::rows::{CountersRow, Encoding};
-use crate::ledger::{Changes, Feature, Ledger, LedgerError, MetaKey};
+use crate::ledger::{Changes, Column, Feature, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
 use acts::{ApprovalExpiry, BrakeAnswerRequest};
@@ -123,6 +123,9 @@ use publish::{PublishRequest, Publisher};
 use returned::ReturnedRecords;
 use trim::Trimmer;
 use work::Work;
+
+/// How far a step may decide ahead of the clock. Its records are dated a microsecond apart.
+const MAX_LEAD: Span = Span::from_millis(1);
 
 /// One replica of the consortium.
 #[derive(Debug)]
@@ -139,6 +142,8 @@ pub struct Replica {
     defaults: DefaultWatch,
     trimmer: Trimmer,
     counters: CountersRow,
+    /// The last time as of which a step decided ahead of the clock. Later steps never use an earlier time.
+    decided_ahead: Option<Time>,
     encoding: Encoding,
     limits: BatchLimits,
 }
@@ -175,7 +180,9 @@ impl Replica {
         }
         let ticks = inputs.iter().any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
         let StepTime { now, set_back } = self.feeds.begin_step(clock, ticks);
-        let mut work = self.begin(ledger, now)?;
+        let is_just_ahead = |at: &Time| now < *at && *at <= now.plus(MAX_LEAD);
+        let mut work =
+            self.begin(ledger, self.decided_ahead.filter(is_just_ahead).unwrap_or(now))?;
         if set_back {
             decide::revisit_all(RevisitCause::ClockSet, &mut work)?;
         }
@@ -234,6 +241,12 @@ impl Replica {
         }
         decide::revisit(&feeds.charters, &mut work)?;
         publisher.audit_attestations(&mut work)?;
+        // Otherwise the step's later records would each need a timer and a second decision.
+        if let Some(last) =
+            work.signed.and(feeds.heads.get(feeds.own)).and_then(|it| it.time).filter(is_just_ahead)
+        {
+            (work.now, self.decided_ahead) = (last, Some(last));
+        }
         decisions.decide_touched(&feeds.charters, &feeds.heads, &mut work)?;
         for CustomersRequest { ticket, change } in customers {
             let result = customers::change_customers(change, decisions, feeds, &mut work)?;
@@ -388,6 +401,7 @@ impl Replica {
     fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerError> {
         let mode = self.decisions.settings.mode;
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
+        work.draft.prefetch_keys(Column::Meta, [MetaKey::Format.bytes()].into_iter())?;
         work.draft.set_encoding(self.encoding)?;
         work.uses_counter = self.decisions.settings.uses_counter;
         let member = Some(self.feeds.own.member);

@@ -13,7 +13,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
 
 use crate::network::publishing::done;
-use crate::network::world::{Lone, at, drafts, flag_of, withdraw};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag_of, withdraw};
 
 fn lone() -> Lone {
     Lone::new(Consortium::new(&Shape { members: 2, ..Shape::default() }), feed(0, 1))
@@ -146,4 +146,22 @@ fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
         };
         assert!(bytes(&compact) * 10 < bytes(&plain) * 9, "{column:?}");
     }
+}
+
+#[test]
+fn a_step_decides_its_own_records_and_the_next_does_not_go_back() {
+    let mut lone = lone();
+    let ids = done(&lone.step(at(0), vec![publish(flags(2))]), 1).statements.clone();
+    lone.tick(at(5_000));
+    let applied = |lone: &Lone| decision(&lone.ledger, subject(1)).expect("a decision").applied;
+    assert_ne!(applied(&lone), 0);
+    // The clock stands still, so the second record is dated a microsecond ahead of it.
+    for id in ids {
+        lone.step(at(6_000), vec![publish(vec![withdraw(id)])]);
+    }
+    assert_eq!(applied(&lone), 0);
+    let weightless = flag_of(|it| it.confidence = 1, 1, at(6_000));
+    let record = RawSigner::new(&lone.consortium, feed(1, 1)).sign(at(6_000), &[weightless]);
+    lone.take(at(6_000), &[&record]);
+    assert_eq!(applied(&lone), 0);
 }

@@ -86,7 +86,10 @@ impl Seed {
     }
 
     /// The next `N` bytes, at most 32.
-    pub(crate) fn bytes<const N: usize>(&mut self) -> [u8; N] {
+    ///
+    /// # Panics
+    /// If `N` is larger.
+    pub fn bytes<const N: usize>(&mut self) -> [u8; N] {
         self.used += 1;
         let hash = Sha256::new().chain_update(self.secret).chain_update(self.used.to_be_bytes());
         *hash.finalize().first_chunk().expect("at most 32 bytes are requested")

@@ -23,7 +23,7 @@ pub(crate) use counter::{DefaultWatch, keep_upheld};
 use interlock_record::{Reason, Statement, StatementId, Time};
 
 use crate::ledger::rows::LoanRow;
-use crate::ledger::{Feature, LedgerError, loan_key};
+use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::accept::Feeds;
 use crate::replica::erasure::destroy_loan;
@@ -129,6 +129,7 @@ pub(crate) fn report_loans(
     if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
         return Ok(Err(refused));
     }
+    prefetch(batch, work)?;
     let Plan { outcomes, writes, grants } = plan(batch, feeds, settings, reader(feeds, work))?;
     let mut answer = LoansReported { outcomes, sequence: 0 };
     if batch.is_preview {
@@ -196,6 +197,17 @@ pub(crate) fn report_loans(
         publisher.copy_disputes(feeds, work)?;
     }
     Ok(Ok(answer))
+}
+
+/// Reads ahead the rows that planning, signing and deciding each read.
+fn prefetch(batch: &LoanBatch, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let identifiers = batch.reports.iter().flat_map(|it| &it.borrower);
+    let tags: Vec<_> = identifiers.flat_map(|it| it.all.iter().copied()).collect();
+    for column in [Column::Evidence, Column::Decisions, Column::Local] {
+        work.draft.prefetch(column, &tags)?;
+    }
+    let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
+    work.draft.prefetch_keys(Column::Retention, keys.iter().map(Vec::as_slice))
 }
 
 /// Notes the id and sequence number of a signed statement in its report's outcome and its loan's row.

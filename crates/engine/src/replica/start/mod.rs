@@ -139,6 +139,7 @@ impl Replica {
             change_timers: ChangeTimers::default(),
             approval_expiry: ApprovalExpiry::default(),
             trimmer: Trimmer::default(),
+            decided_ahead: None,
             counters,
             encoding: Encoding::Plain,
             limits: BatchLimits::DEFAULT,

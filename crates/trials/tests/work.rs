@@ -1,0 +1,197 @@
+//! The engine's work per item in a batch, until its measure is in force. Counts are the same on every
+//! machine, so these limits keep each gain. `--nocapture` prints them.
+
+use std::cell::Cell;
+
+use interlock_engine::ledger::rows::{Encoding, LoanState, LoanStatus};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row};
+use interlock_engine::local::{Actor, IdentifierTags, RegistrationKind};
+use interlock_engine::replica::{
+    CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
+    OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, Seed, SigningPrecondition,
+};
+use interlock_record::{Flag, IdType, Measure, Reason, Span, Statement, SubjectTag, Time};
+use interlock_trials::consortium::{Consortium, Shape, feed};
+use interlock_trials::network::START_MICROS;
+use interlock_trials::random_statements::hard_flag;
+use interlock_trials::raw_signer::RawSigner;
+use sha2::{Digest as _, Sha256};
+
+const ITEMS: usize = 1_000;
+const POLICY: &str = r#"
+[policy]
+version = 3
+notice_delay = "5s"
+[policy.reason.OVERDUE]
+points = { LOW = 5, MEDIUM = 25, HIGH = 50, CRITICAL = 80 }
+max_life = "180d"
+ceiling = "LOCK"
+decay = [{ after = "90d", percent = 50 }]
+[[policy.measure.REVIEW.rule]]
+points = 40
+"#;
+
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+struct Work {
+    /// Keys that are asked for, and rows that ranges return.
+    reads: usize,
+    writes: usize,
+    /// The writes that store a decision.
+    decisions: usize,
+    allocations: usize,
+}
+
+#[derive(Default)]
+struct CountingLedger {
+    rows: MemoryLedger,
+    reads: Cell<usize>,
+}
+
+impl Ledger for CountingLedger {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+        self.reads.update(|reads| reads + 1);
+        self.rows.get(column, key)
+    }
+
+    fn range(
+        &self,
+        column: Column,
+        from: &[u8],
+        to: &[u8],
+        most: usize,
+    ) -> Result<Vec<Row>, LedgerError> {
+        let rows = self.rows.range(column, from, to, most)?;
+        self.reads.update(|reads| reads + rows.len().max(1));
+        Ok(rows)
+    }
+}
+
+fn consortium() -> Consortium {
+    Consortium::new(&Shape { members: 2, policy: POLICY, ..Shape::default() })
+}
+
+fn start() -> Time {
+    Time::from_micros(START_MICROS).expect("a valid time")
+}
+
+fn tag(number: usize) -> SubjectTag {
+    SubjectTag(Sha256::digest(number.to_be_bytes()).into())
+}
+
+fn borrower(number: usize) -> Vec<IdentifierTags> {
+    vec![IdentifierTags::of_tag(tag(number), Some(IdType::IdNumber))]
+}
+
+fn flag(number: usize, observed_at: Time) -> Statement {
+    let case_ref = Some(format!("L-{number}"));
+    Statement::Flag(Flag {
+        case_ref,
+        reason: Reason::Overdue,
+        ..hard_flag(tag(number), observed_at)
+    })
+}
+
+/// Applies a batch, and fires each of the next minute's timers when it is due.
+#[track_caller]
+fn assert_work(batch: Input, expected: Work) {
+    let (mut ledger, mut total) = (CountingLedger::default(), Work::default());
+    let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
+    let replica =
+        Replica::open(&ledger, consortium().opening(feed(0, 1), forced)).expect("it opens");
+    let mut replica = replica.with_encoding(Encoding::Compact).without_clock_check();
+    let mut next = Some((start(), batch));
+    // Otherwise retention would sweep the new rows.
+    for _ in 0..3 {
+        let step = replica.step(&ledger, start(), vec![Input::Tick]).expect("memory does not fail");
+        ledger.rows.commit(&step.changes);
+    }
+    while let Some((now, input)) = next {
+        let mut step = None;
+        let allocated =
+            allocation_counter::measure(|| step = replica.step(&ledger, now, vec![input]).ok());
+        let changes = step.expect("memory does not fail").changes;
+        total.allocations += usize::try_from(allocated.count_total).expect("it fits");
+        total.writes += changes.iter().count();
+        total.decisions += changes.all(Column::Decisions).count();
+        ledger.rows.commit(&changes);
+        let due = replica.next_due(&ledger).expect("memory does not fail");
+        next = due
+            .filter(|due| due.since(start()) < Span::from_secs(60))
+            .map(|due| (due, Input::Tick));
+    }
+    let [reads, writes, decisions, allocations] =
+        [ledger.reads.get(), total.writes, total.decisions, total.allocations]
+            .map(|it| (it + ITEMS / 2) / ITEMS);
+    let work = Work { reads, writes, decisions, allocations };
+    println!("{work:?}");
+    // A compiler may save some allocations.
+    assert_eq!(Work { allocations: allocations.max(expected.allocations), ..work }, expected);
+}
+
+#[test]
+fn a_flag() {
+    let draft = |number| SaltedDraft {
+        borrower: borrower(number),
+        seed: Some(Seed::new([1; 32])),
+        ..SaltedDraft::new([2; 16], flag(number, OBSERVED_WHEN_SIGNED))
+    };
+    let batch =
+        Input::Publish { ticket: 1, statements: (0..ITEMS).map(draft).collect(), request: None };
+    assert_work(batch, Work { reads: 9, writes: 11, decisions: 2, allocations: 150 });
+}
+
+#[test]
+fn another_members_flag() {
+    let (mut signer, time) =
+        (RawSigner::new(&consortium(), feed(1, 1)), start().minus(Span::from_secs(1)));
+    let flags: Vec<_> = (0..ITEMS).map(|number| flag(number, time)).collect();
+    let records = flags.chunks(250).map(|it| signer.sign(signer.earliest(time), it)).collect();
+    let batch = Input::Records { from: feed(1, 1).member, records };
+    assert_work(batch, Work { reads: 8, writes: 10, decisions: 2, allocations: 105 });
+}
+
+#[test]
+fn an_overdue_loan() {
+    let state = LoanState {
+        as_of: start().micros(),
+        status: LoanStatus::Overdue.into(),
+        days_overdue: 65,
+        applied_measure: Measure::Freeze.number().into(),
+        ..LoanState::default()
+    };
+    let report = |number| LoanReport {
+        loan: format!("L-{number}"),
+        borrower: borrower(number),
+        epochs: vec![1],
+        state: state.clone(),
+        correction: false,
+        new_facts: false,
+    };
+    let batch = LoanBatch::new((0..ITEMS).map(report).collect(), Seed::new([1; 32]), Actor::node());
+    assert_work(
+        Input::Loans { ticket: 1, batch },
+        Work { reads: 10, writes: 12, decisions: 2, allocations: 234 },
+    );
+}
+
+#[test]
+fn a_customer_with_two_identifiers() {
+    let customer = |number: usize| CustomerDraft {
+        reference: format!("C-{number}"),
+        group: String::new(),
+        identifiers: [(IdType::IdNumber, number), (IdType::Phone, ITEMS + number)]
+            .map(|(id_type, it)| CustomerIdentifier {
+                id_type: Some(id_type),
+                tags: vec![(1, tag(it))],
+            })
+            .into(),
+        epoch: 1,
+    };
+    let customers = (0..ITEMS).map(customer).collect();
+    let change =
+        CustomersChange::Add { customers, kind: RegistrationKind::Update, person: Actor::node() };
+    assert_work(
+        Input::Customers { ticket: 1, change },
+        Work { reads: 5, writes: 3, decisions: 0, allocations: 31 },
+    );
+}

@@ -8,10 +8,11 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
-use interlock_record::{Span, Time};
+use interlock_record::{Measure, Span, SubjectTag, Time, hex};
 use rustix::fs::{FlockOperation, flock};
 use serde::{Deserialize, Serialize};
 
+use super::LookupHeader;
 use super::members::{pack, whole_bytes};
 
 /// What follows the day in a file's name.
@@ -40,7 +41,7 @@ pub(crate) struct LogLine<'a> {
 /// Lines of one day that are written together.
 #[derive(Debug)]
 pub(super) struct DayBatch {
-    lines: Vec<u8>,
+    lines: String,
     first: Time,
     last: Time,
 }
@@ -48,14 +49,27 @@ pub(super) struct DayBatch {
 /// Batches by their day.
 pub(super) type Batches = BTreeMap<String, DayBatch>;
 
-/// Adds a line to the batch of its day.
-pub(super) fn add(batches: &mut Batches, at: Time, line: &LogLine<'_>) {
-    let empty = || DayBatch { lines: Vec::new(), first: at, last: at };
-    let batch = batches.entry(line.at[..10].to_owned()).or_insert_with(empty);
-    batch.first = batch.first.min(at);
-    batch.last = batch.last.max(at);
-    serde_json::to_writer(&mut batch.lines, line).expect("it is text, written to memory");
-    batch.lines.push(b'\n');
+/// Adds a line for each subject to the batch of its day. What the lines share is formatted once.
+pub(super) fn add(
+    batches: &mut Batches,
+    LookupHeader { at, caller, purpose, consent }: &LookupHeader,
+    answers: impl Iterator<Item = (SubjectTag, Measure)>,
+) {
+    let mut answers = answers.peekable();
+    if answers.peek().is_none() {
+        return;
+    }
+    let (caller, purpose, consent) = (caller.into(), purpose.into(), consent.into());
+    let (subject, apply) = Default::default();
+    let blank = LogLine { at: at.to_string().into(), caller, purpose, consent, subject, apply };
+    let text = serde_json::to_string(&blank).expect("it has only text");
+    let start = text.strip_suffix(r#"","apply":""}"#).expect("these are the last fields");
+    let empty = || DayBatch { lines: String::new(), first: *at, last: *at };
+    let batch = batches.entry(blank.at[..10].to_owned()).or_insert_with(empty);
+    (batch.first, batch.last) = (batch.first.min(*at), batch.last.max(*at));
+    for (subject, apply) in answers {
+        batch.lines.extend([start, &hex(&subject.0), r#"","apply":""#, apply.name(), "\"}\n"]);
+    }
 }
 
 /// The directory of the log, which no other process writes.
@@ -100,7 +114,7 @@ impl LogFiles {
                 self.mend(&day)?;
             }
             let DayBatch { lines, first, last } = entry.get();
-            let member = pack(lines, *first, *last)?;
+            let member = pack(lines.as_bytes(), *first, *last)?;
             self.torn = Some(day.clone());
             let path = path(&self.directory, &day);
             let is_new = !path.exists();

@@ -8,8 +8,8 @@ mod read;
 mod write;
 
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use interlock_record::{SubjectTag, Time};
@@ -31,6 +31,8 @@ use files::LogFiles;
 
 /// The most subjects whose look-ups wait to be written: some seconds of a busy node, and tens of MiB.
 const MAX_WAITING: usize = 200_000;
+/// A batch is written early once it has this many subjects.
+const FULL_BATCH: usize = 50_000;
 /// When to try again where they are refused.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 /// How long to wait until everything is written. A disk that takes longer does not work.
@@ -47,35 +49,68 @@ struct OpenLog {
     directory: PathBuf,
     require: Vec<RequiredField>,
     queue: mpsc::Sender<Message>,
+    batch: Arc<Mutex<Batch>>,
     /// A permit for each subject that may still wait.
     room: Arc<Semaphore>,
     missing: AtomicU64,
 }
 
+/// The look-ups that the writing task takes next. Waking the task for every look-up would be expensive.
+#[derive(Debug, Default)]
+struct Batch {
+    lookups: Vec<AnsweredLookup>,
+    subjects: usize,
+}
+
+impl Batch {
+    /// Returns what the writing task must be told.
+    fn add(&mut self, lookup: AnsweredLookup) -> Option<Message> {
+        let before = self.subjects;
+        self.subjects += lookup.answers.len();
+        match self.lookups.last_mut() {
+            Some(last) if last.header == lookup.header => {
+                last.answers.extend(lookup.answers);
+                last.room.merge(lookup.room);
+            }
+            _ => self.lookups.push(lookup),
+        }
+        if before < FULL_BATCH && self.subjects >= FULL_BATCH {
+            return Some(Message::Full);
+        }
+        (before == 0).then_some(Message::Begun)
+    }
+}
+
 /// What the writing task is told.
 #[derive(Debug)]
 enum Message {
-    Answered(AnsweredLookup),
+    /// The batch has its first look-up.
+    Begun,
+    /// The batch has reached [`FULL_BATCH`].
+    Full,
     /// Remove the files that had expired by this time.
-    Expire {
-        horizon: Time,
-        _room: OwnedSemaphorePermit,
-    },
+    Expire { horizon: Time, _room: OwnedSemaphorePermit },
     /// Write what came before, and say when that is done.
     Flush(oneshot::Sender<()>),
 }
 
-/// A look-up that was answered.
-#[derive(Debug)]
-struct AnsweredLookup {
+/// What the lines of one look-up have in common.
+#[derive(Debug, PartialEq, Eq)]
+struct LookupHeader {
+    at: Time,
     caller: String,
     purpose: String,
     consent: String,
-    at: Time,
+}
+
+/// A look-up that was answered, or several with the same header.
+#[derive(Debug)]
+struct AnsweredLookup {
+    header: LookupHeader,
     /// The subjects' tags, and the measure to apply to each. A malformed identifier has no tag, and no line.
     answers: Vec<(Option<SubjectTag>, i32)>,
     /// Given back once it is written.
-    _room: OwnedSemaphorePermit,
+    room: OwnedSemaphorePermit,
 }
 
 /// A look-up that will be in the log, once it is answered.
@@ -103,11 +138,14 @@ impl LookupLog {
         };
         let files = LogFiles::open(directory, *keep)?;
         let (queue, messages) = mpsc::channel(MAX_WAITING);
-        let _ended = spawn_thread("lookup-log", write::write_forever(files, messages))?;
+        let batch = Arc::<Mutex<Batch>>::default();
+        let _ended =
+            spawn_thread("lookup-log", write::write_forever(files, messages, batch.clone()))?;
         Ok(Self(Some(Arc::new(OpenLog {
             directory: directory.clone(),
             require: require.clone(),
             queue,
+            batch,
             room: Arc::new(Semaphore::new(MAX_WAITING)),
             missing: AtomicU64::new(0),
         }))))
@@ -167,8 +205,8 @@ impl LookupLog {
         let name = caller.name().unwrap_or_default();
         let person = caller.person().filter(|person| !name.contains(person));
         let caller = person.map_or_else(|| name.to_owned(), |person| format!("{name}: {person}"));
-        let at = Time::MIN;
-        let lookup = AnsweredLookup { caller, purpose, consent, at, answers, _room: room };
+        let header = LookupHeader { at: Time::MIN, caller, purpose, consent };
+        let lookup = AnsweredLookup { header, answers, room };
         Ok(PendingLookup(Some((log.clone(), lookup))))
     }
 
@@ -223,15 +261,17 @@ impl PendingLookup {
     /// Hands it over with its answers: which measure to apply to each subject.
     pub(crate) fn answered(self, at: Time, apply: impl Iterator<Item = i32>) {
         let Some((log, mut lookup)) = self.0 else { return };
-        lookup.at = at;
+        lookup.header.at = at;
         for ((_, measure), apply) in lookup.answers.iter_mut().zip(apply) {
             *measure = apply;
         }
-        if let Err(refused) = log.queue.try_send(Message::Answered(lookup)) {
-            // Each has a permit, and there are as many places: so the task has ended.
-            if let Message::Answered(lookup) = refused.into_inner() {
-                log.miss(lookup.answers.len());
-            }
+        if log.queue.is_closed() {
+            return log.miss(lookup.answers.len());
+        }
+        let message = log.batch.lock().unwrap_or_else(PoisonError::into_inner).add(lookup);
+        if let Some(message) = message {
+            // If the queue is full, any of its messages makes the task take the batch.
+            _ = log.queue.try_send(message);
         }
     }
 }

@@ -1,6 +1,5 @@
 //! What is written is read again, whatever a crash or a full disk did to it.
 
-use std::borrow::Cow;
 use std::fs::File;
 use std::io::{Read as _, Write as _};
 use std::path::Path;
@@ -8,11 +7,11 @@ use std::path::Path;
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
-use interlock_record::{Span, SubjectTag, Time, hex};
+use interlock_record::{Span, SubjectTag, Time};
 use interlock_wire::v1;
 use tonic::Code;
 
-use super::files::{Batches, LogFiles, LogLine, add, path};
+use super::files::{Batches, LogFiles, add, path};
 use super::*;
 
 const DAY: &str = "2026-12-24";
@@ -37,18 +36,9 @@ fn open(directory: &Path) -> LogFiles {
 /// Writes a batch with a line for each of these subjects.
 fn write(files: &mut LogFiles, at: Time, subjects: std::ops::Range<u8>) {
     let mut batches = Batches::new();
-    let time = at.to_string();
-    for number in subjects {
-        let line = LogLine {
-            at: Cow::Borrowed(&time),
-            caller: Cow::Borrowed("loans"),
-            purpose: Cow::Borrowed("loan \"application\""),
-            consent: Cow::Borrowed(""),
-            subject: Cow::Owned(hex(&[number; 32])),
-            apply: Cow::Borrowed("LOCK"),
-        };
-        add(&mut batches, at, &line);
-    }
+    let [caller, purpose, consent] = ["loans", "loan \"application\"", ""].map(str::to_owned);
+    let answers = subjects.map(|number| (tag(number), interlock_record::Measure::Lock));
+    add(&mut batches, &LookupHeader { at, caller, purpose, consent }, answers);
     files.append(&mut batches).expect("there is room");
     assert!(batches.is_empty());
 }

@@ -116,6 +116,8 @@ async fn thousands_of_questions_get_each_its_answer_and_quick_ones_do_not_wait()
     let question = |id: u64| {
         let number = u8::try_from(id % 251).expect("it is less");
         let lookup = if is_slow(id) { asking(0..BATCH) } else { asking([number]) };
+        // Without attributes, the filter would answer for these subjects.
+        let lookup = v1::LookupRequest { attributes: is_slow(id), ..lookup };
         v1::StreamLookupRequest { id, lookup: Some(lookup) }
     };
     eventually("a quick question overtakes a slow one", async || {

@@ -18,12 +18,14 @@ mod purge;
 mod repair;
 mod replication;
 mod scratch;
+mod tag_filter;
 
 use std::path::Path;
 use std::sync::{Arc, LazyLock, RwLock};
 
 use interlock_engine::ledger::{
     BASE_FORMAT, Changes, Column, Layers, Ledger, LedgerError, MetaKey, NEWEST_FORMAT, Row,
+    RowChange,
 };
 use interlock_record::ConsortiumId;
 use rocksdb::{
@@ -31,6 +33,7 @@ use rocksdb::{
 };
 
 use options::database_options;
+use tag_filter::TagFilter;
 
 pub use backup::{BackupError, BackupMade, RestoreError, Restored, restore};
 pub use content_keys::ContentKeys;
@@ -43,6 +46,7 @@ pub use purge::Purged;
 pub use repair::{Checked, Repaired, check, repair, stored_charters};
 pub use replication::discard;
 pub use scratch::ScratchLedger;
+pub use tag_filter::TagFilterBuilder;
 
 /// The newest version of the format on disk that this program reads.
 ///
@@ -71,6 +75,7 @@ pub struct Store {
     /// Locked for reading by backups, which read old versions of rows, and for writing by whatever
     /// destroys them.
     snapshots: Arc<RwLock<()>>,
+    filter: Arc<TagFilter>,
     /// See [`Self::with_changes`].
     preview: Option<Arc<Layers<Self>>>,
 }
@@ -107,8 +112,8 @@ impl Store {
         options.create_missing_column_families(true);
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
-        let mut store =
-            Self { db: Arc::new(db), id: fresh_id, snapshots: Arc::default(), preview: None };
+        let (snapshots, filter) = Default::default();
+        let mut store = Self { db: Arc::new(db), id: fresh_id, snapshots, filter, preview: None };
         store.check_format(path)?;
         scratch::remove(path)?;
         Ok(store)
@@ -189,9 +194,19 @@ impl Store {
         if changes.is_empty() {
             return Ok(());
         }
-        let mut batch = WriteBatch::default();
-        let mut last = None;
-        for (column, key, value) in changes.iter() {
+        self.write_rows(&changes.iter().collect::<Vec<_>>())
+    }
+
+    /// Once a store is in use, all rows with tags are written here, which keeps the filter right.
+    fn write_rows(&self, rows: &[RowChange<'_>]) -> Result<(), StoreError> {
+        const FRAMING_BYTES: usize = 8;
+        let sizes = rows
+            .iter()
+            .map(|(_, key, value)| FRAMING_BYTES + key.len() + value.map_or(0, <[u8]>::len));
+        let mut batch = WriteBatch::with_capacity_bytes(sizes.sum());
+        let (filter, mut last) = (self.filter.begin_commit(), None);
+        for &(column, key, value) in rows {
+            filter.add(column, key);
             last.take_if(|(other, _)| *other != column);
             let (_, handle) = *last.get_or_insert_with(|| (column, self.handle(column)));
             match value {
@@ -289,12 +304,25 @@ impl Ledger for Store {
         column: Column,
         keys: &[&[u8]],
     ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
-        if self.preview.is_some() || keys.len() < MIN_BATCH_KEYS {
-            return keys.iter().map(|key| self.get(column, key)).collect();
+        if let Some(layers) = &self.preview {
+            return layers.get_many(column, keys);
         }
-        let (column, is_sorted) = (self.handle(column), keys.is_sorted());
-        let values = self.db.batched_multi_get_cf_opt(column, keys, is_sorted, &FROM_ANYWHERE);
-        values.into_iter().map(|value| Ok(value.map_err(fault)?.map(|it| it.to_vec()))).collect()
+        let mut values = vec![None; keys.len()];
+        let wanted =
+            keys.iter().zip(&mut values).filter(|(key, _)| !self.filter.excludes(column, key));
+        let (keys, slots): (Vec<&[u8]>, Vec<_>) = wanted.unzip();
+        if keys.len() < MIN_BATCH_KEYS {
+            for (key, slot) in keys.iter().zip(slots) {
+                *slot = self.get(column, key)?;
+            }
+        } else {
+            let (column, is_sorted) = (self.handle(column), keys.is_sorted());
+            let read = self.db.batched_multi_get_cf_opt(column, &keys, is_sorted, &FROM_ANYWHERE);
+            for (value, slot) in read.into_iter().zip(slots) {
+                *slot = value.map_err(fault)?.map(|it| it.to_vec());
+            }
+        }
+        Ok(values)
     }
 
     fn range(

@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 
 use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, MetaKey, RowChange};
 use interlock_record::Time;
-use rocksdb::{DB, IteratorMode, Options, ReadOptions, WriteBatch};
+use rocksdb::{DB, IteratorMode, Options, ReadOptions};
 
 use crate::{STORE_ID_BYTES, Store, StoreError, known_format, repair, scratch};
 
@@ -53,20 +53,16 @@ impl Store {
     /// # Errors
     /// [`StoreError::NewerFormat`] if the rows need a newer program, or [`StoreError::Write`].
     pub fn apply<'a>(&self, rows: impl Iterator<Item = RowChange<'a>>) -> Result<(), StoreError> {
-        let mut batch = WriteBatch::default();
-        for (column, key, value) in rows {
+        let rows: Vec<_> = rows.collect();
+        for &(column, key, value) in &rows {
             if column == Column::Meta
                 && key == MetaKey::Format.bytes()
                 && let Some(Ok(format)) = value.map(<[u8; 4]>::try_from)
             {
                 known_format(self.db.path(), u32::from_be_bytes(format))?;
             }
-            match value {
-                Some(value) => batch.put_cf(self.handle(column), key, value),
-                None => batch.delete_cf(self.handle(column), key),
-            }
         }
-        self.write(batch)
+        self.write_rows(&rows)
     }
 
     /// Visits every row as of one instant, until `visit` returns `false`. Destructions wait for the end.

@@ -22,6 +22,7 @@ pub(super) enum Check {
     Audit,
     Lookup,
     BriefLookup,
+    ShortPath,
     Application,
     Counts,
     Attributes,

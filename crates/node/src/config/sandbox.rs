@@ -39,6 +39,10 @@ impl Sandbox {
         Ok(())
     }
 
+    pub(crate) fn disturbs_lookups(&self) -> bool {
+        !self.slow.is_empty() || !self.unavailable.is_empty()
+    }
+
     /// Lets a look-up of these subjects wait or fail, if it is to.
     ///
     /// # Errors

@@ -41,6 +41,7 @@ use crate::services::ReadState;
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
+use crate::storage::tag_filter::maintain_tag_filter;
 use crate::system::clock::{Clock, random};
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network, Transport};
@@ -322,6 +323,7 @@ pub(crate) fn spawn_local_tasks(
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
+    tasks.spawn(maintain_tag_filter(store.clone(), shutdown.clone()));
     tasks.spawn(destroy_forever(destructions, store, content_keys, writer, shutdown));
     Ok(())
 }

@@ -7,3 +7,4 @@ pub mod destroyer;
 pub(crate) mod lookup_log;
 pub mod retention;
 pub(crate) mod store_files;
+pub(crate) mod tag_filter;

@@ -19,6 +19,9 @@ impl Driver<'_> {
         {
             self.check_brief(lender, &full.applicants).await?;
         }
+        if !self.cluster.target.is_released {
+            self.check_short_path(lender, &full.applicants).await?;
+        }
         Ok(full.applicants)
     }
 
@@ -31,6 +34,35 @@ impl Driver<'_> {
             allow_unknown_activity: self.model.uses_counter(),
             ..Default::default()
         }
+    }
+
+    /// A look-up with attributes reads the store. One without may be answered from the filter of tags.
+    async fn check_short_path(
+        &self,
+        lender: Lender,
+        full: &[v1::ApplicantDecision],
+    ) -> tonic::Result<()> {
+        let (mut platform, request) = (self.platform(lender), self.lookup_request(lender));
+        let short = v1::LookupRequest { attributes: false, ..request.clone() };
+        let short = platform.lookup(short).await?.into_inner().applicants;
+        let without_attributes = |answers: &[v1::ApplicantDecision]| -> Vec<_> {
+            answers
+                .iter()
+                .map(|it| v1::ApplicantDecision { attributes: None, ..it.clone() })
+                .collect()
+        };
+        let mut expected = without_attributes(full);
+        if short != expected {
+            // A record that a node writes by itself may have arrived in between.
+            expected = without_attributes(&platform.lookup(request).await?.get_ref().applicants);
+        }
+        self.compare(
+            Check::ShortPath,
+            format!("a look-up without attributes at {lender:?}"),
+            &short,
+            &expected,
+        );
+        Ok(())
     }
 
     /// A brief answer is the full one without the parts that it is documented to omit.

@@ -1,5 +1,5 @@
-//! Looking up the decisions on subjects: at once if the rows are in memory, otherwise on a thread
-//! that may wait for the disk.
+//! Looks up the decisions on people. Most have no rows, which the store's filter shows, and get their
+//! answers from a template. Others' rows are read from memory, or on a thread that may wait for the disk.
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
@@ -29,13 +29,35 @@ pub(super) struct ReadPoint {
     at: Time,
     fresh: Freshness,
     brief: v1::Freshness,
+    /// The decision on a tag without rows, by [`Detail`].
+    templates: [OnceLock<v1::SubjectDecision>; 2],
 }
 
 impl ReadPoint {
     fn now(context: &ReadContext) -> Self {
         let cursor = Cursor::new(&context.store, *context.writer.watch_journal().borrow());
         let (at, fresh, brief) = context.brief_freshness();
-        Self { cursor, cursor_text: OnceLock::new(), at, fresh, brief }
+        Self {
+            cursor,
+            cursor_text: OnceLock::new(),
+            at,
+            fresh,
+            brief,
+            templates: Default::default(),
+        }
+    }
+
+    /// The decisions for a person without rows.
+    fn nothing_found(
+        &self,
+        context: &ReadContext,
+        person: &Applicant,
+        detail: Detail,
+    ) -> impl Iterator<Item = v1::SubjectDecision> {
+        let template = self.templates[detail as usize]
+            .get_or_init(|| responses::nobody(&context.own_view(), None, None, detail, self.at));
+        let tags = person.entries.iter().filter_map(|entry| entry.tag);
+        tags.map(|tag| v1::SubjectDecision { subject: tag.0.to_vec(), ..template.clone() })
     }
 
     /// The freshness and the cursor of an answer.
@@ -90,19 +112,12 @@ fn read_people(resolver: &Resolver, request: &mut v1::LookupRequest) -> Validate
     violations.finish(Some(people))
 }
 
-/// The decisions for a request's subjects, each of which was answered as a person with one identifier.
-fn subject_decisions(answers: Vec<v1::ApplicantDecision>) -> Vec<v1::SubjectDecision> {
-    let lists = answers.into_iter().map(|mut answer| {
-        if let Some(only) = answer.identifiers.first_mut() {
-            only.attributes = answer.attributes.map(Box::new);
-        }
-        answer.identifiers
-    });
-    let joined = lists.reduce(|mut all, next| {
-        all.extend(next);
-        all
-    });
-    joined.unwrap_or_default()
+/// The decision for a request's subject, which was answered as a person with one identifier.
+fn subject_decision(mut answer: v1::ApplicantDecision) -> Option<v1::SubjectDecision> {
+    Some(v1::SubjectDecision {
+        attributes: answer.attributes.map(Box::new),
+        ..answer.identifiers.pop()?
+    })
 }
 
 impl ReadContext {
@@ -114,16 +129,69 @@ impl ReadContext {
     ) -> Result<v1::LookupResponse, Status> {
         let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
         let resolver = self.resolver(names).await?;
-        let people = read_people(&resolver, &mut request)?;
+        let mut people = read_people(&resolver, &mut request)?;
         let point = point.get_or_init(|| ReadPoint::now(self));
-        let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
-        self.sandbox.disturb(tags.iter().copied()).await?;
+        if self.sandbox.disturbs_lookups() {
+            let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
+            Box::pin(self.sandbox.disturb(tags.into_iter())).await?;
+        }
         let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
         // Released clients would read unknown activity as none.
         let attributes =
             request.attributes && (request.allow_unknown_activity || !self.uses_counter());
         let (epoch, at) = (resolver.epoch, point.at);
         let detail = if request.brief { Detail::Brief } else { Detail::Full };
+        // Attributes come from evidence, which the filter does not cover.
+        let (mut indexes, mut others) = (Vec::new(), Vec::new());
+        for (index, person) in people.iter_mut().enumerate() {
+            if attributes || !self.has_no_rows(person) {
+                indexes.push(index);
+                others.push(std::mem::take(person));
+            }
+        }
+        let answers = if others.is_empty() {
+            Vec::new()
+        } else {
+            self.read_answers(others, attributes, detail, epoch, at).await?
+        };
+        let mut answers = indexes.into_iter().zip(answers).peekable();
+        let mut decisions = Vec::with_capacity(request.subjects.len());
+        let mut applicants = Vec::with_capacity(request.applicants.len());
+        for (index, person) in people.iter().enumerate() {
+            let nothing_found = || point.nothing_found(self, person, detail);
+            match (answers.next_if(|(at, _)| *at == index), index < request.subjects.len()) {
+                (Some((_, answer)), true) => decisions.extend(subject_decision(answer)),
+                (Some((_, answer)), false) => applicants.push(answer),
+                (None, true) => decisions.extend(nothing_found()),
+                (None, false) => {
+                    applicants.push(responses::applicant_decision(nothing_found().collect()))
+                }
+            }
+        }
+        let all = decisions.iter().chain(applicants.iter().flat_map(|it| &it.identifiers));
+        logged.answered(at, all.map(|it| it.apply));
+        let (freshness, cursor) = point.describe(detail);
+        Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
+    }
+
+    /// Whether nothing is stored under a person's tags, and the answer needs no warning either.
+    fn has_no_rows(&self, Applicant { borrower, entries, .. }: &Applicant) -> bool {
+        // Malformed identifiers, placeholders and duplicates have only an entry.
+        entries.len() == borrower.identifiers.len()
+            && borrower.customer.is_none()
+            && borrower.gap.is_none()
+            && borrower.tags().all(|tag| self.store.lacks_tag(tag))
+    }
+
+    async fn read_answers(
+        &self,
+        people: Vec<Applicant>,
+        attributes: bool,
+        detail: Detail,
+        epoch: u32,
+        at: Time,
+    ) -> Result<Vec<v1::ApplicantDecision>, Status> {
+        let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         let answers = self.read_memory_first(tags.len(), move |this, source| match source {
             Source::Memory => {
                 let cached = Cached(&this.store);
@@ -136,12 +204,7 @@ impl ReadContext {
                 this.look_up_on_disk(&tags, evidence, &people, detail, epoch, at)
             }
         });
-        let mut answers = answers.await?;
-        logged.answered(at, answers.iter().flat_map(|it| &it.identifiers).map(|it| it.apply));
-        let (freshness, cursor) = point.describe(detail);
-        let applicants = answers.split_off(request.subjects.len());
-        let decisions = subject_decisions(answers);
-        Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
+        answers.await
     }
 
     /// The member's own view of decisions, under the current charters.
@@ -215,3 +278,6 @@ impl ReadContext {
         self.look_up(&get, evidence, people, detail, epoch, at)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,32 @@
+//! Builds the store's filter of tags in the background, so that a start does not wait for it.
+
+use std::time::Duration;
+
+use interlock_store::{Store, TagFilterBuilder};
+use tokio::time::timeout;
+
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
+
+/// How often to check whether the filter is full.
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+const RETRY_AFTER: Duration = Duration::from_secs(600);
+
+/// Runs until the node shuts down.
+pub(crate) async fn maintain_tag_filter(store: Store, shutdown: Shutdown) {
+    let mut builder = TagFilterBuilder::new(store);
+    while !shutdown.has_begun() {
+        let mut pause = CHECK_EVERY;
+        if builder.has_work() {
+            let Ok((result, returned)) = run_blocking(move || (builder.step(), builder)).await
+            else {
+                return;
+            };
+            builder = returned;
+            let Err(error) = result else { continue };
+            tracing::warn!(%error, "cannot build the filter of tags, so look-ups are slower");
+            pause = RETRY_AFTER;
+        }
+        _ = timeout(pause, shutdown.begun()).await;
+    }
+}

@@ -4,14 +4,10 @@
 //! node recognises its own statements when it has lost its store, gets them back from other members,
 //! and a request is retried. The rest is random, and the secret never leaves the node.
 
-use std::io;
-
-use interlock_engine::replica::{IdempotencyKey, REQUEST_MARK_BYTES};
+use interlock_engine::replica::{IdempotencyKey, REQUEST_MARK_BYTES, Seed};
 use interlock_record::SALT_BYTES;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
-
-use crate::system::clock::random;
 
 const DOMAIN: &[u8] = b"interlock/request-mark/v1\0";
 
@@ -30,15 +26,13 @@ impl Salts {
     }
 
     /// The salt for a request's statement with this index.
-    ///
-    /// # Errors
-    /// When the system has no random bytes.
     pub fn salt(
         &self,
         request: Option<&IdempotencyKey>,
         index: u32,
-    ) -> io::Result<[u8; SALT_BYTES]> {
-        let mut salt: [u8; SALT_BYTES] = random()?;
+        seed: &mut Seed,
+    ) -> [u8; SALT_BYTES] {
+        let mut salt: [u8; SALT_BYTES] = seed.bytes();
         if let Some(request) = request {
             let mut hash = Sha256::new();
             hash.update(DOMAIN);
@@ -48,7 +42,7 @@ impl Salts {
             let mark = &hash.finalize()[..REQUEST_MARK_BYTES];
             salt[SALT_BYTES - REQUEST_MARK_BYTES..].copy_from_slice(mark);
         }
-        Ok(salt)
+        salt
     }
 }
 
@@ -68,7 +62,8 @@ mod tests {
     fn only_the_mark_of_a_retried_request_is_the_same() {
         let request = |key: &str| IdempotencyKey::new(key.to_owned(), Digest([1; 32]));
         let salts = Salts::new([7; 32]);
-        let salt = |key: &str, index| salts.salt(Some(&request(key)), index).expect("randomness");
+        let mut seed = Seed::new([1; 32]);
+        let mut salt = |key: &str, index| salts.salt(Some(&request(key)), index, &mut seed);
         let split = |salt: [u8; SALT_BYTES]| {
             let (random, mark) = salt.split_at(SALT_BYTES - REQUEST_MARK_BYTES);
             (random.to_vec(), mark.to_vec())
@@ -78,7 +73,7 @@ mod tests {
         assert_ne!(first.0, again.0);
         let others = [salt("b", 0), salt("a", 1)];
         assert!(others.into_iter().all(|other| split(other).1 != first.1));
-        let elsewhere = Salts::new([8; 32]).salt(Some(&request("a")), 0).expect("randomness");
+        let elsewhere = Salts::new([8; 32]).salt(Some(&request("a")), 0, &mut seed);
         assert_ne!(split(elsewhere).1, first.1, "nobody else can tell the key");
     }
 }

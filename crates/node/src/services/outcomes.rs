@@ -4,23 +4,16 @@ use std::sync::Arc;
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
-use interlock_engine::ledger::{Column, LedgerError};
+use interlock_engine::ledger::{Changes, Column, LedgerError, row};
 use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
-use interlock_record::{Flag, Measure, Span, Statement, Time};
+use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
 
-use super::cached::{Source, cache_miss};
+use super::cached::{Cached, Source, cache_miss};
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
 use super::{ReadContext, decode_row, responses};
-
-/// The state of a statement's borrower after the write.
-struct Aftermath {
-    /// The decisions on those of the borrower's tags that have one.
-    rows: Vec<DecisionRow>,
-    shortfall: Option<WriteWarning>,
-}
 
 impl ReadContext {
     /// What became of each statement of a write.
@@ -28,54 +21,68 @@ impl ReadContext {
         &self,
         drafts: Vec<Draft>,
         published: &Published,
+        last_commit: Arc<Changes>,
     ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let drafts = Arc::new(drafts);
-        let (shared, written_at) = (drafts.clone(), published.time);
-        let found = self.read_memory_first(drafts.len(), move |this, source| {
-            let read = |draft| match source {
-                Source::Memory => this.cached_aftermath(draft).ok_or_else(cache_miss),
-                Source::Disk => this.aftermath(draft, written_at),
-            };
-            shared.iter().map(read).collect::<Result<Vec<_>, _>>()
-        });
-        let found = found.await?;
-        let charters = self.charters.now();
-        let now = self.now();
-        let rows = drafts.iter().zip(found).zip(&published.outcomes);
-        let outcomes = rows.map(|((draft, Aftermath { rows, shortfall }), outcome)| {
-            let of_row = |row| match outcome {
-                StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
-                    Change::none(row, now)
+        let published = published.clone();
+        let outcomes = self.read_memory_first(drafts.len(), move |this, source| {
+            let (charters, now) = (this.charters.now(), this.now());
+            let outcomes = drafts.iter().zip(&published.outcomes).map(|(draft, outcome)| {
+                let of_row = |row: Option<&DecisionRow>| match outcome {
+                    StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
+                        Change::none(row, now)
+                    }
+                    _ => change(row, &published, drafts.len()),
+                };
+                let (tags, shortfall) = this.aftermath(draft, published.time, source)?;
+                let mut changed = None;
+                for tag in tags {
+                    let next =
+                        this.decision_after(&last_commit, tag, source)?.map(|it| of_row(Some(&it)));
+                    changed = changed.into_iter().chain(next).reduce(Change::most_severe);
                 }
-                _ => change(row, published, drafts.len()),
-            };
-            let changed = rows.iter().map(|row| of_row(Some(row))).reduce(Change::most_severe);
-            let changed = changed.unwrap_or_else(|| of_row(None));
-            let mut told = outcome_of(*outcome, changed, &draft.statement, published, &charters);
-            if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
-                add_shortfall(&mut told, shortfall);
-            }
-            told
+                let changed = changed.unwrap_or_else(|| of_row(None));
+                let mut told =
+                    outcome_of(*outcome, changed, &draft.statement, &published, &charters);
+                if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
+                    add_shortfall(&mut told, shortfall);
+                }
+                Ok(told)
+            });
+            outcomes.collect()
         });
-        Ok(outcomes.collect())
+        outcomes.await
     }
 
-    /// `None` if the disk or the evidence would have to be read.
-    fn cached_aftermath(&self, draft: &Draft) -> Option<Aftermath> {
-        draft.statement.subject().filter(|_| !matches!(draft.statement, Statement::Cure(_)))?;
-        let tags = draft.named_tags();
-        let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.as_bytes().as_slice()).collect();
-        let rows = self.store.cached_many(Column::Decisions, &keys).ok()??;
-        let rows = rows.iter().flatten().map(|bytes| decode_row(bytes).ok());
-        Some(Aftermath { rows: rows.collect::<Option<_>>()?, shortfall: None })
+    fn decision_after(
+        &self,
+        last_commit: &Changes,
+        tag: SubjectTag,
+        source: Source,
+    ) -> Result<Option<DecisionRow>, LedgerError> {
+        match (last_commit.get(Column::Decisions, &tag.0), source) {
+            (Some(bytes), _) => bytes.map(decode_row).transpose(),
+            (None, Source::Memory) => row(&Cached(&self.store), &tag.0),
+            (None, Source::Disk) => self.row(tag),
+        }
     }
 
-    fn aftermath(&self, draft: &Draft, written_at: Time) -> Result<Aftermath, LedgerError> {
+    /// The tags that a statement concerns, and what it has failed to achieve.
+    fn aftermath(
+        &self,
+        draft: &Draft,
+        written_at: Time,
+        source: Source,
+    ) -> Result<(Vec<SubjectTag>, Option<WriteWarning>), LedgerError> {
         let mut tags = draft.named_tags();
+        if draft.statement.subject().is_some() && !matches!(draft.statement, Statement::Cure(_)) {
+            return Ok((tags, None));
+        }
+        if matches!(source, Source::Memory) {
+            return Err(cache_miss());
+        }
         if let Some(target) = draft.statement.target() {
             tags.extend(subject_of(&self.store, target)?);
         }
-        let rows = tags.iter().filter_map(|tag| self.row(*tag).transpose());
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
         let mut shortfall = reader.shortfall(&draft.statement, &tags)?;
@@ -85,7 +92,7 @@ impl ReadContext {
         if shortfall.is_none() {
             shortfall = reader.cured_on_shared(&draft.statement, &draft.borrower, written_at)?;
         }
-        Ok(Aftermath { rows: rows.collect::<Result<_, _>>()?, shortfall })
+        Ok((tags, shortfall))
     }
 }
 

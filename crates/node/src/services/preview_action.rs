@@ -255,7 +255,8 @@ impl ReadContext {
     ) -> Result<Vec<v1::StatementOutcome>, Status> {
         let statements: Vec<_> =
             drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
-        let all = self.publish_response(drafts, published).await?.into_inner();
+        let all =
+            self.publish_response(drafts, published, std::sync::Arc::default()).await?.into_inner();
         if !matches!(statements[..], [(Statement::Dispute(_) | Statement::Resolve(_), _), ..]) {
             return Ok(all.outcomes);
         }

@@ -1,5 +1,8 @@
 //! Publishing statements, and the response that all such calls share.
 
+use std::sync::Arc;
+
+use interlock_engine::ledger::Changes;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome,
@@ -13,10 +16,7 @@ use super::diagnostics::InvalidItem;
 use super::person::Origin;
 use super::requests::Draft;
 use super::write::CounterRequest;
-use super::{
-    ReadContext, Reply, WriteContext, no_randomness, random_seed, requests, responses,
-    shutting_down,
-};
+use super::{ReadContext, Reply, WriteContext, random_seed, requests, responses, shutting_down};
 use crate::access::Caller;
 use crate::writer::PublishRequest;
 
@@ -50,7 +50,7 @@ impl WriteContext {
         person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
         let published = self.write_drafts(origin, request, &statements, person).await?;
-        self.publish_response(statements, published).await
+        self.publish_response(statements, published, self.writer.last_commit()).await
     }
 
     /// Writes statements with their places in a request, and returns once they are on disk.
@@ -88,13 +88,12 @@ impl WriteContext {
         let mut seed = random_seed()?;
         let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
-            let salt = self.salts.salt(request, place)?;
+            let salt = self.salts.salt(request, place, &mut seed);
             let (notice, borrower) = (notice.clone(), borrower.clone());
             let (terms, seed) = (*terms, Some(seed.split()));
-            Ok(SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed })
+            SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed }
         };
-        let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
-        drafts.map_err(|error| no_randomness(&error))
+        Ok(statements.iter().map(drafted).collect())
     }
 
     /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
@@ -114,16 +113,18 @@ impl WriteContext {
 }
 
 impl ReadContext {
-    /// The answer to a write, with what became of each statement.
+    /// The answer to a write, with what became of each statement. The rows in `last_commit` are not read from
+    /// the store, so they must be at least as new as the write.
     pub(super) async fn publish_response(
         &self,
         statements: Vec<Draft>,
         mut published: Published,
+        last_commit: Arc<Changes>,
     ) -> Reply<v1::PublishResponse> {
         // Copies on the borrower's other tags are not the caller's concern.
         published.statements.truncate(statements.len());
         published.outcomes.truncate(statements.len());
-        let mut outcomes = self.outcomes(statements, &published).await?;
+        let mut outcomes = self.outcomes(statements, &published, last_commit).await?;
         let is_at_counter = published.statements.iter().any(|it| it.is_of_counter());
         let measures_hidden = is_at_counter || !Caller::require()?.may_look_up();
         if measures_hidden {

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use interlock_engine::ledger::Changes;
 use interlock_engine::replica::{CustomersChanged, Effect, Preview};
 use tokio::sync::{oneshot, watch};
 
@@ -19,6 +20,7 @@ use crate::storage::destroyer::PurgeHandle;
 pub struct AfterCommit {
     /// Set in the step that confirms the head of this node's feed.
     pub(super) obsolete_marker: Option<UnconfirmedMarker>,
+    pub(super) changes: Arc<Changes>,
     pub(super) actions: Vec<Action>,
     /// The number of the latest journal entry.
     pub(super) journal: u64,
@@ -58,6 +60,7 @@ pub(super) struct EffectRunner {
     pub(super) journal: watch::Sender<u64>,
     pub(super) freshness: watch::Sender<Freshness>,
     pub(super) report: watch::Sender<Arc<Report>>,
+    pub(super) last_commit: watch::Sender<Arc<Changes>>,
     pub(super) peers: PeerEffects,
     pub(super) destructions: Option<PurgeHandle>,
 }
@@ -67,6 +70,8 @@ impl EffectRunner {
         if let Some(marker) = after.obsolete_marker {
             marker.remove();
         }
+        // The previous step is freed after the replies.
+        let _previous = self.last_commit.send_replace(after.changes);
         for action in after.actions {
             match action {
                 Action::ReplyToPublish(caller, result) => reply(caller, result),

@@ -46,6 +46,7 @@ pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, 
         journal: mirror.journal.subscribe(),
         freshness: mirror.freshness.subscribe(),
         report: mirror.report.subscribe(),
+        last_commit: watch::channel(Arc::default()).1,
         is_mirror: true,
     });
     let queue = MirrorQueue { queue, report: mirror.report.subscribe() };

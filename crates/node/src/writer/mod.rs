@@ -22,7 +22,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_engine::ledger::rows::CountersRow;
-use interlock_engine::ledger::{Column, timer_of_key};
+use interlock_engine::ledger::{Changes, Column, timer_of_key};
 use interlock_engine::replica::{
     BrakeState, CustomersChanged, Effect, Input, MissingHead, Preview, Replica, SaltedDraft, Seed,
     Step,
@@ -75,6 +75,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let sync = if replica.is_forced_start() { sync.without_waiting() } else { sync };
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
+    let (last_commit_sender, last_commit) = watch::channel(Arc::default());
     let backlog = Arc::new(Backlog::new());
     let handle = WriterHandle(WriterView {
         queue: sender,
@@ -83,6 +84,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
         journal,
         freshness,
         report,
+        last_commit,
         is_mirror: false,
     });
     let queue = WriterQueue {
@@ -91,6 +93,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
         journal: journal_sender,
         freshness: freshness_sender,
         report: report_sender,
+        last_commit: last_commit_sender,
         sync,
     };
     (handle, queue)
@@ -111,6 +114,7 @@ pub struct WriterQueue {
     journal: watch::Sender<u64>,
     freshness: watch::Sender<Freshness>,
     report: watch::Sender<Arc<Report>>,
+    last_commit: watch::Sender<Arc<Changes>>,
     sync: SyncTracker,
 }
 
@@ -144,8 +148,8 @@ pub fn spawn(
 ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
     replica.set_seed(Seed::new(random()?));
     let WriterParts { peers, destructions, unconfirmed, seen_every, meters, clock } = parts;
-    let WriterQueue { queue, backlog, journal, freshness, report, sync } = queue;
-    let mut effects = EffectRunner { journal, freshness, report, peers, destructions };
+    let WriterQueue { queue, backlog, journal, freshness, report, last_commit, sync } = queue;
+    let mut effects = EffectRunner { journal, freshness, report, last_commit, peers, destructions };
     let (pipeline, commits) = commit::spawn(store, disk, move |after| effects.run(after))?;
     threads::spawn_thread("writer", async move {
         let due = replica.next_due(pipeline.ledger())?;
@@ -366,7 +370,9 @@ impl Writer {
                 self.replica.gaps()
             });
         }
+        let changes = Arc::new(changes);
         let after = AfterCommit {
+            changes: changes.clone(),
             obsolete_marker: self.unconfirmed.take_if(|_| self.replica.is_head_confirmed()),
             actions: effects.into_iter().map(|effect| self.with_caller(effect)).collect(),
             journal,
@@ -376,7 +382,6 @@ impl Writer {
             report: reports.then(|| Arc::new(Report::of(&self.replica, self.due, clock))),
             report_callers,
         };
-        let changes = Arc::new(changes);
         self.pipeline.commit(changes.clone(), signed, after).await?;
         if self.due.is_some_and(|due| due <= at) {
             self.due = self.replica.next_due(self.pipeline.ledger())?;
@@ -384,7 +389,7 @@ impl Writer {
             let set = changes.all(Column::Timers);
             let set = set.filter(|(_, value)| value.is_some());
             let set = set.filter_map(|(key, _)| timer_of_key(key)).map(|(due, _)| due);
-            self.due = set.chain(self.due).min();
+            self.due = set.take(1).chain(self.due).min();
         }
         Ok(())
     }

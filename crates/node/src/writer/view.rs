@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_engine::ledger::Changes;
 use interlock_engine::replica::Input;
 use interlock_record::{SubjectTag, Time};
 use tokio::sync::{mpsc, oneshot, watch};
@@ -26,11 +27,17 @@ pub struct WriterView {
     pub(super) journal: watch::Receiver<u64>,
     pub(super) freshness: watch::Receiver<Freshness>,
     pub(super) report: watch::Receiver<Arc<Report>>,
+    pub(super) last_commit: watch::Receiver<Arc<Changes>>,
     /// See `mirror.rs`.
     pub(super) is_mirror: bool,
 }
 
 impl WriterView {
+    /// The rows of the last step that was acknowledged. Reading them here is cheaper than from the store.
+    pub(crate) fn last_commit(&self) -> Arc<Changes> {
+        self.last_commit.borrow().clone()
+    }
+
     /// A snapshot of the replica's state after the next step, which fires the timers that are due.
     ///
     /// # Errors

@@ -104,7 +104,7 @@ impl Sharing for CounterSharing<'_> {
         let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
         let published =
             node.submit(origin, CounterRequest { write, request, person: None }).await?;
-        node.publish_response(drafts, published).await
+        node.publish_response(drafts, published, std::sync::Arc::default()).await
     }
 
     async fn close(

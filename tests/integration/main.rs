@@ -85,6 +85,7 @@ mod reviewing;
 mod safeguards;
 mod sandbox;
 mod service_manager;
+mod shared_stream;
 mod sso;
 mod starting;
 mod stepping;

@@ -1,16 +1,19 @@
 //! The connection to a node, with timeouts and retries.
 
+use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use interlock_wire::WARNING_HEADER;
+use interlock_wire::{WARNING_HEADER, v1};
+use tokio::runtime::Handle;
 use tonic::metadata::BinaryMetadataValue;
 use tonic::transport::{self, Endpoint};
 use tonic::{Response, Status, Streaming};
 
 use crate::borrower::misses_subject;
 use crate::error::root_cause;
+use crate::lookup_stream::LookupStream;
 use crate::nodes::Nodes;
 use crate::token::{Bearer, Channel, Headers};
 use crate::view::ErrorReason;
@@ -48,6 +51,9 @@ pub struct Client {
     address: NodeAddress,
     pub(crate) nodes: Arc<Nodes>,
     token: Bearer,
+    /// The streams that use `token`, by node.
+    streams: Arc<Mutex<BTreeMap<usize, Arc<LookupStream>>>>,
+    runtime: Handle,
     reason: Option<BinaryMetadataValue>,
     pub(crate) timeout: Duration,
     on_warning: Option<fn(&str)>,
@@ -94,7 +100,8 @@ impl Client {
     /// # Errors
     /// [`Error::InvalidToken`] or [`Error::InsecureToken`].
     pub fn with_token(&self, token: &str) -> Result<Self, Error> {
-        Ok(Self { token: Bearer::new(&self.address, Some(token))?, ..self.clone() })
+        let token = Bearer::new(&self.address, Some(token))?;
+        Ok(Self { token, streams: Arc::default(), ..self.clone() })
     }
 
     /// Replaces the token of this client and its clones, so that long work outlasts a short-lived
@@ -104,6 +111,7 @@ impl Client {
     /// [`Error::InvalidToken`] or [`Error::InsecureToken`].
     pub fn replace_token(&self, token: &str) -> Result<(), Error> {
         self.token.replace(&Bearer::new(&self.address, Some(token))?);
+        self.streams.lock().unwrap_or_else(PoisonError::into_inner).clear();
         Ok(())
     }
 
@@ -119,6 +127,11 @@ impl Client {
     pub fn with_reason(&self, why: &str) -> Self {
         let reason = (!why.is_empty()).then(|| BinaryMetadataValue::from_bytes(why.as_bytes()));
         Self { reason, ..self.clone() }
+    }
+
+    /// See [`Options::timeout`].
+    pub const fn timeout(&self) -> Duration {
+        self.timeout
     }
 
     /// The address as given: one node's, or the whole list.
@@ -180,19 +193,51 @@ impl Client {
     }
 
     /// Makes one attempt at one node, without a timeout.
-    pub(crate) async fn send<Q: Rpc>(&self, node: usize, request: Q) -> Result<Q::Response, Error> {
-        let channel = Channel::new(
-            self.nodes.connection(node),
-            Headers(self.token.clone(), self.reason.clone()),
-        );
+    pub(crate) async fn send<Q: Rpc>(
+        &self,
+        node: usize,
+        request: &Q,
+    ) -> Result<Q::Response, Error> {
+        // Only a unary call's headers can warn about a consent reference.
+        let lookup =
+            request.as_lookup().filter(|it| it.consent.is_empty() || self.on_warning.is_none());
+        let lookup = lookup.map(|it| (it, self.lookup_stream(node).begin(|| self.channel(node))));
+        if let Some((request, running)) = &lookup
+            && let Some(answer) = running.ask(request).await.inspect(|it| self.warn_of_gaps(it))
+            && let Some(response) = Q::from_lookup(answer)
+        {
+            return Ok(response);
+        }
         // Boxed, because gRPC futures are large and callers nest several.
-        let result = Box::pin(request.send(channel)).await;
+        let result = Box::pin(request.clone().send(self.channel(node))).await;
         let headers = result.as_ref().map_or_else(Status::metadata, Response::metadata);
         if let Some((handler, warning)) = self.on_warning.zip(headers.get(WARNING_HEADER)) {
             handler(&String::from_utf8_lossy(warning.as_encoded_bytes()));
         }
         let error = |status| Error::from_status(self.nodes.address(node), &status);
         result.map(Response::into_inner).map_err(error)
+    }
+
+    fn channel(&self, node: usize) -> Channel {
+        Channel::new(self.nodes.connection(node), Headers(self.token.clone(), self.reason.clone()))
+    }
+
+    fn lookup_stream(&self, node: usize) -> Arc<LookupStream> {
+        let mut streams = self.streams.lock().unwrap_or_else(PoisonError::into_inner);
+        streams
+            .entry(node)
+            .or_insert_with(|| LookupStream::new(self.runtime.clone()).into())
+            .clone()
+    }
+
+    /// A streamed answer has no headers, but its decisions have the same warning.
+    fn warn_of_gaps(&self, answer: &v1::LookupResponse) {
+        let Some(handler) = self.on_warning else { return };
+        let of_applicants = answer.applicants.iter().flat_map(|it| &it.identifiers);
+        let mut decisions = answer.decisions.iter().chain(of_applicants);
+        if let Some(decision) = decisions.find(|it| !it.warning.is_empty()) {
+            handler(&decision.warning);
+        }
     }
 
     pub(crate) fn error(&self, status: &Status) -> Error {
@@ -211,7 +256,7 @@ impl Client {
         if self.has_several_nodes() {
             return Ok(Box::pin(self.fail_over(request)).await?.1);
         }
-        let sent = tokio::time::timeout(self.timeout, self.send(0, request.clone()));
+        let sent = tokio::time::timeout(self.timeout, self.send(0, request));
         sent.await.map_err(|_| self.timed_out())?
     }
 
@@ -232,7 +277,8 @@ impl Client {
         Options { timeout, on_warning, .. }: Options,
     ) -> Self {
         let nodes = Arc::new(Nodes::new(connections));
-        Self { address: address.clone(), nodes, token, reason: None, timeout, on_warning }
+        let (address, streams, runtime) = (address.clone(), Arc::default(), Handle::current());
+        Self { address, nodes, token, streams, runtime, reason: None, timeout, on_warning }
     }
 }
 

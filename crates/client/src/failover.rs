@@ -56,7 +56,7 @@ impl Client {
         };
         let (mut failures, mut refusal) = (0, None);
         loop {
-            let error = match timeout_at(deadline, self.send(node, request.clone())).await {
+            let error = match timeout_at(deadline, self.send(node, request)).await {
                 Ok(Ok(response)) => return Ok((node, response)),
                 Ok(Err(error)) if !error.is_transient() => return Err(error),
                 Ok(Err(error)) => error,
@@ -105,7 +105,7 @@ impl Client {
             if Instant::now() >= start_at
                 && let Some(node) = nodes.first_idle(|node| running.iter().any(|it| it.0 == node))
             {
-                running.push((node, Box::pin(self.send(node, request.clone()))));
+                running.push((node, Box::pin(self.send(node, request))));
                 start_at = Instant::now() + delay;
             }
             let may_start = running.len() < nodes.count() && degraded.is_none();

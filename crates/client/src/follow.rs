@@ -179,7 +179,7 @@ impl<W: Watch> Follower<W> {
         let (node, stream) = if self.client.has_several_nodes() {
             Box::pin(self.client.fail_over(&self.request)).await?
         } else {
-            (0, self.client.send(0, self.request.clone()).await?)
+            (0, self.client.send(0, &self.request).await?)
         };
         (self.node, self.stream) = (node, Some(Box::new(stream)));
         Ok(())

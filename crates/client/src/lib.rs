@@ -26,6 +26,7 @@ mod client;
 mod error;
 mod failover;
 mod follow;
+mod lookup_stream;
 mod methods;
 mod nodes;
 mod paging;

@@ -12,7 +12,7 @@ use crate::failover::is_locally_degraded;
 use crate::token::Channel;
 
 /// The largest answer, in bytes. A subject's whole history comes as one.
-const MAX_ANSWER_BYTES: usize = 64 * 1024 * 1024;
+pub(crate) const MAX_ANSWER_BYTES: usize = 64 * 1024 * 1024;
 
 /// A request that [`Client::call`](crate::Client::call) can send.
 pub trait Rpc: Clone + Send + Sync {
@@ -44,6 +44,18 @@ pub trait Rpc: Clone + Send + Sync {
         false
     }
 
+    /// The request, if it may go over the shared stream of look-ups.
+    #[doc(hidden)]
+    fn as_lookup(&self) -> Option<&v1::LookupRequest> {
+        None
+    }
+
+    /// The response to such a request.
+    #[doc(hidden)]
+    fn from_lookup(_response: v1::LookupResponse) -> Option<Self::Response> {
+        None
+    }
+
     #[doc(hidden)]
     fn send(
         self,
@@ -59,12 +71,27 @@ macro_rules! retry_class {
     };
 }
 
+/// The methods of [`Rpc`] that only `Lookup` has.
+macro_rules! streamable {
+    (LookupRequest) => {
+        fn as_lookup(&self) -> Option<&Self> {
+            Some(self)
+        }
+
+        fn from_lookup(response: v1::LookupResponse) -> Option<Self::Response> {
+            Some(response)
+        }
+    };
+    ($other:ident) => {};
+}
+
 macro_rules! rpcs {
     ($($module:ident::$client:ident.$method:ident($request:ident) -> $response:ty
         $(, key = $key:ident)? $(, freshness = $freshness:ident)?;)+) => {$(
         impl Rpc for v1::$request {
             type Response = $response;
             retry_class!(Self::METHOD);
+            streamable!($request);
 
             $(fn is_degraded(response: &Self::Response) -> bool {
                 is_locally_degraded(response.$freshness.as_ref().and_then(|it| it.readiness.as_ref()))

@@ -32,3 +32,7 @@ pub use time::{BadTimestamp, time, timestamp};
 
 /// The request header with a reason for the audit log, in UTF-8, for calls that have no field `why`.
 pub const REASON_HEADER: &str = "interlock-reason-bin";
+
+/// The request header of a `StreamLookup` that the client can do without. A token with limited streams opens none
+/// of these, so that they never displace a follower. A node that knows the header has it in its response too.
+pub const OPTIONAL_STREAM_HEADER: &str = "interlock-optional-stream";

@@ -177,9 +177,17 @@ impl Access {
         if let Some(roles) = roles.filter(|roles| !token.has_any(roles)) {
             return Err(lacks_role(path, roles, &token));
         }
-        take_call(&token)?;
-        let stream = Method::from_path(path).is_some_and(Method::is_stream);
-        let stream = stream.then(|| token.open_stream().ok_or(()));
+        let method = Method::from_path(path);
+        // Each look-up on the stream is charged, so a client that chooses it pays nothing extra.
+        if method != Some(Method::StreamLookup)
+            || !headers.contains_key(interlock_wire::OPTIONAL_STREAM_HEADER)
+        {
+            take_call(&token)?;
+        } else if token.shown.streams > 0 {
+            let why = "a token with limited streams opens no optional one: make separate calls";
+            return Err(refusal(ErrorReason::TooManyStreams, why));
+        }
+        let stream = method.is_some_and(Method::is_stream).then(|| token.open_stream().ok_or(()));
         let stream = stream.transpose().map_err(|()| {
             let why =
                 format!("the token {:?} has as many streams open as it may", token.shown.name);

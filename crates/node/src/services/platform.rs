@@ -220,7 +220,11 @@ impl Platform for PlatformService {
         &self,
         call: Call<Streaming<v1::StreamLookupRequest>>,
     ) -> Reply<Self::StreamLookupStream> {
-        Ok(Response::new(Box::pin(LookupAnswers::new(self, Caller::require()?, call.into_inner()))))
+        let mut response: Response<Self::StreamLookupStream> = Response::new(Box::pin(
+            LookupAnswers::new(self, Caller::require()?, call.into_inner()),
+        ));
+        response.metadata_mut().insert(interlock_wire::OPTIONAL_STREAM_HEADER, 1.into());
+        Ok(response)
     }
 
     async fn get_notice(&self, call: Call<v1::GetNoticeRequest>) -> Reply<v1::GetNoticeResponse> {

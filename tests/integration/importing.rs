@@ -481,3 +481,19 @@ fn init_sizes_the_quota_for_the_monthly_list() {
         assert!(shown.contains(quota), "{shown}");
     }
 }
+
+#[tokio::test]
+async fn concurrent_batches_of_customers_account_for_every_row() {
+    let consortium = with_quota("500/1h").await;
+    let mut table = "reference,device\n".to_owned();
+    for number in 0..9_100 {
+        _ = writeln!(table, "C-{number},device-{number:08}");
+    }
+    // A second row of one customer, and a row that only the node refuses.
+    _ = writeln!(table, "C-7,device-second\n{},device-last", "R".repeat(200));
+    let run = |table: &str| import(&consortium.nodes[0], "customers import --yes", table);
+    let first = run(&table);
+    assert_eq!((rows(&first).1, &first.json["added"]), ([9_101, 0, 0, 1], &json!(9_100)));
+    let second = run(&table.replace("device-00003500", "device-replaced"));
+    assert_eq!((rows(&second).1, &second.json["changed"]), ([1, 9_100, 0, 1], &json!(1)));
+}

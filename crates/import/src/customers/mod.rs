@@ -3,6 +3,7 @@
 mod read;
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
@@ -13,7 +14,9 @@ use serde::Serialize;
 pub(crate) use self::read::COLUMNS;
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items};
-use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
+use crate::node::{
+    MAX_BATCH, MAX_IN_FLIGHT, NO_PREVIEW, for_batches, if_supported, refused_cell, send_together,
+};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
@@ -72,6 +75,10 @@ pub struct Plan {
     items: Items<()>,
     /// The first row of each customer to send.
     customers: Vec<ItemId>,
+    /// The first rows of the customers who have several.
+    merged: BTreeSet<ItemId>,
+    /// Rows whose effect may depend on those before them, as when a document moves between two customers.
+    ordered: Vec<RangeInclusive<ItemId>>,
     removals: Vec<String>,
     is_correction: bool,
     /// The node's warnings that are in `input`, so that applying the plan does not repeat them.
@@ -126,28 +133,40 @@ impl CustomerList {
             input,
             changes,
             measures,
+            merged: items.groups().filter(|it| it.len() > 1).map(|it| it[0]).collect(),
             items,
+            ordered: Vec::new(),
             customers: Vec::new(),
             removals: Vec::new(),
             is_correction,
             warned: BTreeSet::new(),
         };
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
-        for batch in customers.chunks(MAX_BATCH) {
-            let request = v1::PreviewCustomersRequest {
-                add: plan.batch(batch),
-                remove: Vec::new(),
-                correction: is_correction,
-            };
-            let Some(preview) = plan.preview(node, &request).await? else {
-                plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
-                break;
-            };
-            for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
-                plan.set(*id, RowOutcome::Unchanged, "");
+        let (batches, patient) =
+            (Vec::from_iter(customers.chunks(MAX_BATCH)), &for_batches(node, customers.len()));
+        'planning: for batches in batches.chunks(MAX_IN_FLIGHT) {
+            let this = &plan;
+            let previews = send_together(batches, |batch| async move {
+                let (add, remove) = (this.batch(batch), Vec::new());
+                patient
+                    .call(&v1::PreviewCustomersRequest { add, remove, correction: is_correction })
+                    .await
+            });
+            for (preview, batch) in previews.await.into_iter().zip(batches) {
+                let Some(preview) = plan.note_measures(preview)? else {
+                    plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
+                    break 'planning;
+                };
+                for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
+                    plan.set(*id, RowOutcome::Unchanged, "");
+                }
+                let answer = preview.add.unwrap_or_default();
+                if is_correction || answer.changed > 0 || !answer.warnings.is_empty() {
+                    plan.ordered.push(batch[0]..=batch[batch.len() - 1]);
+                }
+                plan.count(batch, answer);
+                meter.advance(batch.len());
             }
-            plan.count(batch, preview.add.unwrap_or_default());
-            meter.advance(batch.len());
         }
         customers.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) != RowOutcome::Refused);
         plan.customers = customers;
@@ -185,15 +204,26 @@ impl Plan {
             (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
-        for batch in customers.chunks(MAX_BATCH) {
-            let answer = self.input.send(node, self.request(batch)).await?;
-            if answer.added + answer.changed == 0 {
-                for id in batch {
-                    self.set(*id, RowOutcome::Unchanged, "");
+        let (batches, patient) =
+            (Vec::from_iter(customers.chunks(MAX_BATCH)), &for_batches(node, customers.len()));
+        for batches in self.concurrent_groups(&batches) {
+            let this = &*self;
+            let answers = send_together(batches, |batch| async move {
+                this.input.send(patient, this.request(batch)).await
+            });
+            let mut answers: Vec<_> = answers.await.into_iter().zip(batches).collect();
+            // Everything that was written is counted before an error ends the import.
+            answers.sort_by_key(|(answer, _)| answer.is_err());
+            for (answer, batch) in answers {
+                let answer = answer?;
+                if answer.added + answer.changed == 0 {
+                    for id in *batch {
+                        self.set(*id, RowOutcome::Unchanged, "");
+                    }
                 }
+                self.count(batch, answer);
+                meter.advance(batch.len());
             }
-            self.count(batch, answer);
-            meter.advance(batch.len());
         }
         if !self.withholds(removals.len()) {
             for request in removal_requests(&removals) {
@@ -210,6 +240,16 @@ impl Plan {
     /// [`Error::Node`].
     pub async fn find_pending(&self, node: &Client) -> Result<PendingImport, Error> {
         find_pending(node, || self.item_tree()).await
+    }
+
+    /// Groups the batches that may be applied in any order. Without a preview, none is known to be.
+    fn concurrent_groups<'a>(&self, batches: &'a [&'a [ItemId]]) -> Vec<&'a [&'a [ItemId]]> {
+        let is_independent = |batch: &[ItemId]| {
+            let next = self.ordered.get(self.ordered.partition_point(|it| *it.end() < batch[0]));
+            self.measures.is_some() && next.is_none_or(|it| batch.last() < Some(it.start()))
+        };
+        let runs = batches.chunk_by(|one, next| is_independent(one) && is_independent(next));
+        runs.flat_map(|run| run.chunks(MAX_IN_FLIGHT)).collect()
     }
 
     fn item_tree(&self) -> ItemTree {
@@ -251,7 +291,9 @@ impl Plan {
         for batch in missing.chunks(MAX_BATCH) {
             let request =
                 v1::PreviewCustomersRequest { remove: batch.to_vec(), ..Default::default() };
-            self.preview(node, &request).await?;
+            if self.measures.is_some() {
+                self.note_measures(node.call(&request).await)?;
+            }
         }
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
         self.removals = missing;
@@ -272,13 +314,12 @@ impl Plan {
         true
     }
 
-    async fn preview(
+    fn note_measures(
         &mut self,
-        node: &Client,
-        request: &v1::PreviewCustomersRequest,
+        preview: Result<v1::PreviewCustomersResponse, interlock_client::Error>,
     ) -> Result<Option<v1::PreviewCustomersResponse>, Error> {
         let Some(measures) = &mut self.measures else { return Ok(None) };
-        let preview = if_supported(node.call(request).await)?;
+        let preview = if_supported(preview)?;
         if let Some(preview) = &preview {
             preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects));
         } else {
@@ -290,7 +331,7 @@ impl Plan {
 
     fn batch(&self, firsts: &[ItemId]) -> Vec<v1::Customer> {
         let customer = |id: &ItemId| {
-            let text = merge(&self.items, self.items.find(self.items.key(*id))).unwrap_or_default();
+            let text = merge(&self.items, group(&self.items, &self.merged, id)).unwrap_or_default();
             v1::Customer {
                 identifiers: text.subjects().collect(),
                 reference: text.key,
@@ -332,9 +373,14 @@ impl Plan {
 
     /// Sets the fate of all rows of a customer.
     fn set(&mut self, first: ItemId, fate: RowOutcome, cause: &str) {
-        let rows = self.items.rows(self.items.find(self.items.key(first)));
+        let rows = self.items.rows(group(&self.items, &self.merged, &first));
         rows.for_each(|row| self.input.rows.set(row, fate, cause));
     }
+}
+
+/// All items of the customer with this first one.
+fn group<'a>(items: &'a Items<()>, merged: &BTreeSet<ItemId>, first: &'a ItemId) -> &'a [ItemId] {
+    if merged.contains(first) { items.find(items.key(*first)) } else { std::slice::from_ref(first) }
 }
 
 /// Removes customers, and returns how many of them were registered.

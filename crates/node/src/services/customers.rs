@@ -89,7 +89,9 @@ impl Customers for CustomersService {
     ) -> Reply<v1::PreviewCustomersResponse> {
         let v1::PreviewCustomersRequest { add, remove, correction } = call.into_inner();
         let mut request = v1::AddCustomersRequest { customers: add, partial: true, correction };
-        let (customers, answer) = self.read_customers(&mut request, remove.len()).await?;
+        let count = request.customers.len();
+        let (customers, answer) =
+            run_batch(count, pin!(self.read_customers(&mut request, remove.len()))).await?;
         let this = self.clone();
         let preview = read_store(move || {
             this.preview_customer_changes(answer, (&customers, kind(correction)), &remove)

@@ -134,13 +134,14 @@ impl Resolver {
         let Some(value) = &identifier.value else {
             return CustomerIdentifier { id_type, tags: vec![(self.epoch, current)] };
         };
-        let future =
-            normalise(value.id_type(), value.reveal(), NEWEST_RULES).ok().filter(|it| it != value);
-        let spellings = || identifier.former.iter().chain([value]).chain(&future);
-        let tags = self
-            .peppers
-            .all()
-            .flat_map(|(epoch, pepper)| spellings().map(move |it| (epoch, tag(pepper, it))));
+        let future = (self.rules < NEWEST_RULES)
+            .then(|| normalise(value.id_type(), value.reveal(), NEWEST_RULES));
+        let future = future.and_then(Result::ok).filter(|it| it != value);
+        let by_pepper = identifier.tags.all.chunks(identifier.former.len() + 1);
+        let tags = self.peppers.all().zip(by_pepper).flat_map(|((epoch, pepper), known)| {
+            let future = future.as_ref().map(|it| tag(pepper, it));
+            known.iter().copied().chain(future).map(move |tag| (epoch, tag))
+        });
         CustomerIdentifier { id_type, tags: tags.collect() }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::{ApprovalRow, CustomerRow, MembershipRow};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, customer_key};
+use interlock_engine::ledger::{Column, Draft, Ledger as _, LedgerError, customer_key};
 use interlock_engine::local::{
     ActionMoves, Profile, Registration, RegistrationKind, RegistrationWarning,
 };
@@ -39,12 +39,15 @@ impl CustomersService {
         }
         let mut pending = ApprovalRow::pending(&self.store, self.now())?;
         let unknown = CustomerRow::default();
+        let keys: Vec<_> = customers.iter().map(|it| customer_key(&it.draft.reference)).collect();
+        let mut ledger = Draft::new(&self.store);
+        ledger.prefetch_keys(Column::Local, keys.iter().map(Vec::as_slice))?;
         for NewCustomer { index, draft, borrower } in customers {
             let row = draft.row();
             let new = Registration { reference: &draft.reference, row: &row, kind };
-            let actions = ActionMoves::plan(&self.store, new, &self.settings, self.now())?;
+            let actions = ActionMoves::plan(&ledger, new, &self.settings, self.now())?;
             add.warnings.extend(actions.warnings().map(|it| warning(*index, it)));
-            let old = self.customer(&draft.reference)?;
+            let old = ledger.row::<CustomerRow>(&customer_key(&draft.reference))?;
             let is_outdated =
                 |it: &mut ApprovalRow| it.is_outdated_by(old.as_ref().unwrap_or(&unknown), new);
             for request in pending.extract_if(.., is_outdated) {
@@ -84,6 +87,9 @@ impl CustomersService {
         borrower: &Borrower,
         actions: &ActionMoves,
     ) -> Result<i32, LedgerError> {
+        if actions.rows.is_empty() && borrower.tags().all(|tag| self.store.lacks_tag(tag)) {
+            return Ok(0);
+        }
         let replaced = customer_key(reference);
         let get = |column, key: &[u8]| {
             let moved = SubjectTag::from_slice(key).and_then(|tag| actions.rows.get(&tag));

@@ -142,7 +142,7 @@ impl<'a> Load<'a> {
                 .map(|_| Ok(vec![self.senders.any(BATCH, known)?.signed().encode()]))
                 .collect::<anyhow::Result<_>>()?;
             let disk = self.node.disk(&self.path.with_extension("last-signed"), feed(0, 1))?;
-            let (took, _) = self.node.ingest(&self.consortium.charter, disk, steps).await?;
+            let took = self.node.ingest(&self.consortium.charter, disk, steps, None).await?;
             Ok(Turn::of(STEPS * BATCH, took))
         })
     }

@@ -201,6 +201,11 @@ impl Measured {
         self.with_cpu(self.row(name, unit, |round| round.rate))
     }
 
+    /// Operations per second of the server's CPU time.
+    pub(crate) fn rate_by_cpu(&self, name: impl Into<String>, unit: &'static str) -> Row {
+        self.with_cpu(self.row(name, unit, |round| 1e6 / round.server_cpu.unwrap_or(f64::NAN)))
+    }
+
     /// Microseconds per operation, from the rate.
     pub(crate) fn micros(&self, name: impl Into<String>, unit: &'static str) -> Row {
         self.row(name, unit, |round| 1e6 / round.rate)

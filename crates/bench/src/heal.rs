@@ -96,7 +96,7 @@ async fn at_hand(config: &Path, steps: Vec<Frames>) -> anyhow::Result<Duration> 
     let (feed, charter) = (materials.feed, Arc::new(materials.first.clone()));
     let mut node = open(materials)?;
     let disk = node.disk(&home.join("last-signed"), feed)?;
-    let (took, _) = node.ingest(&charter, disk, steps).await?;
+    let took = node.ingest(&charter, disk, steps, None).await?;
     drop(node);
     std::fs::remove_dir_all(home)?;
     Ok(took)

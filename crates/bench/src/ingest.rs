@@ -1,6 +1,5 @@
-//! Statements that come from other members: verified, chained, decided, written with one fsync a
-//! batch. Beside it the floor: the same bytes written by the same store in the same batches, and
-//! hashed and verified.
+//! Statements from other members: verified, chained, decided, and committed with one fsync per batch.
+//! Their notice timers fire within the turn. The floor verifies the same records and appends each as one row.
 //!
 //! What a socket costs is not in it: frames are decoded from bytes in memory. As in the node, one
 //! thread verifies, one decides, and one writes: the last two are the node's own code.
@@ -14,7 +13,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use clap::Args;
 use interlock_engine::charter::Charter;
-use interlock_engine::ledger::Changes;
+use interlock_engine::ledger::Column;
+use interlock_engine::replica::Input;
 use interlock_node::custody::last_commit::LastCommitFile;
 use interlock_node::custody::last_signed::LastSigned;
 use interlock_node::metrics::WriterMeters;
@@ -22,13 +22,15 @@ use interlock_node::system::clock::Clock;
 use interlock_node::system::shutdown::Shutdown;
 use interlock_node::writer::Progress;
 use interlock_node::writer::commit::{self, StoreDisk};
-use interlock_record::{ConsortiumId, FeedId, SignedRecord, VerifiedRecord, peek_header, verify};
+use interlock_record::{
+    ConsortiumId, FeedId, SignedRecord, Time, VerifiedRecord, peek_header, verify,
+};
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
 use crate::cpu::Processes;
 use crate::harness::{Budget, Case, Schedule, Turn};
-use crate::population::{Node, POLICY, SENDERS, Senders, came, time_of};
+use crate::population::{NOTICE_DELAY, Node, POLICY, SENDERS, Senders, came, time_of};
 use crate::samples::Row;
 
 /// How many batches wait between the thread that verifies and the one that writes.
@@ -60,12 +62,15 @@ impl Ingest {
         let mut node = Node::open(&consortium, &self.directory.join("store"))?;
         let begun = Instant::now();
         node.fill(&mut senders, self.subjects)?;
+        let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
+        let last = vec![vec![senders.any(1, 0)?.signed().encode()]];
+        node.ingest(&consortium.charter, disk, last, Some(senders.wait(NOTICE_DELAY)?)).await?;
         eprintln!("{} subjects in {:.1} s", self.subjects, begun.elapsed().as_secs_f64());
         let mut rows = Vec::new();
         for &size in &self.batches {
             let floor_store = Store::open(&self.directory.join(format!("floor-{size}")), [2; 8])?;
             // What a turn of ingest leaves for the floor's next turn.
-            let same = Cell::new((Vec::new(), Vec::new()));
+            let same = Cell::new(Vec::new());
             let mut rate = (FIRST_BATCHES_PER_SECOND * size).min(FIRST_RATE) as f64;
             let ingest = Case::new(async |budget: Budget| {
                 let count = budget.operations_at(rate).div_ceil(size);
@@ -74,21 +79,22 @@ impl Ingest {
                     .collect::<anyhow::Result<_>>()?;
                 let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
                 let (copy, before) = (steps.clone(), Processes::own().cpu_time()?);
-                let (took, written) = node.ingest(&consortium.charter, disk, steps).await?;
-                same.set((copy, written));
+                let until = Some(senders.wait(NOTICE_DELAY)?);
+                let took = node.ingest(&consortium.charter, disk, steps, until).await?;
+                same.set(copy);
                 let turn = with_cpu_since(before, Turn::of(count * size, took)).await?;
                 rate = turn.rate();
                 Ok(turn)
             });
             let floor = Case::new(async |_| {
-                let ((steps, written), before) = (same.take(), Processes::own().cpu_time()?);
-                let took = floor(&consortium.charter, &floor_store, steps, &written)?;
-                with_cpu_since(before, Turn::of(written.len() as u64 * size, took)).await
+                let (steps, before) = (same.take(), Processes::own().cpu_time()?);
+                let took = floor(&consortium.charter, &floor_store, &steps)?;
+                with_cpu_since(before, Turn::of(steps.len() as u64 * size, took)).await
             });
             let [ingest, floor] = schedule.compare([ingest, floor]).await?;
-            let floor = floor.rate("  floor: verifying and writing the same bytes", "flags/s");
+            let floor = floor.rate("  floor: verifying and appending the records", "flags/s");
             let row = ingest.rate(format!("ingest, batches of {size}"), "flags/s").beside(&floor);
-            rows.extend([row.aim(if size == 256 { ">= 0.7" } else { "" }), floor]);
+            rows.extend([row, floor]);
         }
         Ok(rows)
     }
@@ -119,34 +125,37 @@ impl Node {
         })
     }
 
-    /// Takes in what came; says how long it took until all was on disk, and what was written.
+    /// Accepts the records, and fires the timers up to `until`. Returns the time until all is on disk.
     pub(crate) async fn ingest(
         &mut self,
         charter: &Arc<Charter>,
         disk: StoreDisk,
         steps: Vec<Frames>,
-    ) -> anyhow::Result<(Duration, Vec<Arc<Changes>>)> {
+        until: Option<Time>,
+    ) -> anyhow::Result<Duration> {
         let before = self.replica.counters().statements;
-        let expected = steps.len();
         let begun = Instant::now();
         let verified = verifying(charter, steps);
         let (mut pipeline, disk) = commit::spawn(self.store.clone(), disk, |()| {})?;
-        let mut written = Vec::with_capacity(expected);
         for records in verified {
             let records = records?;
             pipeline.ready().await?;
             let now = time_of(&records)?;
             let step = self.replica.step(pipeline.ledger(), now, vec![came(records)])?;
-            let changes = Arc::new(step.changes);
-            written.push(changes.clone());
-            pipeline.commit(changes, None, ()).await?;
+            pipeline.commit(Arc::new(step.changes), None, ()).await?;
+        }
+        while let Some(now) = until
+            && self.replica.next_due(pipeline.ledger())?.is_some_and(|due| due <= now)
+        {
+            pipeline.ready().await?;
+            let step = self.replica.step(pipeline.ledger(), now, vec![Input::Tick])?;
+            pipeline.commit(Arc::new(step.changes), None, ()).await?;
         }
         drop(pipeline);
         disk.await.context("the disk's thread panicked")??;
         let took = begun.elapsed();
-        ensure!(written.len() == expected, "expected {expected} steps, got {}", written.len());
         ensure!(self.replica.counters().statements > before, "expected statements to be taken");
-        Ok((took, written))
+        Ok(took)
     }
 }
 
@@ -175,19 +184,12 @@ fn verifying(
     verified
 }
 
-/// The same bytes hashed, verified, and written in the same batches by the same store, with nothing
-/// decided.
-fn floor(
-    charter: &Arc<Charter>,
-    store: &Store,
-    steps: Vec<Frames>,
-    written: &[Arc<Changes>],
-) -> anyhow::Result<Duration> {
-    let begun = Instant::now();
-    let verified = verifying(charter, steps);
-    for (records, changes) in verified.into_iter().zip(written) {
-        records?;
-        store.commit(changes)?;
+/// Verifies the records and appends them to a log, in the same batches.
+fn floor(charter: &Arc<Charter>, store: &Store, steps: &[Frames]) -> anyhow::Result<Duration> {
+    let (copy, begun) = (steps.to_vec(), Instant::now());
+    for (records, frames) in verifying(charter, copy).into_iter().zip(steps) {
+        let key = time_of(&records?)?.micros().to_be_bytes();
+        store.apply([(Column::Log, &key[..], Some(&frames.concat()[..]))].into_iter())?;
     }
     Ok(begun.elapsed())
 }

@@ -5,6 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
+use interlock_client::Client;
+use interlock_record::Measure;
 use interlock_torture::consortium::settled;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::platform_client::PlatformClient;
@@ -137,6 +139,18 @@ impl Caller for Lookups {
     }
 }
 
+/// One look-up after the other through the Rust client, whose clones share a stream.
+pub(crate) struct ClientLookups(pub Client, pub Questions);
+
+impl Caller for ClientLookups {
+    async fn call(&mut self) -> anyhow::Result<u64> {
+        let (question, flagged) = self.1.next();
+        let answer = self.0.lookup(question).await?;
+        check_answer(flagged == 1, answer.decisions[0].apply == Measure::try_from(MEASURE)?)?;
+        Ok(1)
+    }
+}
+
 /// One `StreamLookup`, on which each answer makes room for another request.
 pub(crate) struct StreamedLookups {
     requests: mpsc::Sender<v1::StreamLookupRequest>,
@@ -179,11 +193,20 @@ impl Caller for StreamedLookups {
 pub(crate) struct Flags {
     client: PlatformClient<Channel>,
     per_call: u64,
+    per_borrower: u64,
+    /// The borrowers of the last call, and how many flags each has.
+    flagged: (Range<u64>, u64),
 }
 
 impl Flags {
     pub(crate) fn new(channel: Channel, per_call: u64) -> Self {
-        Self { client: PlatformClient::new(channel), per_call }
+        Self { client: PlatformClient::new(channel), per_call, per_borrower: 1, flagged: (0..0, 0) }
+    }
+
+    /// Flags the same borrowers in this many consecutive calls, each time for another loan.
+    pub(crate) const fn per_borrower(mut self, flags: u64) -> Self {
+        self.per_borrower = flags;
+        self
     }
 
     /// Flags the given borrowers in one call.
@@ -192,10 +215,15 @@ impl Flags {
         borrowers: Range<u64>,
         idempotency_key: &str,
     ) -> anyhow::Result<()> {
-        let mut attempts = Attempts::default();
+        let (mut attempts, loan) = (Attempts::default(), self.flagged.1);
+        let flag = |number| {
+            let mut flag = Borrower(number).flag();
+            flag.case_ref.extend((0..loan).map(|_| 'R'));
+            flag
+        };
         let answer = loop {
             let request = v1::RaiseFlagsRequest {
-                flags: borrowers.clone().map(|number| Borrower(number).flag()).collect(),
+                flags: borrowers.clone().map(flag).collect(),
                 idempotency_key: idempotency_key.to_owned(),
                 ..Default::default()
             };
@@ -203,7 +231,8 @@ impl Flags {
                 break answer;
             }
         };
-        let triggered = answer.outcomes.iter().filter(|outcome| outcome.after() == MEASURE);
+        let counted = answer.outcomes.iter().filter(|it| it.why.is_empty());
+        let triggered = counted.filter(|outcome| outcome.after() >= MEASURE);
         ensure!(triggered.count() == borrowers.count(), "expected {MEASURE:?} for each flag");
         Ok(())
     }
@@ -235,7 +264,11 @@ impl Flags {
 
 impl Caller for Flags {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        self.raise(Borrower::fresh(self.per_call), "").await?;
+        if self.flagged.1 == 0 {
+            self.flagged.0 = Borrower::fresh(self.per_call);
+        }
+        self.raise(self.flagged.0.clone(), "").await?;
+        self.flagged.1 = (self.flagged.1 + 1) % self.per_borrower;
         Ok(self.per_call)
     }
 }

@@ -198,7 +198,7 @@ impl Run {
         let [busy, idle] = self.schedule.compare([busy, self.lookups(&self.plain, 1)]).await?;
         let idle = idle.p99("  floor: p99 of an idle node");
         Ok(vec![
-            busy.p99("one caller, p99 while flags arrive").beside(&idle).aim("<= 4"),
+            busy.p99("one caller, p99 while flags arrive").beside(&idle).aim("<= 3"),
             Row::rate("  flags meanwhile", usize::try_from(raised)?, took, "flags/s"),
             idle,
         ])

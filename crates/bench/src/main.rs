@@ -31,6 +31,7 @@ mod population;
 mod proof;
 mod propagation;
 mod raise;
+mod release;
 mod samples;
 mod sim;
 mod size;
@@ -98,6 +99,8 @@ enum Bench {
     Lookup(lookup::Lookup),
     /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
     Peers(peers::Peers),
+    /// Look-ups, writes, ingest and an import beside an earlier release.
+    Release(release::Release),
     /// The web console's pages, on a node with many borrowers and a long queue.
     Console(console::Console),
     /// Three nodes on PostgreSQL: takeover times, and throughput beside an embedded node.
@@ -131,6 +134,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Counter(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Lookup(bench) => bench.run(schedule).await?,
         Bench::Peers(bench) => bench.run(schedule).await?,
+        Bench::Release(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Console(bench) => bench.run(schedule).await?,
         Bench::Cluster(bench) => bench.run(schedule).await?,
         Bench::Follow(bench) => bench.run(schedule).await?,

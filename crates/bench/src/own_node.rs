@@ -96,13 +96,13 @@ pub(crate) fn found(
 }
 
 /// Replaces the first line of a TOML text that sets `key`.
-fn set(text: &str, key: &str, value: &str) -> anyhow::Result<String> {
+pub(crate) fn set(text: &str, key: &str, value: &str) -> anyhow::Result<String> {
     let line = text.lines().find(|line| line.starts_with(&format!("{key} = ")));
     let line = line.with_context(|| format!("expected a line that sets {key}"))?;
     Ok(text.replacen(line, &format!("{key} = {value}"), 1))
 }
 
-/// A running node without peers.
+/// The first node of a running consortium.
 pub(crate) struct OwnNode {
     consortium: Consortium,
     /// Its API over TCP.
@@ -117,7 +117,7 @@ impl OwnNode {
         Self::start(found(&site.interlock, &directory, 1, Notice::Short)?, tcp).await
     }
 
-    /// Starts the only node of a consortium, and waits until it signs.
+    /// Starts the nodes of a consortium, and waits until they sign.
     pub(crate) async fn start(consortium: Consortium, tcp: Tcp) -> anyhow::Result<Self> {
         let (node, address) = (&consortium.nodes[0], reserve_address()?);
         let (keys, tcp) = match tcp {
@@ -138,10 +138,16 @@ impl OwnNode {
         let config = node.home.join("node.toml");
         let api = format!("\"interlock.sock\"\n{keys}listen = \"{address}\"");
         std::fs::write(&config, set(&std::fs::read_to_string(&config)?, "socket", &api)?)?;
-        node.start()?;
+        consortium.nodes.iter().try_for_each(Node::start)?;
         consortium.connected().await?;
+        // A store that is not empty at its first ticks is swept for retention, which is otherwise rare.
+        tokio::time::sleep(Duration::from_millis(500)).await;
         let process_id = process_id(node)?;
         Ok(Self { consortium, tcp, process_id })
+    }
+
+    pub(crate) fn peers(&self) -> &[Node] {
+        &self.consortium.nodes[1..]
     }
 
     pub(crate) fn home(&self) -> &Path {

@@ -11,7 +11,8 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, ensure};
-use clap::Args;
+use clap::{Args, ValueEnum};
+use interlock_client::{Client, Options};
 use interlock_test_support::process::{Process, open_log};
 use interlock_torture::consortium::settled;
 
@@ -23,13 +24,15 @@ use crate::borrowers::{Applicants, Borrower};
 use crate::callers::{Caller, calling};
 use crate::cpu::Processes;
 use crate::harness::{Case, Measured, Schedule};
-use crate::load::{BATCH, BATCH_CALLERS, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups};
+use crate::load::{
+    BATCH, BATCH_CALLERS, ClientLookups, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups,
+};
 use crate::lookup::{CALLERS, PER_MESSAGE};
 use crate::own_node::{OwnNode, Site, Tcp};
 use crate::samples::Row;
 
 /// How many callers write single entries at the same time.
-const WRITERS: usize = 256;
+pub(crate) const WRITERS: usize = 256;
 
 /// What the figures leave out.
 const CAVEATS: &str = "\
@@ -44,6 +47,16 @@ pub(crate) struct Peers {
     /// The number of flagged borrowers in each server.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u64).range(1..))]
     subjects: u64,
+    /// Measure only this part; may be repeated.
+    #[arg(long = "only", value_enum)]
+    parts: Vec<Part>,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Part {
+    Single,
+    Stream,
+    Writes,
 }
 
 /// A server that holds a blacklist.
@@ -89,9 +102,14 @@ impl Peers {
         servers.postgres.analyze()?;
         fill(&servers.redis, subjects).await?;
         fill(&servers.crowdsec, subjects).await?;
-        let mut rows = servers.single_lookups(schedule).await?;
-        rows.extend(servers.pipelined_lookups(schedule).await?);
-        rows.extend(servers.writes(schedule).await?);
+        let mut rows = Vec::new();
+        for part in if self.parts.is_empty() { Part::value_variants() } else { &self.parts } {
+            rows.extend(match part {
+                Part::Single => servers.single_lookups(schedule).await?,
+                Part::Stream => servers.pipelined_lookups(schedule).await?,
+                Part::Writes => servers.writes(schedule).await?,
+            });
+        }
         eprintln!("{CAVEATS}");
         Ok(rows)
     }
@@ -119,14 +137,22 @@ impl Servers {
 
     async fn single_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let link = Link::from(self.node.tcp.connect().await?);
+        let address = self.node.tcp.uri().to_string().trim_end_matches('/').parse()?;
+        let client = Client::connect(&address, Options::default()).await?;
         let cases = [
-            self.node.case((0..CALLERS).map(|_| Lookups::new(&link, self.questions()))),
+            self.node.case((0..CALLERS).map(|_| ClientLookups(client.clone(), self.questions()))),
             self.reading(&self.postgres, connections(&self.postgres, CALLERS).await?, 1),
             self.reading(&self.redis, connections(&self.redis, CALLERS).await?, 1),
             self.reading(&self.crowdsec, connections(&self.crowdsec, CALLERS).await?, 1),
+            self.node.case((0..CALLERS).map(|_| Lookups::new(&link, self.questions()))),
         ];
         let measured = schedule.compare(cases).await?;
-        Ok(beside_redis(&format!("look-ups, {CALLERS} callers"), &measured, "look-ups/s"))
+        Ok(beside_postgres(
+            &format!("look-ups, {CALLERS} callers"),
+            &measured,
+            "look-ups/s",
+            ">= 2",
+        ))
     }
 
     async fn pipelined_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
@@ -156,16 +182,18 @@ impl Servers {
         };
         let floor = rate(&redis, 1, "Redis");
         let row = |measured, per_request, name| rate(measured, per_request, name).beside(&floor);
-        let aim = ">= 0.4, and above PostgreSQL";
+        let floor = rate(&redis_mget, PER_MESSAGE, "Redis");
+        let grouped_row = |measured, name| rate(measured, PER_MESSAGE, name).beside(&floor);
+        let aim = ">= 0.5";
         Ok(vec![
             row(&full, 1, "Interlock").aim(aim),
             row(&brief, 1, "Interlock, brief").aim(aim),
             row(&postgres, 1, "PostgreSQL"),
             row(&redis, 1, "Redis"),
             row(&crowdsec, 1, "CrowdSec"),
-            row(&grouped, PER_MESSAGE, "Interlock, brief"),
-            row(&postgres_any, PER_MESSAGE, "PostgreSQL"),
-            row(&redis_mget, PER_MESSAGE, "Redis"),
+            grouped_row(&grouped, "Interlock, brief").aim(">= 0.8"),
+            grouped_row(&postgres_any, "PostgreSQL"),
+            grouped_row(&redis_mget, "Redis"),
         ])
     }
 
@@ -180,24 +208,28 @@ impl Servers {
             ]);
         }
         let measured = schedule.compare_all(cases).await?;
-        let (singly, batched) = measured.split_at(NAMES.len());
-        let mut rows = beside_redis(&format!("writes, {WRITERS} callers"), singly, "writes/s");
+        let (singly, batched) = measured.split_at(measured.len() / 2);
+        let name = format!("writes, {WRITERS} callers");
+        let mut rows = beside_postgres(&name, singly, "writes/s", ">= 2");
         let name = format!("writes, {BATCH_CALLERS} callers, batches of {BATCH}");
-        rows.extend(beside_redis(&name, batched, "writes/s"));
-        let ahead = batched[0].rate("Interlock's batches beside Redis's single writes", "writes/s");
-        rows.push(ahead.beside(&singly[REDIS].rate("", "writes/s")).aim("> 1"));
+        rows.extend(beside_postgres(&name, batched, "writes/s", ">= 0.3"));
         Ok(rows)
     }
 }
 
-/// The order of the servers in a comparison.
-const NAMES: [&str; 4] = ["Interlock", "PostgreSQL", "Redis", "CrowdSec"];
-const REDIS: usize = 2;
+/// The order of the cases in a comparison. Only look-ups have the last.
+const NAMES: [&str; 5] = ["Interlock", "PostgreSQL", "Redis", "CrowdSec", "Interlock, unary calls"];
 
-fn beside_redis(what: &str, measured: &[Measured], unit: &'static str) -> Vec<Row> {
-    let floor = measured[REDIS].rate("", unit);
-    let rows = NAMES.iter().zip(measured);
-    rows.map(|(name, it)| it.rate(format!("{what}: {name}"), unit).beside(&floor)).collect()
+fn beside_postgres(
+    what: &str,
+    measured: &[Measured],
+    unit: &'static str,
+    mut aim: &'static str,
+) -> Vec<Row> {
+    let floor = measured[1].rate("", unit);
+    let rows =
+        NAMES.iter().zip(measured).map(|(name, it)| it.rate(format!("{what}: {name}"), unit));
+    rows.map(|row| row.beside(&floor).aim(std::mem::take(&mut aim))).collect()
 }
 
 async fn connections<S: Server>(server: &S, count: usize) -> anyhow::Result<Vec<S::Connection>> {

@@ -5,7 +5,7 @@ use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::{Input, Replica, SigningPrecondition};
 use interlock_record::{
     Activity, ActivityKind, FeedHead, FeedId, Flag, IdType, MAX_LIST, SALT_BYTES, SealContext,
-    Seen, SeenHead, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
+    Seen, SeenHead, Span, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
 };
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, feed};
@@ -19,6 +19,8 @@ pub(crate) const SENDERS: u32 = 20;
 pub(crate) const FLAGS_A_RECORD: u64 = 256;
 /// How far apart records are, µs: a feed's times rise.
 const APART_MICROS: i64 = 1_000;
+/// The notice delay of [`POLICY`].
+pub(crate) const NOTICE_DELAY: Span = Span::from_secs(2);
 /// A policy as a consortium would have it: steps of decay, long lives, two witnesses to lock.
 pub(crate) const POLICY: &str = r#"
 [policy]
@@ -65,6 +67,12 @@ impl<'a> Senders<'a> {
             micros: START_MICROS,
             dice: Dice::new(1),
         }
+    }
+
+    /// Lets time pass without a record, and returns the new time.
+    pub(crate) fn wait(&mut self, span: Span) -> anyhow::Result<Time> {
+        self.micros += span.micros();
+        Time::from_micros(self.micros).context("a time of this century")
     }
 
     /// Flags on subjects from `first` on.

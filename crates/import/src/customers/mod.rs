@@ -142,8 +142,8 @@ impl CustomerList {
             warned: BTreeSet::new(),
         };
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
-        let (batches, patient) =
-            (Vec::from_iter(customers.chunks(MAX_BATCH)), &for_batches(node, customers.len()));
+        let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
+        let patient = &for_batches(node, customers.len());
         'planning: for batches in batches.chunks(MAX_IN_FLIGHT) {
             let this = &plan;
             let previews = send_together(batches, |batch| async move {
@@ -204,8 +204,8 @@ impl Plan {
             (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
-        let (batches, patient) =
-            (Vec::from_iter(customers.chunks(MAX_BATCH)), &for_batches(node, customers.len()));
+        let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
+        let patient = &for_batches(node, customers.len());
         for batches in self.concurrent_groups(&batches) {
             let this = &*self;
             let answers = send_together(batches, |batch| async move {

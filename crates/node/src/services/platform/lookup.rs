@@ -164,7 +164,7 @@ impl ReadContext {
                 (Some((_, answer)), false) => applicants.push(answer),
                 (None, true) => decisions.extend(nothing_found()),
                 (None, false) => {
-                    applicants.push(responses::applicant_decision(nothing_found().collect()))
+                    applicants.push(responses::applicant_decision(nothing_found().collect()));
                 }
             }
         }

@@ -12,6 +12,8 @@ pub(crate) struct Target {
     pub(crate) program: PathBuf,
     /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
     pub(crate) is_released: bool,
+    /// Whether it has the calls that came after 0.2.0.
+    pub(crate) is_current: bool,
     /// Whether Acme runs three nodes on PostgreSQL.
     pub(crate) has_siblings: bool,
     /// Whether its random histories have a counter, and whether a counter is on PostgreSQL instead of in memory.
@@ -26,11 +28,13 @@ impl Target {
     pub(crate) fn new(program: impl AsRef<Path>) -> Self {
         let program = program.as_ref();
         let is_released = program.ends_with("interlock-c1959f6");
+        let is_current = !is_released && !program.ends_with("interlock-2d1d4d7f");
         let program = program.canonicalize().expect("the program exists");
         let addresses = LENDERS.map(|_| reserve_address());
         Self {
             program,
             is_released,
+            is_current,
             has_siblings: false,
             has_counter: false,
             has_counter_database: false,

@@ -38,6 +38,9 @@ impl Driver<'_> {
             &last,
             &Some(act),
         );
+        if !self.cluster.target.is_current {
+            return Ok(());
+        }
         let filter = Some(v1::AuditFilter { act: act.to_owned(), ..Default::default() });
         let request = v1::SearchAuditRequest { filter, limit: 1_000, ..Default::default() };
         let found = self.casework(lender).search_audit(request).await?.into_inner().entries;

@@ -29,7 +29,9 @@ impl Driver<'_> {
                 let got = self.case_measure(lender, self.borrower(lender, person)).await?;
                 let what = format!("the case of {person:?} at {lender:?}");
                 self.compare(Check::Casework, what, &got, &applied);
-                self.check_restricted(lender, person, applied).await?;
+                if self.cluster.target.is_current {
+                    self.check_restricted(lender, person, applied).await?;
+                }
             }
             if before > Some(applied) && before >= Some(Measure::ReduceLimit) {
                 self.check_wrongful(lender, person).await?;

@@ -29,6 +29,7 @@ use std::fmt::{Debug, Display};
 
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, Measure};
+use tonic::Code;
 use tonic::transport::Channel;
 
 use super::cast::{Identifier, LENDERS, Lender, Loan, PEOPLE, Person, Spelling};
@@ -81,6 +82,8 @@ pub(super) async fn run(
             result = driver.check_feeds_are_private().await;
         }
         if let Err(status) = &result {
+            // A search for one check would end here, and report that it found nothing.
+            assert_ne!(status.code(), Code::Unimplemented, "the program lacks a call after {op:?}");
             driver.fail(
                 driver.property(),
                 Check::Call,
@@ -172,7 +175,7 @@ impl Driver<'_> {
             self.check_stream(lender).await?;
         }
         if let (Op::Resolve(_, outcome), Answer::Done) = (self.op, answer)
-            && !self.cluster.target.is_released
+            && self.cluster.target.is_current
         {
             self.check_untold(outcome).await?;
         }

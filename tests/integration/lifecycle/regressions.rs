@@ -12,6 +12,7 @@ use super::history::Change::To;
 use super::history::Machine::{New, Same};
 #[allow(clippy::enum_glob_use, reason = "histories are pasted from failure reports")]
 use super::history::Op::{self, *};
+use super::history::Order::NewestFirst;
 use super::history::Renewal::{AllNew, Overlapping};
 use super::history::Status::{Current, InError, Overdue, Settled, Sold, WrittenOff};
 use super::{describe, driver, target};
@@ -192,6 +193,21 @@ async fn a_node_that_missed_a_report_is_degraded_until_it_has_it() {
 
 mod ci {
     use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn an_older_report_stays_stale_when_its_loan_moves_to_a_new_pepper() {
+        check(&[
+            UseCounter,
+            UseReports(Acme),
+            Report(Loan(Acme, Ann, 3), Overdue(90)),
+            Correct(Loan(Acme, Ann, 3), To(Overdue(60))),
+            Delay(Loan(Acme, Ann, 3), Sold),
+            RotatePepper,
+            Batch(Acme, NewestFirst),
+        ])
+        .await;
+    }
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]

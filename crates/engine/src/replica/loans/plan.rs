@@ -155,6 +155,9 @@ impl Planner<'_> {
             && admitted.is_ok()
             && !accepted.is_empty();
         let is_unsent = is_counted && loan.is_unsent();
+        // One report is answered for sending the loan: a repeat of its current state, unless there is a new one.
+        let mut needs_answer = is_unsent
+            && accepted.iter().all(|(_, it)| it.is_past || it.result != LoanResult::Stored);
         for (index, merged) in &mut accepted {
             let outcome = &mut self.plan.outcomes[*index];
             let own = statements.iter().filter(|(owner, _)| owner == index);
@@ -163,7 +166,8 @@ impl Planner<'_> {
                 outcome.statements.extend(loan.activity_change());
             }
             if merged.result == LoanResult::Unchanged
-                && (is_unsent || !outcome.statements.is_empty())
+                && (!merged.is_past && std::mem::take(&mut needs_answer)
+                    || !outcome.statements.is_empty())
             {
                 merged.result = LoanResult::Stored;
             }

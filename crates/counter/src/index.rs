@@ -3,13 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use interlock_wire::counter::{Entry, LinkRow, SubjectRow};
+use interlock_wire::counter::{Entry, LinkRow, LoanDefault, SubjectRow};
 use prost::Message as _;
 
 use crate::store::Range;
 
 /// The length of a pseudonym or an entry's id.
 pub(crate) const HASH_BYTES: usize = 32;
+/// Under how many other pseudonyms a default is noted, for each of the loan's documents.
+const MAX_JOINED: usize = 8;
 
 /// The lists of one member.
 #[derive(Debug, Clone, Copy)]
@@ -23,6 +25,8 @@ pub(crate) enum List {
     Disputed = b'd',
     /// The subjects on which it has opened or received a dispute.
     Opened = b'o',
+    /// The subjects of its applications with a link, by each further document that they name.
+    Joined = b'j',
 }
 
 impl List {
@@ -34,6 +38,11 @@ impl List {
 /// The row of one entry.
 pub(crate) fn entry(member: &str, id: &[u8]) -> Range {
     Range { prefix: List::Entries.key(member, &[id]), from: Vec::new(), limit: 1 }
+}
+
+/// The subjects that a member has checked together with a document.
+pub(crate) fn joined(member: &str, document: &[u8]) -> Range {
+    Range { prefix: List::Joined.key(member, &[document]), from: Vec::new(), limit: MAX_JOINED }
 }
 
 /// The most recently used links of a phone, card or device.
@@ -76,6 +85,8 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
             keys.push(List::Opened.key(member, &[subject]));
             keys.extend((!entry.is_link()).then(|| List::Opened.key(&dispute.member, &[subject])));
         }
+        let others = uses(entry, row).flat_map(|it| &it.documents).filter(|it| *it != subject);
+        keys.extend(others.map(|it| List::Joined.key(member, &[it, subject])));
         rows.extend(keys.into_iter().map(|key| (key, subject.to_vec())));
         if let Some(link) = link_row(entry, row) {
             let key =
@@ -89,27 +100,39 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
     rows
 }
 
+/// The applications that a link rests on, if the entry is a link that counts.
+fn uses<'a>(link: &'a Entry, row: &'a SubjectRow) -> impl Iterator<Item = &'a Entry> {
+    let counts = |it: &Entry| it.is_true(row.updated_at) && it.member == link.member;
+    let entries = if link.is_link() && counts(link) { &row.entries[..] } else { &[] };
+    entries.iter().filter(move |it| counts(it) && link.applications.contains(&it.id))
+}
+
+/// Whether a default that is noted in a row is that person's.
+pub(crate) fn is_own_default(default: &LoanDefault, row: &SubjectRow) -> bool {
+    let joins = |it: &Entry| {
+        it.member == default.member
+            && it.is_true(row.updated_at)
+            && it.documents.iter().any(|document| default.via.contains(document))
+    };
+    default.via.is_empty() || row.entries.iter().any(joins)
+}
+
 /// `None` unless the entry is a link that counts.
 fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
-    let counts = |it: &Entry| it.is_true(row.updated_at) && it.member == link.member;
-    if !link.is_link() || !counts(link) {
-        return None;
-    }
-    let uses: Vec<_> =
-        row.entries.iter().filter(|it| counts(it) && link.applications.contains(&it.id)).collect();
-    let first = uses.iter().map(|it| it.observed_at).min()?;
+    let times = || uses(link, row).map(|it| if link.is_added { link } else { it }.observed_at);
+    let first = times().min()?;
     let mut documents: Vec<_> =
-        uses.iter().flat_map(|it| &it.documents).map(|it| short(it)).collect();
+        uses(link, row).flat_map(|it| &it.documents).map(|it| short(it)).collect();
     documents.sort_unstable();
     documents.dedup();
     Some(LinkRow {
         member: link.member.clone(),
         documents,
-        used_at: uses.iter().map(|it| it.observed_at).max()?,
+        used_at: times().max()?,
         defaults: row
             .defaults
             .iter()
-            .filter(|it| it.at >= first)
+            .filter(|it| it.at >= first && is_own_default(it, row))
             .map(|it| it.member.clone())
             .collect(),
     })

@@ -84,7 +84,7 @@ pub struct Entry {
     pub disproved_at: Option<Time>,
     /// When the counter learnt of the loan's default.
     pub defaulted_at: Option<Time>,
-    /// The answer to the lender's latest check, if that was for this application.
+    /// The answer to its last check, if that is one of the lender's latest checks of the person.
     pub answer: Option<Answer>,
 }
 
@@ -230,7 +230,8 @@ impl Report {
                 ..dispute(it.dispute.as_ref()?, rows)
             })
         }));
-        self.defaults.extend(row.defaults.iter().map(|it| LoanDefault {
+        let defaults = row.defaults.iter().filter(|it| index::is_own_default(it, row));
+        self.defaults.extend(defaults.map(|it| LoanDefault {
             at: time(it.at),
             lender: lender(&it.member, rows),
             entry: hex(&it.id),

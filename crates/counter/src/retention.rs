@@ -16,8 +16,14 @@ pub(crate) const MAX_ENTRIES: usize = 256;
 /// Brings a row up to `now`, and returns when it next changes by itself.
 pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
     let now = now.max(row.updated_at);
-    let links = row.entries.iter().filter(|it| it.is_link());
-    let linked: BTreeSet<_> = links.flat_map(|it| it.applications.clone()).collect();
+    // Each application with a link, and when a later check last added one.
+    let mut linked = BTreeMap::<_, i64>::new();
+    for link in &row.entries {
+        for id in &link.applications {
+            let added_at = linked.entry(id.clone()).or_default();
+            *added_at = (*added_at).max(if link.is_added { link.observed_at } else { 0 });
+        }
+    }
     let mut due_at = i64::MAX;
     let mut is_ahead = |at: i64| {
         due_at = due_at.min(if at > now { at } else { i64::MAX });
@@ -27,15 +33,19 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
         if let Some(dispute) = &entry.dispute {
             is_ahead(dispute.deadline);
         }
-        let Ok(kind) = entry.kind().try_into() else { return !is_deleted(entry) };
-        let life = if linked.contains(&entry.id) { LINK_LIFE } else { activity_kept(kind) };
-        !is_deleted(entry) && is_ahead(entry.observed_at + life.micros())
+        let end = match (entry.kind().try_into(), linked.get(&entry.id)) {
+            (Ok(kind), None) => entry.observed_at + activity_kept(kind).micros(),
+            (_, added_at) => {
+                entry.observed_at.max(added_at.map_or(0, |it| *it)) + LINK_LIFE.micros()
+            }
+        };
+        !is_deleted(entry) && is_ahead(end)
     });
     row.defaults.retain(|it| is_ahead(it.until));
     row.disputes
         .retain(|it| it.dispute.as_ref().is_some_and(|it| is_ahead(it.deadline + RESULT_KEPT)));
     drop_surplus(&mut row.entries);
-    if !linked.is_empty() {
+    if row.entries.iter().any(Entry::is_link) {
         let ids: BTreeSet<_> = row.entries.iter().map(|it| it.id.clone()).collect();
         row.entries.retain_mut(|it| {
             it.applications.retain(|id| ids.contains(id));

@@ -48,7 +48,8 @@ pub(crate) fn operation(operation: &Operation) -> Checked {
                 "a list and its page",
             )
         }
-        Operation::Undo(_) | Operation::Offer(_) => Ok(()),
+        Operation::Undo(undo) => require(undo.repeats.len() <= MAX_IDS, "at most 2048 repeats"),
+        Operation::Offer(_) => Ok(()),
     }
 }
 

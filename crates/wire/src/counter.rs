@@ -96,9 +96,17 @@ impl Entry {
         self.closed_at.is_none() || (cause.retracts() && !self.is_retracted())
     }
 
-    /// Whether the undo of this sender's import removes it.
-    pub fn is_only_from(&self, sender: u64) -> bool {
-        self.senders == [sender] && !self.is_reported && !self.is_retracted()
+    /// Whether the undo of an import removes it.
+    pub fn is_undone_by(&self, Undo { sender, repeats }: &Undo) -> bool {
+        self.senders.contains(sender)
+            && self.senders.iter().all(|it| it == sender || repeats.contains(it))
+            && !self.is_reported
+            && !self.is_retracted()
+    }
+
+    /// The pseudonyms under which a loan's default is noted.
+    pub fn default_subjects(&self) -> impl Iterator<Item = Vec<u8>> {
+        self.documents.iter().chain(&self.joined).cloned()
     }
 }
 

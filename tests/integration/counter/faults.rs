@@ -77,6 +77,34 @@ mod ci {
         Box::pin(super::outage(Backing::Postgres)).await;
     }
 
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL"]
+    async fn a_close_succeeds_only_once_the_next_check_cannot_overtake_it() {
+        let rig = Rig::new(found(1), Backing::Postgres).run().await;
+        let (acme, postgres) = (rig.node(0), &rig.postgres.as_ref().expect("a database").0);
+        check(acme, 1, &[]).await;
+        let close = async || {
+            let (subject, case_ref) = (Some(super::document(1)), "A-1".to_owned());
+            let request = v1::CloseActivityRequest {
+                activities: vec![v1::ActivityCase { subject, case_ref, ..Default::default() }],
+                cause: v1::WithdrawCause::Error.into(),
+                idempotency_key: "once".into(),
+            };
+            acme.activities().await.close_activity(request).await.map(|it| it.get_ref().closed)
+        };
+        let refuse = "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'refused'; END $$;
+            CREATE TRIGGER refuse BEFORE DELETE ON counter_subjects FOR EACH ROW EXECUTE FUNCTION refuse()";
+        postgres.sql(DATABASE, refuse).expect("it answers");
+        assert_eq!(close().await.map_err(|it| it.code()), Err(tonic::Code::Unavailable));
+        postgres.sql(DATABASE, "DROP TRIGGER refuse ON counter_subjects").expect("it answers");
+        assert_eq!(
+            eventually("the retry succeeds", async || close().await.map_err(|it| it.to_string()))
+                .await,
+            1
+        );
+        assert!(!check(acme, 1, &[]).await.known);
+    }
+
     fn start_process(rig: &Rig, index: usize, database: &str) -> Process {
         let (file, check, listen) = (
             rig.consortium.path(&format!("counter-{index}.toml")),

@@ -24,6 +24,7 @@ on_both_stores!(
     counts_and_links_survive_a_pepper_rotation,
     simultaneous_applications_count_each_other,
     imports_are_repeatable_and_can_be_undone,
+    undoing_a_repeated_import_leaves_the_first_as_in_the_feeds,
     activity_from_before_the_switch_is_closed_but_not_added
 );
 
@@ -273,6 +274,29 @@ async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
         [counts(bolt, 0).await.1, counts(bolt, 298).await.1, counts(bolt, 301).await.1],
         [1, 0, 0]
     );
+}
+
+async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Backing) {
+    let (rig, feeds) = (Rig::new(found(1), backing).run().await, found(1).run(1).await);
+    let file = rig.consortium.path("book.csv");
+    let rows: Vec<_> = (0..3).map(|it| format!("L-{it},{},{}\n", person(it), day(5))).collect();
+    std::fs::write(&file, format!("loan,id_number,granted_at\n{}", rows.concat()))
+        .expect("it is writable");
+    for node in [&feeds.nodes[0], rig.node(0)] {
+        let import = |options: &str| {
+            node.ask(&format!("activity import {}{options}", word(&file))).success()
+        };
+        let first = import("");
+        let mut repeats = Vec::new();
+        for _ in 0..2 {
+            about(node, 0, "activity close --case-ref L-0 --cause ERROR");
+            repeats.push(import(""));
+        }
+        for (undone, left) in [(&repeats[1], 2), (&first, 0)] {
+            node.ask(&format!("imports undo {}", undone["import"])).success();
+            assert_eq!(import(" --dry-run")["known"], left, "{undone}");
+        }
+    }
 }
 
 async fn activity_from_before_the_switch_is_closed_but_not_added(backing: Backing) {

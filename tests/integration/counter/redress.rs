@@ -5,8 +5,8 @@ use interlock_wire::v1::{self, Measure, Outcome};
 use serde_json::Value;
 
 use super::{
-    Backing, Rig, about, borrower, check, counts, document, found, on_both_stores, open_disputes,
-    report, resolve,
+    Backing, Rig, about, application, borrower, check, counts, document, found, on_both_stores,
+    open_disputes, report, resolve, try_check,
 };
 use crate::approvals::{owner, pending};
 use crate::node::Node;
@@ -16,6 +16,8 @@ on_both_stores!(
     a_review_is_explained_and_disputed_and_unanswered_entries_end,
     upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag,
     a_resumed_loan_keeps_the_record_of_its_disputes,
+    a_corrected_application_keeps_its_dispute_and_loses_its_old_links,
+    deleting_a_duplicate_application_leaves_the_earlier_explanation,
     the_monthly_report_names_a_disputed_identifier_and_its_missed_deadline
 );
 
@@ -46,6 +48,33 @@ async fn a_resumed_loan_keeps_the_record_of_its_disputes(backing: Backing) {
             assert_eq!(monthly_disputes(bolt, &dispute).len(), 0);
         }
     }
+}
+
+async fn a_corrected_application_keeps_its_dispute_and_loses_its_old_links(backing: Backing) {
+    let rig = Rig::new(found(2), backing).run().await;
+    let (acme, bolt, device) = (rig.node(0), rig.node(1), [(v1::IdType::Device, "tablet-7")]);
+    for who in 1..=4 {
+        check(acme, who, &device).await;
+    }
+    about(bolt, 1, "activity dispute");
+    let dispute = open_disputes(acme).await.remove(0);
+    about(acme, 1, "activity close --case-ref A-1 --cause ERROR");
+    assert!(!check(acme, 1, &[]).await.known);
+    let users = check(bolt, 0, &device).await.shared_identifiers[0].windows[0].counts;
+    assert_eq!(users.map(|it| it.people), Some(3));
+    assert_eq!([acme, bolt].map(|node| monthly_disputes(node, &dispute).len()), [1, 1]);
+}
+
+async fn deleting_a_duplicate_application_leaves_the_earlier_explanation(backing: Backing) {
+    let rig = Rig::new(found(2), backing).run().await;
+    let acme = rig.node(0);
+    check(rig.node(1), 1, &[]).await;
+    assert_eq!(check(acme, 1, &[]).await.apply(), Measure::Review);
+    try_check(acme, application(1, "duplicate", &[])).await.expect("it is answered");
+    about(acme, 1, "activity close --case-ref duplicate --cause ERROR");
+    let request = v1::ExplainRequest { subject: Some(document(1)), ..Default::default() };
+    let part = owner(acme).call(&request).await.expect("it answers").counter;
+    assert_eq!(part.and_then(|it| it.last_check).map(|it| it.measure()), Some(Measure::Review));
 }
 
 async fn the_monthly_report_names_a_disputed_identifier_and_its_missed_deadline(backing: Backing) {
@@ -166,7 +195,7 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
     assert_eq!(counts(bolt, 1).await.1, 0);
     assert!(li.call(&answer).await.expect("it was approved").repeated_request);
 
-    li.call(&super::application(2, "A-2", &[])).await.expect("it is answered");
+    li.call(&application(2, "A-2", &[])).await.expect("it is answered");
     let audit = wang.call(&v1::ListAuditRequest::default()).await.expect("it answers").entries;
     let acts: Vec<_> = audit.iter().filter(|it| it.person == "li").map(|it| &it.act).collect();
     assert_eq!(acts, ["APPROVAL_REQUESTED", "RESOLVE", "ACTIVITY"]);

@@ -1,7 +1,8 @@
 //! Shared phones, cards and devices.
 
 use interlock_node::system::clock::now;
-use interlock_record::hex;
+use interlock_record::{Span, hex};
+use interlock_wire::timestamp;
 use interlock_wire::v1::{self, IdType, Measure, Outcome};
 
 use super::{
@@ -18,6 +19,9 @@ on_both_stores!(
     a_person_counts_once_however_often_they_apply,
     corrections_and_disputes_remove_links_and_defaults,
     closed_and_erased_entries_leave_nothing_behind,
+    an_identifier_counts_from_the_check_that_first_names_it,
+    a_default_follows_the_documents_that_its_lender_checked_together,
+    the_default_of_a_loan_too_old_to_keep_does_not_count,
 );
 
 const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
@@ -270,6 +274,69 @@ async fn closed_and_erased_entries_leave_nothing_behind(backing: Backing) {
     assert_eq!(users(acme).await, Some((3, 1, 0)));
     try_check(acme, application(3, "another", &DEVICE)).await.expect("it is answered");
     assert_eq!(users(acme).await, Some((4, 1, 0)));
+}
+
+async fn an_identifier_counts_from_the_check_that_first_names_it(backing: Backing) {
+    let rig = Rig::new(found(1), backing).stepped().run().await;
+    let (acme, applied_at) = (rig.node(0), timestamp(now().minus(Span::from_days(31))));
+    for who in 1..=6 {
+        let request = application(who, &format!("A-{who}"), &DEVICE);
+        let request = v1::CheckApplicationRequest { observed_at: Some(applied_at), ..request };
+        try_check(acme, request).await.expect("it is answered");
+        assert!(check(acme, who, &[DEVICE[0], PHONE[0]]).await.known);
+    }
+    let (six, seventh) = (Some((6, 1, 0)), check(acme, 0, &PHONE).await);
+    assert_eq!((seventh.apply(), windows(&seventh)), (Measure::Review, vec![six; 4]));
+    assert_eq!(windows(&check(acme, 0, &DEVICE).await), [None, None, None, six]);
+    rig.wait_days(170);
+    assert_eq!((users(acme).await, windows(&check(acme, 0, &PHONE).await)[3]), (None, six));
+}
+
+async fn a_default_follows_the_documents_that_its_lender_checked_together(backing: Backing) {
+    let rig = Rig::new(found(2), backing).run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    for who in 1..=3 {
+        check(bolt, who, &DEVICE).await;
+    }
+    check(acme, 1, &[DEVICE[0], (IdType::Passport, "DE:C01X00T47")]).await;
+    let report = |node: &Node, status: &str| {
+        let (as_of, granted) = (now(), crate::importing::day(5));
+        node.ask(&format!(
+            "loan report L-1 --passport DE:C01X00T47 --as-of {as_of} --record-activity --granted-at {granted} --status {status}"
+        ))
+        .success();
+    };
+    report(bolt, WRITTEN_OFF);
+    assert_eq!(users(acme).await, Some((3, 2, 0)), "only acme has joined the documents");
+    for (status, defaulted) in [(WRITTEN_OFF, 1), ("REPORTED_IN_ERROR", 0), (WRITTEN_OFF, 1)] {
+        report(acme, status);
+        assert_eq!(users(acme).await, Some((3, 2, defaulted)), "{status}");
+    }
+    about(acme, 1, "activity close --case-ref A-1 --cause ERROR");
+    assert_eq!(users(acme).await, Some((3, 1, 0)));
+}
+
+async fn the_default_of_a_loan_too_old_to_keep_does_not_count(backing: Backing) {
+    let rig = Rig::new(found(1), backing).stepped().run().await;
+    let acme = rig.node(0);
+    for (who, age) in [(1, 1_190), (2, 1_120), (3, 5)] {
+        check(acme, who, &DEVICE).await;
+        let (as_of, granted) = (now(), now().minus(Span::from_days(age)));
+        about(
+            acme,
+            who,
+            &format!(
+                "loan report L-{who} --as-of {as_of} --record-activity --granted-at {granted} --status {WRITTEN_OFF}"
+            ),
+        );
+    }
+    assert_eq!(users(acme).await, Some((3, 1, 2)));
+    rig.wait_days(11);
+    eventually("the default ends with its entry", async || {
+        let left = users(acme).await;
+        if left == Some((3, 1, 1)) { Ok(()) } else { Err(format!("{left:?}")) }
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -8,6 +8,9 @@ use tonic::Status;
 use super::{Call, entries, identifiers, owned, pseudonyms};
 use crate::transaction::Transaction;
 
+/// How many of a member's answers about one person are kept, in case it deletes the latest applications.
+const MAX_ANSWERS: usize = 4;
+
 impl Call {
     pub(super) fn check(
         &self,
@@ -26,22 +29,33 @@ impl Call {
         if application.id_type().try_into().is_ok_and(IdType::is_document)
             && !check.shared.is_empty()
         {
-            let now = rows.now;
+            let times = (draft.observed_at.min(rows.now), rows.now);
             rows.update(&subject, |row| {
                 for index in &check.shared {
-                    link(&mut row.entries, (&subject, &application), &person[*index as usize], now);
+                    link(
+                        &mut row.entries,
+                        (&subject, &application),
+                        &person[*index as usize],
+                        times,
+                    );
                 }
             });
         }
         let answer = rows.answer(person, &check.shared);
         let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
         rows.update(&subject, |row| {
-            for entry in row.entries.iter_mut().filter(|it| it.member == self.member()) {
-                entry.answer = (entry.id == application.id).then(|| Answer {
-                    attributes: None,
-                    exempt: exempt.clone().collect(),
-                    ..answer.clone()
-                });
+            let own = row.entries.iter_mut().filter(|it| it.member == self.member());
+            let mut answered: Vec<_> =
+                own.filter(|it| it.id == application.id || it.answer.is_some()).collect();
+            answered
+                .sort_by_key(|it| (it.id == application.id, it.answer.as_ref().map(|it| it.at)));
+            for (age, entry) in answered.into_iter().rev().enumerate() {
+                if entry.id == application.id {
+                    let exempt = exempt.clone().collect();
+                    entry.answer = Some(Answer { attributes: None, exempt, ..answer.clone() });
+                } else if age >= MAX_ANSWERS || entry.answer.iter().any(|it| it.at >= answer.at) {
+                    entry.answer = None;
+                }
             }
         });
         (response.answer, response.known, response.id) = (Some(answer), is_known, application.id);
@@ -54,17 +68,17 @@ fn link(
     entries: &mut Vec<Entry>,
     (subject, application): (&[u8], &Entry),
     identifier: &Identifier,
-    now: i64,
+    (named_at, now): (i64, i64),
 ) {
     let Entry { id, member, observed_at, .. } = application;
+    let is_added = named_at > *observed_at;
     let is_same = |it: &Entry| it.member == *member && identifier.pseudonyms.contains(&it.linked);
     if entries.iter().any(|it| is_same(it) && it.applications.contains(id)) {
         return;
     }
     // A dispute covers only the applications before it.
-    if let Some(link) =
-        entries.iter_mut().find(|it| is_same(it) && it.dispute.is_none() && it.closed_at.is_none())
-    {
+    let is_open = |it: &Entry| it.dispute.is_none() && it.closed_at.is_none() && !it.is_added;
+    if let Some(link) = entries.iter_mut().find(|it| !is_added && is_same(it) && is_open(it)) {
         link.applications.push(id.clone());
         link.observed_at = link.observed_at.max(*observed_at);
         link.sealed.clone_from(&application.sealed);
@@ -77,7 +91,8 @@ fn link(
         member: member.clone(),
         id_type: identifier.id_type,
         recorded_at: now,
-        observed_at: *observed_at,
+        observed_at: named_at.max(*observed_at),
+        is_added,
         sealed: application.sealed.clone(),
         applications: vec![id.clone()],
         linked,

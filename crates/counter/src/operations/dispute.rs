@@ -21,7 +21,7 @@ pub(super) fn want(request: &Dispute, rows: &Transaction, query: &mut Query) {
     let person = identifiers(request.person.as_ref());
     query
         .subjects
-        .extend(entries(&pseudonyms(person), rows).flat_map(|(_, it)| it.documents.clone()));
+        .extend(entries(&pseudonyms(person), rows).flat_map(|(_, it)| it.default_subjects()));
     for range in
         request.shared.iter().flat_map(|it| link_ranges(&person[*it as usize], MAX_LINKS_DISPUTED))
     {

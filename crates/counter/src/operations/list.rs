@@ -27,7 +27,8 @@ pub(super) fn want(range: Range, rows: &Transaction, query: &mut Query) {
 
 /// An entry for its owner, who must not learn which borrower has disputed an identifier.
 pub(super) fn shown(entry: &Entry) -> Entry {
-    let mut shown = Entry { documents: Vec::new(), answer: None, ..entry.clone() };
+    let mut shown =
+        Entry { documents: Vec::new(), joined: Vec::new(), answer: None, ..entry.clone() };
     for dispute in shown.dispute.iter_mut().chain(&mut shown.earlier_disputes) {
         (dispute.subject, dispute.token) = Default::default();
     }

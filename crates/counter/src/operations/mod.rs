@@ -56,7 +56,7 @@ impl Call {
             }
             Operation::Get(get) => self.want_entries(&get.ids, rows, query),
             Operation::List(list) => list::want(self.page(list), rows, query),
-            Operation::Undo(sender) => list::want(self.imported(*sender), rows, query),
+            Operation::Undo(undo) => list::want(self.imported(undo.sender), rows, query),
             Operation::Offer(_) => {}
         }
     }
@@ -83,7 +83,7 @@ impl Call {
                 response.entries.extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
             }
             Operation::List(list) => self.list(list, rows, &mut response),
-            Operation::Undo(sender) => self.undo(*sender, rows, &mut response),
+            Operation::Undo(undo) => self.undo(undo, rows, &mut response),
             Operation::Offer(file) => {
                 offer(file, rows).map_err(|it| Status::invalid_argument(it.to_string()))?;
             }
@@ -175,7 +175,7 @@ impl Call {
         for id in ids {
             list::want(index::entry(self.member(), id), rows, query);
         }
-        query.subjects.extend(self.find(ids, rows).flat_map(|(_, it)| it.documents.clone()));
+        query.subjects.extend(self.find(ids, rows).flat_map(|(_, it)| it.default_subjects()));
     }
 
     /// The caller's entries with these ids. No id leads to another member's entry.

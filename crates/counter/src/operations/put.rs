@@ -1,19 +1,24 @@
 //! Changes a member's own entries. An update that no longer applies is ignored, because nodes send
 //! them from a queue, at least once.
 
+use std::collections::BTreeSet;
 use std::slice::from_ref;
 
+use interlock_engine::replica::activity_kept;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{CallResponse, Draft, Entry, LINK_LIFE, Loan, LoanDefault, Update};
+use interlock_wire::counter::{
+    CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, Undo, Update,
+};
 use interlock_wire::v1::{ActivityKind, WithdrawCause};
 
-use super::{Call, owned};
+use super::{Call, list, owned};
+use crate::index;
 use crate::store::{Pseudonym, Query};
 use crate::transaction::Transaction;
 
-/// An entry that more files than this have sent stays when they are undone.
+/// An entry that more imports than this have sent stays when they are undone.
 const MAX_SENDERS: usize = 8;
-/// A loan that is closed and resumed more often keeps only its latest disputes.
+/// An entry that is closed and resumed more often keeps only its latest disputes.
 const MAX_EARLIER_DISPUTES: usize = 8;
 
 impl Call {
@@ -29,6 +34,11 @@ impl Call {
             query
                 .subjects
                 .extend(documents.iter().chain([subject]).filter(|it| !it.is_empty()).cloned());
+            if matches!(&update.action, Some(Action::Loan(loan)) if loan.has_defaulted) {
+                for document in documents {
+                    list::want(index::joined(self.member(), document), rows, query);
+                }
+            }
         }
     }
 
@@ -86,10 +96,20 @@ impl Call {
         same: Vec<(Pseudonym, Entry)>,
         rows: &mut Transaction,
     ) -> (Pseudonym, Entry, bool) {
-        let known = same.into_iter().find(|(_, it)| it.stands_for(draft.id_type()));
+        let known = same.iter().find(|(_, it)| it.stands_for(draft.id_type())).cloned();
         let is_known = known.is_some();
         let (subject, mut entry) =
             known.unwrap_or_else(|| (draft.subject.clone(), self.new_entry(draft, rows.now)));
+        if let Some((subject, replaced)) = same.iter().find(|it| !is_known && it.1.id == entry.id) {
+            entry.earlier_disputes = latest_disputes(replaced);
+            if !replaced.is_true(rows.now) {
+                rows.update(subject, |row| {
+                    for link in row.entries.iter_mut().filter(|it| it.member == replaced.member) {
+                        link.applications.retain(|id| *id != replaced.id);
+                    }
+                });
+            }
+        }
         if !entry.senders.iter().any(|it| [0, draft.sender].contains(it)) {
             entry.senders.push(draft.sender);
             if draft.sender == 0 || entry.senders.len() > MAX_SENDERS {
@@ -103,15 +123,15 @@ impl Call {
         (subject, entry, is_known)
     }
 
-    pub(super) fn undo(&self, sender: u64, rows: &mut Transaction, response: &mut CallResponse) {
-        let page = self.imported(sender);
+    pub(super) fn undo(&self, undo: &Undo, rows: &mut Transaction, response: &mut CallResponse) {
+        let page = self.imported(undo.sender);
         for (subject, mut entry) in
             self.listed(&page, rows, response).into_iter().map(owned).collect::<Vec<_>>()
         {
-            if entry.is_only_from(sender) {
+            if entry.is_undone_by(undo) {
                 close(&mut entry, WithdrawCause::Error, rows.now);
             }
-            entry.senders.retain(|it| *it != sender);
+            entry.senders.retain(|it| *it != undo.sender && !undo.repeats.contains(it));
             rows.put(&subject, &entry);
         }
     }
@@ -146,12 +166,21 @@ impl Call {
             }
             if is_shared {
                 entry.documents.clone_from(&draft.documents);
+                entry.joined = self.joined(loan, &draft.documents, rows);
                 if entry.senders.is_empty() {
                     entry.observed_at = draft.observed_at.min(now);
                 }
             }
             rows.put(&subject, &entry);
         }
+    }
+
+    /// For a defaulted loan, the other pseudonyms that this member has checked together with its documents.
+    fn joined(&self, loan: &Loan, documents: &[Pseudonym], rows: &Transaction) -> Vec<Pseudonym> {
+        let ranges = documents.iter().map(|it| index::joined(self.member(), it));
+        let found = ranges.filter(|_| loan.has_defaulted).flat_map(|it| rows.range(&it));
+        let others = found.map(|(_, it)| it.to_vec()).filter(|it| !documents.contains(it));
+        others.collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     fn change(&self, ids: &[Vec<u8>], rows: &mut Transaction, change: impl Fn(&mut Entry)) {
@@ -200,10 +229,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
         let has_lost = entry.cause() == WithdrawCause::DisputeUpheld
             || entry.disproved_at().is_some_and(|at| at <= now);
         if !has_lost && (is_shared || !(is_closed_by_call || entry.is_retracted())) {
-            entry.earlier_disputes.extend(entry.dispute_result());
-            if entry.earlier_disputes.len() > MAX_EARLIER_DISPUTES {
-                entry.earlier_disputes.remove(0);
-            }
+            entry.earlier_disputes = latest_disputes(entry);
             (entry.closed_at, entry.cause, entry.dispute) = Default::default();
         }
     }
@@ -212,6 +238,12 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     entry.as_of = loan.as_of;
     entry.defaulted_at = loan.has_defaulted.then(|| entry.defaulted_at.unwrap_or(now));
     true
+}
+
+/// The disputes that stay on record when a closed entry runs again.
+fn latest_disputes(entry: &Entry) -> Vec<EntryDispute> {
+    let mut all: Vec<_> = entry.dispute_results().collect();
+    all.split_off(all.len().saturating_sub(MAX_EARLIER_DISPUTES))
 }
 
 fn close(entry: &mut Entry, cause: WithdrawCause, now: i64) {
@@ -232,22 +264,35 @@ impl Transaction {
             return;
         }
         let defaulted = old.into_iter().chain([entry]).filter(|it| it.defaulted_at.is_some());
-        let noted: Vec<_> = defaulted.flat_map(|it| it.documents.clone()).collect();
+        let noted: Vec<_> = defaulted.flat_map(Entry::default_subjects).collect();
         self.update(subject, |row| {
             row.entries.retain(|it| !is_same(it));
             row.entries.push(entry.clone());
         });
+        // Without its entry, nobody could correct a default.
+        let expires_at =
+            entry.observed_at + activity_kept(interlock_record::ActivityKind::Granted).micros();
         let default = entry.defaulted_at.filter(|_| !entry.is_retracted()).map(|at| LoanDefault {
             member: member.clone(),
             id: id.clone(),
             at,
-            until: entry.disproved_at().unwrap_or(i64::MAX).min(at + LINK_LIFE.micros()),
+            until: entry
+                .disproved_at()
+                .unwrap_or(i64::MAX)
+                .min(at + LINK_LIFE.micros())
+                .min(expires_at),
+            via: Vec::new(),
         });
         for document in noted {
             if self.row(&document).is_some_and(|row| !row.entries.is_empty()) {
                 self.update(&document, |row| {
                     row.defaults.retain(|it| it.id != *id || it.member != *member);
-                    row.defaults.extend(default.clone().filter(|_| documents.contains(&document)));
+                    if documents.contains(&document) {
+                        row.defaults.extend(default.clone());
+                    } else if entry.joined.contains(&document) {
+                        let via = documents.clone();
+                        row.defaults.extend(default.clone().map(|it| LoanDefault { via, ..it }));
+                    }
                 });
             }
         }

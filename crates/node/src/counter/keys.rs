@@ -4,11 +4,12 @@ use chacha20poly1305::XChaCha20Poly1305;
 use chacha20poly1305::aead::Aead as _;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use interlock_engine::ledger::rows::ImportRow;
+use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::IdentifierTags;
 use interlock_record::{Activity, ActivityKind, Digest, MemberId, StatementId, SubjectTag};
-use interlock_wire::counter::{Draft, Entry, Identifier, MAX_IDENTIFIERS, MAX_IDS, Person};
+use interlock_wire::counter::{Draft, Entry, Identifier, MAX_IDENTIFIERS, MAX_IDS, Person, Undo};
 use interlock_wire::v1;
-use sha2::Sha256;
+use sha2::{Digest as _, Sha256};
 
 const NONCE_BYTES: usize = 24;
 /// Sealed texts are padded to a multiple of this, which hides the length of usual case numbers.
@@ -147,9 +148,19 @@ impl std::fmt::Debug for CounterKey {
     }
 }
 
-/// The counter's name for an import's rows. Import ids are used again after a restore.
+/// The counter's name for an import. Import ids are used again after a restore.
 pub(crate) fn sender_of(import: &ImportRow) -> u64 {
-    import.file.items_digest.first_chunk().copied().map_or(0, u64::from_be_bytes) | 1
+    let hash = Sha256::new()
+        .chain_update(&import.file.items_digest)
+        .chain_update(import.id.to_be_bytes())
+        .chain_update(import.started_at.to_be_bytes());
+    hash.finalize().first_chunk().copied().map_or(0, u64::from_be_bytes) | 1
+}
+
+/// The request that undoes an import at the counter.
+pub(crate) fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo, LedgerError> {
+    let repeats = import.repeats(ledger)?.iter().take(MAX_IDS).map(sender_of).collect();
+    Ok(Undo { sender: sender_of(import), repeats })
 }
 
 /// All tags, each identifier's current one first.

@@ -29,7 +29,7 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 pub use self::keys::CounterKey;
-pub(crate) use self::keys::{UnsealedEntry, sender_of};
+pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 pub(crate) use self::outbox::{keep_connected, keep_in_step};
 use crate::config::{CounterConfig, MISSING_COUNTER};
 use crate::runtime::startup::Node;

@@ -17,7 +17,7 @@ use tokio::time::{sleep, timeout};
 use tonic::Status;
 
 use super::keys::tags;
-use super::{Counter, SLOW_TIMEOUT, sender_of, unavailable};
+use super::{Counter, SLOW_TIMEOUT, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
@@ -197,12 +197,9 @@ impl Counter {
             }
             undo = item.undo.map(|id| ImportRow::find(store, id)).transpose()?.flatten();
         }
+        let undo = undo.map(|it| undo_of(&it, store)).transpose()?;
         let puts = updates.chunks(MAX_BATCH).map(|it| Operation::Put(Put { updates: it.to_vec() }));
-        Ok((
-            last,
-            (last > outbox.sent)
-                .then(|| puts.chain(undo.map(|it| Operation::Undo(sender_of(&it)))).collect()),
-        ))
+        Ok((last, (last > outbox.sent).then(|| puts.chain(undo.map(Operation::Undo)).collect())))
     }
 
     fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {

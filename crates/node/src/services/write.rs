@@ -49,6 +49,12 @@ pub(super) trait Write {
     /// Whether it changes the member's data, and whether the audit log records it.
     fn class(&self) -> (Effect, Audit);
 
+    /// Whether it removes entries at the counter. Checks bypass the outbox, so the caller's next check
+    /// must not be able to overtake it.
+    fn closes_entries(&self) -> bool {
+        false
+    }
+
     /// Only [`WriteContext::submit`] can call this.
     async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status>;
 }
@@ -113,16 +119,16 @@ impl WriteContext {
         }
         let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
         let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
-        let queued = self.queued_for_counter();
+        let (queued, closes_entries) = (self.queued_for_counter(), write.closes_entries());
         let output = write
             .run(&Writing { handles: &self.handles, origin, oversight, now: self.now() })
             .await?;
-        if let Some(counter) = self
-            .configured_counter
-            .as_ref()
-            .filter(|_| !self.writer.is_mirror() && self.queued_for_counter() != queued)
-        {
-            Box::pin(counter.flush_briefly(self)).await;
+        match self.configured_counter.as_ref().filter(|_| !self.writer.is_mirror()) {
+            Some(counter) if closes_entries => Box::pin(counter.flush(self)).await?,
+            Some(counter) if self.queued_for_counter() != queued => {
+                Box::pin(counter.flush_briefly(self)).await;
+            }
+            _ => {}
         }
         Ok(output)
     }

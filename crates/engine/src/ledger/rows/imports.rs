@@ -176,6 +176,17 @@ impl ImportRow {
         rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value)).collect()
     }
 
+    /// The later imports of exactly the same rows, the newest first.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn repeats(&self, ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
+        let rows = ledger.range(Column::Meta, PREFIX, &Self::key(self.id), usize::MAX)?;
+        let later = rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value));
+        let differs = |it: &Self| it.file.items_digest != self.file.items_digest;
+        later.filter(|it| !it.as_ref().is_ok_and(differs)).collect()
+    }
+
     /// Whether an undo can start.
     pub fn can_undo(&self) -> bool {
         self.file.kind() != ImportKind::Customers

@@ -83,6 +83,10 @@ impl Write for CounterRequest {
         (Effect::Write, if self.person.is_some() { Audit::Audited } else { Audit::ByPeople })
     }
 
+    fn closes_entries(&self) -> bool {
+        self.write.closes
+    }
+
     async fn run(mut self, node: &Writing<'_>) -> Result<Published, Status> {
         node.handles.disk.check()?;
         self.write.is_audited |= self.person.is_some() || node.origin.is_always_audited();

@@ -7,14 +7,14 @@ use interlock_engine::replica::IdempotencyKey;
 use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag, hex};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Entry, Update, time};
+use interlock_wire::counter::{Entry, Undo, Update, time};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use prost::Message as _;
 use tokio::time::{Instant, timeout};
 use tonic::Status;
 
 use super::CounterSharing;
-use crate::counter::{UnsealedEntry, sender_of};
+use crate::counter::{UnsealedEntry, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
 pub(super) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
@@ -51,8 +51,11 @@ impl WriteContext {
     ) -> Result<Option<CounterWrite>, Status> {
         let Some(id) = statement.target().filter(|it| it.is_of_counter()) else { return Ok(None) };
         let Some(counter) = self.counter()? else { return Ok(None) };
-        let mut write =
-            CounterWrite { act: statement.kind().to_ascii_uppercase(), ..CounterWrite::default() };
+        let mut write = CounterWrite {
+            act: statement.kind().to_ascii_uppercase(),
+            closes: matches!(statement, Statement::Withdraw(_) | Statement::Erase(_)),
+            ..CounterWrite::default()
+        };
         if self.is_retry(request) {
             return Ok(Some(write));
         }
@@ -89,7 +92,6 @@ impl WriteContext {
                 ));
             }
         };
-        write.closes = matches!(action, Action::Close(_) | Action::Erase(_));
         write.items.push(CounterSharing { node: self, counter }.item(&entry, action, &detail));
         Ok(Some(write))
     }
@@ -156,6 +158,11 @@ impl ReadContext {
         Ok(())
     }
 
+    pub(super) async fn undo_at_counter(&self, import: ImportRow) -> Result<Undo, Status> {
+        let store = self.store.clone();
+        read_store(move || undo_of(&import, &store)).await
+    }
+
     /// How many entries the undo of an import removes, and whether all were counted by the deadline.
     pub(in crate::services) async fn undone_entries(
         &self,
@@ -166,10 +173,11 @@ impl ReadContext {
             return Ok((0, true));
         };
         counter.flush(self).await?;
-        let (sender, mut count, mut from) = (sender_of(import), 0, Vec::new());
+        let (undo, mut count, mut from) =
+            (self.undo_at_counter(import.clone()).await?, 0, Vec::new());
         loop {
-            let page = counter.list(self, Of::Sender(sender), from, 1).await?;
-            count += page.entries.iter().filter(|it| it.is_only_from(sender)).count() as u64;
+            let page = counter.list(self, Of::Sender(undo.sender), from, 1).await?;
+            count += page.entries.iter().filter(|it| it.is_undone_by(&undo)).count() as u64;
             from = page.next;
             if from.is_empty() || Instant::now() >= deadline {
                 return Ok((count, from.is_empty()));

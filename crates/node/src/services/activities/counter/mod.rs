@@ -208,8 +208,11 @@ impl Sharing for CounterSharing<'_> {
             }
             ActivityChange::Close(kind, case_ref) => OwnCase { borrower, kind, case_ref },
         });
-        let (found, sender) =
-            (self.find_cases(cases.collect()).await?, undo.as_ref().map(sender_of));
+        let found = self.find_cases(cases.collect()).await?;
+        let undone = match undo.clone() {
+            Some(import) => Some(self.node.undo_at_counter(import).await?),
+            None => None,
+        };
         let public = FeedSharing(self.node).preview(changes.clone(), undo).await?.previews;
         let previews =
             changes.iter().zip(found).zip(public).map(|(((_, change), same), public)| {
@@ -219,10 +222,10 @@ impl Sharing for CounterSharing<'_> {
                 );
                 match change {
                     ActivityChange::Record(it) => {
-                        preview_of(recorded(&same, it.id_type).or(closed), sender)
+                        preview_of(recorded(&same, it.id_type).or(closed), undone.as_ref())
                     }
                     ActivityChange::Close(..) if same.is_empty() => public,
-                    ActivityChange::Close(..) => preview_of(open.or(closed), sender),
+                    ActivityChange::Close(..) => preview_of(open.or(closed), undone.as_ref()),
                 }
             });
         // Measures would make a preview a question that is neither logged nor charged.
@@ -298,7 +301,7 @@ fn recorded(same: &[Entry], id_type: IdType) -> Option<&Entry> {
     same.iter().find(|it| it.stands_for(id_type.into()))
 }
 
-fn preview_of(entry: Option<&Entry>, undone: Option<u64>) -> v1::ActivityPreview {
+fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::ActivityPreview {
     let state = match entry {
         None => v1::ActivityState::Unknown,
         Some(it) if it.closed_at.is_none() => v1::ActivityState::Open,
@@ -309,7 +312,7 @@ fn preview_of(entry: Option<&Entry>, undone: Option<u64>) -> v1::ActivityPreview
         state: state.into(),
         recorded_at: entry.map(|it| timestamp(time(it.recorded_at))),
         history: entry.is_some_and(|it| it.closed_at.is_some() && !it.is_retracted()),
-        kept: entry.zip(undone).is_some_and(|(it, sender)| !it.is_only_from(sender)),
+        kept: entry.zip(undone).is_some_and(|(it, undo)| !it.is_undone_by(undo)),
         ..Default::default()
     }
 }

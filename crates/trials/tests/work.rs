@@ -137,7 +137,7 @@ fn a_flag() {
     };
     let batch =
         Input::Publish { ticket: 1, statements: (0..ITEMS).map(draft).collect(), request: None };
-    assert_work(batch, Work { reads: 9, writes: 11, decisions: 2, allocations: 150 });
+    assert_work(batch, Work { reads: 9, writes: 11, decisions: 2, allocations: 148 });
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn another_members_flag() {
     let flags: Vec<_> = (0..ITEMS).map(|number| flag(number, time)).collect();
     let records = flags.chunks(250).map(|it| signer.sign(signer.earliest(time), it)).collect();
     let batch = Input::Records { from: feed(1, 1).member, records };
-    assert_work(batch, Work { reads: 8, writes: 10, decisions: 2, allocations: 105 });
+    assert_work(batch, Work { reads: 8, writes: 10, decisions: 2, allocations: 103 });
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn an_overdue_loan() {
     let batch = LoanBatch::new((0..ITEMS).map(report).collect(), Seed::new([1; 32]), Actor::node());
     assert_work(
         Input::Loans { ticket: 1, batch },
-        Work { reads: 10, writes: 12, decisions: 2, allocations: 234 },
+        Work { reads: 10, writes: 12, decisions: 2, allocations: 232 },
     );
 }
 
@@ -192,6 +192,6 @@ fn a_customer_with_two_identifiers() {
         CustomersChange::Add { customers, kind: RegistrationKind::Update, person: Actor::node() };
     assert_work(
         Input::Customers { ticket: 1, change },
-        Work { reads: 5, writes: 3, decisions: 0, allocations: 31 },
+        Work { reads: 5, writes: 3, decisions: 0, allocations: 30 },
     );
 }

@@ -2,6 +2,7 @@
 
 use interlock_record::SubjectTag;
 
+use super::changes::PendingChanges;
 use super::layers::{merged, merged_values};
 use super::rows::{Encoding, StatementRow, StoredRow};
 use super::{Changes, Column, Ledger, LedgerError, Row};
@@ -9,9 +10,9 @@ use super::{Changes, Column, Ledger, LedgerError, Row};
 /// What a step reads from and writes to: a ledger with the step's own changes on top.
 pub struct Draft<'a> {
     ledger: &'a dyn Ledger,
-    changes: Changes,
+    changes: PendingChanges,
     /// Rows that were read ahead, and keys that were found to have none.
-    prefetched: Changes,
+    prefetched: PendingChanges,
     pub(super) encoding: Encoding,
 }
 
@@ -21,15 +22,15 @@ impl<'a> Draft<'a> {
     pub fn new(ledger: &'a dyn Ledger) -> Self {
         Self {
             ledger,
-            changes: Changes::default(),
-            prefetched: Changes::default(),
+            changes: PendingChanges::default(),
+            prefetched: PendingChanges::default(),
             encoding: Encoding::Plain,
         }
     }
 
     /// The changes, to be committed.
     pub fn into_changes(self) -> Changes {
-        self.changes
+        self.changes.finish()
     }
 
     /// Writes a row.
@@ -112,6 +113,7 @@ impl<'a> Draft<'a> {
         keys: impl Iterator<Item = &'k [u8]>,
     ) -> Result<(), LedgerError> {
         let keys: Vec<&[u8]> = keys.filter(|key| self.in_memory(column, key).is_none()).collect();
+        self.prefetched.reserve(column, keys.len());
         for (key, value) in keys.iter().zip(self.ledger.get_many(column, &keys)?) {
             self.prefetched.set(column, key, value);
         }
@@ -125,9 +127,6 @@ impl<'a> Draft<'a> {
 }
 
 /// Reads a row of any ledger.
-///
-/// # Errors
-/// [`LedgerError`].
 ///
 /// # Errors
 /// [`LedgerError`].
@@ -158,11 +157,7 @@ impl Ledger for Draft<'_> {
         to: &[u8],
         most: usize,
     ) -> Result<Vec<Row>, LedgerError> {
-        merged(
-            |most| self.ledger.range(column, from, to, most),
-            &self.changes,
-            (column, from, to),
-            most,
-        )
+        let changed = self.changes.range(column, from, to);
+        merged(|most| self.ledger.range(column, from, to, most), changed.iter().copied(), most)
     }
 }

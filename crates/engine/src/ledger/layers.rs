@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::changes::Change;
 use super::{Changes, Column, Ledger, LedgerError, Row};
 
 /// A column, its first key, and the key after its last.
@@ -48,7 +49,8 @@ impl<L: Ledger> Layers<L> {
         let (column, from, to) = range;
         match steps.checked_sub(1) {
             Some(last) => {
-                merged(|most| self.range_after(last, range, most), &self.steps[last], range, most)
+                let changed = self.steps[last].range(column, from, to);
+                merged(|most| self.range_after(last, range, most), changed, most)
             }
             None => self.ledger.range(column, from, to, most),
         }
@@ -106,18 +108,17 @@ pub(super) fn merged_values<'a>(
 }
 
 /// A range with changes applied. `below` reads a number of its rows without them.
-pub(super) fn merged(
+pub(super) fn merged<'a>(
     below: impl FnOnce(usize) -> Result<Vec<Row>, LedgerError>,
-    changes: &Changes,
-    (column, from, to): KeyRange<'_>,
+    changes: impl Iterator<Item = Change<'a>> + Clone,
     most: usize,
 ) -> Result<Vec<Row>, LedgerError> {
-    let mut changed = changes.range(column, from, to).peekable();
+    let mut changed = changes.clone().peekable();
     if changed.peek().is_none() {
         return below(most);
     }
     // Each removed row may be among the first `most`, so read that many more.
-    let removed = changes.range(column, from, to).filter(|(_, value)| value.is_none()).count();
+    let removed = changes.filter(|(_, value)| value.is_none()).count();
     let mut below = below(most.saturating_add(removed))?.into_iter().peekable();
     let mut rows = Vec::new();
     while rows.len() < most {

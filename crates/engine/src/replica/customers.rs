@@ -8,7 +8,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use crate::ledger::rows::{
     ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
-use crate::ledger::{Column, Draft, Feature, Ledger as _, LedgerError, MetaKey, customer_key};
+use crate::ledger::{Column, Draft, Feature, LedgerError, MetaKey, customer_key};
 use crate::local::{
     ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, AuditEntry, Registration,
     RegistrationKind, RegistrationWarning, append_audit,
@@ -196,6 +196,7 @@ fn add(
         let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
         *(if is_same { &mut changed.unchanged } else { &mut changed.changed }) += 1;
         decisions.count_customer(known.epoch, false);
+        decisions.touched_customers.insert(reference.clone());
     } else {
         changed.added += 1;
     }
@@ -204,31 +205,10 @@ fn add(
     work.draft.put(key, &row);
     let member = MembershipRow { reference, group };
     for subject in before.union(&tags) {
-        if known.is_none() && add_unknown_tag(*subject, &member, decisions, work)? {
-            continue;
-        }
         let now = tags.contains(subject).then_some(&member);
         set_membership(*subject, (&member.reference, now), decisions, feeds, work)?;
     }
     Ok(())
-}
-
-/// Registers a new customer's tag if it has no rows, and returns whether it did. Such a tag has no measure to journal.
-fn add_unknown_tag(
-    tag: SubjectTag,
-    member: &MembershipRow,
-    decisions: &Decisions,
-    work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
-    for column in [Column::Local, Column::Decisions] {
-        if work.draft.get(column, &tag.0)?.is_some() {
-            return Ok(false);
-        }
-    }
-    let customers = vec![member.clone()];
-    let group_limit = decisions.settings.group_limit(&customers).map(|it| it.number().into());
-    work.draft.put(tag.0.to_vec(), &LocalRow { customers, group_limit, ..LocalRow::default() });
-    Ok(true)
 }
 
 fn remove(
@@ -269,14 +249,16 @@ fn set_membership(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let key = subject.0.to_vec();
-    let before = work.draft.row::<LocalRow>(&key)?;
+    let before = work.draft.row::<LocalRow>(&subject.0)?;
+    let decided = work.draft.row::<DecisionRow>(&subject.0)?;
     let mut local = before.clone().unwrap_or_default();
     let was = local.customers.iter().any(|known| known.reference == reference);
-    // The group limit of the person's other accounts can change too.
-    decisions
-        .touched_customers
-        .extend(local.customers.iter().chain(member).map(|it| it.reference.clone()));
+    // A tag without rows has no measure to journal.
+    if before.is_some() || decided.is_some() {
+        // The group limit of the person's other accounts can change too.
+        let touched = local.customers.iter().chain(member).map(|it| it.reference.clone());
+        decisions.touched_customers.extend(touched);
+    }
     if !was
         && local.has_acts()
         && let Some(customer) = work.draft.row::<CustomerRow>(&customer_key(reference))?
@@ -297,11 +279,11 @@ fn set_membership(
         return Ok(());
     }
     if local == LocalRow::default() {
-        work.draft.remove(Column::Local, key.clone());
+        work.draft.remove(Column::Local, subject.0.to_vec());
     } else {
-        work.draft.put(key.clone(), &local);
+        work.draft.put(subject.0.to_vec(), &local);
     }
-    let Some(old) = work.draft.row::<DecisionRow>(&key)? else { return Ok(()) };
+    let Some(old) = decided else { return Ok(()) };
     let applied = measure(old.applied);
     if member.is_some() {
         decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;

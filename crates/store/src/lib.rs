@@ -223,29 +223,22 @@ impl Store {
         self.db.write_opt(batch, &options).map_err(StoreError::Write)
     }
 
-    /// The values at `keys`, in their order, if all of them are in memory; `None` if the disk would
-    /// have to be read.
+    /// The value at `key`, if the answer is in memory; `None` if the disk would have to be read.
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    pub fn cached_many(
+    pub fn cached(
         &self,
         column: Column,
-        keys: &[&[u8]],
-    ) -> Result<Option<Vec<Option<Vec<u8>>>>, LedgerError> {
+        key: &[u8],
+    ) -> Result<Option<Option<Vec<u8>>>, LedgerError> {
         if self.preview.is_some() {
             return Ok(None);
         }
-        let column = self.handle(column);
-        let mut values = Vec::with_capacity(keys.len());
-        for key in keys {
-            match self.db.get_cf_opt(column, key, &FROM_MEMORY) {
-                Ok(value) => values.push(value),
-                Err(error) if error.kind() == ErrorKind::Incomplete => return Ok(None),
-                Err(error) => return Err(fault(error)),
-            }
+        match self.db.get_cf_opt(self.handle(column), key, &FROM_MEMORY) {
+            Err(error) if error.kind() == ErrorKind::Incomplete => Ok(None),
+            read => read.map(Some).map_err(fault),
         }
-        Ok(Some(values))
     }
 
     /// Visits every row of a column, ascending, as of the moment of the call, until `visit` returns

@@ -36,13 +36,16 @@ fn what_is_in_memory_is_told_without_the_disk_and_the_rest_is_not_guessed() {
     store.commit(&put(&store, Column::Timers, b"key")).unwrap();
     let keys: [&[u8]; 2] = [b"key", b"other"];
     let both = Some(vec![Some(Vec::new()), None]);
-    assert_eq!(store.cached_many(Column::Timers, &keys).unwrap(), both, "it was just written");
+    let cached = |store: &Store| -> Option<Vec<_>> {
+        keys.iter().map(|key| store.cached(Column::Timers, key).unwrap()).collect()
+    };
+    assert_eq!(cached(&store), both, "it was just written");
     store.compact().unwrap();
     drop(store);
     let store = Store::open(dir.path(), ID).unwrap();
-    assert_eq!(store.cached_many(Column::Timers, &keys).unwrap(), None, "it is on the disk only");
+    assert_eq!(cached(&store), None, "it is on the disk only");
     assert_eq!(Some(store.get_many(Column::Timers, &keys).unwrap()), both);
-    assert_eq!(store.cached_many(Column::Timers, &keys).unwrap(), both, "it was just read");
+    assert_eq!(cached(&store), both, "it was just read");
 }
 
 #[test]

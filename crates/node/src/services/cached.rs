@@ -44,7 +44,7 @@ pub(super) struct Cached<'a>(pub &'a Store);
 
 impl Ledger for Cached<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
-        let row = self.0.cached_many(column, &[key])?.and_then(|mut rows| rows.pop());
+        let row = self.0.cached(column, key)?;
         let is_small =
             |bytes: &Vec<u8>| column != Column::Evidence || bytes.len() <= MAX_INLINE_BYTES;
         row.filter(|row| row.as_ref().is_none_or(is_small)).ok_or_else(cache_miss)

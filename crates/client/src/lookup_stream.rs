@@ -14,7 +14,7 @@ use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, interval_at, timeout};
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::Streaming;
+use tokio_stream::{Stream, StreamExt as _};
 
 use crate::error::is_transient;
 use crate::rpc::MAX_ANSWER_BYTES;
@@ -132,15 +132,15 @@ async fn run(stream: &Weak<LookupStream>, channel: Channel) -> Duration {
 async fn receive(
     stream: &Weak<LookupStream>,
     requests: mpsc::Sender<v1::StreamLookupRequest>,
-    mut responses: Streaming<v1::StreamLookupResponse>,
+    mut responses: impl Stream<Item = tonic::Result<v1::StreamLookupResponse>> + Unpin,
 ) -> Option<()> {
     *stream.upgrade()?.state() = State::Open { requests, pending: HashMap::new(), last_id: 0 };
     let (mut periods, mut silent_ticks) = (interval_at(Instant::now() + PERIOD, PERIOD), 0);
     loop {
         tokio::select! {
             biased;
-            response = responses.message() => {
-                let v1::StreamLookupResponse { id, answer, .. } = response.ok()??;
+            response = responses.next() => {
+                let v1::StreamLookupResponse { id, answer, .. } = response?.ok()?;
                 silent_ticks = 0;
                 let caller = match &mut *stream.upgrade()?.state() {
                     State::Open { pending, .. } => pending.remove(&id),
@@ -159,6 +159,21 @@ async fn receive(
                     return None;
                 }
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_stream_is_closed_a_period_later_while_a_lookup_runs() {
+        for (running, periods) in [(0, 2), (1, 3)] {
+            let (stream, begun) = (Arc::new(LookupStream::new(Handle::current())), Instant::now());
+            stream.running.store(running, Ordering::Relaxed);
+            receive(&Arc::downgrade(&stream), mpsc::channel(1).0, tokio_stream::pending()).await;
+            assert_eq!(begun.elapsed(), periods * PERIOD);
         }
     }
 }

@@ -21,6 +21,7 @@ mod items;
 mod map;
 mod measures;
 mod node;
+mod pipeline;
 mod progress;
 mod questions;
 mod refused;

@@ -70,47 +70,6 @@ pub(crate) fn refused_cell(
     }
 }
 
-/// How many independent batches are sent at once, so that the importer, the API, the writer and the disk overlap.
-pub(crate) const MAX_IN_FLIGHT: usize = 8;
-
-/// A client for sending this many items. A batch may wait for the others in flight, so it gets their time too.
-pub(crate) fn for_batches(
-    node: &interlock_client::Client,
-    items: usize,
-) -> interlock_client::Client {
-    let in_flight = items.div_ceil(MAX_BATCH).clamp(1, MAX_IN_FLIGHT);
-    node.with_timeout(node.timeout().saturating_mul(in_flight.try_into().unwrap_or(1)))
-}
-
-/// Sends batches concurrently, and returns the results in their order. Batches that crowd each other out, at a
-/// busy node or under a token's rate limit, are sent again one by one.
-pub(crate) async fn send_together<
-    B: Copy,
-    T,
-    F: Future<Output = Result<T, interlock_client::Error>>,
->(
-    batches: &[B],
-    send: impl Fn(B) -> F,
-) -> Vec<Result<T, interlock_client::Error>> {
-    let mut calls = Vec::new();
-    for batch in batches {
-        calls.push(send(*batch));
-    }
-    let mut results = futures_util::future::join_all(calls).await;
-    for (result, batch) in results.iter_mut().zip(batches) {
-        if batches.len() > 1
-            && let Err(error) = result
-            && error.refusal().is_some_and(|it| it.retry_after.is_some())
-        {
-            *result = send(*batch).await;
-        }
-        if result.is_err() {
-            break;
-        }
-    }
-    results
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

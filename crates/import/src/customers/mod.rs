@@ -14,9 +14,8 @@ use serde::Serialize;
 pub(crate) use self::read::COLUMNS;
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items};
-use crate::node::{
-    MAX_BATCH, MAX_IN_FLIGHT, NO_PREVIEW, for_batches, if_supported, refused_cell, send_together,
-};
+use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
+use crate::pipeline::{MAX_IN_FLIGHT, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
@@ -143,8 +142,8 @@ impl CustomerList {
         };
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
-        let patient = &for_batches(node, customers.len());
-        'planning: for batches in batches.chunks(MAX_IN_FLIGHT) {
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), customers.len()));
+        for batches in batches.chunks(MAX_IN_FLIGHT) {
             let this = &plan;
             let previews = send_together(batches, |batch| async move {
                 let (add, remove) = (this.batch(batch), Vec::new());
@@ -152,11 +151,9 @@ impl CustomerList {
                     .call(&v1::PreviewCustomersRequest { add, remove, correction: is_correction })
                     .await
             });
-            for (preview, batch) in previews.await.into_iter().zip(batches) {
-                let Some(preview) = plan.note_measures(preview)? else {
-                    plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
-                    break 'planning;
-                };
+            let (previews, failure) = previews.await;
+            for (batch, preview) in previews {
+                let Some(preview) = plan.note_measures(Ok(preview))? else { continue };
                 for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
                     plan.set(*id, RowOutcome::Unchanged, "");
                 }
@@ -166,6 +163,13 @@ impl CustomerList {
                 }
                 plan.count(batch, answer);
                 meter.advance(batch.len());
+            }
+            if let Some(error) = failure {
+                plan.note_measures(Err(error))?;
+                // The node has no preview, so no batch is known to be independent.
+                plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
+                plan.ordered = vec![0..=ItemId::MAX];
+                break;
             }
         }
         customers.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) != RowOutcome::Refused);
@@ -205,25 +209,23 @@ impl Plan {
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
-        let patient = &for_batches(node, customers.len());
-        for batches in self.concurrent_groups(&batches) {
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), customers.len()));
+        for batches in concurrent_groups(&batches, &self.ordered) {
             let this = &*self;
             let answers = send_together(batches, |batch| async move {
                 this.input.send(patient, this.request(batch)).await
             });
-            let mut answers: Vec<_> = answers.await.into_iter().zip(batches).collect();
-            // Everything that was written is counted before an error ends the import.
-            answers.sort_by_key(|(answer, _)| answer.is_err());
-            for (answer, batch) in answers {
-                let answer = answer?;
+            let (answers, failure) = answers.await;
+            for (batch, answer) in answers {
                 if answer.added + answer.changed == 0 {
-                    for id in *batch {
+                    for id in batch {
                         self.set(*id, RowOutcome::Unchanged, "");
                     }
                 }
                 self.count(batch, answer);
                 meter.advance(batch.len());
             }
+            failure.map_or(Ok(()), Err)?;
         }
         if !self.withholds(removals.len()) {
             for request in removal_requests(&removals) {
@@ -240,16 +242,6 @@ impl Plan {
     /// [`Error::Node`].
     pub async fn find_pending(&self, node: &Client) -> Result<PendingImport, Error> {
         find_pending(node, || self.item_tree()).await
-    }
-
-    /// Groups the batches that may be applied in any order. Without a preview, none is known to be.
-    fn concurrent_groups<'a>(&self, batches: &'a [&'a [ItemId]]) -> Vec<&'a [&'a [ItemId]]> {
-        let is_independent = |batch: &[ItemId]| {
-            let next = self.ordered.get(self.ordered.partition_point(|it| *it.end() < batch[0]));
-            self.measures.is_some() && next.is_none_or(|it| batch.last() < Some(it.start()))
-        };
-        let runs = batches.chunk_by(|one, next| is_independent(one) && is_independent(next));
-        runs.flat_map(|run| run.chunks(MAX_IN_FLIGHT)).collect()
     }
 
     fn item_tree(&self) -> ItemTree {

@@ -37,6 +37,7 @@ impl Driver<'_> {
     }
 
     /// A look-up with attributes reads the store. One without may be answered from the filter of tags.
+    /// Bolt asks over a stream.
     async fn check_short_path(
         &self,
         lender: Lender,
@@ -44,7 +45,14 @@ impl Driver<'_> {
     ) -> tonic::Result<()> {
         let (mut platform, request) = (self.platform(lender), self.lookup_request(lender));
         let short = v1::LookupRequest { attributes: false, ..request.clone() };
-        let short = platform.lookup(short).await?.into_inner().applicants;
+        let short = if lender == Lender::Bolt {
+            let question = v1::StreamLookupRequest { id: 1, lookup: Some(short) };
+            let mut answers =
+                platform.stream_lookup(tokio_stream::once(question)).await?.into_inner();
+            answers.message().await?.and_then(|it| it.answer).unwrap_or_default().applicants
+        } else {
+            platform.lookup(short).await?.into_inner().applicants
+        };
         let without_attributes = |answers: &[v1::ApplicantDecision]| -> Vec<_> {
             answers
                 .iter()

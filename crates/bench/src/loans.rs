@@ -32,7 +32,7 @@ impl Loans {
         for (callers, per_call) in SHAPES {
             let channels = node.channels(callers).await?;
             let flags = node.flags(&channels, per_call);
-            let reports = channels.into_iter().map(|it| Reports::new(it, per_call));
+            let reports = channels.into_iter().map(|it| LoanReports::new(it, per_call));
             let reports = node.case(reports).deferring(NOTICE_DELAY);
             let [reports, flags] = schedule.compare([reports, flags]).await?;
             let flags = flags.rate("  floor: flags", "flags/s");
@@ -44,15 +44,15 @@ impl Loans {
 }
 
 /// A caller, and the number of loans in each of its calls.
-pub(crate) struct Reports(LoansClient<Channel>, u64);
+pub(crate) struct LoanReports(LoansClient<Channel>, u64);
 
-impl Reports {
+impl LoanReports {
     pub(crate) fn new(channel: Channel, per_call: u64) -> Self {
         Self(LoansClient::new(channel), per_call)
     }
 }
 
-impl Caller for Reports {
+impl Caller for LoanReports {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let loans = Borrower::fresh(self.1).map(|number| overdue(Borrower(number))).collect();
         let request = v1::ReportLoansRequest { loans, ..Default::default() };

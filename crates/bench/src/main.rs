@@ -100,7 +100,7 @@ enum Bench {
     /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
     Peers(peers::Peers),
     /// Look-ups, writes, ingest and an import beside an earlier release.
-    Release(release::Release),
+    Release(release::ReleaseComparison),
     /// The web console's pages, on a node with many borrowers and a long queue.
     Console(console::Console),
     /// Three nodes on PostgreSQL: takeover times, and throughput beside an embedded node.

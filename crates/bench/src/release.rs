@@ -16,7 +16,7 @@ use crate::harness::{Case, Measured, Schedule, Turn};
 use crate::load::{
     Applications, BATCH, BATCH_CALLERS, Flags, IN_FLIGHT, Questions, StreamedLookups, in_force,
 };
-use crate::loans::Reports;
+use crate::loans::LoanReports;
 use crate::own_node::{NOTICE_DELAY, Notice, OwnNode, Site, Tcp, found, process_id, set};
 use crate::peers::WRITERS;
 use crate::samples::Row;
@@ -26,7 +26,7 @@ const LOANS_PER_BORROWER: u64 = 6;
 
 /// This program beside another.
 #[derive(Debug, Args)]
-pub(crate) struct Release {
+pub(crate) struct ReleaseComparison {
     #[command(flatten)]
     site: Site,
     /// The other program.
@@ -54,7 +54,7 @@ enum Load {
     Import,
 }
 
-impl Release {
+impl ReleaseComparison {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut rows = Vec::new();
         for &load in if self.loads.is_empty() { Load::value_variants() } else { &self.loads } {
@@ -149,7 +149,7 @@ impl Load {
             }
             Self::Applications => node.case(each.map(Applications::new)),
             Self::Loans => {
-                node.case(each.map(|it| Reports::new(it, BATCH))).deferring(NOTICE_DELAY)
+                node.case(each.map(|it| LoanReports::new(it, BATCH))).deferring(NOTICE_DELAY)
             }
             Self::Ingest => {
                 let receiver = Processes::one(process_id(&node.peers()[0])?);

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use interlock_wire::counter::{Entry, LinkRow, LoanDefault, SubjectRow};
+use interlock_wire::counter::{Entry, LinkRow, SubjectRow};
+use interlock_wire::v1::ActivityKind;
 use prost::Message as _;
 
 use crate::store::Range;
@@ -25,7 +26,7 @@ pub(crate) enum List {
     Disputed = b'd',
     /// The subjects on which it has opened or received a dispute.
     Opened = b'o',
-    /// The subjects of its applications with a link, by each further document that they name.
+    /// The subjects with a link that it has an application on, by each further document that this names.
     Joined = b'j',
 }
 
@@ -67,6 +68,7 @@ pub(crate) fn short(pseudonym: &[u8]) -> u64 {
 
 pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<u8>> {
     let (mut rows, now) = (BTreeMap::new(), row.updated_at);
+    let has_link = row.entries.iter().any(Entry::is_link);
     for entry @ Entry { member, id, .. } in &row.entries {
         let mut keys = Vec::new();
         // Only a dispute names a link.
@@ -85,8 +87,10 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
             keys.push(List::Opened.key(member, &[subject]));
             keys.extend((!entry.is_link()).then(|| List::Opened.key(&dispute.member, &[subject])));
         }
-        let others = uses(entry, row).flat_map(|it| &it.documents).filter(|it| *it != subject);
-        keys.extend(others.map(|it| List::Joined.key(member, &[it, subject])));
+        if has_link && entry.kind() == ActivityKind::Applied && entry.is_true(now) {
+            let others = entry.documents.iter().filter(|it| *it != subject);
+            keys.extend(others.map(|it| List::Joined.key(member, &[it, subject])));
+        }
         rows.extend(keys.into_iter().map(|key| (key, subject.to_vec())));
         if let Some(link) = link_row(entry, row) {
             let key =
@@ -107,16 +111,6 @@ fn uses<'a>(link: &'a Entry, row: &'a SubjectRow) -> impl Iterator<Item = &'a En
     entries.iter().filter(move |it| counts(it) && link.applications.contains(&it.id))
 }
 
-/// Whether a default that is noted in a row is that person's.
-pub(crate) fn is_own_default(default: &LoanDefault, row: &SubjectRow) -> bool {
-    let joins = |it: &Entry| {
-        it.member == default.member
-            && it.is_true(row.updated_at)
-            && it.documents.iter().any(|document| default.via.contains(document))
-    };
-    default.via.is_empty() || row.entries.iter().any(joins)
-}
-
 /// `None` unless the entry is a link that counts.
 fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
     let times = || uses(link, row).map(|it| if link.is_added { link } else { it }.observed_at);
@@ -132,7 +126,7 @@ fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
         defaults: row
             .defaults
             .iter()
-            .filter(|it| it.at >= first && is_own_default(it, row))
+            .filter(|it| it.at >= first)
             .map(|it| it.member.clone())
             .collect(),
     })

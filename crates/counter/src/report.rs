@@ -230,8 +230,7 @@ impl Report {
                 ..dispute(it.dispute.as_ref()?, rows)
             })
         }));
-        let defaults = row.defaults.iter().filter(|it| index::is_own_default(it, row));
-        self.defaults.extend(defaults.map(|it| LoanDefault {
+        self.defaults.extend(row.defaults.iter().map(|it| LoanDefault {
             at: time(it.at),
             lender: lender(&it.member, rows),
             entry: hex(&it.id),

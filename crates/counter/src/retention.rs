@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::replica::activity_kept;
 use interlock_record::Span;
-use interlock_wire::counter::{Entry, LINK_LIFE, SubjectRow};
+use interlock_wire::counter::{Entry, LINK_LIFE, LoanDefault, SubjectRow};
 use interlock_wire::v1::{Outcome, WithdrawCause};
 
 /// How long after its deadline the dispute of an identifier is shown.
@@ -41,7 +41,7 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
         };
         !is_deleted(entry) && is_ahead(end)
     });
-    row.defaults.retain(|it| is_ahead(it.until));
+    row.defaults.retain(|it| is_persons(it, &row.entries, now) && is_ahead(it.until));
     row.disputes
         .retain(|it| it.dispute.as_ref().is_some_and(|it| is_ahead(it.deadline + RESULT_KEPT)));
     drop_surplus(&mut row.entries);
@@ -54,6 +54,16 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
     }
     row.updated_at = now;
     due_at
+}
+
+/// Whether a default is under one of its loan's documents, or an application at its lender still joins them.
+fn is_persons(default: &LoanDefault, entries: &[Entry], now: i64) -> bool {
+    let joins = |it: &Entry| {
+        it.member == default.member
+            && it.is_true(now)
+            && it.documents.iter().any(|document| default.via.contains(document))
+    };
+    default.via.is_empty() || entries.iter().any(joins)
 }
 
 /// A mistake stays only as the record of a dispute that it has lost, or has answered.

@@ -22,6 +22,8 @@ on_both_stores!(
     an_identifier_counts_from_the_check_that_first_names_it,
     a_default_follows_the_documents_that_its_lender_checked_together,
     the_default_of_a_loan_too_old_to_keep_does_not_count,
+    an_application_that_is_recorded_again_renews_its_links,
+    a_corrected_application_gets_a_link_of_its_own,
 );
 
 const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
@@ -292,13 +294,44 @@ async fn an_identifier_counts_from_the_check_that_first_names_it(backing: Backin
     assert_eq!((users(acme).await, windows(&check(acme, 0, &PHONE).await)[3]), (None, six));
 }
 
+async fn an_application_that_is_recorded_again_renews_its_links(backing: Backing) {
+    let rig = Rig::new(found(1), backing).stepped().run().await;
+    let (acme, applied_at) = (rig.node(0), timestamp(now().minus(Span::from_days(80))));
+    for who in 1..=3 {
+        let request = application(who, &format!("A-{who}"), &DEVICE);
+        let request = v1::CheckApplicationRequest { observed_at: Some(applied_at), ..request };
+        try_check(acme, request).await.expect("it is answered");
+        about(acme, who, &format!("activity close --case-ref A-{who} --cause OTHER"));
+        assert!(!check(acme, who, &DEVICE).await.known);
+    }
+    rig.wait_days(120);
+    for who in 1..=3 {
+        check(acme, who, &[]).await;
+    }
+    assert_eq!(users(acme).await, Some((3, 1, 0)));
+}
+
+async fn a_corrected_application_gets_a_link_of_its_own(backing: Backing) {
+    let rig = Rig::new(found(1), backing).run().await;
+    let acme = rig.node(0);
+    check(acme, 1, &DEVICE).await;
+    try_check(acme, application(1, "second", &DEVICE)).await.expect("it is answered");
+    about(acme, 1, "activity close --case-ref A-1 --cause ERROR");
+    check(acme, 1, &[]).await;
+    check(acme, 1, &DEVICE).await;
+    about(acme, 0, "activity dispute --shared --device tablet-7");
+    let mut cases: Vec<_> = open_disputes(acme).await.into_iter().map(|it| it.case_ref).collect();
+    cases.sort();
+    assert_eq!(cases, ["A-1", "second"]);
+}
+
 async fn a_default_follows_the_documents_that_its_lender_checked_together(backing: Backing) {
     let rig = Rig::new(found(2), backing).run().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     for who in 1..=3 {
         check(bolt, who, &DEVICE).await;
     }
-    check(acme, 1, &[DEVICE[0], (IdType::Passport, "DE:C01X00T47")]).await;
+    check(acme, 1, &[(IdType::Passport, "DE:C01X00T47")]).await;
     let report = |node: &Node, status: &str| {
         let (as_of, granted) = (now(), crate::importing::day(5));
         node.ask(&format!(
@@ -307,10 +340,10 @@ async fn a_default_follows_the_documents_that_its_lender_checked_together(backin
         .success();
     };
     report(bolt, WRITTEN_OFF);
-    assert_eq!(users(acme).await, Some((3, 2, 0)), "only acme has joined the documents");
+    assert_eq!(users(acme).await, Some((3, 1, 0)), "only acme has joined the documents");
     for (status, defaulted) in [(WRITTEN_OFF, 1), ("REPORTED_IN_ERROR", 0), (WRITTEN_OFF, 1)] {
         report(acme, status);
-        assert_eq!(users(acme).await, Some((3, 2, defaulted)), "{status}");
+        assert_eq!(users(acme).await, Some((3, 1, defaulted)), "{status}");
     }
     about(acme, 1, "activity close --case-ref A-1 --cause ERROR");
     assert_eq!(users(acme).await, Some((3, 1, 0)));

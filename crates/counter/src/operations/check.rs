@@ -24,7 +24,8 @@ impl Call {
         let subjects = pseudonyms(person);
         let same = entries(&subjects, rows)
             .filter(|(_, it)| it.member == self.member() && draft.ids.contains(&it.id));
-        let (subject, application, is_known) = self.record(draft, same.map(owned).collect(), rows);
+        let same: Vec<_> = same.map(owned).collect();
+        let (subject, application, is_known) = self.record(draft, &same, rows);
         // Without a document, nobody can tell whether two applicants are one person.
         if application.id_type().try_into().is_ok_and(IdType::is_document)
             && !check.shared.is_empty()
@@ -73,7 +74,11 @@ fn link(
     let Entry { id, member, observed_at, .. } = application;
     let is_added = named_at > *observed_at;
     let is_same = |it: &Entry| it.member == *member && identifier.pseudonyms.contains(&it.linked);
-    if entries.iter().any(|it| is_same(it) && it.applications.contains(id)) {
+    if let Some(link) = entries.iter_mut().find(|it| is_same(it) && it.applications.contains(id)) {
+        // An application that was closed and recorded again has a new date.
+        if *observed_at > link.observed_at {
+            (link.observed_at, link.is_added) = (*observed_at, false);
+        }
         return;
     }
     // A dispute covers only the applications before it.
@@ -85,9 +90,14 @@ fn link(
         return;
     }
     let linked = identifier.pseudonyms[0].clone();
-    let hash = Sha256::digest([member.as_bytes(), subject, id, &linked].concat());
+    let id_of = |hash: &[u8]| StatementId::of_counter(Sha256::digest(hash).into()).0.to_vec();
+    let mut link_id = id_of(&[member.as_bytes(), subject, id, &linked].concat());
+    // A link outlives the application that it is named after, which may be recorded again.
+    while entries.iter().any(|it| it.id == link_id) {
+        link_id = id_of(&link_id);
+    }
     entries.push(Entry {
-        id: StatementId::of_counter(hash.into()).0.to_vec(),
+        id: link_id,
         member: member.clone(),
         id_type: identifier.id_type,
         recorded_at: now,

@@ -79,7 +79,7 @@ impl Call {
                 };
                 self.record(
                     &Draft { documents, ..draft.clone() },
-                    self.find(&draft.ids, rows).map(owned).collect(),
+                    &self.find(&draft.ids, rows).map(owned).collect::<Vec<_>>(),
                     rows,
                 );
             }
@@ -93,7 +93,7 @@ impl Call {
     pub(super) fn record(
         &self,
         draft: &Draft,
-        same: Vec<(Pseudonym, Entry)>,
+        same: &[(Pseudonym, Entry)],
         rows: &mut Transaction,
     ) -> (Pseudonym, Entry, bool) {
         let known = same.iter().find(|(_, it)| it.stands_for(draft.id_type())).cloned();

@@ -278,10 +278,13 @@ async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
 
 async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Backing) {
     let (rig, feeds) = (Rig::new(found(1), backing).run().await, found(1).run(1).await);
-    let file = rig.consortium.path("book.csv");
-    let rows: Vec<_> = (0..3).map(|it| format!("L-{it},{},{}\n", person(it), day(5))).collect();
-    std::fs::write(&file, format!("loan,id_number,granted_at\n{}", rows.concat()))
-        .expect("it is writable");
+    let [file, overlapping] = [0..3, 2..4].map(|people| {
+        let file = rig.consortium.path(&format!("book-{}.csv", people.start));
+        let rows: Vec<_> = people.map(|it| format!("L-{it},{},{}\n", person(it), day(5))).collect();
+        std::fs::write(&file, format!("loan,id_number,granted_at\n{}", rows.concat()))
+            .expect("it is writable");
+        file
+    });
     for node in [&feeds.nodes[0], rig.node(0)] {
         let import = |options: &str| {
             node.ask(&format!("activity import {}{options}", word(&file))).success()
@@ -293,6 +296,14 @@ async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Bac
             repeats.push(import(""));
         }
         for (undone, left) in [(&repeats[1], 2), (&first, 0)] {
+            node.ask(&format!("imports undo {}", undone["import"])).success();
+            assert_eq!(import(" --dry-run")["known"], left, "{undone}");
+        }
+
+        // A repeat does not keep a row that another file had too, once both files are undone.
+        let (first, _) = (import(""), import(""));
+        let other = node.ask(&format!("activity import {}", word(&overlapping))).success();
+        for (undone, left) in [(first, 1), (other, 0)] {
             node.ask(&format!("imports undo {}", undone["import"])).success();
             assert_eq!(import(" --dry-run")["known"], left, "{undone}");
         }

@@ -27,12 +27,19 @@ pub(crate) struct ActivitySenders {
     pub is_kept: bool,
 }
 
+/// What a sender has done with a row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Claim {
+    Wrote,
+    Repeated,
+}
+
 /// Decides what the undo of one import removes.
 pub struct UndoScope<'a> {
     ledger: &'a dyn Ledger,
     pub(crate) import: &'a ImportRow,
     /// The results of [`Self::keeps`].
-    others: BTreeMap<u64, bool>,
+    others: BTreeMap<(u64, Claim), bool>,
 }
 
 impl<'a> UndoScope<'a> {
@@ -41,19 +48,20 @@ impl<'a> UndoScope<'a> {
         Self { ledger, import, others: BTreeMap::new() }
     }
 
-    /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them.
-    ///
-    /// # Errors
-    /// [`LedgerError`].
-    pub fn keeps(&mut self, sender: u64) -> Result<bool, LedgerError> {
-        let ImportRow { id, file, .. } = self.import;
-        Ok(match self.others.entry(sender) {
+    /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
+    /// so such a repeat is undone with the earlier import.
+    fn keeps(&mut self, sender: u64, claim: Claim) -> Result<bool, LedgerError> {
+        let (ImportRow { id, file, .. }, ledger) = (self.import, self.ledger);
+        Ok(match self.others.entry((sender, claim)) {
             Entry::Occupied(known) => *known.get(),
-            Entry::Vacant(new) => {
-                *new.insert(ImportRow::find(self.ledger, sender)?.is_none_or(|it| {
-                    it.can_undo() && (it.id < *id || it.file.items_digest != file.items_digest)
-                }))
-            }
+            Entry::Vacant(new) => *new.insert(match ImportRow::find(ledger, sender)? {
+                None => true,
+                Some(it) => {
+                    it.can_undo()
+                        && (it.id < *id || it.file.items_digest != file.items_digest)
+                        && (claim == Claim::Wrote || !it.repeats_an_undone_import(ledger)?)
+                }
+            }),
         })
     }
 
@@ -61,7 +69,12 @@ impl<'a> UndoScope<'a> {
     pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>, LedgerError> {
         let (mut removed, id) = (Vec::new(), self.import.id);
         for dated in row.history.iter().filter(|it| it.imports().any(|it| it == id)) {
-            if !dated.imports().try_fold(false, |kept, it| self.keeps(it).map(|it| it || kept))? {
+            let mut is_kept = false;
+            for (place, import) in dated.imports().enumerate() {
+                is_kept |=
+                    self.keeps(import, if place == 0 { Claim::Wrote } else { Claim::Repeated })?;
+            }
+            if !is_kept {
                 removed.push(dated.state.as_of);
             }
         }
@@ -76,7 +89,10 @@ impl<'a> UndoScope<'a> {
                 let sender = number_of_key(&key[prefix.len()..]).unwrap_or(NO_IMPORT);
                 claims.is_imported |= bitmap.is_empty();
                 claims.is_own |= sender == self.import.id;
-                claims.is_kept |= self.keeps(sender)?;
+                claims.is_kept |= self.keeps(
+                    sender,
+                    if bitmap.is_empty() { Claim::Wrote } else { Claim::Repeated },
+                )?;
             }
         }
         Ok(claims)

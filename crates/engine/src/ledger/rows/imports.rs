@@ -187,6 +187,17 @@ impl ImportRow {
         later.filter(|it| !it.as_ref().is_ok_and(differs)).collect()
     }
 
+    /// Whether an earlier import of exactly the same rows has been undone since this one began.
+    pub(crate) fn repeats_an_undone_import(
+        &self,
+        ledger: &dyn Ledger,
+    ) -> Result<bool, LedgerError> {
+        let earlier = Self::list(ledger, self.id.saturating_sub(1), usize::MAX)?;
+        Ok(earlier
+            .iter()
+            .any(|it| it.file.items_digest == self.file.items_digest && it.undo > Some(self.id)))
+    }
+
     /// Whether an undo can start.
     pub fn can_undo(&self) -> bool {
         self.file.kind() != ImportKind::Customers

@@ -1,6 +1,8 @@
 //! The node knows imports: their audit entry, their approval and their undo.
 
 use interlock_client::view::ErrorReason;
+use interlock_client::{Borrower, IdType, identifier};
+use interlock_node::system::clock::now;
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::{self, Measure};
@@ -10,6 +12,7 @@ use sha2::{Digest as _, Sha256};
 use super::methods::customer;
 use super::{ANN, BOB, Office, PENDING, STRICT};
 use crate::approvals::{pending, reason};
+use crate::importing::person;
 
 pub(super) const LIST: &str =
     "loan import list.csv --as-of DAY --applied-measure LOCK --why monthly";
@@ -123,7 +126,7 @@ async fn an_undo_of_activity_spares_an_import_that_ended_with_a_full_record() {
     let office = Office::open(STRICT).await;
     let book = |rows| {
         (0..rows)
-            .map(|it| format!("L-{it},{},{}", crate::importing::person(it), office.day))
+            .map(|it| format!("L-{it},{},{}", person(it), office.day))
             .collect::<Vec<_>>()
             .join("\n")
     };
@@ -199,7 +202,7 @@ async fn a_row_stays_until_every_import_that_sent_it_is_undone() {
         "loan import list.csv --as-of DAY --record-activity --why monthly",
     ];
     for case in 0..8 {
-        let row = |it| format!("L-{it},{},{},CURRENT\n", crate::importing::person(it), office.day);
+        let row = |it| format!("L-{it},{},{},CURRENT\n", person(it), office.day);
         let (shared, wrong) = (row(2 * case), row(2 * case + 1));
         let write = |rows: &str| {
             office.write("list.csv", &format!("loan,id_number,granted_at,status\n{rows}"));
@@ -223,6 +226,42 @@ async fn a_row_stays_until_every_import_that_sent_it_is_undone() {
                 "case {case}"
             );
         }
+    }
+}
+
+#[tokio::test]
+async fn the_repeat_of_an_undone_list_keeps_none_of_its_loans() {
+    let office = Office::open("").await;
+    let (backend, as_of) = (office.client("backend"), interlock_wire::timestamp(now()));
+    let report = |who: &usize| v1::LoanReport {
+        loan: format!("L-{who}"),
+        borrower: Some(Borrower::new([identifier(IdType::IdNumber, &person(*who))]).into()),
+        as_of: Some(as_of),
+        status: v1::LoanStatus::Current.into(),
+        ..Default::default()
+    };
+    let mut ids = Vec::new();
+    for people in [&[1, 2][..], &[1, 2], &[2]] {
+        let loans = people.iter().map(report).collect();
+        let batch = Batch::ReportLoans(v1::ReportLoansRequest { loans, ..Default::default() });
+        let file = v1::ImportFile {
+            kind: v1::ImportKind::Loans.into(),
+            digest: vec![0; 32],
+            items: people.len() as u64,
+            ..Default::default()
+        };
+        let items_root = ItemTree::new(batch.leaves()).root().to_vec();
+        let start = v1::StartImportRequest { file: Some(file), items_root };
+        let id = backend.call(&start).await.expect("it starts").id;
+        let send = v1::SendImportBatchRequest { id, proofs: Vec::new(), batch: Some(batch) };
+        backend.call(&send).await.expect("it is admitted");
+        backend.call(&v1::FinishImportRequest { id }).await.expect("it closes");
+        ids.push(id);
+    }
+    for (id, left) in [(ids[0], 1), (ids[2], 0)] {
+        office.done("wang", &format!("imports undo {id} --why wrong"));
+        let request = v1::GetLoansRequest { loans: vec!["L-1".into(), "L-2".into()] };
+        assert_eq!(backend.call(&request).await.expect("it answers").loans.len(), left);
     }
 }
 

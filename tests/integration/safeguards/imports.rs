@@ -235,7 +235,7 @@ async fn the_repeat_of_an_undone_list_keeps_none_of_its_loans() {
     let (backend, as_of) = (office.client("backend"), interlock_wire::timestamp(now()));
     let report = |who: &usize| v1::LoanReport {
         loan: format!("L-{who}"),
-        borrower: Some(Borrower::new([identifier(IdType::IdNumber, &person(*who))]).into()),
+        borrower: Some(Borrower::new([identifier(IdType::IdNumber, person(*who))]).into()),
         as_of: Some(as_of),
         status: v1::LoanStatus::Current.into(),
         ..Default::default()

@@ -343,3 +343,21 @@ async fn activity_from_before_the_switch_is_closed_but_not_added(backing: Backin
     rig.consortium.agreed().await;
     assert_eq!([counts(switched, 1).await, counts(public, 1).await], [(1, 0); 2]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_loan_that_a_batch_repeats_is_applied_once() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let report = v1::LoanReport {
+        loan: "L-1".to_owned(),
+        borrower: Some(borrower(1, &[])),
+        as_of: Some(timestamp(now())),
+        status: LoanStatus::Current.into(),
+        record_activity: true,
+        granted_at: Some(timestamp(now().minus(Span::from_days(5)))),
+        ..Default::default()
+    };
+    let request = v1::ReportLoansRequest { loans: vec![report; 2], ..Default::default() };
+    let outcomes = owner(rig.node(0)).call(&request).await.expect("it answers").outcomes;
+    let results: Vec<_> = outcomes.iter().map(v1::LoanOutcome::result).collect();
+    assert_eq!(results, [v1::LoanResult::Applied, v1::LoanResult::Unchanged]);
+}

@@ -111,6 +111,7 @@ impl Store {
         let mut options = manifest::always_rewritten(database_options());
         options.create_missing_column_families(true);
         options.set_max_total_wal_size(MAX_WAL_BYTES);
+        options.set_max_file_opening_threads(open_files::opening_threads(path));
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
         let (snapshots, filter) = Default::default();
         let mut store = Self { db: Arc::new(db), id: fresh_id, snapshots, filter, preview: None };

@@ -39,7 +39,7 @@ pub use backup::{BackupError, BackupMade, RestoreError, Restored, restore};
 pub use content_keys::ContentKeys;
 pub use error::StoreError;
 pub use loss::LastCommit;
-pub use measure::{ColumnSizes, measure_columns};
+pub use measure::{ColumnSizes, count_reads, measure_columns};
 pub use options::DEFAULT_CACHE_BYTES;
 pub use private::protect;
 pub use purge::Purged;

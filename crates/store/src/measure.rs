@@ -1,8 +1,9 @@
-//! The size of each column of a closed store, for benchmarks.
+//! The size of each column of a closed store, and counts of reads, for benchmarks and tests.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
 use rocksdb::{BottommostLevelCompaction, Cache, CompactOptions, DB, Env, Options};
 
 use crate::StoreError;
@@ -47,4 +48,14 @@ fn table_bytes(db: &DB) -> Result<BTreeMap<String, u64>, rocksdb::Error> {
         *bytes.entry(file.column_family_name).or_default() += file.size as u64;
     }
     Ok(bytes)
+}
+
+/// How many reads by key `work` makes on this thread. A batch counts once. A column
+/// without unflushed rows is not counted.
+pub fn count_reads(work: impl FnOnce()) -> u64 {
+    set_perf_stats(PerfStatsLevel::EnableCount);
+    let mut counts = PerfContext::default();
+    counts.reset();
+    work();
+    counts.metric(PerfMetric::GetFromMemtableCount)
 }

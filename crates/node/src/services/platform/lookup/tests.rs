@@ -3,9 +3,10 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
+use interlock_engine::ledger::{Column, Draft};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_record::Pepper;
-use interlock_store::{Store, TagFilterBuilder};
+use interlock_store::{Store, TagFilterBuilder, count_reads};
 use interlock_wire::v1::IdType::{Device, IdNumber, Phone};
 
 use super::*;
@@ -89,4 +90,25 @@ async fn a_lookup_that_finds_nothing_allocates_little() {
     let allocations =
         allocation_counter::measure(|| _ = answer(&node, request, &point)).count_total;
     assert!((1..=17).contains(&allocations), "{allocations}");
+}
+
+#[tokio::test]
+async fn a_lookup_reads_two_rows_or_none() {
+    let ((_directory, node), point) = (node(Mode::Real, 1), OnceLock::new());
+    let mut draft = Draft::new(&node.store);
+    // Reads are counted only in columns that have a row.
+    for column in Column::ALL {
+        draft.put_key(*column, vec![9; 32]);
+    }
+    draft.put_key(Column::Decisions, vec![7; 32]);
+    node.store.commit(&draft.into_changes()).expect("the store is writable");
+    let reads = |tag| {
+        let subjects = vec![v1::Subject { by: Some(v1::subject::By::Tag(vec![tag; 32])) }];
+        let request = v1::LookupRequest { subjects, ..Default::default() };
+        answer(&node, request.clone(), &point);
+        count_reads(|| _ = answer(&node, request, &point))
+    };
+    assert_eq!([7, 8].map(reads), [2, 2]);
+    build_filter(&node);
+    assert_eq!([7, 8].map(reads), [2, 0]);
 }

@@ -161,11 +161,10 @@ impl<C: Caller> Load<C> {
         for (_, node, _) in nodes {
             let channels = channels(&Endpoint::from_shared(node.url())?, self.callers).await?;
             let mut callers = channels.into_iter().map(self.caller).collect();
-            let mut flags = Flags::new(node.connect().await?, 1);
             let case = Case::new(async move |budget| {
                 let calls = drive(&mut callers, budget);
                 let mut turn = if self.flags_arrive {
-                    flags.during(calls, ARRIVING_FLAGS).await?.0
+                    Flags::during(node.url(), (1, ARRIVING_FLAGS), calls).await?.0
                 } else {
                     calls.await?
                 };

@@ -1,7 +1,6 @@
 //! Callers of a node's gRPC API. Each checks its answers, so that errors are never timed.
 
 use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
@@ -11,8 +10,10 @@ use interlock_torture::consortium::settled;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::{retry_delay, v1};
-use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep_until};
+use tokio::runtime::Builder;
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
@@ -20,6 +21,7 @@ use tonic::{Request, Response, Status, Streaming};
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
+use crate::api::connect;
 use crate::borrowers::{Applicants, Borrower, MEASURE, check_answer};
 use crate::callers::Caller;
 
@@ -237,28 +239,31 @@ impl Flags {
         Ok(())
     }
 
-    /// Raises flags at a steady rate until `work` ends. Returns its result and their number.
+    /// Raises flags at the node at `url` at a steady rate until `work` ends. Returns its result and their number.
+    ///
+    /// They have a thread and a connection of their own, so that `work` never waits for the client to encode them.
     pub(crate) async fn during<T>(
-        &mut self,
+        url: String,
+        (per_call, per_second): (u64, u32),
         work: impl Future<Output = anyhow::Result<T>>,
-        per_second: u32,
     ) -> anyhow::Result<(T, u64)> {
-        let (begun, is_over) = (Instant::now(), AtomicBool::new(false));
-        let work = async {
-            let result = work.await;
-            is_over.store(true, Ordering::Relaxed);
-            result
-        };
-        let raise = async {
-            let mut raised = 0;
-            while !is_over.load(Ordering::Relaxed) {
-                raised += self.call().await?;
-                let due = raised as f64 / f64::from(per_second);
-                sleep_until(begun + Duration::from_secs_f64(due)).await;
+        let (running, mut is_over) = oneshot::channel::<()>();
+        let raise = async move {
+            let mut flags = Self::new(connect(&url).await?, per_call);
+            let (begun, mut raised) = (Instant::now(), 0);
+            loop {
+                raised += flags.call().await?;
+                let due = begun + Duration::from_secs_f64(raised as f64 / f64::from(per_second));
+                if timeout_at(due, &mut is_over).await.is_ok() {
+                    return anyhow::Ok(raised);
+                }
             }
-            Ok(raised)
         };
-        tokio::try_join!(work, raise)
+        let runtime = Builder::new_current_thread().enable_all().build()?;
+        let raised = spawn_blocking(move || runtime.block_on(raise));
+        let result = work.await;
+        drop(running);
+        Ok((result?, raised.await??))
     }
 }
 

@@ -184,12 +184,12 @@ impl Run {
     }
 
     async fn busy(&self, flags_per_second: u32) -> anyhow::Result<Vec<Row>> {
-        let mut flags = Flags::new(connect(&self.node.url()).await?, ARRIVING_BATCH);
         let mut lookups = vec![Lookups::new(&self.plain, self.questions())];
         let (mut raised, mut took) = (0, Duration::ZERO);
         let busy = Case::new(async |budget| {
             let begun = Instant::now();
-            let (turn, count) = flags.during(drive(&mut lookups, budget), flags_per_second).await?;
+            let (rate, calls) = ((ARRIVING_BATCH, flags_per_second), drive(&mut lookups, budget));
+            let (turn, count) = Flags::during(self.node.url(), rate, calls).await?;
             raised += count;
             took += begun.elapsed();
             Ok(turn)

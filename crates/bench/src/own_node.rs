@@ -2,7 +2,7 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use clap::Args;
@@ -19,6 +19,7 @@ use crate::callers::{Caller, calling};
 use crate::cpu::Processes;
 use crate::harness::Case;
 use crate::load::{Flags, flag_borrowers, look_up_borrowers};
+use crate::start::first_answer;
 
 /// The notice delay of a node under load. It is near the least that a charter allows, because
 /// every turn with flags waits for it twice.
@@ -144,6 +145,16 @@ impl OwnNode {
         tokio::time::sleep(Duration::from_millis(500)).await;
         let process_id = process_id(node)?;
         Ok(Self { consortium, tcp, process_id })
+    }
+
+    /// Stops the node, and times a start until it answers a look-up. [`Self::process`] is outdated afterwards.
+    pub(crate) async fn restart(&self) -> anyhow::Result<Duration> {
+        let node = &self.consortium.nodes[0];
+        node.stop().await?;
+        let begun = Instant::now();
+        node.start()?;
+        first_answer(&node.url()).await?;
+        Ok(begun.elapsed())
     }
 
     pub(crate) fn peers(&self) -> &[Node] {

@@ -32,7 +32,7 @@ pub(crate) struct ReleaseComparison {
     /// The other program.
     #[arg(long, value_name = "FILE")]
     reference: PathBuf,
-    /// The number of flagged borrowers for look-ups, and of rows in each imported file.
+    /// The number of flagged borrowers for look-ups and starts, and of rows in each imported file.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u64).range(1..))]
     subjects: u64,
     /// Measure only this load; may be repeated.
@@ -52,6 +52,7 @@ enum Load {
     Loans,
     Ingest,
     Import,
+    Start,
 }
 
 impl ReleaseComparison {
@@ -96,6 +97,7 @@ impl Load {
             Self::Loans => ("loan reports in batches", ">= 2.5"),
             Self::Ingest => ("ingest with timers", ">= 2.5"),
             Self::Import => ("customers import", ">= 5"),
+            Self::Start => ("from start to first answer", "<= 1"),
         }
     }
 
@@ -103,6 +105,7 @@ impl Load {
         match self {
             // The sender limits the rate, so only the receiver's CPU time tells what ingest costs.
             Self::Ingest => measured.rate_by_cpu(name, "/CPU-s"),
+            Self::Start => measured.latency(name),
             _ => measured.rate(name, "/s"),
         }
     }
@@ -157,6 +160,10 @@ impl Load {
             }
             Self::Import => Case::new(async move |_| import(site, node, Borrower::fresh(subjects)))
                 .served_by(node.process()),
+            Self::Start => {
+                node.fill(subjects).await?;
+                Case::repeating(async || node.restart().await)
+            }
         })
     }
 }

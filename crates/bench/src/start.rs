@@ -8,6 +8,7 @@ use anyhow::{Context as _, ensure};
 use clap::Args;
 use interlock_node::Config;
 use interlock_store::Store;
+use interlock_test_support::wait::retry;
 use interlock_wire::v1;
 use interlock_wire::v1::platform_client::PlatformClient;
 
@@ -43,15 +44,8 @@ impl Start {
         let served = Case::repeating(async || {
             let begun = Instant::now();
             let node = start_node(&self.interlock, &self.config)?;
-            let decisions = loop {
-                match look_up(&address).await {
-                    Ok(decisions) => break decisions,
-                    Err(error) if begun.elapsed() > PATIENCE => return Err(error),
-                    Err(_) => tokio::time::sleep(POLL).await,
-                }
-            };
+            first_answer(&address).await?;
             let took = begun.elapsed();
-            ensure!(decisions == 1, "expected one decision, got {decisions}");
             memory = memory.max(resident_bytes(node.id())?);
             Ok(took)
         });
@@ -66,6 +60,13 @@ impl Start {
         let memory = Row::of("memory of the node then", memory as f64 / 1_048_576.0, "MiB");
         Ok(vec![served, floor, memory])
     }
+}
+
+/// Waits until a starting node answers a look-up.
+pub(crate) async fn first_answer(address: &str) -> anyhow::Result<()> {
+    let decisions = retry(PATIENCE, POLL, async || look_up(address).await).await?;
+    ensure!(decisions == 1, "expected one decision, got {decisions}");
+    Ok(())
 }
 
 async fn look_up(address: &str) -> anyhow::Result<usize> {

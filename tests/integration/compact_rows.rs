@@ -1,4 +1,4 @@
-//! Nodes with `compact_rows`, and the store's other settings.
+//! Nodes with `compact_rows` or `batched_rows`, and the store's other settings.
 
 use interlock_record::unhex;
 use interlock_wire::v1::{self, DecisionChange, Measure, Severity};
@@ -17,11 +17,20 @@ fn case_shown(node: &Node) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_packed_case_digest_survives_a_restore_and_not_an_erasure() {
+    restore_and_erase("compact_rows").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_case_number_in_batched_rows_survives_a_restore_and_not_an_erasure() {
+    restore_and_erase("batched_rows").await;
+}
+
+async fn restore_and_erase(setting: &str) {
     let mut consortium = Consortium::found(&["acme", "bolt"])
         .rewrite_charter(|text| {
             text.replace("max_clock_skew = ", "min_keep = \"1ms\"\nmax_clock_skew = ")
         })
-        .configure("seen_every = \"100ms\"\ncompact_rows = true\ncache_mib = 16\n")
+        .configure(&format!("seen_every = \"100ms\"\n{setting} = true\ncache_mib = 16\n"))
         .run(2)
         .await;
     let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two members") };

@@ -68,6 +68,8 @@ impl Cluster {
             peers: None,
             other_members,
             reads: [Reads::Linearizable, Reads::Linearizable, Reads::Local],
+            // The embedded node has none either, and older releases refuse the setting.
+            batched_rows: false,
             network: Network::Direct,
             dir: own_directory(&self.directory.join(name))?,
         })

@@ -204,7 +204,7 @@ impl Node {
         let store = Store::open(path, [1; 8])?;
         let start = SigningPrecondition::Forced { reason: "a bench".to_owned(), last_signed: None };
         let replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?;
-        Ok(Self { store, replica: replica.with_encoding(Encoding::Compact) })
+        Ok(Self { store, replica: replica.with_encoding(Encoding::Batched) })
     }
 
     /// A step and its commit, one after the other.

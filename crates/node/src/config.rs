@@ -51,6 +51,7 @@ pub use sso::{RoleName, SsoConfig};
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "independent settings of the file")]
 pub struct Config {
     /// The consortium's charter.
     pub charter: PathBuf,
@@ -84,6 +85,9 @@ pub struct Config {
     /// Whether new rows are written in a smaller encoding, which programs before 0.2 cannot read.
     #[serde(default)]
     pub compact_rows: bool,
+    /// Whether the items of a batch also share rows, which programs before 0.3 cannot read.
+    #[serde(default)]
+    pub batched_rows: bool,
     /// How often it publishes which heads it has seen. Default: 60s.
     pub seen_every: Option<Span>,
     /// How often it looks for what is past its retention. Default: 1h.
@@ -256,7 +260,11 @@ impl Config {
 
     /// How the node writes rows.
     pub const fn encoding(&self) -> Encoding {
-        if self.compact_rows { Encoding::Compact } else { Encoding::Plain }
+        match (self.batched_rows, self.compact_rows) {
+            (true, _) => Encoding::Batched,
+            (false, true) => Encoding::Compact,
+            (false, false) => Encoding::Plain,
+        }
     }
 
     /// Opens the store, or creates it.

@@ -81,6 +81,16 @@ impl Node {
         Ok(sibling)
     }
 
+    /// Adds `batched_rows` to its configuration, which no release before 0.3 accepts.
+    ///
+    /// # Errors
+    /// When the file cannot be rewritten.
+    pub fn use_batched_rows(&self) -> std::io::Result<()> {
+        let config = self.home.join("node.toml");
+        let text = std::fs::read_to_string(&config)?;
+        std::fs::write(config, format!("batched_rows = true\n{text}"))
+    }
+
     /// Starts its process; its log goes to `node.log`.
     ///
     /// # Errors

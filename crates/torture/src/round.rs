@@ -17,6 +17,7 @@ use crate::faults::{Fault, Injector, counted, signs};
 use crate::figures::{Figure, Figures};
 use crate::follow::{Entry, FollowedDecisions, FollowedJournal, Follower, JournalEnd};
 use crate::history::{History, Outcome};
+use crate::node::Node;
 use crate::upgrade::Upgrade;
 
 /// How many nodes there are.
@@ -85,6 +86,10 @@ pub async fn run(round: &Round) -> anyhow::Result<(Figures, Vec<String>)> {
     };
     let workspace = Workspace { program: program.clone(), dir: round.dir.clone(), policy };
     let consortium = Arc::new(Consortium::found(&workspace, NODES, &round.faults)?);
+    if round.upgrade_from.is_none() {
+        // One node keeps the rows of an upgraded store.
+        consortium.nodes[1..].iter().try_for_each(Node::use_batched_rows)?;
+    }
     let history = Arc::new(History::default());
     let mut figures = Figures::default();
     let ended = run_with(round, &consortium, &history, &mut figures).await;

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
+use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::{BatchLimits, ReplicaConfig, SigningPrecondition};
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, Pepper, SigningKey, Time, hex};
 
@@ -70,6 +71,8 @@ pub struct Consortium {
     pub charter: Arc<Charter>,
     /// The limits of all its nodes.
     pub limits: BatchLimits,
+    /// How the nodes of a network write rows.
+    pub encoding: Encoding,
     keys: BTreeMap<FeedId, SigningKey>,
 }
 
@@ -109,7 +112,12 @@ impl Consortium {
         }
         text.push_str(shape.policy);
         let charter = Charter::parse("made-up", &text).expect("a shape that a charter allows");
-        Self { charter: Arc::new(charter), limits: BatchLimits::DEFAULT, keys }
+        Self {
+            charter: Arc::new(charter),
+            limits: BatchLimits::DEFAULT,
+            encoding: Encoding::Plain,
+            keys,
+        }
     }
 
     /// The key of a feed: of one that the first charter names, or of one that a later version gives

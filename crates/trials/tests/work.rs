@@ -98,7 +98,7 @@ fn assert_work(batch: Input, expected: Work) {
     let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
     let replica =
         Replica::open(&ledger, consortium().opening(feed(0, 1), forced)).expect("it opens");
-    let mut replica = replica.with_encoding(Encoding::Compact).without_clock_check();
+    let mut replica = replica.with_encoding(Encoding::Batched).without_clock_check();
     let mut next = Some((start(), batch));
     // Otherwise retention would sweep the new rows.
     for _ in 0..3 {
@@ -133,11 +133,11 @@ fn a_flag() {
     let draft = |number| SaltedDraft {
         borrower: borrower(number),
         seed: Some(Seed::new([1; 32])),
-        ..SaltedDraft::new([2; 16], flag(number, OBSERVED_WHEN_SIGNED))
+        ..SaltedDraft::new((number as u128).to_be_bytes(), flag(number, OBSERVED_WHEN_SIGNED))
     };
     let batch =
         Input::Publish { ticket: 1, statements: (0..ITEMS).map(draft).collect(), request: None };
-    assert_work(batch, Work { reads: 9, writes: 11, decisions: 2, allocations: 148 });
+    assert_work(batch, Work { reads: 8, writes: 5, decisions: 2, allocations: 119 });
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn another_members_flag() {
     let flags: Vec<_> = (0..ITEMS).map(|number| flag(number, time)).collect();
     let records = flags.chunks(250).map(|it| signer.sign(signer.earliest(time), it)).collect();
     let batch = Input::Records { from: feed(1, 1).member, records };
-    assert_work(batch, Work { reads: 8, writes: 10, decisions: 2, allocations: 103 });
+    assert_work(batch, Work { reads: 7, writes: 5, decisions: 2, allocations: 92 });
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn an_overdue_loan() {
     let batch = LoanBatch::new((0..ITEMS).map(report).collect(), Seed::new([1; 32]), Actor::node());
     assert_work(
         Input::Loans { ticket: 1, batch },
-        Work { reads: 10, writes: 12, decisions: 2, allocations: 232 },
+        Work { reads: 9, writes: 6, decisions: 2, allocations: 202 },
     );
 }
 

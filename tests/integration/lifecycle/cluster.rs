@@ -264,9 +264,15 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
-            // Two lenders write compact rows, and one plain ones.
-            let is_compact = !self.target.is_released && *lender as usize != 2;
-            let rows = if is_compact { "compact_rows = true\n" } else { "" };
+            // Each of the three encodings is written by one lender.
+            let program = self.target.program.file_name().unwrap_or_default().to_string_lossy();
+            let is_release = program.starts_with("interlock-");
+            let rows = match *lender as usize {
+                _ if self.target.is_released => "",
+                0 if !is_release => "batched_rows = true\n",
+                2 => "",
+                _ => "compact_rows = true\n",
+            };
             let retention = if self.trimming == Some(*lender) {
                 format!(
                     "retention = {{ journal = '{JOURNAL_RETENTION}s', idempotency_keys = '{KEY_RETENTION}s' }}\n"
@@ -275,9 +281,7 @@ impl<'a> Cluster<'a> {
                 String::new()
             };
             // No release knows this setting.
-            let program = self.target.program.file_name().unwrap_or_default().to_string_lossy();
-            let strict =
-                if program.starts_with("interlock-") { "" } else { "api.strict_input = true\n" };
+            let strict = if is_release { "" } else { "api.strict_input = true\n" };
             let four_eyes = if self.strict == Some(*lender) {
                 "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
             } else if self.clerks.contains_key(lender) {

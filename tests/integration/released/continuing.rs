@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use interlock_engine::ledger::{Column, Ledger as _, MetaKey};
+use interlock_engine::ledger::{Column, Feature, Ledger as _, MetaKey};
 use interlock_record::{Span, SubjectTag, Time};
 use interlock_store::Store;
 use serde_json::{Value, json};
@@ -119,6 +119,18 @@ async fn so_it_does_after_a_restore_of_its_backup() {
     let released = Released::unpack(&EXTENDED_2D1D4D7F);
     released.restore_coil();
     go_on(&released).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn work_goes_on_after_batched_rows_are_turned_on() {
+    let released = Released::unpack(&EXTENDED_2D1D4D7F);
+    for member in MEMBERS {
+        let config = released.path(member).join("node.toml");
+        let text = std::fs::read_to_string(&config).expect("the fixture has it");
+        std::fs::write(config, format!("batched_rows = true\n{text}")).expect("it is writable");
+    }
+    go_on(&released).await;
+    assert!(Feature::BatchedRows.is_in(store_format(&released.path("coil/data"))));
 }
 
 async fn go_on(released: &Released<'_>) {

@@ -9,7 +9,7 @@ use super::mixed_consortium::{MixedConsortium, raise, subject};
 use super::releases::{Release, test_each_release};
 use crate::doctoring::doctor;
 use crate::eventually;
-use crate::node::program;
+use crate::node::{program, program_at};
 use crate::process::reserve_address;
 use crate::undialable::hide;
 
@@ -57,6 +57,7 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
         &["issuers"],
     ];
     let before = kept.map(|query| acme.run(query));
+    acme.node.edit("node.toml", "charter = ", "batched_rows = true\ncharter = ");
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
     let [acme, bolt, _, dune] = &consortium.nodes;
@@ -75,6 +76,17 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
     // A backend that was built for the released program still understands the upgraded node.
     let check = ["check", "--tag", &after];
     assert_eq!(acme.run_with(&released, &check)["decisions"][0]["apply"], "LOCK");
+
+    // The released program must not misread batched rows.
+    let acme = &mut consortium.nodes[0].node;
+    acme.terminate().await;
+    acme.edit("node.toml", "batched_rows = true\n", "");
+    let ended = program_at(&released)
+        .args(["node", "run", "--config"])
+        .arg(acme.path("node.toml"))
+        .output();
+    let stderr = String::from_utf8(ended.expect("the program starts").stderr).expect("text");
+    assert!(stderr.contains("use a newer one"), "{stderr}");
 }
 
 async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) {

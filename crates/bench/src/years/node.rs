@@ -173,7 +173,7 @@ fn start(
         RetentionSettings { journal: Some(RETENTION), idempotency_keys: Some(RETENTION) };
     let mut replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?
         .with_settings(&store, LocalSettings { retention, ..LocalSettings::default() })?
-        .with_encoding(Encoding::Compact)
+        .with_encoding(Encoding::Batched)
         .without_clock_check();
     replica.set_seed(Seed::new([1; 32]));
     Ok((store, keys, replica))

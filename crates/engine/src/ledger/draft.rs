@@ -54,7 +54,7 @@ impl<'a> Draft<'a> {
     fn encode<R: StoredRow>(&self, row: &R) -> Vec<u8> {
         match self.encoding {
             Encoding::Plain => row.encode(),
-            Encoding::Compact => row.encode_compact(),
+            Encoding::Compact | Encoding::Batched => row.encode_compact(),
         }
     }
 

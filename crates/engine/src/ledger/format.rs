@@ -17,7 +17,8 @@ pub const NEWEST_FORMAT: u32 = BASE_FORMAT
     + Feature::Replicated as u32
     + Feature::TrimmedJournal as u32
     + Feature::CompactRows as u32
-    + Feature::Counter as u32;
+    + Feature::Counter as u32
+    + Feature::BatchedRows as u32;
 
 // Every version up to the newest is opened, so an unused bit below it could never be given to a feature.
 const _: () = assert!((NEWEST_FORMAT - BASE_FORMAT + 1).is_power_of_two());
@@ -46,6 +47,8 @@ pub enum Feature {
     CompactRows = 256,
     /// This member uses a counter. An older program would publish its customers.
     Counter = 512,
+    /// Rows may be in [`Encoding::Batched`]. The member opts in to this.
+    BatchedRows = 1024,
 }
 
 impl Feature {
@@ -95,7 +98,16 @@ impl Draft<'_> {
         match encoding {
             Encoding::Plain => Ok(()),
             Encoding::Compact => self.add_feature(Feature::CompactRows),
+            Encoding::Batched => {
+                self.add_feature(Feature::CompactRows)?;
+                self.add_feature(Feature::BatchedRows)
+            }
         }
+    }
+
+    /// Whether the items of a batch may share rows.
+    pub(crate) fn is_batched(&self) -> bool {
+        self.encoding == Encoding::Batched
     }
 
     /// Notes that the ledger no longer has a feature.

@@ -368,7 +368,7 @@ fn position_bytes(position: Position) -> Vec<u8> {
 }
 
 /// A time with its sign bit flipped, so that earlier times sort first.
-fn ordered(time: Time) -> [u8; 8] {
+pub(super) fn ordered(time: Time) -> [u8; 8] {
     (time.micros().cast_unsigned() ^ (1 << 63)).to_be_bytes()
 }
 
@@ -385,11 +385,9 @@ pub fn timers_through(now: Time) -> Vec<u8> {
     [timer_key(now, SubjectTag([0xff; 32])), vec![0]].concat()
 }
 
-/// Time and subject of such a key.
+/// Time and subject of a key from [`timer_key`].
 pub fn timer_of_key(key: &[u8]) -> Option<(Time, SubjectTag)> {
-    let (due, subject) = key.split_at_checked(8)?;
-    let bits = u64::from_be_bytes(due.try_into().ok()?) ^ (1 << 63);
-    Some((Time::from_micros(bits.cast_signed())?, SubjectTag::from_slice(subject)?))
+    Some((super::timer_due(key)?, SubjectTag::from_slice(&key[size_of::<i64>()..])?))
 }
 
 /// An open dispute. Disputes that this node's member must answer sort first, then the earliest

@@ -11,6 +11,7 @@ mod layers;
 mod memory;
 mod origin;
 pub mod rows;
+mod timers;
 
 pub use changes::Changes;
 pub use decisions::decision_of;
@@ -32,6 +33,8 @@ pub(crate) use keys::{place_of_retained, retained_key, retained_prefix};
 pub use layers::Layers;
 pub use memory::MemoryLedger;
 pub use origin::Origin;
+pub(crate) use timers::MAX_BATCHED_TIMERS;
+pub use timers::{timer_due, timer_subjects};
 
 /// A column of the ledger. Each has its own kind of key and row, see `keys` and [`rows`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

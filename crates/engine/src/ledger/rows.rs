@@ -54,7 +54,7 @@ pub use upkeep::{
 use super::{Column, LedgerError};
 use compact::Writer;
 
-/// How rows are written. Both encodings are always read, and a ledger may mix them.
+/// How rows are written. All encodings are always read, and a ledger may mix them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Encoding {
     /// As every release reads them.
@@ -62,6 +62,9 @@ pub enum Encoding {
     Plain,
     /// Smaller, and only for ledgers with [`Feature::CompactRows`](super::Feature::CompactRows).
     Compact,
+    /// As `Compact`, and the journal entries, timers and case numbers of a batch share rows. Only for ledgers
+    /// with [`Feature::BatchedRows`](super::Feature::BatchedRows).
+    Batched,
 }
 
 /// The first byte of a compact row that would otherwise be protobuf, where it is no valid tag.

@@ -16,7 +16,9 @@ use crate::ledger::rows::{
 use crate::ledger::{
     Column, Ledger, LedgerError, MetaKey, charter_key, feed_of_key, index_key, number_key, row,
 };
-use crate::replica::{ForkPoints, JournalEntry, JournalEvent, frontier_digest, journal_floor};
+use crate::replica::{
+    ForkPoints, JournalEntry, JournalEvent, frontier_digest, journal_floor, journal_row,
+};
 
 /// How many journal entries are read at once.
 const MAX_ENTRIES_AT_ONCE: usize = 1_024;
@@ -62,7 +64,7 @@ fn at_entry(
     subject: SubjectTag,
     entry: u64,
 ) -> Result<Snapshot, ExportError> {
-    let row: Option<JournalRow> = row(ledger, &number_key(entry))?;
+    let row = journal_row(ledger, entry)?;
     check_retained(ledger, entry)?;
     let row = row
         .filter(|row| row.subject == subject.0 && row.is_whole())

@@ -85,7 +85,7 @@ pub use interface::{
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
-    LocalEvent, LogPlace, journal_floor, read_journal, read_retained_journal,
+    LocalEvent, LogPlace, journal_floor, journal_row, read_journal, read_retained_journal,
 };
 pub use known::{EvidenceReader, is_case, is_history_of};
 pub use loans::{CountedLoan, StoredLoan};
@@ -95,7 +95,7 @@ pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, DisputeRole,
     MAX_SIMULATED_FLAGS, OwnActivity, SigningPrecondition, WriteWarning, activities_of_case,
-    case_number, notice_ref, numbered_activities, own_case_number,
+    case_number, may_have_number, notice_ref, numbered_activities, own_case_number,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;

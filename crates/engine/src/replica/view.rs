@@ -9,7 +9,7 @@ use interlock_record::{
 
 use crate::charter::{Charters, UnreadableCharter};
 use crate::ledger::rows::CountersRow;
-use crate::ledger::{Column, Ledger, LedgerError, timer_key, timer_of_key};
+use crate::ledger::{Column, Ledger, LedgerError, timer_due, timer_key};
 use crate::replica::Replica;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{ClockSample, ClockStatus};
@@ -248,7 +248,7 @@ impl Replica {
     pub fn next_due(&self, ledger: &dyn Ledger) -> Result<Option<Time>, LedgerError> {
         let from = timer_key(self.decisions.fired_through, SubjectTag([0; 32]));
         let first = ledger.range_from(Column::Timers, &from, 1)?;
-        Ok(first.first().and_then(|(key, _)| timer_of_key(key)).map(|(due, _)| due))
+        Ok(first.first().and_then(|(key, _)| timer_due(key)))
     }
 
     /// Whether further ticks may remove old journal entries, idempotency keys or other expired rows.

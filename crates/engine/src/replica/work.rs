@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Dispute, MemberId, Position, SALT_BYTES, StatementId, SubjectTag, Time};
 
-use crate::ledger::rows::{CountersRow, ImportRow, PositionedStatement, StatementRow};
+use crate::ledger::rows::{CountersRow, ImportRow, PositionedStatement, StatementRow, WrongfulRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
 use crate::replica::interface::{BatchLimits, Destruction, Effect, SignedHead};
@@ -31,6 +31,10 @@ pub(crate) struct Work<'a> {
     pub destruction: Destruction,
     /// Events that are not in the journal yet.
     pub events: Vec<JournalEvent>,
+    /// The wrongful measures to store with some of those events, by entry number.
+    pub wrongful: BTreeMap<u64, Vec<WrongfulRow>>,
+    /// Timers that are not in the ledger yet.
+    pub timers: Vec<(Time, SubjectTag)>,
     /// Subjects to evaluate in this step.
     pub touched: BTreeSet<SubjectTag>,
     /// Subjects with much evidence to which these statements were added. Unless something else has
@@ -85,6 +89,8 @@ impl<'a> Work<'a> {
             effects: Vec::new(),
             destruction: Destruction::default(),
             events: Vec::new(),
+            wrongful: BTreeMap::new(),
+            timers: Vec::new(),
             touched: BTreeSet::new(),
             grown: BTreeMap::new(),
             voids_changed: false,
@@ -125,7 +131,14 @@ impl<'a> Work<'a> {
     /// Numbers the events gathered so far, and writes them into the journal.
     pub(crate) fn write_events(&mut self) {
         let simulated = self.mode == Mode::Simulated;
-        let last = &mut self.counters.journal;
-        journal::append(&mut self.draft, self.events.drain(..), last, (self.now, simulated));
+        let (events, last) = (self.events.drain(..), &mut self.counters.journal);
+        journal::append(&mut self.draft, (events, &mut self.wrongful), last, (self.now, simulated));
+    }
+
+    /// Writes the journal entries and timers of the subjects that were just decided, which may share rows.
+    pub(crate) fn write_decided(&mut self) {
+        self.write_events();
+        let (timers, now) = (std::mem::take(&mut self.timers), self.horizon());
+        self.draft.put_timers(timers, now);
     }
 }

@@ -22,7 +22,7 @@ use interlock_wire::sibling::Step;
 use interlock_wire::v1;
 use prost::Message as _;
 
-use super::history::{entry_time, latest_loans, stored_time, tails};
+use super::history::{entry_time, journal_entries, latest_loans, stored_time, tails};
 use super::local_copy::with_stored;
 use super::step::{group, ungroup};
 use crate::runtime::startup::Node;
@@ -119,12 +119,13 @@ pub(super) fn keep(
     }
 }
 
-/// Of the journal and the loans only the times are noted, since their rows may have to be removed later.
+/// Of the journal and the loans only times and counts are noted, since their rows may have to be removed later.
 fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
     let [mut journal, audit] = tails(store)?;
     for (_, value) in &mut journal {
-        let recorded_at = <JournalRow as StoredRow>::decode(value)?.recorded_at;
-        *value = StoredRow::encode(&JournalRow { recorded_at, ..JournalRow::default() });
+        let JournalRow { recorded_at, kind, count, .. } = StoredRow::decode(value)?;
+        *value =
+            StoredRow::encode(&JournalRow { recorded_at, kind, count, ..JournalRow::default() });
     }
     let loan = |(time, key): (Time, _)| {
         (key, StoredRow::encode(&LoanRow { reported_at: time.micros(), ..LoanRow::default() }))
@@ -175,7 +176,9 @@ impl Discarded {
                 shared.push(time);
             } else if !is_obsolete {
                 (first, this.until) = (first.min(time), this.until.max(Some(time)));
-                this.journal_entries += u64::from(column == Column::Journal);
+                if column == Column::Journal {
+                    this.journal_entries += journal_entries(value);
+                }
                 this.loans += u64::from(column == Column::Retention);
                 this.customers |= column == Column::Meta;
                 this.audit.extend((column == Column::Audit).then(|| audit_entry(key, value)));

@@ -157,6 +157,11 @@ pub(super) fn entry_time(column: Column, key: &[u8], value: &[u8]) -> Option<Tim
     })
 }
 
+/// How many entries a row of the journal covers.
+pub(super) fn journal_entries(value: &[u8]) -> u64 {
+    <JournalRow as StoredRow>::decode(value).map_or(1, |row| row.entries())
+}
+
 /// The time of the store's entry at `key`.
 pub(super) fn stored_time(
     store: &Store,
@@ -199,8 +204,8 @@ pub(super) fn latest_loans(store: &Store) -> anyhow::Result<BTreeSet<(Time, Vec<
 pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::Result<String> {
     let [journal, audit] = tails(store)?;
     let is_later = |time: Option<Time>| time > parting.time();
-    let entries =
-        journal.iter().filter(|(key, it)| is_later(entry_time(Column::Journal, key, it))).count();
+    let later = journal.iter().filter(|(key, it)| is_later(entry_time(Column::Journal, key, it)));
+    let entries: u64 = later.map(|(_, value)| journal_entries(value)).sum();
     let loans = latest_loans(store)?.iter().filter(|(time, _)| is_later(Some(*time))).count();
     let changes = store.prefix(Column::Meta, CUSTOMER_CHANGES)?;
     let customers = changes.iter().any(|(key, it)| is_later(entry_time(Column::Meta, key, it)));
@@ -210,7 +215,7 @@ pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::R
             *acts.entry(row.act).or_default() += 1;
         }
     }
-    let is_cut = [entries, loans, acts.values().sum()].contains(&MAX_TAIL);
+    let is_cut = entries >= MAX_TAIL as u64 || [loans, acts.values().sum()].contains(&MAX_TAIL);
     let acts: Vec<_> = acts.iter().map(|(act, count)| format!("{count} {act}")).collect();
     Ok(format!(
         "{}, node {node} holds {}{entries} journal {}{}{} and {}",

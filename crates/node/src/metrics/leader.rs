@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::{Column, Ledger as _, timer_key, timers_through};
+use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
 
@@ -67,7 +67,8 @@ impl LeaderScrape {
         let (timers_due, backlog) = run_blocking(move || {
             let due =
                 read.store.range(Column::Timers, &next, &timers_through(at), MAX_DUE_COUNTED)?;
-            anyhow::Ok((due.len(), ReviewBacklog::read(&read, at)?))
+            let due = due.iter().flat_map(|(key, value)| timer_subjects(key, value));
+            anyhow::Ok((due.take(MAX_DUE_COUNTED).count(), ReviewBacklog::read(&read, at)?))
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);

@@ -4,10 +4,9 @@ use std::iter::once;
 use std::pin::Pin;
 
 use interlock_engine::charter::Charter;
-use interlock_engine::ledger::rows::JournalRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::proof::{DecisionSelector, Difference, ExportError, export, verify};
-use interlock_engine::replica::statement_names_lender;
+use interlock_engine::replica::{journal_row, statement_names_lender};
 use interlock_record::SubjectTag;
 use interlock_wire::v1::proof_server::Proof;
 use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
@@ -18,8 +17,8 @@ use tonic::{Request as Call, Response, Status};
 use super::borrower::{Borrower, Names, Timing, Usage};
 use super::write::{AuditEntry, Disclosure};
 use super::{
-    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
-    read_store_in, turn,
+    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, read_store_in,
+    turn,
 };
 use crate::access::Caller;
 use crate::storage::audit::{ReplayError, replay_store};
@@ -146,8 +145,7 @@ impl ProofService {
         event: u64,
     ) -> Result<(SubjectTag, i32), LedgerError> {
         let profile = self.profile(borrower)?;
-        let entry = self.store.get(Column::Journal, &number_key(event))?;
-        let entry = entry.map(|bytes| decode_row::<JournalRow>(&bytes)).transpose()?;
+        let entry = journal_row(&self.store, event)?;
         let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));
         let evidence = self.evidence(&profile)?;
         let (deciding, decision) =

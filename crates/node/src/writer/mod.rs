@@ -22,7 +22,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_engine::ledger::rows::CountersRow;
-use interlock_engine::ledger::{Changes, Column, timer_of_key};
+use interlock_engine::ledger::{Changes, Column, timer_due};
 use interlock_engine::replica::{
     BrakeState, CustomersChanged, Effect, Input, MissingHead, Preview, Replica, SaltedDraft, Seed,
     Step,
@@ -388,7 +388,7 @@ impl Writer {
         } else {
             let set = changes.all(Column::Timers);
             let set = set.filter(|(_, value)| value.is_some());
-            let set = set.filter_map(|(key, _)| timer_of_key(key)).map(|(due, _)| due);
+            let set = set.filter_map(|(key, _)| timer_due(key));
             self.due = set.take(1).chain(self.due).min();
         }
         Ok(())

@@ -62,6 +62,8 @@ pub struct Layout {
     pub other_members: usize,
     /// Each node's setting.
     pub reads: [Reads; NODES],
+    /// Whether the cluster's nodes have `batched_rows`.
+    pub batched_rows: bool,
     /// What lies between the parts.
     pub network: Network,
     /// An empty directory.
@@ -132,6 +134,9 @@ impl Deployment {
         for (name, reads) in NAMES.into_iter().zip(layout.reads) {
             let node = member.sibling(name, program.clone())?;
             let (site, backend) = configure(&node, reads, layout.network, &database).await?;
+            if layout.batched_rows {
+                node.use_batched_rows()?;
+            }
             nodes.push(node);
             sites.push(site);
             backends.push(backend);

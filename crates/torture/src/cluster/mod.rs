@@ -80,6 +80,7 @@ impl Round {
             peers: self.peers.clone().or_else(|| self.upgrade_from.clone()),
             other_members: 2,
             reads: [self.reads; NODES],
+            batched_rows: self.upgrade_from.is_none(),
             network: Network::Faulty,
             dir: self.dir.clone(),
         };

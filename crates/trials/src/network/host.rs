@@ -1,6 +1,6 @@
 //! One member's node: a replica, its ledger, its disk, its clock, and its links to others.
 
-use interlock_engine::ledger::{Changes, Column, MemoryLedger, timer_of_key};
+use interlock_engine::ledger::{Changes, Column, MemoryLedger, timer_due};
 use interlock_engine::replica::{
     Effect, FrameTimes, Input, LastFrames, Replica, SignedHead, SigningPrecondition,
 };
@@ -277,7 +277,7 @@ impl Host {
         let mut sooner = self.due;
         let mut fired = false;
         for (key, value) in changes.all(Column::Timers) {
-            let due = timer_of_key(key).map(|(due, _)| due);
+            let due = timer_due(key);
             fired |= value.is_none() && due == self.due;
             sooner = sooner.into_iter().chain(due.filter(|_| value.is_some())).min();
         }
@@ -301,4 +301,5 @@ fn open(
     Replica::open(ledger, consortium.opening(feed, SigningPrecondition::Careful { last_signed }))
         .expect("the charter names every member's first feed")
         .with_limits(consortium.limits)
+        .with_encoding(consortium.encoding)
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::MemoryLedger;
+use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::SEEN_EVERY;
 use interlock_record::{FeedId, MemberId, Span, Statement};
 
@@ -63,6 +64,9 @@ impl Run {
         let (kind, hostile) = Roles::draw(&trial.shape, trial.seed);
         let mut consortium = kind.consortium(trial.shape.members);
         consortium.limits = crate::limits::draw(trial.seed);
+        if trial.seed % 2 == 1 {
+            consortium.encoding = Encoding::Batched;
+        }
         let mut network = Network::new(consortium, FAIR, trial.seed);
         network.set_trace(trace);
         network.see_every(seen_every(trial.seed));

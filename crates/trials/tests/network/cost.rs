@@ -3,9 +3,9 @@
 use std::cell::Cell;
 
 use interlock_engine::ledger::rows::Encoding;
-use interlock_engine::ledger::{Column, Feature, Ledger, LedgerError, MemoryLedger, MetaKey, Row};
+use interlock_engine::ledger::{Column, Feature, Ledger, LedgerError, MemoryLedger, Row};
 use interlock_engine::replica::{
-    Input, OBSERVED_WHEN_SIGNED, Replica, SigningPrecondition, own_case_number,
+    Input, OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, SigningPrecondition, own_case_number,
 };
 use interlock_record::{Flag, Statement};
 use interlock_trials::checks::{decision, evidence, journal, records};
@@ -13,14 +13,14 @@ use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
 
 use crate::network::publishing::done;
-use crate::network::world::{Lone, RawSigner, at, drafts, flag_of, withdraw};
+use crate::network::world::{Lone, RawSigner, at, flag_of, withdraw};
 
-fn lone() -> Lone {
+pub(super) fn lone() -> Lone {
     Lone::new(Consortium::new(&Shape { members: 2, ..Shape::default() }), feed(0, 1))
 }
 
 /// A flag with a case number on each of so many subjects.
-fn flags(count: u8) -> Vec<Statement> {
+pub(super) fn flags(count: u8) -> Vec<Statement> {
     let flag = |number| {
         flag_of(
             |it: &mut Flag| it.case_ref = Some(format!("L-{number}")),
@@ -31,8 +31,10 @@ fn flags(count: u8) -> Vec<Statement> {
     (0..count).map(flag).collect()
 }
 
-fn publish(statements: Vec<Statement>) -> Input {
-    Input::Publish { ticket: 1, statements: drafts(statements), request: None }
+pub(super) fn publish(statements: Vec<Statement>) -> Input {
+    let draft = |(salt, statement)| SaltedDraft::new([salt; 16], statement);
+    let statements = (0..=u8::MAX).zip(statements).map(draft).collect();
+    Input::Publish { ticket: 1, statements, request: None }
 }
 
 /// Counts calls. A batch is one.
@@ -89,13 +91,11 @@ fn more_flags_in_a_step_need_no_more_reads() {
     assert_eq!(calls(200), calls(2));
 }
 
-fn has_compact_rows(lone: &Lone) -> bool {
-    let format = lone.ledger.get(Column::Meta, MetaKey::Format.bytes()).expect("memory");
-    let format = format.map(|it| u32::from_be_bytes(it.try_into().expect("four bytes")));
-    format.is_some_and(|format| Feature::CompactRows.is_in(format))
+fn has(feature: Feature, lone: &Lone) -> bool {
+    feature.is_used_by(&lone.ledger).expect("memory")
 }
 
-fn reopen(lone: &mut Lone, encoding: Encoding) {
+pub(super) fn reopen(lone: &mut Lone, encoding: Encoding) {
     let opening =
         lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
     let replica = Replica::open(&lone.ledger, opening).expect("opens");
@@ -123,12 +123,14 @@ fn after_rounds(encodings: [Encoding; 3]) -> Lone {
 
 #[test]
 fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
-    use Encoding::{Compact, Plain};
+    use Encoding::{Batched, Compact, Plain};
     let plain = after_rounds([Plain; 3]);
-    assert!(!has_compact_rows(&plain), "an upgrade alone can be rolled back");
-    for encodings in [[Compact; 3], [Plain, Compact, Plain], [Compact, Plain, Compact]] {
+    assert!(!has(Feature::CompactRows, &plain), "an upgrade alone can be rolled back");
+    let mixed = [[Plain, Compact, Plain], [Compact, Plain, Batched], [Batched, Plain, Compact]];
+    for encodings in [[Compact; 3], [Batched; 3]].into_iter().chain(mixed) {
         let other = after_rounds(encodings);
-        assert!(has_compact_rows(&other));
+        assert!(has(Feature::CompactRows, &other));
+        assert_eq!(has(Feature::BatchedRows, &other), encodings.contains(&Batched));
         assert_eq!(journal(&other.ledger), journal(&plain.ledger));
         let signed = |lone: &Lone| -> Vec<_> {
             records(&lone.ledger).iter().map(|it| it.signed().encode()).collect()

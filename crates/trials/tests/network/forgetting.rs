@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::charter::Charter;
-use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow};
-use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger, evidence_of};
+use interlock_engine::ledger::rows::{DecisionRow, Encoding, LocalRow, LogRow, StoredRow};
+use interlock_engine::ledger::{
+    Column, Draft, Ledger as _, MemoryLedger, evidence_of, timer_subjects,
+};
 use interlock_engine::local::{ActKind, LocalSettings, ManualAction};
 use interlock_engine::proof::recompute;
 use interlock_engine::replica::{
@@ -22,8 +24,10 @@ use interlock_trials::random_statements::{Topics, statement, subject};
 use proptest::prelude::*;
 
 use crate::network::activities::applied;
+use crate::network::cost::{flags, publish};
 use crate::network::lender::{batch, case_flag, day, identifier, overdue};
 use crate::network::people::{person, reviewed};
+use crate::network::publishing::done;
 use crate::network::trimming::{keeping, restart};
 use crate::network::world::{Lone, RawSigner, at, id, secs, withdraw};
 
@@ -232,10 +236,13 @@ proptest! {
 
     /// A new kind of row with a tag fails this until it is both removed and purged from the disk.
     #[test]
-    fn no_row_and_no_old_version_of_one_keeps_a_tag(seed: u64, rules in 1..=3_u32) {
+    fn no_row_and_no_old_version_of_one_keeps_a_tag(seed: u64, rules in 1..=3_u32, is_batched: bool) {
         let mut dice = Dice::new(seed);
         let simulated_reasons = [Reason::PolicyChange].into();
         let mut world = World::new(rules, LocalSettings { simulated_reasons, ..keeping(400) });
+        if is_batched {
+            world.lone.replica = world.lone.replica.with_encoding(Encoding::Batched);
+        }
         let mut known = Vec::new();
         for _ in 0..80 {
             world.do_anything(&mut dice, rules, &mut known);
@@ -277,6 +284,29 @@ fn a_case_number_and_a_notice_go_with_their_flag_without_any_setting() {
     assert_eq!(take_back(wrong), (1, 1, Some(("L-2".to_owned(), "N-2".to_owned()))));
     assert_eq!(take_back(other), (0, 0, None));
     assert_eq!(world.subject_rows(), []);
+}
+
+#[test]
+fn an_erased_flag_leaves_no_case_number_or_timer_in_its_batch() {
+    let mut world = World::new(3, LocalSettings::default());
+    world.lone.replica = world.lone.replica.with_encoding(Encoding::Batched);
+    let published = world.step(publish(flags(3)));
+    let ids = done(&published, 1).statements.clone();
+    let waits = |ledger: &MemoryLedger| {
+        let timers = ledger.all(Column::Timers).expect("memory");
+        timers.iter().any(|(key, value)| timer_subjects(key, value).any(|it| it == subject(1)))
+    };
+    assert!(waits(&world.lone.ledger) && count(&world.lone.ledger, Column::Timers) == 1);
+    world.publish(withdraw(ids[1]), &[]);
+    world.publish(erase(ids[1]), &[]);
+    world.finalise();
+    world.pass_to(at(60_000));
+    let ledger = &world.lone.ledger;
+    let log = ledger.all(Column::Log).expect("memory");
+    let cases = log.iter().flat_map(|(_, row)| LogRow::decode(row).expect("a row").cases);
+    assert!(cases.map(|case| case.len()).eq([3, 0, 3]));
+    assert_eq!(own_case_number(ledger, ids[2]).expect("memory").as_deref(), Some("L-2"));
+    assert!(!waits(ledger));
 }
 
 #[test]

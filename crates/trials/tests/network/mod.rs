@@ -10,6 +10,7 @@ mod activities;
 mod agreement;
 mod amending;
 mod approvals;
+mod batched_rows;
 mod both_final;
 mod careful;
 mod cases;

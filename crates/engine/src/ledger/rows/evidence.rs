@@ -108,9 +108,8 @@ impl StatementRow {
             None => (&[][..], &self.statement[..]),
             Some((_, at)) => (&self.statement[..at], &self.statement[at + 32..]),
         };
-        let packed = (encoding == Encoding::Compact)
-            .then(|| pack(&[], &[before, behind].concat()))
-            .flatten();
+        let packed =
+            (encoding != Encoding::Plain).then(|| pack(&[], &[before, behind].concat())).flatten();
         out.byte(first | if packed.is_some() { PACKED } else { 0 });
         out.position(self.position);
         out.number(self.of_day);

@@ -2,8 +2,8 @@
 
 use prost::Message;
 
-/// One journal entry, or several: one for each of several statements of a record. Which fields are
-/// set depends on the kind.
+/// One journal entry, or several: one for each of several statements of a record, or a batch of changed
+/// measures. Which fields are set depends on the kind.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct JournalRow {
     /// When it was written, µs.
@@ -63,7 +63,7 @@ pub struct JournalRow {
     /// SHA-256 of a backup's file.
     #[prost(bytes = "vec", tag = "40")]
     pub backup: Vec<u8>,
-    /// A number of things: of statements from `index` on, or of records.
+    /// A number of things: of statements from `index` on, of entries in `batch`, or of records.
     #[prost(uint64, tag = "41")]
     pub count: u64,
     /// The first statement's index in its record.
@@ -79,6 +79,9 @@ pub struct JournalRow {
     /// In the first entry of a decision: the subject's wrongful measures. Older programs ignore them.
     #[prost(message, repeated, tag = "60")]
     pub wrongful: Vec<WrongfulRow>,
+    /// The rows of a batch's entries, each with its length before it.
+    #[prost(bytes = "vec", tag = "61")]
+    pub batch: Vec<u8>,
 }
 
 /// A [`crate::replica::WrongfulMeasure`]. Times are in µs.

@@ -37,7 +37,8 @@ pub struct LocalRow {
     /// The measure that would be applied with them, as journaled last.
     #[prost(uint32, optional, tag = "9")]
     pub simulated_measure: Option<u32>,
-    /// The case numbers of this member's flags that were signed with a digest of them.
+    /// The case numbers of this member's flags that were signed with a digest of them, unless they are in
+    /// [`LogRow::cases`](super::LogRow::cases).
     #[prost(message, repeated, tag = "10")]
     pub cases: Vec<CaseRow>,
     /// This member's cases that are also on another tag of the borrower.

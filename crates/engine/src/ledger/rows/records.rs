@@ -28,6 +28,10 @@ pub struct LogRow {
     /// branch for a while: journal entries still refer to it. 0: there is none.
     #[prost(uint64, tag = "6")]
     pub earlier: u64,
+    /// The sealed case numbers of this member's flags, by their index in the record. Without
+    /// [`Encoding::Batched`](super::Encoding::Batched), they are in each subject's local row.
+    #[prost(bytes = "vec", repeated, tag = "7")]
+    pub cases: Vec<Vec<u8>>,
 }
 
 impl LogRow {

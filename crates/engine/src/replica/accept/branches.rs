@@ -275,7 +275,7 @@ impl Feeds {
         for record in &records {
             let head =
                 self.heads.state(feed).next(record).expect("the whole chain was checked above");
-            self.accept_record(record, head, work)?;
+            self.accept_record(record, head, Vec::new(), work)?;
         }
         self.gossip.announce_by(work.now);
         self.forks.switching = None;

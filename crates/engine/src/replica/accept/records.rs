@@ -83,7 +83,7 @@ impl Feeds {
         match self.heads.state(feed).next(&record) {
             Ok(_) if self.must_defer(&record, work.now) => self.defer(from, record, work),
             Ok(head) => {
-                self.accept_record(&record, head, work)?;
+                self.accept_record(&record, head, Vec::new(), work)?;
                 self.gossip.announce_unless_pushed(from, feed, work.now);
                 self.gossip.note_same_record(from, feed, sequence);
                 if feed == self.own {
@@ -216,15 +216,20 @@ impl Feeds {
     }
 
     /// Appends a record that follows its feed's head to the log, and applies its statements.
+    /// `cases` becomes [`LogRow::cases`].
     pub(crate) fn accept_record(
         &mut self,
         record: &VerifiedRecord,
         head: FeedHead,
+        mut cases: Vec<Vec<u8>>,
         work: &mut Work<'_>,
     ) -> Result<Acceptance, LedgerError> {
         let header = record.header();
         let feed = header.feed;
         let earlier = self.remove_branch_record(feed, (header.sequence, record.id()), work)?;
+        if earlier > 0 {
+            cases = work.draft.row::<LogRow>(&number_key(earlier))?.unwrap_or_default().cases;
+        }
         let held = self.volumes.hold(&self.charters, record);
         if held {
             super::held::note_held(header, work);
@@ -237,7 +242,8 @@ impl Feeds {
         let received_at = work.now.micros();
         let journaled = work.next_entry();
         let bytes = record.signed().encode();
-        let row = LogRow { record: bytes, received_at, held, day_before, journaled, earlier };
+        let row =
+            LogRow { record: bytes, received_at, held, day_before, journaled, earlier, cases };
         work.draft.put(number_key(arrival), &row);
         let id = record.id().0.to_vec();
         let index = IndexRow { arrival, id, time: Some(header.time.micros()), flags: header.flags };

@@ -4,8 +4,7 @@ use interlock_record::{Outcome, Statement, SubjectTag, Time};
 
 use super::scope_row;
 use crate::evidence::assemble;
-use crate::ledger::rows::{DecisionRow, JournalRow, PositionedStatement, ScopeRow, measure};
-use crate::ledger::{LedgerError, number_key};
+use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, measure};
 use crate::policy::Schedule;
 use crate::replica::index::SubjectEvidence;
 use crate::replica::interface::WrongfulMeasure;
@@ -59,7 +58,7 @@ impl Mistakes {
         first: u64,
         policies: &Schedule,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) {
         let (scope, now) = (&self.scope, work.now);
         let judge = Judge { known: &self.known, scope, policies, now };
         let changes: Vec<_> = new.applied_changes().collect();
@@ -81,13 +80,9 @@ impl Mistakes {
                 wrongful.push(WrongfulMeasure { journaled_at, ..it }.to_row());
             }
         }
-        if !wrongful.is_empty()
-            && first <= work.counters.journal
-            && let Some(entry) = work.draft.row::<JournalRow>(&number_key(first))?
-        {
-            work.draft.put(number_key(first), &JournalRow { wrongful, ..entry });
+        if !wrongful.is_empty() && first < work.next_entry() {
+            work.wrongful.insert(first, wrongful);
         }
-        Ok(())
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::mutants::{Mutant, in_order, mutated};
+use interlock_record::mutants::in_order;
 use interlock_record::{Digest, Measure, MemberId, StatementId, SubjectTag, Time};
 
 use crate::charter::Charters;
@@ -11,9 +11,7 @@ use crate::evidence::Ids;
 use crate::ledger::rows::{
     CustomerCountsRow, DecisionRow, EffectiveRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
-use crate::ledger::{
-    Column, Draft, Ledger, LedgerError, MetaKey, row, timer_key, timer_of_key, timers_through,
-};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, MetaKey, row, timer_key};
 use crate::local::LocalSettings;
 use crate::policy::{PeerReceipts, Schedule};
 use crate::replica::decide::brake::Brake;
@@ -37,6 +35,7 @@ mod local;
 mod mistakes;
 mod queue;
 mod revisit;
+mod timers;
 
 pub(crate) use counts::MeasureCounts;
 pub(crate) use queue::{APPLICANT_FOR, recheck_queue};
@@ -233,45 +232,7 @@ impl Decisions {
                 Evaluated { consortium, own, local, protection, settled_before, mistakes };
             self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
         }
-        work.write_events();
-        Ok(())
-    }
-
-    /// Fires the timers that are due.
-    pub(crate) fn fire_timers(
-        &mut self,
-        charters: &Charters,
-        heads: &Heads,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
-        work.write_events();
-        let to = timers_through(work.now);
-        // Start after the fired timers: a range from the start would read their tombstones.
-        let from = timer_key(self.fired_through, SubjectTag([0; 32]));
-        let due = work.draft.range(Column::Timers, &from, &to, work.limits.step_timers)?;
-        if due.len() < work.limits.step_timers {
-            self.fired_through = work.now;
-        } else if let Some((last, _)) = due.last().and_then(|(key, _)| timer_of_key(key)) {
-            // Otherwise the next step would read the tombstones of this one.
-            self.fired_through = last;
-        }
-        if due.is_empty() {
-            return Ok(());
-        }
-        let subjects = due.iter().filter_map(|(key, _)| Some(timer_of_key(key)?.1));
-        Stored::prefetch(&subjects.collect::<Vec<_>>(), &mut work.draft)?;
-        for (key, _) in due {
-            if let Some((_, subject)) = timer_of_key(&key).filter(|_| !mutated(Mutant::TimersLost))
-                && let stored = Stored::read(subject, &work.draft)?
-                && let Some(decided @ DecisionRow { consortium: Some(_), .. }) = &stored.decision
-            {
-                let evaluated = Evaluated::unchanged(decided);
-                self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
-            } else {
-                work.draft.remove(Column::Timers, key);
-            }
-        }
-        work.write_events();
+        work.write_decided();
         Ok(())
     }
 
@@ -289,13 +250,14 @@ impl Decisions {
             Evaluated::unchanged(stored.decision.as_ref().unwrap_or(&DecisionRow::default()));
         let first = work.changes_now.insert(subject);
         self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
+        work.write_decided();
         if first {
             work.changes_now.remove(&subject);
         }
         Ok(())
     }
 
-    /// Stores a subject's new decision, journals what changed, and sets the next timer.
+    /// Stores a subject's new decision. Its journal entries and its next timer wait for [`Work::write_decided`].
     fn decide(
         &mut self,
         subject: SubjectTag,
@@ -320,7 +282,7 @@ impl Decisions {
         }
         let arrivals = work.counters.arrivals;
         let diff = DecisionDiff { subject, frontier, arrivals, now: work.now };
-        let first = work.counters.journal + 1;
+        let first = work.next_entry();
         let old_consortium = old.consortium.take().unwrap_or_default();
         // A member's own decision was the consortium's until the two diverged, and is again once
         // they are equal.
@@ -328,14 +290,12 @@ impl Decisions {
         let differs = own.is_some();
         let new_own = own.or_else(|| old.own.as_ref().map(|_| consortium.clone()));
         let consortium = diff.append(false, &old_consortium, consortium, first, &mut work.events);
-        let next = first + work.events.len() as u64;
+        let next = work.next_entry();
         let own = new_own.map(|own| diff.append(true, old_own, own, next, &mut work.events));
         let own = own.filter(|_| differs);
-        work.write_events();
         let scope = own.as_ref().unwrap_or(&consortium);
         let local =
             self.decide_local(subject, (scope, &old), (stored.local, local), charters, work)?;
-        work.write_events();
         let due = [Some(&consortium), own.as_ref()]
             .into_iter()
             .flatten()
@@ -348,7 +308,7 @@ impl Decisions {
             }
             if let Some(due) = due {
                 self.fired_through = self.fired_through.min(due);
-                work.draft.put_key(Column::Timers, timer_key(due, subject));
+                work.timers.push((due, subject));
             }
         }
         self.counts.update(&old_consortium, &consortium);
@@ -362,7 +322,7 @@ impl Decisions {
             protection,
         };
         if let Some(mistakes) = mistakes {
-            mistakes.journal((&old, &decided), first, charters.policies(), work)?;
+            mistakes.journal((&old, &decided), first, charters.policies(), work);
         }
         if decided.is_blank() || is_forgotten(&decided, subject, &work.draft)? {
             if known {
@@ -373,7 +333,7 @@ impl Decisions {
         if let Some(before) = settled_before {
             history::divide(subject, before, &mut decided, work)?;
         }
-        if known && work.counters.journal < first {
+        if known && work.next_entry() == first {
             return work.draft.put_if_changed(key, &decided);
         }
         work.draft.put(key, &decided);

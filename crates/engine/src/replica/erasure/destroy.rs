@@ -4,6 +4,8 @@
 //! Rewriting a row is not enough: the storage keeps old versions for a while. So a step that
 //! overwrites erased content adds the rows and statements to the purge queue (`queue`).
 
+use std::ops::RangeInclusive;
+
 use interlock_record::{Entry, StatementId};
 
 use crate::ledger::rows::{IndexRow, JournalRow, LogRow, StoredRow};
@@ -16,8 +18,8 @@ use crate::replica::index::{Target, TargetKind};
 use crate::replica::journal::{JournalEvent, LogPlace, journal_floor};
 use crate::replica::work::{ErasedStatement, Work};
 
-/// How many journal entries are read at once. The right one is nearly always the first.
-const ENTRIES_AT_ONCE: usize = 256;
+/// How many journal rows are read at first, and at most. The right one is nearly always the first.
+const ROWS_AT_ONCE: RangeInclusive<usize> = 4..=256;
 
 /// Destroys the content of a statement in the ledger, and queues what must be purged from the disk.
 pub(super) fn destroy(
@@ -39,6 +41,9 @@ pub(super) fn destroy(
             work.erased.push(ErasedStatement { subject, salt: *salt });
         }
         record.erase(position.index);
+        if let Some(case) = row.cases.get_mut(position.index as usize) {
+            case.clear();
+        }
         row.record = record.signed().encode();
         work.draft.put(number_key(arrival), &row);
         purge(Column::Log, &number_key(arrival), work);
@@ -92,10 +97,10 @@ fn remove_journaled_subject(
         return Ok(None);
     }
     let stops_early = is_hole && from > 0;
-    let mut from = from;
+    let (mut from, mut wanted) = (from, *ROWS_AT_ONCE.start());
     loop {
         let (first, end) = (number_key(from), number_key(u64::MAX));
-        let rows = work.draft.range(Column::Journal, &first, &end, ENTRIES_AT_ONCE)?;
+        let rows = work.draft.range(Column::Journal, &first, &end, wanted)?;
         for (key, value) in &rows {
             let mut entry = JournalRow::decode(value)?;
             if stops_early && entry.arrivals > place.arrival {
@@ -112,8 +117,9 @@ fn remove_journaled_subject(
             return Ok(Some(key.clone()));
         }
         match rows.last().and_then(|(key, _)| number_of_key(key)) {
-            Some(last) if rows.len() == ENTRIES_AT_ONCE => from = last + 1,
+            Some(last) if rows.len() == wanted => from = last + 1,
             _ => return Ok(None),
         }
+        wanted = (4 * wanted).min(*ROWS_AT_ONCE.end());
     }
 }

@@ -49,7 +49,8 @@ impl Target {
 /// # Errors
 /// [`LedgerError`].
 pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>, LedgerError> {
-    let Some(KnownStatement { key, value, record, index }) = known_statement(ledger, id)? else {
+    let Some(KnownStatement { key, value, record, index, .. }) = known_statement(ledger, id)?
+    else {
         return Ok(None);
     };
     let position = record.position(index);
@@ -82,6 +83,8 @@ pub(crate) struct KnownStatement {
     pub value: Vec<u8>,
     pub record: VerifiedRecord,
     pub index: u32,
+    /// Its element of [`LogRow::cases`]; empty if there is none.
+    pub sealed_case: Vec<u8>,
 }
 
 impl KnownStatement {
@@ -105,7 +108,8 @@ pub(crate) fn known_statement(
         let record = log.verified()?;
         // Another statement may have an id with the same prefix.
         if interlock_record::statement_id(&record.id(), index) == id {
-            return Ok(Some(KnownStatement { key, value, record, index }));
+            let sealed_case = log.cases.into_iter().nth(index as usize).unwrap_or_default();
+            return Ok(Some(KnownStatement { key, value, record, index, sealed_case }));
         }
     }
     Ok(None)

@@ -25,7 +25,7 @@ pub struct BatchLimits {
     pub step_commands: usize,
     /// Waiting subjects that one step decides again.
     pub step_revisits: usize,
-    /// Timers that one step fires.
+    /// Timers that one step fires. It also finishes the batch in which it reaches this number.
     pub step_timers: usize,
     /// Records that one step of a rebuild applies.
     pub step_rebuilt_records: usize,

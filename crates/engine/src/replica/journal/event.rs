@@ -8,7 +8,7 @@ use crate::replica::interface::{Ending, MissingHead, WrongfulMeasure};
 use crate::replica::journal::LogPlace;
 use crate::replica::journal::local_event::LocalEvent;
 
-pub(crate) use rows::{INERT, STATEMENT, kind_of};
+pub(crate) use rows::{BATCH, INERT, STATEMENT, kind_of};
 
 /// An event.
 #[derive(Debug, Clone, PartialEq, Eq)]

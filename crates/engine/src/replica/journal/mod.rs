@@ -1,23 +1,28 @@
 //! The journal in the ledger. Accepted statements are in the log, so the journal only stores where:
-//! one row covers several statements of a record that have the same kind. A row's key is the number
-//! of the last entry in it.
+//! one row covers several statements of a record that have the same kind. A row may also be a
+//! batch of other entries (`batch`). Its key is the number of the last entry in it.
 
+mod batch;
 mod event;
 mod floor;
 mod local_event;
 
+pub use batch::journal_row;
 pub use event::{DecidedMeasure, JournalEntry, JournalEvent};
 pub use floor::{JournalFloor, journal_floor};
 pub use local_event::{DisputeEnd, LocalEvent};
+
+use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{
     Entry, NEWEST_RULES, Statement, StatementId, SubjectTag, Time, VerifiedRecord, statement_id,
 };
 
-use crate::ledger::rows::{JournalRow, LogRow, StoredRow as _};
+use crate::ledger::rows::{JournalRow, LogRow, StoredRow as _, WrongfulRow};
 use crate::ledger::{Column, Draft, Ledger, LedgerError, number_key, number_of_key, row};
-use crate::replica::journal::event::{INERT, STATEMENT, kind_of};
+use crate::replica::journal::batch::MAX_BATCHED_ENTRIES;
+use crate::replica::journal::event::{BATCH, INERT, STATEMENT, kind_of};
 
 /// Where a statement is in this node's log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,7 +52,7 @@ pub struct JournalPage {
     pub through: u64,
 }
 
-/// At most `most` entries from number `from` on.
+/// At most `most` entries from number `from` on. Entries that the filter drops count towards `most`.
 ///
 /// # Errors
 /// [`LedgerError::JournalTrimmed`] if retention has removed entry `from`, or another fault.
@@ -57,10 +62,14 @@ pub fn read_journal(
     most: usize,
     filter: EntryFilter,
 ) -> Result<JournalPage, LedgerError> {
-    let end = number_key(u64::MAX);
     let mut page = JournalPage::default();
     let mut reader = StatementReader { ledger, last: None };
     let from = from + u64::from(mutated(Mutant::CursorOffByOne) && from > 1);
+    // Stop at the row that holds the last wanted entry, because a row may be a large batch.
+    let last_wanted = number_key(from.max(1).saturating_add(most as u64) - 1);
+    let last_row = ledger.range_from(Column::Journal, &last_wanted, 1)?.pop();
+    let end = last_row.and_then(|(key, _)| number_of_key(&key)?.checked_add(1));
+    let end = number_key(end.unwrap_or(u64::MAX));
     let rows = ledger.range(Column::Journal, &number_key(from), &end, most)?;
     // Only now, since the writer may have trimmed while the rows were read.
     if rows.first().is_none_or(|(key, _)| number_of_key(key) != Some(from)) {
@@ -74,6 +83,14 @@ pub fn read_journal(
         let row = JournalRow::decode(&value)?;
         if row.is_whole() {
             page.entries.push(JournalEntry::from_row(last, &row)?);
+        } else if row.kind == BATCH {
+            for (number, row) in row.unbatched(last)?.iter().filter(|it| it.0 >= from) {
+                if page.entries.len() >= most {
+                    return Ok(page);
+                }
+                page.entries.push(JournalEntry::from_row(*number, row)?);
+                page.through = *number;
+            }
         } else if filter == EntryFilter::All {
             for number in row.first(last).max(from)..=last {
                 if page.entries.len() >= most {
@@ -116,17 +133,22 @@ impl JournalRow {
         if self.is_whole() { last } else { last + 1 - self.count.clamp(1, last.max(1)) }
     }
 
-    /// Whether the row has the whole entry. Otherwise it covers statements, which are read from the
+    /// How many entries the row covers.
+    pub fn entries(&self) -> u64 {
+        if self.is_whole() { 1 } else { self.count.max(1) }
+    }
+
+    /// Whether the row is one whole entry. Otherwise it is a batch, or covers statements, which are read from the
     /// log.
     pub fn is_whole(&self) -> bool {
-        self.kind != STATEMENT && self.kind != INERT
+        !matches!(self.kind, STATEMENT | INERT | BATCH)
     }
 
     /// Whether it covers the statement at this place.
     pub(crate) fn covers(&self, place: LogPlace) -> bool {
         let index = u64::from(place.index);
         let first = u64::from(self.index);
-        !self.is_whole()
+        matches!(self.kind, STATEMENT | INERT)
             && self.arrivals == place.arrival
             && (first..first + self.count).contains(&index)
     }
@@ -185,18 +207,36 @@ fn subject_at(record: &VerifiedRecord, index: u32) -> Option<SubjectTag> {
     Statement::decode(bytes, NEWEST_RULES, record.header().time).ok()?.subject()
 }
 
-/// Numbers events and writes them; `last` is the number of the last entry, before and after.
+/// Numbers events and writes them, each with the wrongful measures under its number. `last` is the number of the last
+/// entry, before and after.
 pub(crate) fn append(
     draft: &mut Draft<'_>,
-    events: impl Iterator<Item = JournalEvent>,
+    (events, wrongful): (impl Iterator<Item = JournalEvent>, &mut BTreeMap<u64, Vec<WrongfulRow>>),
     last: &mut u64,
     (now, simulated): (Time, bool),
 ) {
     let mut events = events.peekable();
-    while let Some(event) = events.next() {
-        let mut row = event.to_row(now);
-        row.simulated = simulated;
+    let mut next_row = |event: &JournalEvent, last: &mut u64| {
         *last += 1;
+        JournalRow {
+            simulated,
+            wrongful: wrongful.remove(last).unwrap_or_default(),
+            ..event.to_row(now)
+        }
+    };
+    while let Some(event) = events.next() {
+        let mut row = next_row(&event, last);
+        if draft.is_batched()
+            && event.may_be_batched()
+            && events.peek().is_some_and(JournalEvent::may_be_batched)
+        {
+            row = row.into_batch();
+            while row.count < MAX_BATCHED_ENTRIES
+                && let Some(next) = events.next_if(JournalEvent::may_be_batched)
+            {
+                row.push(&next_row(&next, last));
+            }
+        }
         let mut before = event;
         while let Some(next) = events.next_if(|next| before.shares_row_with(next)) {
             before = next;

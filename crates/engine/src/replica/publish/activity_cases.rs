@@ -2,7 +2,8 @@
 //!
 //! A number stands in the row that says where its statement is, sealed under the statement's salt. So it costs no more
 //! than its own bytes, and goes with that row when the statement is destroyed. It has no checksum: the digest that was
-//! signed shows whether it is right.
+//! signed shows whether it is right. In batched rows, the numbers of flags are sealed alike, but stand in their record's
+//! row, because backups lack the rows that say where statements are.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ use interlock_record::{
 
 use crate::ledger::rows::{IndexRow, LocalRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
+    Column, Feature, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::import_claims::note_repeated;
@@ -22,7 +23,7 @@ use crate::replica::index::{KnownStatement, known_statement};
 use crate::replica::interface::{NoEffect, SaltedDraft, StatementOutcome};
 use crate::replica::known::is_digest;
 use crate::replica::publish::activities::activity_case;
-use crate::replica::publish::cases::{case_number, hash_of};
+use crate::replica::publish::cases::{case_number, flag_case_number, hash_of};
 use crate::replica::publish::reader;
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::replica::work::Work;
@@ -38,6 +39,19 @@ pub(super) fn sealed(salt: &[u8; SALT_BYTES], case: &[u8]) -> Vec<u8> {
     bytes
 }
 
+/// The case numbers of the flags in a record that this node has signed, by index.
+pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Vec<u8>> {
+    let case = |entry: &Entry| match entry {
+        Entry::Kept { salt, statement } if !Statement::is_activity_bytes(statement) => {
+            cases.get(salt)
+        }
+        _ => None,
+    };
+    let mut cases: Vec<_> = record.signed().body.iter().map(case).collect();
+    while cases.pop_if(|case| case.is_none()).is_some() {}
+    cases.into_iter().map(|case| case.cloned().unwrap_or_default()).collect()
+}
+
 /// Keeps the case numbers of the activities in a record that this node has signed and accepted.
 pub(super) fn keep_cases(
     record: &VerifiedRecord,
@@ -51,8 +65,9 @@ pub(super) fn keep_cases(
     let index = work.draft.row::<IndexRow>(&index_key(header.feed, header.sequence))?;
     let Some(IndexRow { arrival, .. }) = index else { return Ok(()) };
     for (index, entry) in (0..).zip(&record.signed().body) {
-        let Entry::Kept { salt, .. } = entry else { continue };
-        let Some(case) = cases.get(salt) else { continue };
+        let Entry::Kept { salt, statement } = entry else { continue };
+        let is_activity = Statement::is_activity_bytes(statement);
+        let Some(case) = is_activity.then(|| cases.get(salt)).flatten() else { continue };
         let key = target_key(statement_id(&record.id(), index), arrival, index);
         if work.draft.get(Column::Targets, &key)?.is_some() {
             work.draft.put_bytes(Column::Targets, key, case.clone());
@@ -119,26 +134,40 @@ pub fn own_case_number(
     match Statement::reread(statement) {
         Some(Statement::Activity(activity)) => Ok(activity_number(&known, &salt, &activity)),
         Some(Statement::Flag(flag)) => {
-            let Some(signed) = flag.case_ref else { return Ok(None) };
+            let Some(signed) = &flag.case_ref else { return Ok(None) };
             let local = row::<LocalRow>(ledger, flag.subject.as_bytes())?.unwrap_or_default();
-            let mut case = case_number(ledger, &local, (id, &signed))?;
-            if case.is_none() && local.cases.iter().any(|it| it.digest == signed) {
-                // The number is sealed under the last flag of the case that this node signed.
+            let mut case = flag_case_number(&known, &local);
+            if case.is_none() && may_have_number(ledger, &local, signed)? {
+                // The number may be sealed under another flag of the case, usually the last.
+                let member = known.record.header().feed.member;
                 let mut rows = evidence_of(ledger, flag.subject)?.unwrap_or_default().statements;
+                rows.retain(|row| row.position.member == member && row.id != id);
                 while case.is_none()
                     && let Some(row) = rows.pop()
                 {
-                    let placed = row.placed()?;
-                    if matches!(&placed.statement, Statement::Flag(it) if it.case_ref.as_ref() == Some(&signed))
+                    if matches!(row.placed()?.statement, Statement::Flag(it) if it.case_ref == flag.case_ref)
                     {
-                        case = case_number(ledger, &local, (placed.id, &signed))?;
+                        case = case_number(ledger, &local, row.id)?;
                     }
                 }
             }
-            Ok(case.or_else(|| (!is_digest(&signed)).then_some(signed)))
+            Ok(case.or_else(|| (!is_digest(signed)).then(|| signed.clone())))
         }
         _ => Ok(None),
     }
+}
+
+/// Whether it is worth reading records to find the number of the case that was signed as `signed`.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn may_have_number(
+    ledger: &dyn Ledger,
+    local: &LocalRow,
+    signed: &str,
+) -> Result<bool, LedgerError> {
+    Ok(local.cases.iter().any(|it| it.digest == signed)
+        || (is_digest(signed) && Feature::BatchedRows.is_used_by(ledger)?))
 }
 
 /// The activities in one of this member's records whose case numbers this node has, with those numbers.

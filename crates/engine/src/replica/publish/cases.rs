@@ -15,23 +15,23 @@ use sha2::{Digest as _, Sha256};
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::accept::Feeds;
-use crate::replica::index::salt_of;
+use crate::replica::index::{KnownStatement, known_statement, salt_of};
 use crate::replica::interface::SaltedDraft;
-use crate::replica::known::{case_digest, history_digest};
+use crate::replica::known::{case_digest, history_digest, is_case, is_history_of};
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::activity_cases::{SealedCases, sealed};
 use crate::replica::work::Work;
 
-/// Puts digests in the place of case numbers, and keeps those of flags. Returns those of activities, to be kept once these are
-/// signed. Among derived statements, a flag with an expiry is a history flag.
+/// Puts digests in the place of case numbers, and keeps those that belong in local rows. Returns the others, to be kept once
+/// their statements are signed. Among derived statements, a flag with an expiry is a history flag.
 pub(crate) fn seal_cases(
     statements: &mut [SaltedStatement],
     are_derived: bool,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<SealedCases, LedgerError> {
-    let mut of_activities = SealedCases::new();
+    let mut sealed_cases = SealedCases::new();
     for (salt, bytes) in statements {
         let mut flag = match Statement::decode(bytes, NEWEST_RULES, work.now) {
             Ok(Statement::Flag(flag)) => flag,
@@ -44,7 +44,7 @@ pub(crate) fn seal_cases(
             }
             Ok(Statement::Activity(activity @ Activity { case_ref: Some(_), .. })) => {
                 let case = activity.case_ref.as_deref().unwrap_or_default();
-                of_activities.insert(*salt, sealed(salt, case.as_bytes()));
+                sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
                 let case_ref = Some(activity_case(feeds.own.member, activity.subject, case));
                 replace(bytes, &Statement::Activity(Activity { case_ref, ..activity }));
                 continue;
@@ -64,12 +64,16 @@ pub(crate) fn seal_cases(
         if !replace(bytes, &Statement::Flag(flag)) {
             continue;
         }
+        if work.draft.is_batched() {
+            sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
+            continue;
+        }
         let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
         local.cases.retain(|known| known.digest != digest);
         local.cases.push(CaseRow { digest, sealed: seal_under(&case_key(salt), &case) });
         work.draft.put(key, &local);
     }
-    Ok(of_activities)
+    Ok(sealed_cases)
 }
 
 /// Puts the bytes of a statement in the place of others; returns whether it could be encoded.
@@ -99,19 +103,29 @@ fn was_signed(
     Ok(false)
 }
 
-/// The case number of a flag that this node has signed with a digest, if it still has it.
+/// The case number that is sealed under a flag of this member, if there is one. `local` is its subject's row.
 ///
 /// # Errors
 /// [`LedgerError`].
 pub fn case_number(
     ledger: &dyn Ledger,
     local: &LocalRow,
-    (flag, digest): (StatementId, &str),
+    flag: StatementId,
 ) -> Result<Option<String>, LedgerError> {
-    let Some(known) = local.cases.iter().find(|known| known.digest == digest) else {
-        return Ok(None);
-    };
-    Ok(salt_of(ledger, flag)?.and_then(|salt| open_under(&case_key(&salt), &known.sealed)))
+    Ok(known_statement(ledger, flag)?.and_then(|known| flag_case_number(&known, local)))
+}
+
+/// As [`case_number`], for a flag whose record has been read.
+pub(super) fn flag_case_number(known: &KnownStatement, local: &LocalRow) -> Option<String> {
+    let (salt, statement) = known.kept()?;
+    let Statement::Flag(flag) = Statement::reread(statement)? else { return None };
+    if known.sealed_case.is_empty() {
+        let row = local.cases.iter().find(|it| Some(&it.digest) == flag.case_ref.as_ref())?;
+        return open_under(&case_key(&salt), &row.sealed);
+    }
+    let case = String::from_utf8(sealed(&salt, &known.sealed_case)).ok()?;
+    let member = known.record.header().feed.member;
+    (is_case(&flag, member, Some(&case)) || is_history_of(&flag, member, &case)).then_some(case)
 }
 
 /// Keeps the references of the notices about flags that are being written.

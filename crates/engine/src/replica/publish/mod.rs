@@ -46,7 +46,7 @@ mod skip;
 
 pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
-pub use activity_cases::{numbered_activities, own_case_number};
+pub use activity_cases::{may_have_number, numbered_activities, own_case_number};
 pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
 pub(crate) use attestation::audit_name;
 pub(crate) use cases::remove_sealed_under;

@@ -27,7 +27,7 @@ pub(crate) struct Pack {
     observed: BTreeMap<SubjectTag, Time>,
     /// The activities among them that have a case number.
     pub activities: BTreeSet<ActivityIdentity>,
-    /// Their case numbers.
+    /// The case numbers to store with the statements.
     pub cases: SealedCases,
     /// How many flags there are among them.
     pub flag_count: u64,

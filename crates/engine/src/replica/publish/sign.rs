@@ -23,7 +23,7 @@ use crate::replica::idempotency::remember;
 use crate::replica::interface::{
     Effect, IdempotencyKey, PublishRefused, Published, Repeated, SignedHead, StatementOutcome,
 };
-use crate::replica::publish::activity_cases::{SealedCases, keep_cases};
+use crate::replica::publish::activity_cases::{SealedCases, flag_cases, keep_cases};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::{Caller, Pack, split_into_bodies};
 use crate::replica::publish::skip::merged;
@@ -34,7 +34,7 @@ use crate::replica::work::Work;
 #[derive(Debug)]
 struct SigningBatch {
     callers: Vec<Caller>,
-    /// The case numbers of its activities.
+    /// The case numbers to store with its statements.
     cases: SealedCases,
     /// The feed's head after the records in `sealed`.
     head: FeedHead,
@@ -215,7 +215,8 @@ fn accept_signed(
     for record in &batch.sealed {
         let head = feeds.heads.state(feeds.own);
         let next = head.next(record).expect("it was sealed on this very head");
-        let Acceptance { held, day_before } = feeds.accept_record(record, next, work)?;
+        let cases = flag_cases(record, &batch.cases);
+        let Acceptance { held, day_before } = feeds.accept_record(record, next, cases, work)?;
         keep_cases(record, &batch.cases, work)?;
         let sequence = record.header().sequence;
         work.signed = Some(SignedHead { sequence, id: record.id() });

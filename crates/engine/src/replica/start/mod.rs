@@ -181,8 +181,8 @@ impl Replica {
         self
     }
 
-    /// The same replica, which writes rows in this encoding. Once it has taken a step with
-    /// [`Encoding::Compact`], older programs refuse the ledger and its backups.
+    /// The same replica, which writes rows in this encoding. Once it has taken a step in any
+    /// encoding but [`Encoding::Plain`], older programs refuse the ledger and its backups.
     #[must_use]
     pub const fn with_encoding(mut self, encoding: Encoding) -> Self {
         self.encoding = encoding;

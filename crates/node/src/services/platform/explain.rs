@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerError, decision_of};
-use interlock_engine::replica::{SubjectEvidence, case_number, notice_ref};
+use interlock_engine::replica::{SubjectEvidence, case_number, may_have_number, notice_ref};
 use interlock_engine::timeline::{EvaluationContext, Explanation, Perspective, explain};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
@@ -117,17 +117,15 @@ impl ReadContext {
         subject: SubjectTag,
         flags: &mut [v1::FlagAccount],
     ) -> Result<(), LedgerError> {
-        let Some(local) = self.row::<LocalRow>(subject)? else { return Ok(()) };
-        if local.cases.is_empty() && local.notices.is_empty() {
-            return Ok(());
-        }
+        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
         let mut known = BTreeMap::new();
-        // Opening a number reads a whole record, and it is sealed under the case's latest flag.
+        // Opening a number reads a whole record, and the case's latest flag is the likeliest to have it.
         for flag in flags.iter_mut().rev().filter(|flag| flag.issuer == self.me.as_str()) {
             let Some(id) = StatementId::from_slice(&flag.statement) else { continue };
             flag.notice_ref = notice_ref(&self.store, &local, id)?.unwrap_or_default();
             if !known.contains_key(&flag.case_ref)
-                && let Some(case) = case_number(&self.store, &local, (id, &flag.case_ref))?
+                && may_have_number(&self.store, &local, &flag.case_ref)?
+                && let Some(case) = case_number(&self.store, &local, id)?
             {
                 known.insert(flag.case_ref.clone(), case);
             }

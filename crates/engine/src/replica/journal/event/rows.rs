@@ -35,6 +35,8 @@ const COMMITS_LOST: u32 = 42;
 const LOSS_ACKNOWLEDGED: u32 = 43;
 const LATE: u32 = 21;
 const LATE_BURST: u32 = 22;
+/// A row with several entries.
+pub(crate) const BATCH: u32 = 100;
 
 /// A kind of statement by its name.
 pub(crate) fn kind_of(name: &str) -> Option<&'static str> {

@@ -35,7 +35,7 @@ struct StoredBatch {
     cases: Vec<StoredCase>,
 }
 
-/// The case number of an activity.
+/// The case number of an activity or flag.
 #[derive(Clone, PartialEq, Message)]
 struct StoredCase {
     #[prost(bytes = "vec", tag = "1")]

@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: "Interlock on {{ $labels.instance }} is degraded: {{ $labels.reason }}"
           description: >-
-            Look-ups may miss a measure, or report one that has ended. Run `interlock doctor`.
+            Look-ups may miss a measure, or report one that has ended. Run `interlock node doctor`.
           runbook: docs/guides/monitoring.md#readiness
 
       - alert: InterlockNotSigning
@@ -36,7 +36,7 @@ groups:
         annotations:
           summary: "Interlock on {{ $labels.instance }} does not sign"
           description: >-
-            This member can raise and withdraw no flags: its writes fail with NOT_SIGNING. `interlock status` shows the
+            This member can raise and withdraw no flags: its writes fail with NOT_SIGNING. `interlock node status` shows the
             reason in the line `signing`.
           runbook: docs/guides/troubleshooting.md#the-node-does-not-sign
 
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off"
           description: >-
-            Nothing fails yet. The node stops signing if the difference goes on growing. `interlock peers` shows how each
+            Nothing fails yet. The node stops signing if the difference goes on growing. `interlock node peers` shows how each
             member's clock compares, `chronyc tracking` whether this machine is synchronised.
           runbook: docs/guides/troubleshooting.md#the-clock-is-wrong
 
@@ -95,7 +95,7 @@ groups:
           summary: "The store of {{ $labels.instance }} has lost commits"
           description: >-
             `data/` has less than the node had written: it was damaged, replaced by an older copy, or its disk is not
-            mounted. What this member's people decided since then may be lost. `interlock status` shows how much is missing.
+            mounted. What this member's people decided since then may be lost. `interlock node status` shows how much is missing.
             The alert also fires when a charter version voids this member's records.
           runbook: docs/guides/troubleshooting.md#the-store-has-lost-commits
 
@@ -118,7 +118,7 @@ groups:
           summary: "Interlock on {{ $labels.instance }} is cut off from all other members"
           description: >-
             The node decides by what it knew ten minutes ago. Check this machine's network and firewall first.
-            `interlock peers` shows why each connection fails.
+            `interlock node peers` shows why each connection fails.
           runbook: docs/guides/troubleshooting.md#a-peer-is-not-connected
 
       - alert: InterlockPeerNotConnected
@@ -132,7 +132,7 @@ groups:
         annotations:
           summary: "{{ $labels.peer }} is not connected to Interlock on {{ $labels.instance }}"
           description: >-
-            Flags of {{ $labels.peer }} arrive late or not at all. `interlock peers` shows why under LAST ERROR. If only this
+            Flags of {{ $labels.peer }} arrive late or not at all. `interlock node peers` shows why under LAST ERROR. If only this
             member is concerned, its own operators have to act: ask them.
           runbook: docs/guides/troubleshooting.md#a-peer-is-not-connected
 
@@ -143,7 +143,7 @@ groups:
         annotations:
           summary: "Interlock on {{ $labels.instance }} lacks {{ $value }} records that {{ $labels.peer }} has"
           description: >-
-            The node decides without them, and does not get them although it asks. `interlock peers` shows which members have
+            The node decides without them, and does not get them although it asks. `interlock node peers` shows which members have
             more than this node, and whether one of them withholds records.
           runbook: docs/guides/troubleshooting.md#a-peer-withholds-records
 
@@ -155,7 +155,7 @@ groups:
           summary: "No member that {{ $labels.instance }} reaches has the content of {{ $value }} statements"
           description: >-
             The node decides without them, and keeps asking. Its counts of lenders may be too low, and a flag may be missing.
-            `interlock peers` shows which members are not connected.
+            `interlock node peers` shows which members are not connected.
           runbook: docs/guides/troubleshooting.md#content-is-unavailable
 
       - alert: InterlockWritesRefused
@@ -240,7 +240,7 @@ groups:
           summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its quota of flags"
           description: >-
             Flags above the quota do not count until other members accept them. Check whether a program repeats itself. If
-            the flags are right, ask the other members to allow more of them. `interlock status` shows the quota.
+            the flags are right, ask the other members to allow more of them. `interlock node status` shows the quota.
           runbook: docs/guides/governance.md#common-changes
 
       - alert: InterlockRecordsHeld
@@ -261,7 +261,7 @@ groups:
         annotations:
           summary: "A member has signed two different records with one number"
           description: >-
-            Two nodes use one key, or somebody has stolen it. `interlock forks` shows whose it is. Tell that member: it has to
+            Two nodes use one key, or somebody has stolen it. `interlock node forks` shows whose it is. Tell that member: it has to
             replace its feed.
           runbook: docs/guides/governance.md#forked-feeds
 
@@ -272,7 +272,7 @@ groups:
         annotations:
           summary: "A member has sent many flags late"
           description: >-
-            The flags were signed later than they say, or kept back. They count all the same. `interlock status` names the
+            The flags were signed later than they say, or kept back. They count all the same. `interlock node status` names the
             feed: ask its member.
           runbook: docs/guides/troubleshooting.md#late-flags
 
@@ -302,7 +302,7 @@ groups:
           summary: "Interlock on {{ $labels.instance }} has no backup of the last two days"
           description: >-
             The other members have copies of all records, but not of what this member's own people decided. Check the job
-            that runs `interlock backup`.
+            that runs `interlock store backup`.
           runbook: docs/guides/backup.md#backup-and-restore
 
       - alert: InterlockClusterDiverged
@@ -339,7 +339,7 @@ groups:
           summary: "The cluster of {{ $labels.instance }} has no leader"
           description: >-
             Writes fail, and other members' flags do not arrive. The database is available, but no node takes over.
-            Run `interlock doctor` on each node.
+            Run `interlock node doctor` on each node.
           runbook: docs/guides/cluster.md#outages
 
       - alert: InterlockClusterLagging
@@ -394,7 +394,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use the counter"
           description: >-
-            Application checks fail or have no counts, and loans wait to be sent. `interlock status` shows the cause.
+            Application checks fail or have no counts, and loans wait to be sent. `interlock node status` shows the cause.
           runbook: docs/guides/troubleshooting.md#the-node-cannot-use-the-counter
 
       - alert: InterlockCounterWritesUnsent

@@ -44,7 +44,7 @@ async fn a_lone_member_keeps_its_data_until_the_operator_confirms() {
     let logs = std::fs::read_dir(acme.path("lookups")).expect("the log exists");
     let log = logs.flatten().next().expect("the look-up is still logged").path();
     acme.signs().await;
-    assert!(cli("status").contains("interlock clock confirm"));
+    assert!(cli("status").contains("interlock node clock confirm"));
     clock.set(ClockError::None).expect("the file is writable");
     clock_is(acme, ClockState::Good).await;
     assert_eq!(look_up(acme).await, Measure::Lock);

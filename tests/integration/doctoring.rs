@@ -1,4 +1,4 @@
-//! `interlock doctor` and `node run --check`: each fault is found before a start, and the command that is named for it
+//! `interlock node doctor` and `node run --check`: each fault is found before a start, and the command that is named for it
 //! mends it.
 
 use std::net::TcpListener;

@@ -49,7 +49,7 @@ pub(crate) async fn metric(address: &str, name: &str) -> Option<String> {
     line.and_then(|line| line.split(' ').nth(1)).map(str::to_owned)
 }
 
-/// What `interlock peers -o json` says of a member.
+/// What `interlock node peers -o json` says of a member.
 fn shown(node: &Node, member: &str) -> Value {
     let socket = format!("unix:{}", node.path("interlock.sock").display());
     let text = run(&["peers", "-o", "json", "--node", &socket]);

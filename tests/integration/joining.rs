@@ -141,7 +141,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     assert_eq!(isolated.status.code(), Some(7));
 }
 
-/// What `interlock doctor` finds wrong or worth a look, by the names for scripts.
+/// What `interlock node doctor` finds wrong or worth a look, by the names for scripts.
 fn findings(at: &Path, config: &str) -> (Option<i32>, Vec<String>) {
     let output = interlock(at, &["doctor", "--config", config, "-o", "json"]);
     let text = String::from_utf8(output.stdout).expect("text");

@@ -1,4 +1,4 @@
-//! `interlock support-bundle` has what helps, and nothing that is secret or about a borrower.
+//! `interlock node support-bundle` has what helps, and nothing that is secret or about a borrower.
 
 use std::io::Read as _;
 

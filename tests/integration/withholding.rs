@@ -1,5 +1,5 @@
 //! A member that holds back what it knows, among real nodes: they get everything from each other, and
-//! `interlock peers` names it.
+//! `interlock node peers` names it.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -121,7 +121,7 @@ async fn heads_but(node: &Node, hidden: &str) -> Vec<peer::Head> {
     told.map(|known| head(&known.member, known.sequence, known.head)).collect()
 }
 
-/// What `interlock peers` says of every member that withholds, by name.
+/// What `interlock node peers` says of every member that withholds, by name.
 fn withholding(node: &Node) -> Vec<(String, Value)> {
     let shown = said(&["peers", "--node", &node.api()]);
     let peers = shown["peers"].as_array().expect("a list").iter();

@@ -69,7 +69,7 @@ impl Cli {
     /// # Errors
     /// When it is not understood, or help is asked for.
     pub(crate) fn read(words: impl Iterator<Item = OsString>) -> Result<Self, clap::Error> {
-        let words: Vec<OsString> = words.collect();
+        let words = commands::with_current_names(words.collect());
         // Laying out the help takes longer than many commands, and only an error can show it.
         Self::parse_with(Self::command(), &words)
             .or_else(|_| Self::parse_with(Self::command_with_help(), &words))

@@ -24,11 +24,11 @@ pub(crate) async fn found(
 ) -> anyhow::Result<()> {
     let path = |name: &str| directory.join(name).display().to_string();
     let [policy, pepper, charter] = ["policy.toml", "pepper.key", "charter.toml"].map(path);
-    interlock(&["keygen", "--pepper", &pepper]).await?;
+    interlock(&["key", "generate", "--pepper", &pepper]).await?;
     std::fs::write(&policy, policy_text).with_context(|| format!("cannot write {policy}"))?;
     let mut lines = Vec::new();
     for ((member, terms), port) in members.iter().zip(free_ports(members.len())?) {
-        let key = interlock(&["keygen", "--out", &path(member)]).await?;
+        let key = interlock(&["key", "generate", "--out", &path(member)]).await?;
         lines.push(format!("{member}={}:{port}={}{terms}", host(), key.trim()));
     }
     let mut words =
@@ -56,7 +56,11 @@ pub(crate) fn configure(directory: &Path, member: &str, settings: &str) -> anyho
 /// # Errors
 /// When it ends badly; says what it said.
 pub(crate) async fn interlock(words: &[&str]) -> anyhow::Result<String> {
-    let ended = program()?.args(words).output().await.context("cannot start the program anew")?;
+    let ended = program()?
+        .args(words)
+        .output()
+        .await
+        .context("cannot start another copy of the program")?;
     let said = String::from_utf8_lossy(&ended.stderr);
     ensure!(ended.status.success(), "interlock {}: {}", words[0], said.trim());
     Ok(String::from_utf8_lossy(&ended.stdout).into_owned())

@@ -888,7 +888,7 @@ node_shutting_down = 节点正在关闭
 
 ## Doctor: report layout
 ##
-## The output of `interlock doctor`. A finding says what was found; its _why entry gives the impact
+## The output of `interlock node doctor`. A finding says what was found; its _why entry gives the impact
 ## and its _fix entry the remedy. Keep commands on their own lines, so that they can be pasted.
 
 # Scripts may match the states, labels and summaries.

@@ -1,5 +1,5 @@
 //! The languages, and the catalogue of all translated text: letters to borrowers, explanations for
-//! staff, the console, `interlock doctor` and `interlock demo`. Logs, help and input synonyms are
+//! staff, the console, `interlock node doctor` and `interlock demo`. Logs, help and input synonyms are
 //! not in it.
 //!
 //! [`msg!`] names a message and its arguments; [`Message::text`] renders it in a [`Language`]. The

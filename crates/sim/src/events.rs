@@ -1,4 +1,4 @@
-//! Events as `interlock replay` plays them and `interlock issuers` looks at them: written and read.
+//! Events as `interlock events replay` plays them and `interlock issuers` looks at them: written and read.
 
 mod read;
 

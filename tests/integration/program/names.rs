@@ -4,12 +4,13 @@ use crate::program::fake::{FakeNode, Shared};
 use crate::program::online::ask;
 use crate::program::{ProgramExit, run};
 
-/// Each older name beside the present one.
-const NAMES: [(&str, &str); 7] = [
+/// Older names beside the present ones, one of each shape.
+const NAMES: [(&str, &str); 8] = [
     ("check", "lookup"),
     ("held", "breaker list"),
-    ("release", "breaker accept"),
-    ("sim fuzz", "sim chaos"),
+    ("clock confirm", "node clock confirm"),
+    ("decision verify", "proof verify"),
+    ("sim replay", "events evaluate"),
     ("scenario", "events"),
     ("scenario population", "events generate"),
     ("scenario delinquency", "events delinquency"),
@@ -29,13 +30,7 @@ fn same(older: &ProgramExit, present: &ProgramExit) {
 #[test]
 fn older_names_take_the_same_options() {
     for (older, present) in NAMES {
-        let (old_help, help) = (run(&words(older, &["--help"])), run(&words(present, &["--help"])));
-        let usage = |name: &str| format!("Usage: interlock {name} ");
-        assert_eq!(
-            old_help.ended(0).replace(&usage(older), &usage(present)),
-            help.ended(0),
-            "{older}"
-        );
+        same(&run(&words(older, &["--help"])), &run(&words(present, &["--help"])));
         same(&run(&words(older, &["--nothing"])), &run(&words(present, &["--nothing"])));
     }
 }

@@ -1,4 +1,4 @@
-//! `interlock replay` through a consortium of two.
+//! `interlock events replay` through a consortium of two.
 
 use std::fs;
 

@@ -155,7 +155,7 @@ async fn the_end_of_a_flag_for_good_is_asked_for() {
     let flag = "5d41".repeat(16);
     let resolve = |outcome| ["dispute", "resolve", &flag, "--outcome", outcome];
     let refused = at_terminal(&node, &resolve("UPHELD"), "n\n").await;
-    assert!(refused.code == Some(6) && refused.stdout.contains("ends for good"), "{refused:?}");
+    assert!(refused.code == Some(6) && refused.stdout.contains("permanently ends"), "{refused:?}");
     // The node here knows no disputes, which shows that it was asked.
     let unasked = [&resolve("UPHELD")[..], &["--yes"]].concat();
     for words in [&resolve("REJECTED")[..], &unasked] {
@@ -202,7 +202,7 @@ async fn a_command_that_acts_on_a_day_says_which_instant_that_is() {
     let node = FakeNode::start(&Shared::default(), "acme").await;
     let words = [&crate::program::online::RAISE[..], &["--expires-at", "2026-12-31"]].concat();
     let raised = at_terminal(&node, &words, "").await;
-    assert!(raised.stdout.contains("--expires-at is 2027-01-01T00:00:00+08\n"), "{raised:?}");
+    assert!(raised.stdout.contains("--until is 2027-01-01T00:00:00+08\n"), "{raised:?}");
     let words = [&crate::program::online::RAISE[..], &["--expires-at", "31.12.2026"]].concat();
     ask(&node, &words).await.failed(2, "such as 2026-12-24, \"2026-12-24 18:30\"");
 }

@@ -1,4 +1,4 @@
-//! `interlock protect`.
+//! `interlock flag protect`.
 
 use super::{Lender, SAMPLE, WHO, policy};
 use crate::reviewing::REVIEWED;

@@ -20,7 +20,7 @@ const GROUPS: [(&str, AddCommands); 6] = [
     ("Reviewers: examine and correct decisions", ReviewerCommand::augment_subcommands),
     ("Operators: run a node", OperatorCommand::augment_subcommands),
     ("Consortium: agree on members and rules", GovernanceCommand::augment_subcommands),
-    ("Simulation: test policies and replay events", SimulationCommand::augment_subcommands),
+    ("Simulation: test policies before you adopt them", SimulationCommand::augment_subcommands),
     ("Shell: set up this program", ProgramCommand::augment_subcommands),
 ];
 
@@ -63,10 +63,7 @@ pub(crate) fn template() -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::fmt::Write as _;
     use std::path::PathBuf;
-
-    use clap::CommandFactory as _;
 
     use crate::cli::Cli;
 
@@ -134,40 +131,6 @@ mod tests {
             }
         }
         assert!(checked > 0, "no proto files in {ROOT}");
-    }
-
-    /// docs/reference/commands.md: every command with the first line of its help.
-    fn list_of_commands() -> String {
-        let mut list = "# Commands\n\n`interlock COMMAND --help` and `man interlock-COMMAND` show the options and an example. This page is\ngenerated from the program's help.\n\n| command | what it does |\n| --- | --- |\n".to_owned();
-        let mut left = vec![(String::new(), Cli::command())];
-        while let Some((path, command)) = left.pop() {
-            let visible = command.get_subcommands().filter(|it| !it.is_hide_set());
-            let mut subcommands: Vec<_> =
-                visible.map(|it| (format!("{path} {}", it.get_name()), it.clone())).collect();
-            // Some, such as `interlock audit`, do something themselves too.
-            if !command.is_subcommand_required_set() {
-                let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-                let about = about.replace('|', "\\|");
-                let _ = writeln!(list, "| `interlock{path}` | {about} |");
-            }
-            subcommands.reverse();
-            left.extend(subcommands);
-        }
-        list
-    }
-
-    #[test]
-    fn every_command_is_in_the_manual() {
-        const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/commands.md");
-        let list = list_of_commands();
-        if std::env::var_os("INTERLOCK_WRITE_DOCS").is_some() {
-            std::fs::write(PAGE, &list).expect("it can be written");
-        }
-        let page = std::fs::read_to_string(PAGE).expect("it is there");
-        assert!(
-            page == list,
-            "write docs/reference/commands.md anew: INTERLOCK_WRITE_DOCS=1 scripts/cargo test -p interlock-cli manual"
-        );
     }
 
     #[test]

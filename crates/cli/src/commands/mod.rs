@@ -6,8 +6,11 @@ mod help;
 mod operator;
 mod platform;
 mod program;
+#[cfg(test)]
+mod reference;
 mod review;
 mod simulation;
+mod spellings;
 
 pub(crate) use examples::with_whole_lines;
 pub(crate) use governance::GovernanceCommand;
@@ -17,3 +20,4 @@ pub(crate) use platform::PlatformCommand;
 pub(crate) use program::ProgramCommand;
 pub(crate) use review::ReviewerCommand;
 pub(crate) use simulation::SimulationCommand;
+pub(crate) use spellings::with_current_names;

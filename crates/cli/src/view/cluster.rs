@@ -41,7 +41,7 @@ pub(super) fn write_summary(cluster: &ClusterView, f: &mut fmt::Formatter<'_>) -
         writeln!(f, "PROBLEM      {problem}")?;
     }
     if cluster.settings_differ && cluster.problems.is_empty() {
-        writeln!(f, "SETTINGS     differ from the leader's (interlock doctor)")?;
+        writeln!(f, "SETTINGS     differ from the leader's (interlock node doctor)")?;
     }
     let database = match (&cluster.database_error, cluster.synchronous_replication) {
         (Some(error), _) => return writeln!(f, "database     UNAVAILABLE: {error}"),

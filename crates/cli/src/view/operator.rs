@@ -188,7 +188,7 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if let since @ Some(_) = status.clock.as_ref().and_then(|clock| clock.unconfirmed_since) {
         writeln!(
             f,
-            "CLOCK        unconfirmed since {}, after a jump or downtime: expired data is kept (interlock clock confirm)",
+            "CLOCK        unconfirmed since {}, after a jump or downtime: expired data is kept (interlock node clock confirm)",
             time_or_dash(since)
         )?;
     }

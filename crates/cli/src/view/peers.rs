@@ -101,8 +101,9 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
     }
     if peer.pauses + peer.shut_outs > 0 {
         remarks.push(format!(
-            "paused {} and shut out {}, last for {}",
+            "paused {} and {} {}, last for {}",
             tallied(peer.pauses, "time"),
+            if crate::screen::is_for_people() { "banned" } else { "shut out" },
             tallied(peer.shut_outs, "time"),
             or_dash(peer.overdrawn.as_ref())
         ));

@@ -1,4 +1,4 @@
-//! What the database says about a stopped node, for `interlock doctor`.
+//! What the database says about a stopped node, for `interlock node doctor`.
 
 use anyhow::Context as _;
 use interlock_cluster::{Database, Error, Keys};

@@ -29,7 +29,7 @@ const MAX_SEARCHES: usize = 8;
 pub enum LockError {
     /// Another process holds the lock.
     #[error(
-        "{} is in use by {holder}: two processes that sign with one key fork its feed for good, so \
+        "{} is in use by {holder}: two processes that sign with one key fork its feed permanently, so \
          stop that one first",
         path.display()
     )]
@@ -93,7 +93,7 @@ fn lock_within(wait: Duration, file: &File, path: &Path) -> Result<(), LockError
                 tracing::warn!(
                     file = %path.display(),
                     %error,
-                    "its file system cannot lock this file: nothing stops a second process from signing with the same key, which forks the feed for good"
+                    "its file system cannot lock this file: nothing stops a second process from signing with the same key, which forks the feed permanently"
                 );
                 return Ok(());
             }
@@ -177,8 +177,8 @@ mod tests {
 
     #[test]
     fn a_holder_is_shown_without_its_arguments() {
-        let signer = b"/usr/bin/interlock\0signer\0--key\0feed.key\0";
-        assert_eq!(shown(signer), "interlock signer");
+        let signer = b"/usr/bin/interlock\0key\0signer\0--key\0feed.key\0";
+        assert_eq!(shown(signer), "interlock key signer");
         assert_eq!(shown(b"interlock\0node\0run\0secret\0"), "interlock node run");
         assert_eq!(shown(b"cat\0"), "cat");
     }

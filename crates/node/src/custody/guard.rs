@@ -1,4 +1,4 @@
-//! The checks of `interlock signer`: it signs only the headers of its feed's records, never two
+//! The checks of `interlock key signer`: it signs only the headers of its feed's records, never two
 //! different ones with one sequence number, and bindings of transport keys to its feed.
 
 use interlock_engine::replica::SignedHead;

@@ -83,7 +83,7 @@ impl KdfCost {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KeyFileError {
     /// Neither of the two forms.
-    #[error("expected 64 hexadecimal digits, or a key that `interlock keygen` encrypted")]
+    #[error("expected 64 hexadecimal digits, or a key that `interlock key generate` encrypted")]
     NoKey,
     /// A line of the encrypted form is not as it must be.
     #[error("line {line}: expected {expected}")]

@@ -1,4 +1,4 @@
-//! `interlock signer` as a process: serves requests on standard input, or at a Unix socket.
+//! `interlock key signer` as a process: serves requests on standard input, or at a Unix socket.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::net::{UnixListener, UnixStream};

@@ -439,7 +439,7 @@ fn open_store(
         tracing::error!(
             entries = loss.entries,
             records = loss.records,
-            "the store has lost commits: `interlock status` names the period and the data"
+            "the store has lost commits: `interlock node status` names the period and the data"
         );
     }
     if let Err(error) = interlock_store::protect(&config.data) {

@@ -211,7 +211,7 @@ fn settings_take_the_place_of_values() {
         ("cause.1.share_ppm=1", "expected one of the 1 entries of cause"),
         ("no.such.key=1", "expected a key of the file, got \"no\""),
         ("borrowers.count.more=1", "expected borrowers.count to be a table or a list"),
-        ("borrowers.lenders.0.count=1", "write the list anew"),
+        ("borrowers.lenders.0.count=1", "give the whole list"),
         ("policy.nothing=1", "nothing: unknown key"),
         ("borrowers.count=many", "borrowers.count: expected a whole number"),
     ] {

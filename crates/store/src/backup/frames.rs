@@ -45,7 +45,7 @@ pub enum FrameError {
     #[error("cannot read the backup: {0}")]
     Read(#[source] io::Error),
     /// It is no backup.
-    #[error("this is no backup: expected a file that `interlock backup` wrote")]
+    #[error("this is no backup: expected a file that `interlock store backup` wrote")]
     Foreign,
     /// A newer program wrote it.
     #[error(

@@ -3,7 +3,6 @@
 pub(super) mod charter;
 
 mod breaker;
-mod erase;
 mod issuers;
 
 use clap::Subcommand;
@@ -22,12 +21,6 @@ pub(crate) enum GovernanceCommand {
     /// List records held by the circuit breaker, or accept their flags.
     #[command(subcommand)]
     Breaker(breaker::BreakerCommand),
-    Erase(erase::Erase),
-    // The older names of `breaker list` and `breaker accept`.
-    #[command(hide = true)]
-    Held(breaker::List),
-    #[command(hide = true)]
-    Release(breaker::Accept),
 }
 
 impl GovernanceCommand {
@@ -36,9 +29,6 @@ impl GovernanceCommand {
             Self::Charter(command) => block_on(command.run(output)),
             Self::Issuers(command) => block_on(command.run(output)),
             Self::Breaker(command) => block_on(command.run(output)),
-            Self::Erase(command) => block_on(command.run(output)),
-            Self::Held(command) => block_on(command.run(output)),
-            Self::Release(command) => block_on(command.run(output)),
         }
     }
 }

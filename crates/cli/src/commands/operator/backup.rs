@@ -1,4 +1,4 @@
-//! `interlock backup`.
+//! `interlock store backup`.
 
 use std::fmt;
 use std::fs::{File, OpenOptions};
@@ -33,7 +33,7 @@ const MODE: u32 = 0o600;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock backup --out /backup/acme-2026-01-31.interlock")]
+  interlock store backup --out /backup/acme-2026-01-31.interlock")]
 pub(crate) struct Backup {
     /// Output file.
     #[arg(long, value_name = "FILE")]

@@ -1,4 +1,4 @@
-//! `interlock clock`.
+//! `interlock node clock`.
 
 use std::fmt;
 
@@ -28,7 +28,7 @@ pub(crate) enum ClockCommand {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock clock confirm")]
+  interlock node clock confirm")]
 pub(crate) struct Confirm {
     #[command(flatten)]
     consent: Consent,

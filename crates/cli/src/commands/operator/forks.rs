@@ -1,4 +1,4 @@
-//! `interlock forks`.
+//! `interlock node forks`.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -22,8 +22,8 @@ use crate::term;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock forks
-  interlock forks acme/1 --proof-out acme.fork")]
+  interlock node forks
+  interlock node forks acme/1 --proof-out acme.fork")]
 pub(crate) struct Forks {
     /// Only this feed: MEMBER/FEED.
     #[arg(value_name = "FEED", value_parser = term::feed)]

@@ -1,4 +1,4 @@
-//! `interlock key`: feed keys under a passphrase.
+//! `interlock key`: keys, and feed keys under a passphrase.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -16,10 +16,12 @@ use crate::secret::{PassphraseArgs, encrypt, read_seed, write_encrypted, write_s
 /// What can be done with a key file.
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeyCommand {
+    Generate(super::keygen::Keygen),
     Show(Show),
     Encrypt(Encrypt),
     Decrypt(Decrypt),
     Rotate(Box<super::rotate::Rotate>),
+    Signer(super::signer::Signer),
 }
 
 /// Show a key file's public key and how the file is protected. Needs no passphrase.
@@ -102,6 +104,8 @@ impl KeyCommand {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let made = match self {
             Self::Rotate(command) => return block_on(command.run(output)),
+            Self::Generate(command) => return command.run(output),
+            Self::Signer(command) => return command.run(output),
             Self::Show(Show { file }) => {
                 let read = KeyFile::read(&file);
                 match read.map_err(|error| Failure::bad_input(format!("{error:#}")))? {

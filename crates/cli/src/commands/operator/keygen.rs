@@ -1,4 +1,4 @@
-//! `interlock keygen`: a feed's key, a governance key, or a consortium's pepper.
+//! `interlock key generate`: a feed's key, a governance key, or a consortium's pepper.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -35,10 +35,10 @@ const GOVERNANCE: &str = "governance";
     group(ArgGroup::new("what").args(["out", "governance", "pepper"]).required(true)),
     after_help = "\
 Example:
-  interlock keygen --out /etc/interlock
-  interlock keygen --out /etc/interlock --ask-passphrase
-  interlock keygen --governance /media/safe/acme
-  interlock keygen --pepper pepper.1"
+  interlock key generate --out /etc/interlock
+  interlock key generate --out /etc/interlock --ask-passphrase
+  interlock key generate --governance /media/safe/acme
+  interlock key generate --pepper pepper.1"
 )]
 pub(crate) struct Keygen {
     /// Directory for a new feed key; created if missing.

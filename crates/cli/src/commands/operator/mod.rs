@@ -34,37 +34,24 @@ use crate::output::Output;
 pub(crate) enum OperatorCommand {
     Init(Box<membership::Init>),
     Join(Box<membership::Join>),
-    Keygen(keygen::Keygen),
-    /// Show, encrypt or rotate a node's feed key.
-    #[command(subcommand)]
-    Key(key::KeyCommand),
-    Signer(signer::Signer),
-    /// Run a node.
+    /// Run a node, show its status, peers or journal, or diagnose it.
     #[command(subcommand)]
     Node(node::NodeCommand),
+    /// Generate, show, encrypt or rotate keys, or keep one in a signer.
+    #[command(subcommand)]
+    Key(key::KeyCommand),
     /// Run several nodes for one member, on PostgreSQL.
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
     /// Run a counter, which keeps applications and loans from other lenders.
     #[command(subcommand)]
     Counter(counter::CounterCommand),
-    Status(status::Status),
-    Peers(peers::Peers),
-    Journal(journal::Journal),
-    Doctor(doctor::Doctor),
-    SupportBundle(support_bundle::SupportBundle),
     /// Manage access tokens for the node's API.
     #[command(subcommand)]
     Token(token::TokenCommand),
-    Forks(forks::Forks),
-    Backup(backup::Backup),
-    Restore(restore::Restore),
-    /// Check or repair a node's store, or acknowledge data loss.
+    /// Back up, restore, check or repair a node's store, or acknowledge data loss.
     #[command(subcommand)]
     Store(store::StoreCommand),
-    /// Confirm a node's clock after a jump.
-    #[command(subcommand)]
-    Clock(clock::ClockCommand),
 }
 
 impl OperatorCommand {
@@ -72,23 +59,12 @@ impl OperatorCommand {
         match self {
             Self::Init(command) => command.run(output),
             Self::Join(command) => command.run(output),
-            Self::Keygen(command) => command.run(output),
             Self::Key(command) => command.run(output),
-            Self::Signer(command) => command.run(output),
             Self::Node(command) => command.run(output),
             Self::Cluster(command) => command.run(output),
             Self::Counter(command) => command.run(output),
-            Self::Status(command) => block_on(command.run(output)),
-            Self::Peers(command) => block_on(command.run(output)),
-            Self::SupportBundle(command) => block_on(command.run(output)),
-            Self::Doctor(command) => block_on(command.run(output)),
-            Self::Journal(command) => block_on(command.run(output)),
             Self::Token(command) => block_on(command.run(output)),
-            Self::Forks(command) => block_on(command.run(output)),
-            Self::Backup(command) => block_on(command.run(output)),
-            Self::Restore(command) => command.run(output),
             Self::Store(command) => command.run(output),
-            Self::Clock(clock::ClockCommand::Confirm(command)) => block_on(command.run(output)),
         }
     }
 }

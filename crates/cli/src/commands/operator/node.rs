@@ -1,4 +1,4 @@
-//! `interlock node run`: the node itself.
+//! `interlock node`, and `interlock node run`: the node itself.
 
 use std::cell::Cell;
 
@@ -17,16 +17,27 @@ use tracing_subscriber::filter::{FilterExt as _, filter_fn};
 use tracing_subscriber::prelude::*;
 
 use super::doctor::check_files;
+use super::{clock, doctor, forks, journal, peers, status, support_bundle};
+use crate::cli::block_on;
 use crate::commands::operator::config_args::ConfigArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::screen;
 
-/// What can be done with a node on this machine.
+/// What can be done with a node.
 #[derive(Debug, Subcommand)]
 pub(crate) enum NodeCommand {
     Run(Run),
+    Status(status::Status),
+    Peers(peers::Peers),
+    Journal(journal::Journal),
+    Forks(forks::Forks),
+    Doctor(doctor::Doctor),
+    SupportBundle(support_bundle::SupportBundle),
+    /// Confirm a node's clock after a jump.
+    #[command(subcommand)]
+    Clock(clock::ClockCommand),
 }
 
 /// Run the node until SIGTERM or Ctrl-C.
@@ -57,7 +68,7 @@ pub(crate) struct Run {
 /// What follows from `--force-sign`.
 const FORCED: &str = "\
 The node gives up the records that it has signed and its store lacks. If any other member has one, this
-forks the node's feed for good.";
+forks the node's feed permanently.";
 
 /// The longest reason, in bytes.
 const MAX_REASON_BYTES: usize = 512;
@@ -74,6 +85,13 @@ impl NodeCommand {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         match self {
             Self::Run(run) => run.run(output),
+            Self::Status(command) => block_on(command.run(output)),
+            Self::Peers(command) => block_on(command.run(output)),
+            Self::Journal(command) => block_on(command.run(output)),
+            Self::Forks(command) => block_on(command.run(output)),
+            Self::Doctor(command) => block_on(command.run(output)),
+            Self::SupportBundle(command) => block_on(command.run(output)),
+            Self::Clock(clock::ClockCommand::Confirm(command)) => block_on(command.run(output)),
         }
     }
 }

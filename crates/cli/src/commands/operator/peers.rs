@@ -1,4 +1,4 @@
-//! `interlock peers`.
+//! `interlock node peers`.
 
 use clap::Args;
 
@@ -11,7 +11,7 @@ use crate::view::Render;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock peers --node unix:/run/interlock.sock")]
+  interlock node peers --node unix:/run/interlock.sock")]
 pub(crate) struct Peers {
     #[command(flatten)]
     node: NodeArgs,

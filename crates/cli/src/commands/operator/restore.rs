@@ -1,4 +1,4 @@
-//! `interlock restore`.
+//! `interlock store restore`.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -29,11 +29,11 @@ use crate::view::lost_data;
     group(ArgGroup::new("keys").args(["content_keys", "without_contents"])),
     after_help = "\
 Example:
-  interlock restore --from /backup/acme-2026-01-31.interlock --data /var/lib/interlock/data"
+  interlock store restore --backup /backup/acme-2026-01-31.interlock --data /var/lib/interlock/data"
 )]
 pub(crate) struct Restore {
     /// The backup file.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long = "backup", alias = "from", value_name = "FILE")]
     from: PathBuf,
     /// The data directory to create.
     #[arg(long, value_name = "DIR")]

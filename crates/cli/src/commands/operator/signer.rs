@@ -1,4 +1,4 @@
-//! `interlock signer`: holds a feed's key outside the node, and signs little with it.
+//! `interlock key signer`: holds a feed's key outside the node, and signs little with it.
 
 use std::io;
 use std::path::PathBuf;
@@ -28,8 +28,8 @@ use crate::secret::{PassphraseArgs, read_seed};
     group(ArgGroup::new("way").args(["socket", "stdio"]).required(true)),
     after_help = "\
 Example:
-  interlock signer --key feed.key --feed acme/1 --consortium 5f2e... --socket /run/interlock/signer.sock
-  interlock signer --key feed.key --feed acme/1 --consortium 5f2e... --stdio"
+  interlock key signer --key feed.key --feed acme/1 --consortium 5f2e... --socket /run/interlock/signer.sock
+  interlock key signer --key feed.key --feed acme/1 --consortium 5f2e... --stdio"
 )]
 pub(crate) struct Signer {
     /// The feed's key file.

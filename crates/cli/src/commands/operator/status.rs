@@ -1,4 +1,4 @@
-//! `interlock status`.
+//! `interlock node status`.
 
 use clap::Args;
 
@@ -14,7 +14,7 @@ use crate::view::Render;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock status -o json | jq .records")]
+  interlock node status -o json | jq .records")]
 pub(crate) struct Status {
     #[command(flatten)]
     node: NodeArgs,

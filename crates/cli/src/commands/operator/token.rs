@@ -89,7 +89,7 @@ struct Holder {
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock token create --name loans --role lookup,flag --expires 90d --rate 500 \\
+  interlock token create --name loans --role lookup,flag --until 90d --rate 500 \\
       --node unix:/run/interlock/interlock.sock
   INTERLOCK_TOKEN=ilk_... interlock lookup --node http://127.0.0.1:7200 --device dev-7")]
 pub(crate) struct Create {
@@ -103,7 +103,7 @@ pub(crate) struct Create {
     holder: Holder,
     /// Expiry time, such as 90d (from now) or 2027-06-30 (end of day). Default: valid until
     /// revoked.
-    #[arg(long, value_name = "TIME", value_parser = times::until)]
+    #[arg(long = "until", alias = "expires", value_name = "TIME", value_parser = times::until)]
     expires: Option<Moment>,
     /// Maximum calls per second. Default: unlimited.
     #[arg(long, value_name = "CALLS", value_parser = clap::value_parser!(u32).range(1..))]
@@ -228,7 +228,7 @@ impl Revoke {
             let tokens = tokens(&node).await?.into_iter();
             let tokens = tokens.filter(|token| token.name == self.name).collect();
             let preview = Tokens { tokens };
-            self.consent.ask(format!("{preview}\nWhoever has this token is shut out.")).await?;
+            self.consent.ask(format!("{preview}\nWhoever has this token loses access.")).await?;
         }
         let revoked = node.call(&v1::RevokeTokenRequest { name: self.name }).await?;
         output.result(&Revoked { revoked: revoked.token.unwrap_or_default().into() })?;

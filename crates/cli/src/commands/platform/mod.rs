@@ -1,7 +1,6 @@
 //! What a lending platform's own systems and staff do every day: report, look up, follow.
 
 mod activity;
-mod cure;
 mod customers;
 mod demo;
 mod dev;
@@ -11,8 +10,6 @@ pub(super) mod import;
 mod loan;
 mod local_counter;
 mod lookup;
-mod protect;
-mod receipt;
 mod watch;
 
 use clap::Subcommand;
@@ -26,7 +23,6 @@ use crate::output::Output;
 pub(crate) enum PlatformCommand {
     Demo(demo::Demo),
     Dev(dev::Dev),
-    #[command(alias = "check")]
     Lookup(lookup::Lookup),
     /// Check applications against those at other lenders, and record loans.
     #[command(subcommand)]
@@ -34,15 +30,12 @@ pub(crate) enum PlatformCommand {
     /// Report the state of loans, or show it.
     #[command(subcommand)]
     Loan(loan::LoanCommand),
-    /// Raise, withdraw, recall or list this member's flags.
+    /// Raise, cure, withdraw, erase or list flags, or protect a victim of identity theft.
     #[command(subcommand)]
     Flag(flag::FlagCommand),
-    Cure(cure::Cure),
     /// Dispute a flag, answer a dispute, or list open disputes.
     #[command(subcommand)]
     Dispute(dispute::DisputeCommand),
-    Protect(protect::Protect),
-    Receipt(receipt::Receipt),
     /// Register this platform's customers, so that decisions include its references.
     #[command(subcommand)]
     Customers(customers::CustomersCommand),
@@ -61,10 +54,7 @@ impl PlatformCommand {
             Self::Activity(command) => block_on(command.run(output)),
             Self::Loan(command) => block_on(command.run(output)),
             Self::Flag(command) => block_on(command.run(output)),
-            Self::Cure(command) => block_on(command.run(output)),
             Self::Dispute(command) => block_on(command.run(output)),
-            Self::Protect(command) => block_on(command.run(output)),
-            Self::Receipt(command) => block_on(command.run(output)),
             Self::Customers(command) => block_on(command.run(output)),
             Self::Imports(command) => block_on(command.run(output)),
             Self::Watch(command) => block_on(command.run(output)),

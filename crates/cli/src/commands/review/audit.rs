@@ -1,6 +1,7 @@
 //! `interlock audit`: who did what and why.
 
-mod replay;
+mod lookup_log;
+mod recompute;
 
 use std::fmt;
 
@@ -16,9 +17,9 @@ use crate::table::Table;
 use crate::times::localised;
 use crate::view::{Render, or_dash, short, time_or_dash};
 
-/// Show or verify this node's audit log of manual actions.
+/// Show or verify the audit log, export the look-up log, or recompute all decisions.
 ///
-/// Each entry records who did what, when and why. With --verify, the hash chain is recomputed from
+/// Without a command, shows the audit log of manual actions. Each entry records who did what, when and why. With --verify, the hash chain is recomputed from
 /// the entries' bytes. If an entry was altered, the command reports the first such entry and exits
 /// with code 1.
 #[derive(Debug, Args)]
@@ -26,14 +27,14 @@ use crate::view::{Render, or_dash, short, time_or_dash};
     args_conflicts_with_subcommands = true,
     after_help = "\
 Example:
-  interlock audit --from 100 --limit 20
+  interlock audit --first-entry 100 --limit 20
   interlock audit --verify"
 )]
 pub(crate) struct Audit {
     #[command(subcommand)]
     command: Option<AuditCommand>,
     /// Start at this entry.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long = "first-entry", alias = "from", value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
     from: u64,
     /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
@@ -48,13 +49,16 @@ pub(crate) struct Audit {
 /// What else can be audited.
 #[derive(Debug, Subcommand)]
 enum AuditCommand {
-    Replay(replay::AuditReplay),
+    LookupLog(Box<lookup_log::LookupLog>),
+    Recompute(recompute::AuditReplay),
 }
 
 impl Audit {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        if let Some(AuditCommand::Replay(replay)) = self.command {
-            return replay.run(output).await;
+        match self.command {
+            Some(AuditCommand::LookupLog(command)) => return command.run(output).await,
+            Some(AuditCommand::Recompute(command)) => return command.run(output).await,
+            None => {}
         }
         let node = self.node.connect().await?;
         if self.verify {

@@ -1,4 +1,4 @@
-//! `interlock exempt`.
+//! `interlock review exempt`.
 
 use clap::Args;
 use interlock_client::Client;
@@ -18,7 +18,7 @@ use crate::view::timestamp;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock exempt --id-number 11010519491231002X --greatest REVIEW --until 2027-05-31 \\
+  interlock review exempt --id-number 11010519491231002X --greatest REVIEW --until 2027-05-31 \\
       --by li.na --why 'case C-2041: identity theft reported to the police'")]
 pub(crate) struct Exempt {
     /// The most severe measure that may be applied.

@@ -35,7 +35,7 @@ Example:
     /// Export this member's flags, and what became of them.
     #[command(after_help = "\
 Example:
-  interlock export flags --from 2026-01-01 --to 2026-03-31 --out flags.csv")]
+  interlock export flags --since 2026-01-01 --until 2026-03-31 --out flags.csv")]
     Flags {
         #[command(flatten)]
         period: PeriodArgs,
@@ -57,10 +57,10 @@ Example:
 #[derive(Debug, Args)]
 pub(crate) struct PeriodArgs {
     /// Only rows from this time on.
-    #[arg(long, value_name = "TIME", value_parser = times::since)]
+    #[arg(long = "since", alias = "from", value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
     /// Only rows before this time. A date includes that day.
-    #[arg(long, value_name = "TIME", value_parser = times::before)]
+    #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
 }
 
@@ -119,7 +119,7 @@ impl ExportCommand {
 
 impl PeriodArgs {
     fn bounds(&self) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
-        let from = self.from.map(|from| from.come("--from")).transpose()?;
+        let from = self.from.map(|from| from.come("--since")).transpose()?;
         Ok((from.map(timestamp), self.to.map(|to| timestamp(to.time()))))
     }
 }

@@ -1,4 +1,4 @@
-//! `interlock lift`.
+//! `interlock review lift`.
 
 use clap::{Args, ValueEnum};
 use interlock_client::Client;
@@ -12,7 +12,7 @@ use crate::output::Output;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock lift exemption --id-number 11010519491231002X --by li.na --why 'case C-2041 is closed'")]
+  interlock review lift exemption --id-number 11010519491231002X --by li.na --why 'case C-2041 is closed'")]
 pub(crate) struct Lift {
     /// What to lift. For confirmations, all of the borrower's are lifted.
     kind: Kind,

@@ -2,13 +2,12 @@
 
 mod audit;
 mod console;
-mod decision;
 mod exempt;
 mod explain;
 mod export;
 mod lift;
-mod lookup_log;
 mod r#override;
+mod proof;
 mod queue;
 mod report;
 
@@ -23,17 +22,13 @@ use crate::output::Output;
 pub(crate) enum ReviewerCommand {
     Console(console::Console),
     Explain(explain::Explain),
-    /// List, confirm or refuse measures that are awaiting approval.
+    /// Confirm or refuse waiting measures, exempt a borrower, or override a measure.
     #[command(subcommand)]
     Review(queue::ReviewCommand),
-    Exempt(exempt::Exempt),
-    Override(r#override::Override),
-    Lift(lift::Lift),
     Audit(audit::Audit),
-    LookupLog(lookup_log::LookupLog),
     /// Export or verify the proof of a decision.
     #[command(subcommand)]
-    Decision(decision::DecisionCommand),
+    Proof(proof::ProofCommand),
     /// Export decisions, flags or the audit log as CSV or JSON Lines.
     #[command(subcommand)]
     Export(export::ExportCommand),
@@ -48,12 +43,8 @@ impl ReviewerCommand {
             Self::Console(command) => command.run(output),
             Self::Explain(command) => block_on(command.run(output)),
             Self::Review(command) => block_on(command.run(output)),
-            Self::Exempt(command) => block_on(command.run(output)),
-            Self::Override(command) => block_on(command.run(output)),
-            Self::Lift(command) => block_on(command.run(output)),
             Self::Audit(command) => block_on(command.run(output)),
-            Self::LookupLog(command) => block_on(command.run(output)),
-            Self::Decision(command) => block_on(command.run(output)),
+            Self::Proof(command) => block_on(command.run(output)),
             Self::Export(command) => block_on(command.run(output)),
             Self::Report(command) => block_on(command.run(output)),
         }

@@ -1,4 +1,4 @@
-//! `interlock override`.
+//! `interlock review override`.
 
 use clap::Args;
 use interlock_client::Client;
@@ -19,7 +19,7 @@ use crate::view::timestamp;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock override --device dev-7 --measure NONE --until 30d \\
+  interlock review override --device dev-7 --measure NONE --until 30d \\
       --by li.na --why 'case C-2041: wrong person, flags are being withdrawn'")]
 pub(crate) struct Override {
     /// The measure to apply.

@@ -1,4 +1,4 @@
-//! `interlock events`: events for `interlock replay`.
+//! `interlock events`: event files, and what is done with them.
 
 use std::path::PathBuf;
 
@@ -8,17 +8,20 @@ use interlock_sim::delinquency;
 use interlock_sim::events::to_csv;
 use interlock_sim::population::{self, Population};
 
+use super::{evaluate, replay};
+use crate::cli::block_on;
 use crate::exit::Exit;
 use crate::file::read_bytes;
 use crate::output::Output;
 use crate::times::{self, Moment};
 
-/// Make events for `replay`.
+/// What can be done with event files.
 #[derive(Debug, Subcommand)]
 pub(crate) enum EventsCommand {
-    #[command(alias = "population")]
     Generate(Generate),
     Delinquency(Delinquency),
+    Evaluate(evaluate::Evaluate),
+    Replay(replay::Replay),
 }
 
 /// Generate synthetic borrowers and the events that lenders report about them.
@@ -42,7 +45,7 @@ pub(crate) struct Generate {
     #[arg(long = "lender", value_name = "ID", required = true)]
     lenders: Vec<MemberId>,
     /// Start time, such as 180d (ago) or 2026-01-01; the events span about six months.
-    #[arg(long, value_name = "TIME", default_value = "2026-01-01T00:00:00Z", value_parser = times::since)]
+    #[arg(long = "since", alias = "start", value_name = "TIME", default_value = "2026-01-01T00:00:00Z", value_parser = times::since)]
     start: Moment,
 }
 
@@ -71,6 +74,8 @@ pub(crate) struct Delinquency {
 impl EventsCommand {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let events = match self {
+            Self::Evaluate(command) => return command.run(output),
+            Self::Replay(command) => return block_on(command.run(output)),
             Self::Generate(command) => population::events(&Population {
                 seed: command.seed,
                 borrowers: command.borrowers,

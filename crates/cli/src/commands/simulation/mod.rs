@@ -2,13 +2,13 @@
 
 pub(super) mod replay;
 
+mod evaluate;
 mod events;
 pub(super) mod policy;
 mod sim;
 
 use clap::Subcommand;
 
-use crate::cli::block_on;
 use crate::exit::Exit;
 use crate::output::Output;
 
@@ -18,11 +18,10 @@ pub(crate) enum SimulationCommand {
     /// Check, test, back-test or preview a policy, or print a sample.
     #[command(subcommand)]
     Policy(policy::PolicyCommand),
-    /// Generate an event file for `interlock replay`.
-    #[command(subcommand, alias = "scenario")]
+    /// Generate an event file, evaluate it without nodes, or replay it through running ones.
+    #[command(subcommand)]
     Events(events::EventsCommand),
-    Replay(replay::Replay),
-    /// Simulate whole industries, replay real logs, and test the protocol.
+    /// Simulate collective locks under different policies, and test the protocol.
     #[command(subcommand)]
     Sim(sim::SimCommand),
 }
@@ -32,7 +31,6 @@ impl SimulationCommand {
         match self {
             Self::Policy(command) => command.run(output),
             Self::Events(command) => command.run(output),
-            Self::Replay(command) => block_on(command.run(output)),
             Self::Sim(command) => command.run(output),
         }
     }

@@ -106,7 +106,7 @@ pub enum ClockProblem {
     Unconfirmed(i64),
     /// The clock awaits confirmation after a jump or downtime.
     #[error(
-        "this node's clock is {} its last trusted time, and no other group confirms it: correct it, or run `interlock clock confirm`",
+        "this node's clock is {} its last trusted time, and no other group confirms it: correct it, or run `interlock node clock confirm`",
         Offset(*.0)
     )]
     Jumped(i64),

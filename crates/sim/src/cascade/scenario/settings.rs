@@ -121,7 +121,7 @@ fn within<'a>(
     way: &str,
 ) -> Result<&'a mut Item, String> {
     Err(format!(
-        "expected the whole of {way} as a value, got its entry {:?}: write the list anew",
+        "expected the whole of {way} as a value, got its entry {:?}: give the whole list",
         steps.join(".")
     ))
 }

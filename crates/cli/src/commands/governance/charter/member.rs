@@ -119,7 +119,7 @@ impl FromStr for MemberLine {
     }
 }
 
-/// A public key as `interlock keygen` prints it.
+/// A public key as `interlock key generate` prints it.
 pub(super) fn public_key(text: &str) -> Result<PublicKey, String> {
     text.parse().map_err(|error| format!("{error}, got {text:?}"))
 }

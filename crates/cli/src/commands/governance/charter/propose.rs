@@ -33,7 +33,7 @@ use crate::times::{self, LocalTime, Moment};
 
 /// Draft the next charter version for the members to review and sign.
 ///
-/// Starts from the newest version, taken from the node or --from, and applies the requested
+/// Starts from the newest version, taken from the node or --base, and applies the requested
 /// changes. With no changes, it writes a draft for manual editing. The file must not change once
 /// anyone has signed it. A retired feed ends at the head known to the node, unless you specify its
 /// last record. To replace a key that is still in use, run `interlock key rotate` instead.
@@ -42,11 +42,11 @@ use crate::times::{self, LocalTime, Moment};
 Example:
   interlock charter propose --policy policy-2.toml --effective-from 2026-07-01T00:00:00Z --out v2.toml
   interlock charter propose --retire acme/1 --add-feed acme/2=$(cat new/feed.pub) --out v3.toml
-  interlock charter propose --from chain.json --allow acme/1=20000:+1h:+25h --out v4.toml
+  interlock charter propose --base chain.json --allow acme/1=20000:+1h:+25h --out v4.toml
   interlock charter propose --rules 3 --effective-from +24h --out v5.toml")]
 pub(crate) struct Propose {
     /// The charter or chain to start from. Default: the node's.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long = "base", alias = "from", value_name = "FILE")]
     from: Option<PathBuf>,
     /// The record time at which the policy and limits take effect: a future time such as +24h,
     /// 2026-12-24 or "2026-12-24 18:30". Allow time for signing, and for the version to reach every

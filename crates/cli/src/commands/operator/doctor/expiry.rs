@@ -91,7 +91,7 @@ fn create(token: &v1::Token, name: &str) -> String {
     let mut command = format!("token create --name {} --role {roles}", word(name));
     if let (Some(created), Some(ends)) = (time(token.created_at), time(token.expires_at)) {
         let days = (ends.0.since(created.0).micros() + DAY / 2).div_euclid(DAY).max(1);
-        let _ = write!(command, " --expires {days}d");
+        let _ = write!(command, " --until {days}d");
     }
     for (option, limit) in [("rate", token.calls_per_second), ("streams", token.streams)] {
         if limit > 0 {
@@ -135,7 +135,7 @@ mod tests {
         };
         assert_eq!(
             create(&token, "loans-3"),
-            "token create --name loans-3 --role lookup,flag --expires 90d --rate 500"
+            "token create --name loans-3 --role lookup,flag --until 90d --rate 500"
         );
     }
 }

@@ -54,7 +54,7 @@ pub(super) fn source(path: &Path) -> String {
 pub(super) fn other_user(config: &Path, users: Option<&Users>) -> Finding {
     let own = rustix::process::geteuid().as_raw();
     let owner = users.map(|users| users.node.clone()).or_else(|| Users::owner_of(config));
-    let mut command = "interlock doctor".to_owned();
+    let mut command = "interlock node doctor".to_owned();
     if config != Path::new(service::CONFIG) {
         let _ = write!(command, " --config {}", quoted(config));
     }
@@ -75,7 +75,7 @@ fn not_found(missing: &Path) -> Finding {
     let fix = match other {
         Some(other) => {
             let other = other.strip_prefix(".").unwrap_or(&other);
-            Message::verbatim(format!("interlock doctor --config {}", quoted(other)))
+            Message::verbatim(format!("interlock node doctor --config {}", quoted(other)))
         }
         None => msg!(doctor_config_missing_fix),
     };
@@ -273,7 +273,7 @@ fn lost_key(site: &Site<'_>) -> Message {
     let Config { member, feed, .. } = site.config;
     let next = feed + 1;
     let directory = site.path.with_file_name("new");
-    let make = site.interlock(&format!("keygen --out {}", quoted(&directory)));
+    let make = site.interlock(&format!("key generate --out {}", quoted(&directory)));
     let public = quoted(&directory.join("feed.pub"));
     let propose = format!(
         "interlock charter propose --retire {member}/{feed} --add-feed {member}/{next}=$(cat {public}) --out next.toml"

@@ -1,4 +1,4 @@
-//! `interlock doctor`: what is wrong with a node, why it matters, and what to do.
+//! `interlock node doctor`: what is wrong with a node, why it matters, and what to do.
 
 mod access;
 mod clock;
@@ -44,8 +44,8 @@ use crate::service;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  sudo -u interlock interlock doctor
-  interlock doctor --config acme/node.toml --lang zh")]
+  sudo -u interlock interlock node doctor
+  interlock node doctor --config acme/node.toml --lang zh")]
 pub(crate) struct Doctor {
     /// The node's configuration file.
     #[arg(long, value_name = "FILE", default_value = service::CONFIG)]
@@ -185,7 +185,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
     for finding in &findings {
         say(&format!("interlock: {}", finding.line(Language::English)));
     }
-    say(&format!("interlock: what to do: interlock doctor --config {}", quoted(path)));
+    say(&format!("interlock: what to do: interlock node doctor --config {}", quoted(path)));
     Ok(Exit::BadInput)
 }
 

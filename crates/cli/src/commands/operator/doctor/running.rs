@@ -57,7 +57,7 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             "CLOCK_UNCONFIRMED",
             msg!(doctor_clock_unconfirmed, since),
             msg!(doctor_clock_unconfirmed_why),
-            msg!(doctor_clock_unconfirmed_fix, command = site.ask("clock confirm")),
+            msg!(doctor_clock_unconfirmed_fix, command = site.ask("node clock confirm")),
         ));
     }
     check_signing(site, status, is_clock_wrong, findings);
@@ -122,7 +122,7 @@ fn check_signing(
     if is_clock_wrong && says_clock {
         return;
     }
-    let show = site.ask("peers");
+    let show = site.ask("node peers");
     let fix = match status.not_signing_diagnostic.as_ref().map(v1::Diagnostic::code) {
         Some(v1::DiagnosticCode::FeedRetired) => see(manual::COMMON_CHANGES),
         _ => msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING)),
@@ -146,7 +146,7 @@ fn lost_commits(site: &Site<'_>, loss: &LossView) -> Finding {
         (Some(since), Some(until)) => msg!(doctor_lost_commits_between, since, until),
         _ => msg!(doctor_lost_commits),
     };
-    let command = site.ask("store acknowledge --reason \"data entered again\"");
+    let command = site.ask("store acknowledge --why \"data entered again\"");
     let see = see(manual::LOST_COMMITS);
     let fix = if loss.restored {
         msg!(doctor_restored_fix, command, see)
@@ -158,7 +158,7 @@ fn lost_commits(site: &Site<'_>, loss: &LossView) -> Finding {
 
 fn voided_records(site: &Site<'_>) -> Finding {
     let list = site.ask("charter voided");
-    let command = site.ask("store acknowledge --reason \"records sent again\"");
+    let command = site.ask("store acknowledge --why \"records sent again\"");
     Finding::wrong(
         "VOIDED_RECORDS",
         msg!(doctor_voided_records),
@@ -238,7 +238,7 @@ pub(super) async fn check_backup(node: &Client, site: &Site<'_>, findings: &mut 
             "BACKUP",
             msg!(doctor_no_backup),
             msg!(doctor_no_backup_why),
-            Message::verbatim(site.ask(&format!("backup --out /backup/{file}"))),
+            Message::verbatim(site.ask(&format!("store backup --out /backup/{file}"))),
         ));
     }
 }

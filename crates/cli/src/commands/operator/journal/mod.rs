@@ -1,4 +1,4 @@
-//! `interlock journal`: what happened at a node.
+//! `interlock node journal`: what happened at a node.
 
 mod line;
 
@@ -24,9 +24,9 @@ use line::Line;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock journal --since 2h
-  interlock journal --kind decision-effective --kind backup-made --since 30d -o json
-  interlock journal --follow")]
+  interlock node journal --since 2h
+  interlock node journal --kind decision-effective --kind backup-made --since 30d -o json
+  interlock node journal --follow")]
 pub(crate) struct Journal {
     /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = times::since)]

@@ -109,9 +109,9 @@ impl NodeFiles {
     /// The command that shows how the node does.
     pub(super) fn status_command(&self) -> String {
         if self.is_service {
-            return "sudo -u interlock interlock status".to_owned();
+            return "sudo -u interlock interlock node status".to_owned();
         }
-        format!("interlock status --node unix:{}", quoted(&self.socket))
+        format!("interlock node status --node unix:{}", quoted(&self.socket))
     }
 
     /// The command that takes the next step of joining.
@@ -125,7 +125,7 @@ impl NodeFiles {
     /// The command that looks for what is wrong.
     pub(super) fn doctor_command(&self) -> String {
         let sudo = if self.is_service { "sudo -u interlock " } else { "" };
-        format!("{sudo}interlock doctor --config {}", quoted(&self.config()))
+        format!("{sudo}interlock node doctor --config {}", quoted(&self.config()))
     }
 
     /// How a member signs a charter version with the governance key that was made here.

@@ -100,9 +100,9 @@ impl fmt::Display for Level {
         } else if self.is_isolated() {
             write!(f, "is not connected to another member, so it may lack records")?;
         } else if self.is_level() && self.other_members == 0 {
-            write!(f, "is level, as the only member in its charter, and signs")?;
+            write!(f, "{}, as the only member in its charter, and signs", caught_up())?;
         } else if self.is_level() {
-            write!(f, "is level with the other members, and signs")?;
+            write!(f, "{} with the other members, and signs", caught_up())?;
         } else {
             write!(f, "has what the other members have, and does not sign yet")?;
         }
@@ -166,6 +166,11 @@ impl Level {
     }
 }
 
+/// Scripts may wait for the released wording.
+fn caught_up() -> &'static str {
+    if crate::screen::is_for_people() { "has caught up" } else { "is level" }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -182,7 +187,7 @@ mod tests {
             unavailable_statements: 0,
             records: 0,
             address: "10.0.0.2:7100".to_owned(),
-            doctor: "interlock doctor --config bolt/node.toml".to_owned(),
+            doctor: "interlock node doctor --config bolt/node.toml".to_owned(),
         };
         let text = level.to_string();
         for said in ["is level", "not connected to it yet: acme", "10.0.0.2:7100", "doctor"] {

@@ -53,7 +53,7 @@ pub(super) struct MemberArgs {
     /// importing the list takes a day.
     #[arg(long, value_name = "LOANS", conflicts_with = "quota", value_parser = clap::value_parser!(u64).range(1..=MAX_ROWS))]
     monthly_list: Option<u64>,
-    /// A public governance key generated elsewhere (`interlock keygen --governance`). Default:
+    /// A public governance key generated elsewhere (`interlock key generate --governance`). Default:
     /// generate a key in the directory `governance`.
     #[arg(long, value_name = "FILE")]
     governance_key: Option<PathBuf>,

@@ -145,7 +145,7 @@ impl<'a> Newcomer<'a> {
         };
         let next = named.feeds.keys().map(|number| number.0).max().unwrap_or_default() + 1;
         Err(Failure::bad_input(format!(
-            "the feed key {name} is lost, and cannot be made again. If there is a copy, put it there. Else {member} needs a new feed: interlock keygen --out NEW makes a key, a member runs interlock charter propose --retire {feed} --add-feed {member}/{next}=KEY, and {member} sets feed = {next}, feed_key and another last_signed in {}. See {}",
+            "the feed key {name} is lost, and cannot be made again. If there is a copy, put it there. Else {member} needs a new feed: interlock key generate --out NEW makes a key, a member runs interlock charter propose --retire {feed} --add-feed {member}/{next}=KEY, and {member} sets feed = {next}, feed_key and another last_signed in {}. See {}",
             self.files.config().display(),
             manual::COMMON_CHANGES
         ))

@@ -76,11 +76,7 @@ impl fmt::Display for Step {
                     )?;
                 }
                 writeln!(f, "\nnext:\n  {}", files.start_command())?;
-                write!(
-                    f,
-                    "  {} --wait 10m    # until the node is level with the others",
-                    files.join_command()
-                )
+                write!(f, "  {} --wait 10m    # until the node has caught up", files.join_command())
             }
             Self::Running { member, level } => write!(f, "{member} {level}"),
         }

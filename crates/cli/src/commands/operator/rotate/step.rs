@@ -74,12 +74,12 @@ impl fmt::Display for Progress {
             }
             Step::Wait { reason } => writeln!(
                 f,
-                "step 2 of 3: switch to {new}. Waiting for the other members:\n{}\n\nnext:\n  if this lasts, run: interlock doctor --config {config}",
+                "step 2 of 3: switch to {new}. Waiting for the other members:\n{}\n\nnext:\n  if this lasts, run: interlock node doctor --config {config}",
                 printable(reason)
             ),
             Step::Configure { feed } => writeln!(
                 f,
-                "step 2 of 3: switch to {new}.\n\nnext:\n  in {config}, set `feed = {feed}` and point `feed_key` or [signer] at the new key\n  (`interlock signer` needs --feed {new} and a --state file of its own)\n  restart the node"
+                "step 2 of 3: switch to {new}.\n\nnext:\n  in {config}, set `feed = {feed}` and point `feed_key` or [signer] at the new key\n  (`interlock key signer` needs --feed {new} and a --state file of its own)\n  restart the node"
             ),
             Step::Restart => writeln!(
                 f,

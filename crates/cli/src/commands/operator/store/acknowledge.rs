@@ -22,10 +22,10 @@ use crate::view::{Render, lost_data};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock store acknowledge --reason \"disk replaced, exemptions of today entered again\"")]
+  interlock store acknowledge --why \"disk replaced, exemptions of today entered again\"")]
 pub(crate) struct Acknowledge {
     /// Why it is safe to continue. Recorded in the journal.
-    #[arg(long, value_name = "TEXT")]
+    #[arg(long = "why", alias = "reason", value_name = "TEXT")]
     reason: String,
     #[command(flatten)]
     consent: Consent,

@@ -1,4 +1,4 @@
-//! `interlock support-bundle`: what somebody needs who helps with a node, and nothing that is secret.
+//! `interlock node support-bundle`: what somebody needs who helps with a node, and nothing that is secret.
 
 mod log;
 
@@ -44,8 +44,8 @@ const METRICS_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  sudo interlock support-bundle
-  sudo interlock support-bundle --config acme/node.toml --since 7d")]
+  sudo interlock node support-bundle
+  sudo interlock node support-bundle --config acme/node.toml --since 7d")]
 pub(crate) struct SupportBundle {
     /// The node's configuration file.
     #[arg(long, value_name = "FILE", default_value = service::CONFIG)]

@@ -10,7 +10,7 @@ use super::consortium::{LENDERS, Members};
 use crate::founding::interlock;
 use crate::output::Output;
 
-/// What `interlock replay -o json` says.
+/// What `interlock events replay -o json` says.
 #[derive(Debug, Deserialize)]
 struct Replayed {
     events: u64,

@@ -84,7 +84,7 @@ impl Resolve {
             what = format!("{what}\n{warning}");
         }
         let end = match self.outcome {
-            Outcome::Upheld => "The borrower is right: this ends for good",
+            Outcome::Upheld => "The borrower is right: this permanently ends",
             _ => "The dispute ends, and so does a disputed application or loan",
         };
         Ok(format!("{end}: {}.\n{what}", self.flag))

@@ -45,7 +45,7 @@ pub(crate) struct Raise {
     observed_at: Option<Moment>,
     /// When the flag expires, such as 90d (from now) or 2027-06-30 (end of day). Default: set by
     /// the policy.
-    #[arg(long, value_name = "TIME", value_parser = times::until)]
+    #[arg(long = "until", alias = "expires-at", value_name = "TIME", value_parser = times::until)]
     expires_at: Option<Moment>,
     /// SHA-256 of the evidence that this member keeps, 64 hexadecimal digits.
     #[arg(long, value_name = "HEX")]
@@ -85,7 +85,7 @@ impl Raise {
             );
         }
         let observed_at = self.observed_at.map(|at| timestamp(at.told("--observed-at")));
-        let expires_at = self.expires_at.map(|at| timestamp(at.told("--expires-at")));
+        let expires_at = self.expires_at.map(|at| timestamp(at.told("--until")));
         let draft = |subject| v1::FlagDraft { observed_at, expires_at, ..self.draft(subject) };
         let flags: Vec<v1::FlagDraft> = subjects.into_iter().map(draft).collect();
         let request = |idempotency_key| v1::RaiseFlagsRequest {

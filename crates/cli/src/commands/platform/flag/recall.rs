@@ -24,14 +24,14 @@ use crate::view::{Render, timestamp};
     group(ArgGroup::new("selector").args(["from", "to", "rule_version", "reason"]).multiple(true).required(true)),
     after_help = "\
 Example:
-  interlock flag recall --rule-version fraud-7 --from 7d --cause SYSTEM_FAULT --dry-run"
+  interlock flag recall --rule-version fraud-7 --since 7d --cause SYSTEM_FAULT --dry-run"
 )]
 pub(crate) struct Recall {
     /// Flags at or after this time, such as 7d (ago), 2026-12-24 or "2026-12-24 18:30".
-    #[arg(long, value_name = "TIME", value_parser = times::since)]
+    #[arg(long = "since", alias = "from", value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
     /// Flags before this time; a date includes that whole day.
-    #[arg(long, value_name = "TIME", value_parser = times::before)]
+    #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     /// Flags with this rule version.
     #[arg(long, value_name = "TEXT")]
@@ -62,8 +62,8 @@ impl Recall {
         let (by, why) = self.person.into_fields();
         let key = self.write.key()?;
         let request = |idempotency_key: String| v1::RecallRequest {
-            from: self.from.map(|from| timestamp(from.told("--from"))),
-            to: self.to.map(|to| timestamp(to.told("--to"))),
+            from: self.from.map(|from| timestamp(from.told("--since"))),
+            to: self.to.map(|to| timestamp(to.told("--until"))),
             rule_version: self.rule_version.unwrap_or_default(),
             reason: self.reason.map_or(0, wire),
             cause: wire(self.cause),

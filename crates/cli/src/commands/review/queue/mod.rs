@@ -8,6 +8,7 @@ mod local;
 
 use clap::Subcommand;
 
+use super::{exempt, lift, r#override};
 use crate::exit::Exit;
 use crate::output::Output;
 
@@ -18,6 +19,9 @@ pub(crate) enum ReviewCommand {
     Confirm(answer::Confirm),
     Refuse(answer::Refuse),
     Brake(brake::Brake),
+    Exempt(exempt::Exempt),
+    Override(r#override::Override),
+    Lift(lift::Lift),
     Local(local::Local),
     Approvals(approvals::Approvals),
     Approve(approvals::Approve),
@@ -31,6 +35,9 @@ impl ReviewCommand {
             Self::Confirm(confirm) => confirm.run(output).await,
             Self::Refuse(refuse) => refuse.run(output).await,
             Self::Brake(brake) => brake.run(output).await,
+            Self::Exempt(command) => command.run(output).await,
+            Self::Override(command) => command.run(output).await,
+            Self::Lift(command) => command.run(output).await,
             Self::Local(local) => local.run(output).await,
             Self::Approvals(list) => list.run(output).await,
             Self::Approve(approve) => approve.run(output).await,

@@ -1,4 +1,4 @@
-//! `interlock replay`: a file of events played through running nodes, and what came of it.
+//! `interlock events replay`: a file of events played through running nodes, and what came of it.
 
 pub(crate) mod events;
 pub(crate) mod log_evidence;
@@ -49,8 +49,8 @@ use speed::{Pace, Speed};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock replay events.csv.gz --map acme=http://127.0.0.1:7101 --map bolt=http://127.0.0.1:7102
-  interlock replay events.csv.gz --map nodes.toml --speed 86400")]
+  interlock events replay events.csv.gz --map acme=http://127.0.0.1:7101 --map bolt=http://127.0.0.1:7102
+  interlock events replay events.csv.gz --map nodes.toml --speed 86400")]
 pub(crate) struct Replay {
     /// The event file; - reads stdin.
     #[arg(value_name = "FILE")]

@@ -61,7 +61,7 @@ impl Settling<'_> {
             Err(Failure::new(
                 Exit::TimedOut,
                 format!(
-                    "the nodes have not settled within {:?} (--settle-limit): look at interlock status and peers",
+                    "the nodes have not settled within {:?} (--settle-limit): look at interlock node status and peers",
                     self.limit
                 ),
             ))

@@ -7,7 +7,6 @@ mod list;
 mod manifest;
 mod play;
 mod plot;
-mod replay;
 mod run;
 mod source;
 mod summary;
@@ -29,9 +28,7 @@ pub(crate) enum SimCommand {
     Sweep(sweep::Sweep),
     Play(play::SimPlay),
     Plot(plot::Plot),
-    Replay(replay::Replay),
     Validate(validate::Validate),
-    #[command(alias = "fuzz")]
     Chaos(chaos::Chaos),
 }
 
@@ -43,7 +40,6 @@ impl SimCommand {
             Self::Sweep(command) => command.run(output),
             Self::Play(command) => block_on(command.run(output)),
             Self::Plot(command) => command.run(output),
-            Self::Replay(command) => command.run(output),
             Self::Validate(command) => command.run(output),
             Self::Chaos(command) => command.run(output),
         }

@@ -200,7 +200,7 @@ fn expectation(
     };
     if least > most {
         let message = format!(
-            "expected \"at_least\" to be no graver than \"at_most\", got {least} and {most}"
+            "expected \"at_least\" to be no more severe than \"at_most\", got {least} and {most}"
         );
         return Err(wrong(message));
     }

@@ -47,7 +47,7 @@ fn mistakes_are_told_with_line_and_case() {
         ),
         (
             expect(&format!("{{{at},\"at_least\":\"LOCK\",\"at_most\":\"REVIEW\"}}")),
-            "11: case \"late\": expected \"at_least\" to be no graver than \"at_most\", got LOCK and REVIEW",
+            "11: case \"late\": expected \"at_least\" to be no more severe than \"at_most\", got LOCK and REVIEW",
         ),
         (
             expect(&format!("{{{at},\n\"at_most\":\"BAN\"}}")),

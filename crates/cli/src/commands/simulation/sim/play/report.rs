@@ -175,7 +175,7 @@ impl fmt::Display for Report {
             self.seed
         )?;
         if self.idle > 0 {
-            let idle = counted(self.idle, "objection or answer");
+            let idle = counted(self.idle, "dispute or answer");
             writeln!(f, "{idle} would have meant nothing, and the nodes refused them")?;
         }
         if self.answers > 0 {

@@ -1,4 +1,4 @@
-//! `interlock audit replay`: every decision made anew from the whole log.
+//! `interlock audit recompute`: every decision made anew from the whole log.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -25,8 +25,8 @@ use crate::output::{Output, counted};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock audit replay --data /var/lib/interlock --charter charter.toml
-  interlock audit replay --node unix:/run/interlock.sock --timeout 30m")]
+  interlock audit recompute --data /var/lib/interlock --charter charter.toml
+  interlock audit recompute --node unix:/run/interlock.sock --timeout 30m")]
 pub(crate) struct AuditReplay {
     /// The data directory of a stopped node.
     #[arg(long, value_name = "DIR", requires = "charter")]

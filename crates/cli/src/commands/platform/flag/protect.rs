@@ -1,4 +1,4 @@
-//! `interlock protect`.
+//! `interlock flag protect`.
 
 use clap::Args;
 use interlock_client::Client;
@@ -23,8 +23,8 @@ use crate::view::time_or_dash;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock protect --id-number 11010519491231002X --by li --why 'police report seen'
-  interlock protect --id-number 11010519491231002X --end")]
+  interlock flag protect --id-number 11010519491231002X --by li --why 'police report seen'
+  interlock flag protect --id-number 11010519491231002X --end")]
 pub(crate) struct Protect {
     /// End this member's markers, also on documents that were marked or registered together with these.
     #[arg(long)]

@@ -1,4 +1,4 @@
-//! `interlock decision export`.
+//! `interlock proof export`.
 
 use std::fmt;
 use std::fs::File;
@@ -21,8 +21,8 @@ use crate::view::short;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock decision export --id-number 11010519491231002X --out lock.proof
-  interlock decision export --tag 9f2c...01 --event 1042")]
+  interlock proof export --id-number 11010519491231002X --out lock.proof
+  interlock proof export --tag 9f2c...01 --event 1042")]
 pub(crate) struct Export {
     #[command(flatten)]
     subject: BorrowerArgs,

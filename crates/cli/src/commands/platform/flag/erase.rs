@@ -1,4 +1,4 @@
-//! `interlock erase`.
+//! `interlock flag erase`.
 
 use clap::Args;
 use interlock_client::Client;
@@ -14,7 +14,7 @@ use crate::term::{term, wire};
 /// The node's answer says only that the request is recorded.
 const WHAT_FOLLOWS: &str = "\
 this is one vote towards a quorum, unless the statement is your own and is past min_keep or withdrawn as ERROR
-`interlock journal` shows STATEMENT_ERASED once the content is destroyed";
+`interlock node journal` shows STATEMENT_ERASED once the content is destroyed";
 
 /// Ask all members to erase a flag, dispute, cure or receipt.
 ///
@@ -24,7 +24,7 @@ this is one vote towards a quorum, unless the statement is your own and is past 
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock erase 5d41...c592 --ground LAW")]
+  interlock flag erase 5d41...c592 --ground LAW")]
 pub(crate) struct Erase {
     /// The statement id, 64 hexadecimal digits.
     #[arg(value_name = "STATEMENT")]

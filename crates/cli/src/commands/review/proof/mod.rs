@@ -1,4 +1,4 @@
-//! `interlock decision`: proof of a decision, for somebody who has no node.
+//! `interlock proof`: proof of a decision, for somebody who has no node.
 
 mod export;
 mod verdict;
@@ -9,14 +9,14 @@ use clap::Subcommand;
 use crate::exit::Exit;
 use crate::output::Output;
 
-/// What can be done with a decision.
+/// What can be done with the proof of a decision.
 #[derive(Debug, Subcommand)]
-pub(crate) enum DecisionCommand {
+pub(crate) enum ProofCommand {
     Export(Box<export::Export>),
     Verify(verify::Verify),
 }
 
-impl DecisionCommand {
+impl ProofCommand {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         match self {
             Self::Export(export) => export.run(output).await,

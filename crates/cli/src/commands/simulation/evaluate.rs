@@ -1,4 +1,4 @@
-//! `interlock sim replay`: a log of events of several issuers, decided by the engine in virtual time.
+//! `interlock events evaluate`: a log of events of several issuers, decided by the engine in virtual time.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -22,9 +22,9 @@ use crate::term::term;
 /// The most issuers that a lock can be made to ask for here.
 const MAX_K: u64 = 1_000;
 
-/// Replay several issuers' events through the engine in virtual time, without a node.
+/// Evaluate several issuers' events with the engine in virtual time, without a node.
 ///
-/// The file is CSV, optionally gzipped, in the `interlock replay` format: time, issuer, op (add,
+/// The file is CSV, optionally gzipped, in the `interlock events replay` format: time, issuer, op (add,
 /// del or repay) and subject. Optional reason, severity, confidence and measure columns override
 /// the options for individual flags. Subjects are plain names. Each issuer is a member, and the
 /// decision is the consortium's. Reports how many subjects ever reached at least the measure, how
@@ -32,13 +32,13 @@ const MAX_K: u64 = 1_000;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock sim replay events.csv.gz --policy policy.toml
-  interlock sim replay events.csv.gz --policy policy.toml --k 1,2,3 --derived copier=source -o json
+  interlock events evaluate events.csv.gz --policy policy.toml
+  interlock events evaluate events.csv.gz --policy policy.toml --k 1,2,3 --derived copier=source -o json
 
 JSON: {\"flags\",\"echoes\",\"withdrawals\",\"cures\",\"issuers\":{},\"subjects\",
   \"measure\",\"outcomes\":[{\"k\",\"ever\",\"opened_by_withdrawal\",\"at_end\"}]};
   k is null without --k")]
-pub(crate) struct Replay {
+pub(crate) struct Evaluate {
     /// The event file; - reads stdin.
     #[arg(value_name = "EVENTS")]
     file: PathBuf,
@@ -83,7 +83,7 @@ struct Line {
     at_end: u64,
 }
 
-impl Replay {
+impl Evaluate {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         if self.measure == Measure::None {
             return Err(Failure::usage("--measure: expected a measure above NONE").into());

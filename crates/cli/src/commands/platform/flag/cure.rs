@@ -1,4 +1,4 @@
-//! `interlock cure`.
+//! `interlock flag cure`.
 
 use clap::Args;
 use interlock_client::Client;
@@ -16,7 +16,7 @@ use crate::term::{term, wire};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock cure --id-number 11010519491231002X --kind REPAID --case-ref C-2041")]
+  interlock flag cure --id-number 11010519491231002X --kind REPAID --case-ref C-2041")]
 pub(crate) struct Cure {
     #[command(flatten)]
     subject: BorrowerArgs,

@@ -1,4 +1,4 @@
-//! `interlock decision verify`.
+//! `interlock proof verify`.
 
 use std::fmt;
 use std::io::Read as _;
@@ -21,8 +21,8 @@ use crate::output::Output;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock decision verify lock.proof --charter charter.toml
-  interlock decision verify lock.proof --consortium 6b1d...e0 -o json")]
+  interlock proof verify lock.proof --charter charter.toml
+  interlock proof verify lock.proof --consortium 6b1d...e0 -o json")]
 pub(crate) struct Verify {
     /// The proof file; - reads stdin.
     #[arg(value_name = "FILE")]

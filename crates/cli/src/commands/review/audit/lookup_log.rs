@@ -1,4 +1,4 @@
-//! `interlock lookup-log`: who looked whom up, when and what for.
+//! `interlock audit lookup-log`: who looked whom up, when and what for.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -23,17 +23,17 @@ use crate::view::{or_dash, short, time};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock lookup-log --from 2026-12-01 --to 2026-12-31 -o json > december.jsonl
-  interlock lookup-log --id-number 11010519491231002X
+  interlock audit lookup-log --since 2026-12-01 --until 2026-12-31 -o json > december.jsonl
+  interlock audit lookup-log --id-number 11010519491231002X
 
 JSON: {\"at\",\"caller\",\"purpose\",\"consent\",\"subject\",\"apply\"}")]
 pub(crate) struct LookupLog {
     /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: the oldest retained
     /// entry.
-    #[arg(long, value_name = "TIME", value_parser = times::since)]
+    #[arg(long = "since", alias = "from", value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
     /// End time (exclusive); a date includes that whole day. Default: now.
-    #[arg(long, value_name = "TIME", value_parser = times::before)]
+    #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     #[command(flatten)]
     subject: BorrowerArgs,
@@ -55,7 +55,7 @@ struct Row {
 impl LookupLog {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let borrower = self.subject.optional()?;
-        let from = self.from.map(|from| from.come("--from")).transpose()?.map(timestamp);
+        let from = self.from.map(|from| from.come("--since")).transpose()?.map(timestamp);
         let node = self.node.connect().await?;
         let to = self.to.map(|to| timestamp(to.time()));
         let list = async |subject, borrower| {

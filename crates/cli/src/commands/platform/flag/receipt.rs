@@ -1,4 +1,4 @@
-//! `interlock receipt`.
+//! `interlock flag receipt`.
 
 use clap::Args;
 use interlock_client::Client;
@@ -14,7 +14,7 @@ use crate::term::{term, wire};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock receipt --id-number 11010519491231002X --measure FREEZE --caused-by 5d41...c592")]
+  interlock flag receipt --id-number 11010519491231002X --measure FREEZE --caused-by 5d41...c592")]
 pub(crate) struct Receipt {
     #[command(flatten)]
     subject: SubjectArgs,

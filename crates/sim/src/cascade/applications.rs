@@ -10,9 +10,10 @@ use interlock_trials::dice::Dice;
 
 /// Somebody who asks for money.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Applicant<'a> {
+pub(super) struct Applicant {
     pub borrower: u32,
-    pub group: &'a Applicants,
+    /// The index of its group, or of the cause for which it applies.
+    pub group: usize,
     /// What it asks, in order of time.
     pub applications: Vec<Application>,
     /// Whether it reaches all its lenders through one marketplace, which tells them so.
@@ -37,11 +38,11 @@ pub(super) struct Application {
     pub rank: u64,
 }
 
-impl Applicant<'_> {
+impl Applicant {
     /// One of the scenario's people.
-    pub(super) fn of(scenario: &Scenario, seed: u64, borrower: u32) -> Option<Applicant<'_>> {
+    pub(super) fn of(scenario: &Scenario, seed: u64, borrower: u32) -> Option<Self> {
         let mut in_group = borrower;
-        let mut groups = (0u64..).zip(&scenario.applicants);
+        let mut groups = scenario.applicants.iter().enumerate();
         let (number, group) = loop {
             let (number, group) = groups.next()?;
             match in_group.checked_sub(group.count) {
@@ -50,7 +51,18 @@ impl Applicant<'_> {
             }
         };
         // Whoever is in other groups changes nothing for this one.
-        let mut dice = dice(seed, Stream::Applicant, number, u64::from(in_group));
+        let dice = dice(seed, Stream::Applicant, number as u64, u64::from(in_group));
+        Some(Self::draw(scenario, borrower, (number, group), scenario.start, dice))
+    }
+
+    /// Somebody who applies as `group` says, whose onset is counted from `start`.
+    pub(super) fn draw(
+        scenario: &Scenario,
+        borrower: u32,
+        (number, group): (usize, &Applicants),
+        start: Time,
+        mut dice: Dice,
+    ) -> Self {
         let asked = dice.weighted(&group.lenders);
         let takes = group.takes.map_or(asked, |takes| takes.draw(&mut dice));
         let repays_after = match group.repays {
@@ -58,7 +70,7 @@ impl Applicant<'_> {
             Repayment::After(spread) => Some(spread.draw(&mut dice)),
         };
         let is_one_journey = happens(&mut dice, group.marketplace_ppm);
-        let begins = scenario.start.plus(group.onset.draw(&mut dice));
+        let begins = start.plus(group.onset.draw(&mut dice));
         let within = group.within.draw(&mut dice);
         let lenders = different_lenders(&scenario.platforms, asked, &mut dice);
         let mut applications: Vec<Application> = (0u64..)
@@ -87,7 +99,7 @@ impl Applicant<'_> {
             .collect();
         applications.sort_by_key(|application| application.at);
         let takes = usize::try_from(takes).unwrap_or(usize::MAX);
-        Some(Applicant { borrower, group, applications, is_one_journey, takes, repays_after })
+        Self { borrower, group: number, applications, is_one_journey, takes, repays_after }
     }
 }
 

@@ -23,6 +23,8 @@ pub(super) enum Stream {
     Run = 7,
     /// Which lenders somebody asks, when, and what comes of it.
     Applicant = 8,
+    /// The same for a borrower who applies because of a cause.
+    Applications = 9,
 }
 
 /// The dice of one thing: of the stream, say, of borrower `one` and cause `two`.

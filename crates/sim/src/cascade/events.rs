@@ -77,13 +77,9 @@ impl Log {
     }
 
     /// Adds what came of somebody's applications.
-    pub(super) fn applicant(
-        &mut self,
-        world: &World<'_>,
-        applicant: &Applicant<'_>,
-        course: &Course,
-    ) {
-        let (borrower, group) = (applicant.borrower, &applicant.group.name);
+    pub(super) fn applicant(&mut self, world: &World<'_>, applicant: &Applicant, course: &Course) {
+        let (borrower, group) =
+            (applicant.borrower, &world.scenario.applicants[applicant.group].name);
         let mut lines = Vec::new();
         for (asked, answer) in applicant.applications.iter().zip(&course.answers) {
             let platform = world.members[asked.platform as usize];

@@ -166,7 +166,7 @@ fn said_by(plan: &Plan) -> UsedInstants {
 }
 
 /// What would be decided by each platform if receipts counted for nothing.
-fn alone_of<'a>(
+pub(super) fn alone_of<'a>(
     world: &World<'_>,
     viewers: &[Viewer],
     alone: &'a [Vec<Change>],

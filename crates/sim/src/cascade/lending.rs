@@ -4,13 +4,13 @@
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
-use interlock_engine::evidence::{Activity, Evidence};
+use interlock_engine::evidence::{Activity, assemble};
 use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{ActivityKind, IdType, Measure, Position, Span, Time};
 
 use super::applications::{Applicant, Application};
 use super::enforcement::without_person;
-use super::plan::FEED;
+use super::plan::{Act, FEED};
 use super::scenario::PPM;
 use super::world::World;
 
@@ -36,6 +36,8 @@ pub(super) struct Course {
     pub answers: Vec<Answer>,
     /// The loans, in order of time.
     pub loans: Vec<Loan>,
+    /// The applications and loans as lenders recorded them.
+    pub seen: Vec<Seen>,
 }
 
 /// A lender's answer.
@@ -82,18 +84,20 @@ enum Payout {
 }
 
 /// What a lender has seen, and when the others know.
-struct Seen {
-    platform: u32,
-    arrives: Time,
-    activity: Activity,
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Seen {
+    pub platform: u32,
+    pub arrives: Time,
+    pub activity: Activity,
     /// When the others know that it has ended.
-    end_arrives: Option<Time>,
+    pub end_arrives: Option<Time>,
 }
 
 /// The evening of one person.
 struct Lending<'a> {
     world: &'a World<'a>,
-    applicant: &'a Applicant<'a>,
+    applicant: &'a Applicant,
+    acts: &'a [Act],
     knowledge: Knowledge,
     queue: BinaryHeap<Reverse<(Time, Event)>>,
     seen: Vec<Seen>,
@@ -108,12 +112,23 @@ struct Lending<'a> {
 
 impl Course {
     /// What comes of somebody's applications where lenders know so much.
-    pub(super) fn of(world: &World<'_>, applicant: &Applicant<'_>, knowledge: Knowledge) -> Self {
+    pub(super) fn of(world: &World<'_>, applicant: &Applicant, knowledge: Knowledge) -> Self {
+        Self::amid(&[], world, applicant, knowledge)
+    }
+
+    /// As [`Self::of`], for a borrower about whom `acts` are published too.
+    pub(super) fn amid(
+        acts: &[Act],
+        world: &World<'_>,
+        applicant: &Applicant,
+        knowledge: Knowledge,
+    ) -> Self {
         let count = applicant.applications.len();
         let applications = applicant.applications.iter().enumerate();
         let mut lending = Lending {
             world,
             applicant,
+            acts,
             knowledge,
             queue: applications
                 .map(|(index, it)| Reverse((it.at, Event::Applies(index))))
@@ -130,7 +145,7 @@ impl Course {
         }
         let mut loans = lending.loans;
         loans.sort_by_key(|loan| loan.at);
-        Self { answers: lending.answers.into_iter().flatten().collect(), loans }
+        Self { answers: lending.answers.into_iter().flatten().collect(), loans, seen: lending.seen }
     }
 
     /// When a lender first refused.
@@ -299,7 +314,16 @@ impl Lending<'_> {
                 .filter(|_| own || seen.end_arrives.is_some_and(|arrives| arrives <= now));
             Some(activity)
         });
-        let evidence = Evidence { activities: known.collect(), ..Evidence::default() };
+        let is_known = |act: &&Act| {
+            act.arrives <= now || (act.platform == platform && act.placed.position.time <= now)
+        };
+        let acts: Vec<_> = self.acts.iter().filter(is_known).map(|it| it.placed.clone()).collect();
+        let (mut evidence, _) = assemble(&acts);
+        let has_others = !evidence.activities.is_empty();
+        evidence.activities.extend(known);
+        if has_others {
+            evidence.activities.sort_by_key(|activity| activity.position);
+        }
         let policies = &self.world.kind(platform).schedule;
         let setting =
             EvaluationContext { policies, members: &self.world.all, view: Perspective::Consortium };

@@ -48,7 +48,7 @@ pub struct LoanTally {
 
 impl LoanTally {
     /// What came of one person's applications.
-    pub(super) fn of(applicant: &Applicant<'_>, alone: &Course, together: &Course) -> Self {
+    pub(super) fn of(applicant: &Applicant, alone: &Course, together: &Course) -> Self {
         let mut tally =
             Self { applications: applicant.applications.len() as u64, ..Self::default() };
         if applicant.repays_after.is_none() {

@@ -4,6 +4,7 @@
 //! do, and are no part of it. The same plan can be played through real nodes.
 
 mod cause;
+mod loans;
 
 use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{
@@ -11,6 +12,7 @@ use interlock_record::{
     Time,
 };
 
+use super::applications::Applicant;
 use super::draw::{Stream, dice, happens};
 use super::held::HeldStatements;
 use super::scenario::{Cause, Lenders, Observers, Platforms, Releases, Scenario, Sizes};
@@ -34,6 +36,8 @@ pub struct Plan {
     pub truths: Vec<Truth>,
     /// When it draws money that is lost unless a platform has frozen it.
     pub draws: Vec<Draw>,
+    /// Where it applies for loans, for each cause with `applies`.
+    pub(super) applicants: Vec<Applicant>,
 }
 
 /// One statement of the plan.
@@ -103,7 +107,14 @@ impl Plan {
         held: &HeldStatements,
     ) -> Self {
         let lenders = lenders(scenario, seed, borrower);
-        let mut script = Script { scenario, members, borrower, plan: Self::new(borrower, lenders) };
+        let mut script = Script {
+            scenario,
+            members,
+            seed,
+            borrower,
+            asked: Vec::new(),
+            plan: Self::new(borrower, lenders),
+        };
         for (number, cause) in (0u32..).zip(&scenario.causes) {
             let mut dice = dice(seed, Stream::Cause, u64::from(borrower), u64::from(number));
             script.play(number, cause, &mut dice);
@@ -122,8 +133,15 @@ impl Plan {
         plan
     }
 
-    const fn new(borrower: u32, lenders: Vec<u32>) -> Self {
-        Self { borrower, lenders, acts: Vec::new(), truths: Vec::new(), draws: Vec::new() }
+    pub(super) const fn new(borrower: u32, lenders: Vec<u32>) -> Self {
+        Self {
+            borrower,
+            lenders,
+            acts: Vec::new(),
+            truths: Vec::new(),
+            draws: Vec::new(),
+            applicants: Vec::new(),
+        }
     }
 
     /// What the borrower deserves at `at`.
@@ -214,7 +232,10 @@ fn lender(sizes: Sizes, platforms: u32, dice: &mut Dice) -> u32 {
 struct Script<'a> {
     scenario: &'a Scenario,
     members: &'a [MemberId],
+    seed: u64,
     borrower: u32,
+    /// The platforms at which the borrower applies in the current cause, and when.
+    asked: Vec<(u32, Time)>,
     plan: Plan,
 }
 
@@ -245,16 +266,16 @@ impl Script<'_> {
 
     /// The platforms that may see something.
     fn candidates(&self, seers: Observers, dice: &mut Dice) -> Vec<u32> {
+        let lenders = || match &self.asked[..] {
+            [] => self.plan.lenders.clone(),
+            asked => asked.iter().map(|(platform, _)| *platform).collect(),
+        };
         match seers {
-            Observers::Lenders => self.plan.lenders.clone(),
+            Observers::Lenders => lenders(),
             Observers::OneLender => {
-                let pick = dice.below(self.plan.lenders.len() as u64);
-                self.plan
-                    .lenders
-                    .get(usize::try_from(pick).unwrap_or(0))
-                    .copied()
-                    .into_iter()
-                    .collect()
+                let lenders = lenders();
+                let pick = dice.below(lenders.len() as u64);
+                lenders.get(usize::try_from(pick).unwrap_or(0)).copied().into_iter().collect()
             }
             Observers::Platforms => (0..self.scenario.platforms.count).collect(),
             Observers::One(platform) => vec![platform],

@@ -16,12 +16,13 @@ use interlock_engine::policy::{Confirm, Policy};
 use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, Receipt, Span, Statement, StatementId, Time};
 
-use super::enforcement::{Change, push, without_person};
+use super::enforcement::{Change, measure_after, push, without_person};
 use super::feedback::{self, ReceiptSent, UsedInstants};
 use super::live::{in_force, viewers};
-use super::plan::{Plan, statement_id, tag};
+use super::plan::{Plan, place, statement_id, tag};
 use super::run::{RunError, planned};
-use super::scenario::{Scenario, Spread, Topic};
+use super::scenario::{Scenario, Spread};
+use super::stories::gravest;
 use super::world::World;
 
 pub use answers::Answer;
@@ -89,7 +90,7 @@ impl Play {
     /// # Errors
     /// [`RunError`].
     pub fn of(scenario: &Scenario, seed: u64) -> Result<Self, RunError> {
-        if scenario.topic() == Topic::Loans {
+        if scenario.has_applications() {
             return Err(RunError::Applicants);
         }
         let mut scenario = scenario.clone();
@@ -121,6 +122,25 @@ impl Play {
         answers.sort_by_key(|answer| (answer.at, answer.platform, answer.borrower));
         let overlays = overlays::of(&world);
         Ok(Self { lines, answers, decided, overlays, end: scenario.end() })
+    }
+
+    /// The borrower whose story shows most: the most severe measure in force, the most members that apply
+    /// it, and a measure that is lifted.
+    pub fn example(&self) -> Option<&Decided> {
+        self.decided.iter().rev().max_by_key(|it| {
+            let severest = gravest(&it.in_force);
+            let members = it.applied.iter().filter(|changes| gravest(changes) >= severest).count();
+            (severest, members, measure_after(&it.in_force) < severest)
+        })
+    }
+
+    /// Whether a line is about this borrower. A recall is one line for all borrowers.
+    pub fn concerns(&self, line: &Line, borrower: u32) -> bool {
+        let is_about = |line: &Line| place(&line.id).0 == borrower;
+        let Statement::Recall(recall) = &line.statement else { return is_about(line) };
+        self.lines.iter().filter(|it| is_about(it) && it.platform == line.platform).any(
+            |it| matches!(&it.statement, Statement::Flag(flag) if flag.rule_version == recall.rule_version),
+        )
     }
 }
 

@@ -9,6 +9,7 @@ use super::applications::Applicant;
 use super::draw::seed_of_run;
 use super::events::Log;
 use super::feedback::NoConvergence;
+use super::harm::Harm;
 use super::held::{HeldStatements, seen};
 use super::lending::{Course, Knowledge};
 use super::loan_tally::LoanTally;
@@ -35,7 +36,7 @@ pub enum RunError {
     NoConvergence(#[from] NoConvergence),
     /// Real nodes cannot play the scenario.
     #[error(
-        "applicants: expected a scenario without them: what is said about them depends on what lenders answer, and only a run in virtual time knows that"
+        "expected a scenario without `applicants` or `applies`: which loans are recorded depends on what lenders answer, and only `sim run` models that"
     )]
     Applicants,
 }
@@ -120,15 +121,18 @@ fn run(
                 if let Some(log) = &mut log {
                     log.applicant(&world, &applicant, &together);
                 }
-                tally.loans.add(LoanTally::of(&applicant, &alone, &together));
+                let loans = LoanTally::of(&applicant, &alone, &together);
+                tally.harm.add(Harm::of_applicant(borrower, &loans, &together));
+                tally.loans.add(loans);
                 continue;
             }
-            let plan = Plan::of(scenario, &world.members, seed, borrower, &held);
+            let mut plan = Plan::of(scenario, &world.members, seed, borrower, &held);
+            let loans = plan.lend(&world);
             let stories = stories::of(&world, &plan)?;
             if let Some(log) = &mut log {
                 log.borrower(&world, &plan, &stories);
             }
-            tally.add(Tally::of(scenario, &plan, &stories));
+            tally.add(Tally::of(scenario, &plan, &stories, loans));
         }
         Ok::<_, RunError>((tally, log))
     };
@@ -151,7 +155,7 @@ fn run(
 }
 
 /// What the breaker holds in this world.
-fn held(world: &World<'_>, jobs: usize) -> HeldStatements {
+pub(super) fn held(world: &World<'_>, jobs: usize) -> HeldStatements {
     let scenario = world.scenario;
     let Some(breaker) = &scenario.platforms.breaker else { return HeldStatements::nothing() };
     let count = scenario.borrowers.count;

@@ -5,6 +5,7 @@ mod applicants;
 mod borrowers;
 mod cause;
 mod delays;
+mod reach;
 mod read;
 mod read_cause;
 mod read_parts;
@@ -231,6 +232,11 @@ impl Scenario {
     /// What it is about.
     pub const fn topic(&self) -> Topic {
         if self.applicants.is_empty() { Topic::Locks } else { Topic::Loans }
+    }
+
+    /// Whether anybody applies for loans.
+    pub fn has_applications(&self) -> bool {
+        !self.applicants.is_empty() || self.causes.iter().any(|cause| cause.applies.is_some())
     }
 
     /// The consortium's first policy, as it was read.

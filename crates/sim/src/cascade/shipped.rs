@@ -38,6 +38,7 @@ pub const SHIPPED: &[Shipped] = &[
     shipped!("herding", "scenario.toml", "policy.toml"),
     shipped!("loan-stacking", "scenario.toml", "policy.toml"),
     shipped!("industry", "scenario.toml", "policy.toml"),
+    shipped!("collective-lock-loans", "scenario.toml", "policy.toml"),
 ];
 
 impl Shipped {

@@ -18,6 +18,8 @@ pub(super) struct Stories {
     pub platforms: Vec<Story>,
     /// The gravest measure that came into force for those of which it does not.
     pub others: Measure,
+    /// The same without platforms whose decision differs because of their own flags.
+    pub shared: Measure,
     /// The decisions, for the log: the first of the platforms concerned, how many, and changes.
     pub decisions: Vec<(u32, usize, Vec<Change>)>,
 }
@@ -25,7 +27,12 @@ pub(super) struct Stories {
 impl Stories {
     /// Nothing was done.
     pub(super) const fn nothing() -> Self {
-        Self { platforms: Vec::new(), others: Measure::None, decisions: Vec::new() }
+        Self {
+            platforms: Vec::new(),
+            others: Measure::None,
+            shared: Measure::None,
+            decisions: Vec::new(),
+        }
     }
 }
 
@@ -98,6 +105,9 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
         }
         if gravest < kind.floor {
             stories.others = stories.others.max(gravest);
+            if platforms.iter().any(|it| plan.flags().all(|(act, _)| act.platform != *it)) {
+                stories.shared = stories.shared.max(gravest);
+            }
         }
         let count = viewer.alone.map_or(kind.platforms.len(), |_| 1);
         stories.decisions.push((platforms[0], count, changes));

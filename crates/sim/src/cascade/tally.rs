@@ -3,6 +3,7 @@
 use interlock_record::{Measure, Span, Statement, Time};
 
 use super::enforcement::{Change, measure_at};
+use super::harm::Harm;
 use super::loan_tally::LoanTally;
 use super::plan::{Plan, Rightness};
 use super::scenario::Scenario;
@@ -49,6 +50,8 @@ macro_rules! tally {
             pub daily_wrongful: Vec<i64>,
             /// What came of people's applications, where the scenario has applicants.
             pub loans: LoanTally,
+            /// Who was affected at other platforms, and how.
+            pub harm: Harm,
         }
 
         impl Tally {
@@ -68,6 +71,7 @@ macro_rules! tally {
                 add_up(&mut self.daily_true, other.daily_true);
                 add_up(&mut self.daily_wrongful, other.daily_wrongful);
                 self.loans.add(other.loans);
+                self.harm.add(other.harm);
             }
         }
     };
@@ -133,12 +137,17 @@ enum Deserved {
 
 impl Tally {
     /// What one borrower came to.
-    pub(super) fn of(scenario: &Scenario, plan: &Plan, stories: &Stories) -> Self {
-        let mut tally = Self::default();
+    pub(super) fn of(
+        scenario: &Scenario,
+        plan: &Plan,
+        stories: &Stories,
+        loans: LoanTally,
+    ) -> Self {
+        let mut tally = Self { loans, ..Self::default() };
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
         tally.statements(plan);
         let mut worst = stories.others;
-        let mut wrongful = Vec::new();
+        let (mut wrongful, mut elsewhere) = (Vec::new(), 0);
         let mut locked = Vec::new();
         for story in &stories.platforms {
             worst = worst.max(gravest(&story.done));
@@ -150,6 +159,9 @@ impl Tally {
                         tally.persons_lock_outlived = 1;
                     }
                     tally.wrongful_micros += micros(piece.from, piece.until);
+                    if !has_flagged(plan, story.platform, piece.from) {
+                        elsewhere += micros(piece.from, piece.until);
+                    }
                     wrongful.push((piece.from, piece.until));
                 }
             }
@@ -159,6 +171,8 @@ impl Tally {
         tally.persons(scenario, plan, &wrongful);
         tally.collective(scenario, plan, locked);
         tally.money(plan, stories);
+        tally.harm =
+            Harm { wrongful_micros: elsewhere, ..Harm::of(scenario, plan, stories, &tally) };
         tally
     }
 
@@ -280,6 +294,9 @@ impl Tally {
     }
 
     fn money(&mut self, plan: &Plan, stories: &Stories) {
+        let (alone, together) = (self.loans.alone.lent, self.loans.together.lent);
+        self.amount_tried += alone;
+        self.amount_contained += alone.saturating_sub(together);
         for draw in &plan.draws {
             self.draws += 1;
             self.amount_tried += draw.amount;
@@ -313,7 +330,7 @@ impl Tally {
 }
 
 /// The locks of a platform: from, and until, exclusive, at most until the end.
-fn spans(done: &[Change], scenario: &Scenario) -> Vec<(Time, Time)> {
+pub(super) fn spans(done: &[Change], scenario: &Scenario) -> Vec<(Time, Time)> {
     let end = scenario.end();
     let mut spans = Vec::new();
     let mut since = None;
@@ -352,7 +369,7 @@ fn pieces(scenario: &Scenario, plan: &Plan, story: &Story) -> Vec<Piece> {
 }
 
 /// Whether the platform had flagged the borrower itself by then.
-fn has_flagged(plan: &Plan, platform: u32, at: Time) -> bool {
+pub(super) fn has_flagged(plan: &Plan, platform: u32, at: Time) -> bool {
     plan.flags().any(|(act, _)| act.platform == platform && act.placed.position.time <= at)
 }
 

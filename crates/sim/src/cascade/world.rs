@@ -198,6 +198,7 @@ fn own_schedule(policies: &Schedule) -> Schedule {
         own.peer_receipts = PeerReceipts::Ignore;
         own.default_trust = 100;
         own.trust.clear();
+        own.activities.clear();
         own.id_type_ceilings.clear();
         own.measures = measures.iter().cloned().collect();
         own.reasons = Reason::ALL

@@ -269,7 +269,7 @@ fn the_picture_says_what_was_lent_and_whom_it_cost() {
 #[test]
 fn real_nodes_do_not_play_applicants() {
     let error = Play::of(&evening("", &[]), 1).expect_err("refused").to_string();
-    assert!(error.contains("expected a scenario without them"), "{error}");
+    assert!(error.contains("expected a scenario without `applicants`"), "{error}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 #![allow(clippy::float_cmp)]
 
 mod breaker;
+mod comparing;
 mod evidence;
 mod files;
 mod herds;

@@ -51,6 +51,7 @@ impl Script<'_> {
             return;
         }
         let mut begin = self.scenario.start.plus(cause.onset.draw(dice));
+        self.apply(number, cause, begin);
         let first = self.plan.acts.len();
         for nth in 1..=cause.episodes.draw(dice) {
             let case = format!("{}-{nth}", cause.name);
@@ -99,7 +100,8 @@ impl Script<'_> {
         let over = cause.recalled.map(|recalled| self.scenario.start.plus(recalled.at));
         let mut flagged = false;
         for (begun, stage) in &episode.stages {
-            let at = begun.plus(cause.noticed.draw(dice));
+            let asked = self.asked.iter().find(|(asked, _)| *asked == platform);
+            let at = asked.map_or(*begun, |(_, at)| *at.max(begun)).plus(cause.noticed.draw(dice));
             let confidence = u8::try_from(cause.confidence.draw(dice)).unwrap_or(100);
             // Who paid is not flagged any more, and a fault that was recalled is over.
             let past = |end: Option<Time>| end.is_some_and(|end| end <= at);

@@ -14,7 +14,7 @@ use super::{
 /// The most groups of people who apply.
 const MAX_GROUPS: usize = 64;
 /// The most lenders that one person asks.
-const MAX_ASKED: u64 = 64;
+pub(super) const MAX_ASKED: u64 = 64;
 /// The most entries of a list of weighted numbers.
 const MAX_WEIGHTED: usize = 64;
 const MAX_WEIGHT: u64 = 1_000_000;
@@ -78,11 +78,19 @@ pub(super) fn applicants(item: &Item<'_>, platforms: u32, horizon: Span) -> Read
 }
 
 fn group(table: &mut Table<'_>, platforms: u32) -> Read<Applicants> {
+    let name = name(&table.require("name")?)?;
+    let count = small(&table.require("count")?, 0..=MAX_BORROWERS)?;
+    let onset = spread(&table.require("onset")?)?;
+    Ok(Applicants { name, count, onset, ..applying(table, platforms)? })
+}
+
+/// How people apply, without saying who they are or when they begin.
+pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants> {
     let most = u64::from(platforms).min(MAX_ASKED);
     Ok(Applicants {
-        name: name(&table.require("name")?)?,
-        count: small(&table.require("count")?, 0..=MAX_BORROWERS)?,
-        onset: spread(&table.require("onset")?)?,
+        name: String::new(),
+        count: 0,
+        onset: Spread::fixed(Span::ZERO),
         lenders: lenders(&table.require("lenders")?, most)?,
         within: table.optional("within", spread)?.unwrap_or(Spread::fixed(Span::ZERO)),
         marketplace_ppm: table

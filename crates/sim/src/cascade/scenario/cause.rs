@@ -2,7 +2,7 @@
 
 use interlock_record::{CureKind, IdType, Measure, Reason, Severity, Span, WithdrawCause};
 
-use super::{Numbers, Spread};
+use super::{Applicants, Numbers, Spread};
 
 /// Something that befalls borrowers and that platforms flag.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -49,6 +49,8 @@ pub struct Cause {
     pub echoed: Option<Echoes>,
     /// The borrower draws money that is lost unless a platform has frozen it.
     pub draws: Option<Drawdowns>,
+    /// The borrower applies for loans. The platforms that are asked are then its lenders for this cause.
+    pub applies: Option<Applicants>,
 }
 
 /// Who can see a cause.

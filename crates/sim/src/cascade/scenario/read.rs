@@ -30,6 +30,8 @@ const POLICY_PREFIX: &str = "policy.";
 pub(super) struct Files<'a> {
     load: &'a Load<'a>,
     settings: &'a [Setting],
+    /// The name and text of a policy that replaces all of the scenario's.
+    replacement: Option<(&'a str, &'a str)>,
     texts: RefCell<Vec<(String, String)>>,
 }
 
@@ -40,6 +42,20 @@ impl Scenario {
     /// # Errors
     /// [`FileError`] with line and what was expected, for anything that is not understood.
     pub fn parse(file: &str, text: &str, settings: &[Setting], load: &Load<'_>) -> Read<Self> {
+        Self::parse_under(None, (file, text), settings, load)
+    }
+
+    /// As [`Self::parse`]. The name and text in `replacement` are of a policy that holds for the whole time,
+    /// instead of the scenario's first and later ones.
+    ///
+    /// # Errors
+    /// [`FileError`].
+    pub fn parse_under(
+        replacement: Option<(&str, &str)>,
+        (file, text): (&str, &str),
+        settings: &[Setting],
+        load: &Load<'_>,
+    ) -> Read<Self> {
         let (policy, own): (Vec<Setting>, Vec<Setting>) =
             settings.iter().cloned().partition(|setting| setting.key.starts_with(POLICY_PREFIX));
         let policy: Vec<Setting> = policy
@@ -53,6 +69,7 @@ impl Scenario {
         let files = Files {
             load,
             settings: &policy,
+            replacement,
             texts: RefCell::new(vec![(file.to_owned(), text.clone())]),
         };
         parse_toml(file, &text, |table| scenario(table, &files))
@@ -64,13 +81,20 @@ impl Files<'_> {
     pub(super) fn text(&self, item: &Item<'_>, settings: &[Setting]) -> Read<(String, String)> {
         let name = item.text()?;
         let text = (self.load)(name).map_err(|why| item.error(why))?;
-        let text = settings::apply(name, &text, settings)?;
+        self.note((name, &text), settings)
+    }
+
+    fn note(&self, (name, text): (&str, &str), settings: &[Setting]) -> Read<(String, String)> {
+        let text = settings::apply(name, text, settings)?;
         self.texts.borrow_mut().push((name.to_owned(), text.clone()));
         Ok((name.to_owned(), text))
     }
 
     fn policy(&self, item: &Item<'_>) -> Read<Policy> {
-        let (name, text) = self.text(item, self.settings)?;
+        let (name, text) = match self.replacement {
+            Some(file) => self.note(file, self.settings)?,
+            None => self.text(item, self.settings)?,
+        };
         Policy::from_toml(&name, &text)
     }
 }
@@ -94,7 +118,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         Topic::Loans => (Measure::Lock, DEFAULT_COLLECTIVE_PERMILLE),
     };
     let mut policies = Schedule::constant(files.policy(&table.require("policy")?)?);
-    if let Some(item) = table.take("later_policy") {
+    if let Some(item) = table.take("later_policy").filter(|_| files.replacement.is_none()) {
         for item in item.list(MAX_LATER_POLICIES)? {
             policies = later(&item, policies, start, files)?;
         }

@@ -3,6 +3,7 @@
 use interlock_engine::text::{Item, Table};
 use interlock_record::{IdType, Span};
 
+use super::applicants::{MAX_ASKED, applying};
 use super::read::{Read, span};
 use super::read_parts::{numbers, platform_of, spread};
 use super::{
@@ -47,7 +48,12 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
         disputed: table.optional("disputed", |item| item.table(disputed))?,
         echoed: table.optional("echoed", |item| item.table(|table| echoed(table, platforms)))?,
         draws: table.optional("draws", |item| item.table(draws))?,
+        applies: table
+            .optional("applies", |item| item.table(|table| applying(table, platforms)))?,
     };
+    if read.episodes.most > 1 && read.applies.is_some() {
+        return Err(table.error("episodes: expected one for a cause with `applies`"));
+    }
     if read.episodes.most > 1 && read.every.least == Span::ZERO {
         return Err(table.error("every: required above 0s where there is more than one episode"));
     }
@@ -56,6 +62,8 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
 
 /// The most statements that a cause can lead to about one borrower.
 pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64) -> u64 {
+    let asked = cause.applies.as_ref().map(|_| MAX_ASKED.min(platforms.into()));
+    let most_lenders = asked.unwrap_or(most_lenders);
     let number = |seers: Observers| match seers {
         Observers::Lenders => most_lenders,
         Observers::OneLender | Observers::One(_) => 1,
@@ -65,7 +73,8 @@ pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64) -> u6
     // The flag, its withdrawal, recall, cure, objection and answer, two releases, and the echoes.
     let of_a_flag = 8 + echoes;
     let flags = cause.episodes.most * cause.stages.len() as u64 * number(cause.seers);
-    flags.saturating_mul(of_a_flag)
+    // An application, a loan and its repayment at each lender.
+    flags.saturating_mul(of_a_flag).saturating_add(3 * asked.unwrap_or(0))
 }
 
 pub(super) fn name(item: &Item<'_>) -> Read<String> {

@@ -1,0 +1,94 @@
+//! One scenario under several policies: what stays the same, and what a policy can reach.
+
+use interlock_record::{ActivityKind, Measure, Statement};
+use interlock_sim::cascade::{SHIPPED, Scenario, Shipped, Tally, Trace};
+
+use crate::cascade::{runs, settings};
+
+const AUTOMATIC: &str = include_str!("../../../../node-config/policy.toml");
+const LOANS: &str = "collective-lock-loans";
+
+/// A shipped scenario with `more` at the end of its file.
+fn read(name: &str, more: &str, policy: Option<&str>, set: &[&str]) -> Scenario {
+    let shipped = Shipped::named(name).expect("it is shipped");
+    let text = format!("{}{more}", shipped.file("scenario.toml").expect("it has one"));
+    let load = |name: &str| shipped.file(name).map(str::to_owned).ok_or_else(|| name.to_owned());
+    let policy = policy.map(|text| ("other", text));
+    Scenario::parse_under(policy, (name, &text), &settings(set), &load).expect("it is valid")
+}
+
+fn tally(scenario: &Scenario) -> Tally {
+    runs(scenario, 1, 1, 1).remove(0).tally
+}
+
+#[test]
+fn another_policy_replaces_the_later_ones_too_and_takes_the_settings() {
+    let later = "[[later_policy]]\nafter = '1d'\npolicy = 'policy.toml'\n";
+    assert_eq!(read("frozen-account", later, None, &[]).policies.all().count(), 2);
+    let other = read("frozen-account", later, Some(AUTOMATIC), &["policy.issuer_cap=77"]);
+    assert!(other.policies.all().map(|it| (it.version, it.issuer_cap)).eq([(3, 77)]));
+    assert_eq!(other.later_policies().count(), 0);
+}
+
+#[test]
+fn every_policy_meets_the_same_people_and_stays_within_its_reach() {
+    for shipped in SHIPPED.iter().filter(|it| !["industry", "loan-stacking"].contains(&it.name)) {
+        let [own, other] = [None, Some(AUTOMATIC)].map(|policy| {
+            let scenario = read(shipped.name, "", policy, &["borrowers.count=800"]);
+            let tally = tally(&scenario);
+            let beyond = &tally.harm.elsewhere[usize::from(scenario.reach().number()) + 1..];
+            assert!(beyond.as_flattened().iter().all(|it| *it == 0), "{}", shipped.name);
+            (tally.flags, tally.flags_mistaken, tally.amount_tried, tally.loans.applications)
+        });
+        assert_eq!(own, other, "{}", shipped.name);
+    }
+    assert_eq!(read("collective-lock", "", None, &[]).reach(), Measure::Lock);
+    assert_eq!(read("collective-lock", "", Some(AUTOMATIC), &[]).reach(), Measure::Review);
+}
+
+#[test]
+fn flags_and_activity_rules_each_prevent_losses_and_nothing_else_does() {
+    let prevented = |policy, set: &[&str]| {
+        let tally = tally(&read(LOANS, "", policy, set));
+        assert!(tally.amount_tried > 0);
+        (tally.amount_contained > 0, tally.loans.honest_asked > 0)
+    };
+    let unflagged = ["cause.stacking.seen_ppm=0", "cause.comparing.seen_ppm=0"];
+    assert!(prevented(None, &[]).0);
+    assert_eq!(prevented(None, &unflagged), (false, false));
+    assert_eq!(prevented(Some(AUTOMATIC), &unflagged), (true, true));
+}
+
+#[test]
+fn only_asked_lenders_flag_and_only_paid_loans_are_recorded() {
+    let scenario = read(LOANS, "", Some(AUTOMATIC), &["cause.stacking.share_ppm=1000000"]);
+    let (mut applications, mut loans) = (0, 0);
+    for borrower in 0..20 {
+        let mut asked = Vec::new();
+        for act in Trace::of(&scenario, 1, borrower).expect("it runs").plan.acts {
+            match act.placed.statement {
+                Statement::Activity(it) if it.kind == ActivityKind::Applied => {
+                    asked.push(act.platform);
+                }
+                Statement::Activity(_) => loans += 1,
+                _ => assert!(asked.contains(&act.platform), "{borrower}"),
+            }
+        }
+        applications += asked.len();
+    }
+    assert!(0 < loans && loans < applications, "{loans} of {applications}");
+}
+
+#[test]
+fn the_example_of_a_mistake_spreads_and_is_lifted_as_the_figures_say() {
+    let scenario = read("frozen-account", "", None, &["borrowers.count=500"]);
+    let Tally { harm, persons_locked_elsewhere: wrongly, .. } = tally(&scenario);
+    assert_eq!(harm.elsewhere[usize::from(Measure::Freeze.number())][1], wrongly);
+    assert_eq!((harm.widest_mistake, harm.spread_after.len() as u64), (8, wrongly));
+    // The notice delay, and at most the gossip and a platform's reaction.
+    assert!(harm.spread_after.iter().all(|it| (3_000_000..62_500_000).contains(it)));
+    let borrower = harm.examples[1].expect("there are mistakes").borrower();
+    let trace = Trace::of(&scenario, 1, borrower).expect("it runs");
+    assert!(trace.applied.iter().all(|it| it.iter().any(|it| it.measure == Measure::Freeze)));
+    assert_eq!(trace.measures_at(scenario.end()), [Measure::None; 8]);
+}

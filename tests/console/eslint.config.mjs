@@ -7,5 +7,5 @@ export default [
   js.configs.recommended,
   { rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error" } },
   { files: ["tests/console/**/*.mjs"], languageOptions: { globals: globals.node } },
-  { files: ["crates/console/assets/*.js"], languageOptions: { globals: globals.browser } },
+  { files: ["crates/console/assets/*.js", "crates/sim-report/templates/*.js"], languageOptions: { globals: globals.browser } },
 ];

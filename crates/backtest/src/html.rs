@@ -2,12 +2,13 @@
 
 use askama::Template;
 use interlock_i18n::{Language, Message, msg};
+use interlock_report::chart::{Axis, Figures, Plot, Series};
 
 use crate::{Band, Ranking, Summary};
 
 /// The colours of the policy, the blacklists and the second policy. They differ in lightness too.
 const COLOURS: [&str; 4] = ["#0b5cad", "#57606a", "#a8b1ba", "#d9730d"];
-/// The side of the curves' square, and the length of the longest bar.
+/// The length of the longest bar.
 const SIDE: f64 = 300.0;
 
 #[derive(Template)]
@@ -18,11 +19,9 @@ struct Body {
     inputs: Vec<(String, String)>,
     bars: Vec<Bar>,
     bars_caption: String,
-    curves: Vec<Curve>,
-    curves_caption: String,
-    /// The labels of the horizontal and the vertical axis.
-    axes: [String; 2],
-    tables: Vec<Table>,
+    curves: Plot,
+    /// Each with its heading.
+    tables: Vec<(String, Figures)>,
     notes: Vec<String>,
 }
 
@@ -30,18 +29,6 @@ struct Bar {
     label: String,
     length: f64,
     value: String,
-}
-
-struct Curve {
-    label: String,
-    colour: &'static str,
-    points: Vec<(f64, f64)>,
-}
-
-struct Table {
-    heading: String,
-    titles: Vec<String>,
-    rows: Vec<Vec<String>>,
 }
 
 /// The report. `policies` name the policy and the one compared with it.
@@ -78,29 +65,29 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
         inputs,
         bars: summary.policy.by_measure.iter().map(bar).collect(),
         bars_caption: text(msg!(backtest_bars)),
-        curves: rankings
-            .iter()
-            .zip(COLOURS)
-            .map(|((name, it), colour)| curve(name, it, colour))
-            .collect(),
-        curves_caption: text(msg!(backtest_curves)),
-        axes: [text(msg!(backtest_good_hit)), text(msg!(backtest_bad_caught))],
+        curves: Plot {
+            caption: text(msg!(backtest_curves)),
+            axes: [msg!(backtest_good_hit), msg!(backtest_bad_caught)].map(text).map(Axis::percent),
+            has_diagonal: true,
+            series: rankings
+                .iter()
+                .zip(COLOURS)
+                .map(|((name, it), colour)| curve(name, it, colour))
+                .collect(),
+        },
         tables,
         notes: vec![text(msg!(backtest_note_columns)), text(msg!(backtest_note_bias))],
     };
     interlock_report::page(language, &text(msg!(backtest_title)), &body)
 }
 
-fn curve(name: &str, ranking: &Ranking, colour: &'static str) -> Curve {
-    let point = |band: &Band| {
-        let (x, y) = band.good_share_at_or_above.zip(band.bad_share_at_or_above)?;
-        Some(((x * SIDE).round(), ((1.0 - y) * SIDE).round()))
-    };
-    let points = ranking.by_measure.iter().filter_map(point).chain([(0.0, SIDE)]).collect();
-    Curve { label: format!("{name} (AUC {})", decimal(ranking.auc)), colour, points }
+fn curve(name: &str, ranking: &Ranking, colour: &'static str) -> Series {
+    let point = |band: &Band| band.good_share_at_or_above.zip(band.bad_share_at_or_above);
+    let points = ranking.by_measure.iter().filter_map(point).chain([(0.0, 0.0)]).collect();
+    Series { label: format!("{name} (AUC {})", decimal(ranking.auc)), colour, points, mean: None }
 }
 
-fn bands(name: &str, ranking: &Ranking, language: Language) -> Table {
+fn bands(name: &str, ranking: &Ranking, language: Language) -> (String, Figures) {
     let titles = [
         msg!(backtest_measure),
         msg!(backtest_loans),
@@ -116,14 +103,16 @@ fn bands(name: &str, ranking: &Ranking, language: Language) -> Table {
         cells[0] = measure(it.measure, language);
         cells
     };
-    Table {
-        heading: format!("{name} (AUC {}, KS {})", decimal(ranking.auc), decimal(ranking.ks)),
-        titles: titles.map(|it| it.text(language)).into(),
-        rows: ranking.by_measure.iter().map(row).collect(),
-    }
+    (
+        format!("{name} (AUC {}, KS {})", decimal(ranking.auc), decimal(ranking.ks)),
+        Figures {
+            titles: titles.map(|it| it.text(language)).into(),
+            rows: ranking.by_measure.iter().map(row).collect(),
+        },
+    )
 }
 
-fn moves(summary: &Summary, language: Language) -> Table {
+fn moves(summary: &Summary, language: Language) -> (String, Figures) {
     let titles = [
         msg!(backtest_measure),
         msg!(backtest_loans),
@@ -142,11 +131,10 @@ fn moves(summary: &Summary, language: Language) -> Table {
             it.good_amount.grouped(),
         ]
     });
-    Table {
-        heading: msg!(backtest_moves).text(language),
-        titles: titles.map(|it| it.text(language)).into(),
-        rows: rows.collect(),
-    }
+    (
+        msg!(backtest_moves).text(language),
+        Figures { titles: titles.map(|it| it.text(language)).into(), rows: rows.collect() },
+    )
 }
 
 fn measure(name: &str, language: Language) -> String {

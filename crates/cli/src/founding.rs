@@ -4,7 +4,7 @@
 pub(crate) mod console;
 pub(crate) mod nodes;
 
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
@@ -22,14 +22,29 @@ pub(crate) async fn found(
     options: &[&str],
     members: &[(&str, String)],
 ) -> anyhow::Result<()> {
+    let addresses = free_ports(members.len())?.into_iter().map(|port| (host(), port).into());
+    found_at(addresses, directory, policy_text, options, members).await
+}
+
+/// As [`found`], with an address for each member.
+///
+/// # Errors
+/// As [`found`].
+pub(crate) async fn found_at(
+    addresses: impl Iterator<Item = SocketAddr>,
+    directory: &Path,
+    policy_text: &str,
+    options: &[&str],
+    members: &[(&str, String)],
+) -> anyhow::Result<()> {
     let path = |name: &str| directory.join(name).display().to_string();
     let [policy, pepper, charter] = ["policy.toml", "pepper.key", "charter.toml"].map(path);
     interlock(&["key", "generate", "--pepper", &pepper]).await?;
     std::fs::write(&policy, policy_text).with_context(|| format!("cannot write {policy}"))?;
     let mut lines = Vec::new();
-    for ((member, terms), port) in members.iter().zip(free_ports(members.len())?) {
+    for ((member, terms), address) in members.iter().zip(addresses) {
         let key = interlock(&["key", "generate", "--out", &path(member)]).await?;
-        lines.push(format!("{member}={}:{port}={}{terms}", host(), key.trim()));
+        lines.push(format!("{member}={address}={}{terms}", key.trim()));
     }
     let mut words =
         vec!["charter", "init", "--policy", &policy, "--pepper", &pepper, "--out", &charter];

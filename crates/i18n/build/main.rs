@@ -11,7 +11,7 @@ use std::{env, fs};
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=catalogue");
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    // A language's files are `LANGUAGE.ftl` and `console/TOPIC.LANGUAGE.ftl`.
+    // A language's files are `LANGUAGE.ftl` and `TOPIC.LANGUAGE.ftl`, also in `console/`.
     let mut languages = BTreeMap::<String, String>::new();
     for entry in fs::read_dir("catalogue")?.chain(fs::read_dir("catalogue/console")?) {
         let path = entry?.path();

@@ -176,7 +176,7 @@ pub(crate) fn short(tag: &str) -> &str {
 }
 
 /// A duration in its largest unit that gives at least two, rounded down.
-pub(crate) fn duration(seconds: u64) -> Message {
+pub fn duration(seconds: u64) -> Message {
     match seconds {
         ..120 => msg!(seconds, count = seconds),
         120..7_200 => msg!(minutes, count = seconds / 60),

@@ -3,6 +3,7 @@
 //! Templates are in `templates/`. They are compiled, and escape every value. The crate prints
 //! nothing and reads no environment: language and time zone are arguments.
 
+pub mod chart;
 pub mod export;
 pub mod history;
 pub mod month;
@@ -12,5 +13,6 @@ mod document;
 mod page;
 mod source;
 
-pub use page::{STYLE, page};
+pub use document::duration;
+pub use page::{STYLE, page, page_with_script};
 pub use source::Source;

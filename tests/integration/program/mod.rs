@@ -2,6 +2,7 @@
 
 mod backtest;
 mod cascades;
+mod comparing;
 mod fake;
 mod formats;
 mod founding;

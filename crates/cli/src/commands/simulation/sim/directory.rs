@@ -117,16 +117,19 @@ pub(super) fn begin_rows(
     keys: &[&str],
 ) -> anyhow::Result<BufWriter<File>> {
     fs::create_dir_all(path).with_context(|| format!("cannot create {}", path.display()))?;
-    if path.join(MANIFEST).exists() || path.join(ROWS).exists() {
-        return Err(Failure::bad_input(format!(
-            "{}: expected a directory without results",
-            path.display()
-        ))
-        .into());
-    }
+    check_unused(path)?;
     let mut rows = open(path, ROWS)?;
     write_header(topic, keys, &mut rows)?;
     Ok(rows)
+}
+
+/// Refuses a directory that has results already.
+pub(super) fn check_unused(path: &Path) -> Result<(), Failure> {
+    if path.join(MANIFEST).exists() || path.join(ROWS).exists() {
+        let message = format!("{}: expected a directory without results", path.display());
+        return Err(Failure::bad_input(message));
+    }
+    Ok(())
 }
 
 /// Writes the rows as Parquet.

@@ -1,5 +1,6 @@
 //! `interlock sim`: the engine in virtual time, and held against real nodes.
 
+mod answer;
 mod chaos;
 mod columns;
 mod directory;
@@ -7,6 +8,7 @@ mod list;
 mod manifest;
 mod play;
 mod plot;
+mod policy;
 mod run;
 mod source;
 mod summary;

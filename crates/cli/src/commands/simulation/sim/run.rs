@@ -1,55 +1,147 @@
 //! `interlock sim run`: runs of one scenario.
 
-use std::path::PathBuf;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use anyhow::Context as _;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use interlock_i18n::{Language, msg};
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Setting;
-use interlock_sim::cascade::{Logged, Run, RunError, Runs};
+use interlock_sim::cascade::{Logged, Run, RunError, Runs, Scenario};
+use interlock_sim_report::{Answer, Inputs, Outcome, html};
 
-use super::directory::Directory;
+use super::answer::laid_out;
+use super::directory::{Directory, check_unused};
 use super::manifest::{Make, Manifest};
+use super::policy::{OWN, Replacement};
 use super::source::{RunArgs, Source};
 use super::summary::Report;
 use crate::exit::{Exit, Failure};
-use crate::output::Output;
+use crate::output::{Output, quoted};
+use crate::private_file::PrivateFile;
+use crate::{language, screen};
 
-/// Run a scenario: who is locked, rightly or wrongly, for how long, and how much risk is contained.
+/// The most policies of one comparison. The report has a colour for each.
+const MAX_POLICIES: usize = 8;
+
+/// Run a scenario under one or more policies: who is locked, rightly or wrongly, and what loss is prevented.
 ///
-/// The engine makes the decisions, using the scenario's policy files. --out writes a directory with
-/// one row per run (rows.csv, rows.parquet), locks at the end of each day (daily.csv), every lag
-/// (lags.csv), the first run's events (events.jsonl) and the inputs (manifest.json). In scenarios
-/// with loan applications, lent.csv replaces daily.csv and lags.csv. The same seed gives identical
-/// output, regardless of --jobs. See docs/reference/scenarios.md for scenarios and columns.
+/// The node's engine makes the decisions. Every policy meets the same borrowers and mistakes, and
+/// the same seed gives identical results, regardless of --jobs. On a terminal, the output is a
+/// short answer; otherwise it is every figure, once per policy.
+///
+/// --out writes a directory with one row per run (rows.csv, rows.parquet), locks at the end of each
+/// day (daily.csv), every lag (lags.csv), the first run's events (events.jsonl) and the inputs
+/// (manifest.json). In scenarios with applicants, lent.csv replaces daily.csv and lags.csv. See
+/// docs/reference/scenarios.md for scenarios and columns.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock sim run one-platform-fault
+  interlock sim run frozen-account --policy scenario --policy automatic --html report.html
   interlock sim run one-platform-fault --set policy.measure.LOCK.rule.0.issuers=1
   interlock sim run herding --set policy.peer_receipts=ignore --reps 100 --out herding-ignore
   interlock sim run loan-stacking --out evening && interlock sim plot evening")]
 pub(crate) struct SimRun {
     #[command(flatten)]
     args: RunArgs,
-    /// Override a scenario setting, or a policy setting if the key starts with "policy."; may be
-    /// repeated. List entries are selected by index or name.
+    /// Run under this policy instead of all the scenario's: a sample (`interlock policy show`), a
+    /// file, or "scenario" for its own. Repeat it to compare up to 8.
+    #[arg(long = "policy", value_name = "NAME|FILE")]
+    policies: Vec<String>,
+    /// Override a scenario setting, or a setting of every policy if the key starts with "policy.";
+    /// may be repeated. List entries are selected by index or name.
     #[arg(long = "set", value_name = "KEY=VALUE")]
     settings: Vec<Setting>,
-    /// Output directory; must not already contain results.
+    /// Show every figure on a terminal too.
+    #[arg(long)]
+    all: bool,
+    /// Write a self-contained report that draws the cascade to this new file.
+    #[arg(long, value_name = "FILE")]
+    html: Option<PathBuf>,
+    /// The language of the short answer and the report. Default: that of the environment.
+    #[arg(long, value_parser = language::parser())]
+    lang: Option<Language>,
+    /// Output directory; must not already contain results. Several policies get a subdirectory each.
     #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+}
+
+/// The scenario under one policy.
+struct Variant {
+    /// The value of `--policy`.
+    name: Option<String>,
+    /// Without the settings.
+    plain: Scenario,
+    scenario: Scenario,
     out: Option<PathBuf>,
 }
 
 impl SimRun {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        if let Some(path) = self.html.as_ref().filter(|it| it.exists()) {
+            return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
+        }
+        let variants = self.variants()?;
+        // Before the runs, which may take long.
+        let page = self.html.as_deref().map(PrivateFile::create).transpose()?;
+        let bar = progress(u64::from(self.args.reps) * variants.len() as u64, 0, "runs");
+        let results = variants.into_iter().map(|variant| self.simulate(variant, &bar));
+        let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<anyhow::Result<_>>()?;
+        bar.finish_and_clear();
+        let language = self.lang.unwrap_or_else(language::of_environment);
+        if let Some(page) = page {
+            let inputs = Inputs { seed: self.args.seed, command: &self.command() };
+            let text = html(&outcomes, inputs, language).map_err(|error| Stopped::from(error).0)?;
+            page.file().write_all(text.as_bytes()).context(page.failure())?;
+            page.finish()?;
+        }
+        if screen::is_for_people() && !self.all {
+            let mut answer = Answer::of(&outcomes);
+            answer.notes.extend(self.policies.is_empty().then(|| msg!(sim_note_compare)));
+            answer.notes.extend(self.html.is_none().then(|| msg!(sim_note_more)));
+            output.line(laid_out(&answer, language).trim_end())?;
+        } else {
+            reports.iter().try_for_each(|report| output.result(report))?;
+        }
+        Ok(Exit::Done)
+    }
+
+    /// Reads every input, so that no mistake shows only after some runs.
+    fn variants(&self) -> anyhow::Result<Vec<Variant>> {
+        let count = self.policies.len();
+        if count > MAX_POLICIES {
+            return Err(Failure::usage(format!(
+                "--policy: expected at most {MAX_POLICIES}, got {count}"
+            ))
+            .into());
+        }
         let source = Source::find(&self.args.scenario)?;
-        let plain = source.read(&[])?;
-        let scenario = source.read(&self.settings)?;
+        let names = self.policies.iter().map(Some).chain((count == 0).then_some(None));
+        let variant = |(number, name): (usize, Option<&String>)| {
+            let policy = Replacement::find(name.map_or(OWN, String::as_str))?;
+            let stem = name.and_then(|it| Path::new(it).file_stem()).filter(|_| count > 1);
+            let below = |out: &PathBuf| {
+                stem.map_or_else(
+                    || out.clone(),
+                    |it| out.join(format!("{number}-{}", it.display())),
+                )
+            };
+            let out = self.out.as_ref().map(below);
+            self.out.iter().chain(&out).try_for_each(|it| check_unused(it))?;
+            let plain = source.read_under(policy.as_ref(), &[])?;
+            let scenario = source.read_under(policy.as_ref(), &self.settings)?;
+            Ok(Variant { name: name.cloned(), plain, scenario, out })
+        };
+        (1..).zip(names).map(variant).collect()
+    }
+
+    fn simulate(&self, variant: Variant, bar: &ProgressBar) -> anyhow::Result<(Report, Outcome)> {
+        let Variant { name, plain, scenario, out } = variant;
         let keys: Vec<&str> = self.settings.iter().map(|setting| setting.key.as_str()).collect();
-        let mut directory = self
-            .out
+        let mut directory = out
             .as_deref()
             .map(|path| Directory::create(path, scenario.topic(), &keys))
             .transpose()?;
@@ -57,7 +149,7 @@ impl SimRun {
         let logged = if directory.is_some() { Logged::First } else { Logged::None };
         let runs = Runs { seed, reps, jobs: self.args.jobs(), logged };
         let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
-        let bar = progress(u64::from(reps), 0, "runs");
+        let mut outcome = Outcome::new(name.clone().filter(|it| it != OWN), scenario.clone());
         let mut rows = Vec::new();
         runs.run(&scenario, |run: Run| {
             let row = Row::of(&scenario, &self.settings, &run);
@@ -67,18 +159,32 @@ impl SimRun {
             if let Some(log) = &run.log {
                 manifest.events_left_out = log.left_out;
             }
+            outcome.add(&run);
             rows.push(row);
             bar.inc(1);
             Ok::<_, Stopped>(())
         })
         .map_err(|Stopped(error)| error)?;
-        bar.finish_and_clear();
-        if let (Some(directory), Some(path)) = (directory, &self.out) {
+        if let (Some(directory), Some(path)) = (directory, &out) {
             directory.finish(&keys, &rows)?;
             manifest.write(path)?;
         }
-        output.result(&Report::of(&scenario, seed, reps, &rows))?;
-        Ok(Exit::Done)
+        let mut report = Report::of(&scenario, seed, reps, &rows);
+        report.policy = name;
+        Ok((report, outcome))
+    }
+
+    /// The command that gives the same results.
+    fn command(&self) -> String {
+        let option = |name: &str, value: &str| format!(" --{name} {}", quoted(Path::new(value)));
+        let policies = self.policies.iter().map(|it| option("policy", it));
+        let settings = self.settings.iter().map(|it| option("set", &it.to_string()));
+        let (RunArgs { scenario, seed, reps, .. }, options) =
+            (&self.args, policies.chain(settings).collect::<String>());
+        format!(
+            "interlock sim run {}{options} --seed {seed} --reps {reps}",
+            quoted(Path::new(scenario))
+        )
     }
 }
 

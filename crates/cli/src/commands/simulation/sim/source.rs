@@ -8,6 +8,7 @@ use interlock_engine::text::FileError;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{SHIPPED, Scenario, Shipped};
 
+use super::policy::Replacement;
 use crate::exit::Failure;
 use crate::file::read_text;
 
@@ -90,6 +91,16 @@ impl Source {
     /// Reads the scenario, with settings. Files that it names stand beside it; a shipped scenario has
     /// its own, and what it does not have is looked for where the program runs.
     pub(super) fn read(&self, settings: &[Setting]) -> Result<Scenario, FileError> {
+        self.read_under(None, settings)
+    }
+
+    /// As [`Self::read`], under another policy than the scenario's.
+    pub(super) fn read_under(
+        &self,
+        policy: Option<&Replacement>,
+        settings: &[Setting],
+    ) -> Result<Scenario, FileError> {
+        let policy = policy.map(|it| (it.name.as_str(), it.text.as_str()));
         match self {
             Self::Shipped(shipped) => {
                 let load = |name: &str| match shipped.file(name) {
@@ -98,12 +109,12 @@ impl Source {
                 };
                 let file = format!("{}/{SCENARIO_FILE}", shipped.name);
                 let text = shipped.file(SCENARIO_FILE).unwrap_or_default();
-                Scenario::parse(&file, text, settings, &load)
+                Scenario::parse_under(policy, (&file, text), settings, &load)
             }
             Self::File { path, text } => {
                 let beside = path.parent().unwrap_or(Path::new(""));
                 let load = |name: &str| read_beside(beside, name);
-                Scenario::parse(&path.display().to_string(), text, settings, &load)
+                Scenario::parse_under(policy, (&path.display().to_string(), text), settings, &load)
             }
         }
     }

@@ -7,6 +7,8 @@ use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::{Estimate, QUANTILES, Scenario, Summary, Topic, columns};
 use serde::Serialize;
 
+use crate::output::printable;
+use crate::screen;
 use crate::table::Table;
 
 /// What stands where no run has a value.
@@ -16,6 +18,9 @@ const NO_VALUE: &str = "-";
 #[derive(Debug, Serialize)]
 pub(super) struct Report {
     scenario: String,
+    /// The value of `--policy`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub policy: Option<String>,
     seed: u64,
     reps: u32,
     #[serde(skip)]
@@ -68,14 +73,22 @@ impl Report {
             };
             (column.name, report)
         });
-        Self { scenario: scenario.name.clone(), seed, reps, topic, columns: columns.collect() }
+        Self {
+            scenario: scenario.name.clone(),
+            policy: None,
+            seed,
+            reps,
+            topic,
+            columns: columns.collect(),
+        }
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let runs = if self.reps == 1 { "1 run".to_owned() } else { format!("{} runs", self.reps) };
-        writeln!(f, "{}: {runs}, seed {}", self.scenario, self.seed)?;
+        let policy = self.policy.as_ref().map(|it| format!(" under {}", printable(it)));
+        writeln!(f, "{}{}: {runs}, seed {}", self.scenario, policy.unwrap_or_default(), self.seed)?;
         let columns = columns(self.topic).iter().filter_map(|column| {
             let report = self.columns.get(column.name)?;
             Some((column.name, report))
@@ -86,7 +99,7 @@ impl fmt::Display for Report {
             for (name, report) in columns {
                 let value =
                     report.mean.as_ref().map_or(NO_VALUE.to_owned(), |mean| number(mean.value));
-                let cells = [name, &value, report.unit, report.about];
+                let cells = [name, &value, report.unit, &description(report.about)];
                 table.row(cells.map(str::to_owned));
             }
             return write!(f, "{table}");
@@ -115,6 +128,20 @@ impl fmt::Display for Report {
         let note = "-o json has the intervals of the 5 % and 95 % quantiles, too; one run alone says what the columns mean";
         write!(f, "\n({note})")
     }
+}
+
+/// A column's description in the glossary's words for people, and as released for programs.
+fn description(about: &str) -> String {
+    const WORDS: [(&str, &str); 6] = [
+        ("of whom this was the gravest", "for whom this was the most severe"),
+        ("objections", "disputes"),
+        ("brought about", "triggered"),
+        ("took back", "retracted"),
+        ("taken back", "retracted"),
+        ("the greatest", "the maximum"),
+    ];
+    let words = WORDS.iter().filter(|_| screen::is_for_people());
+    words.fold(about.to_owned(), |about, (released, word)| about.replace(released, word))
 }
 
 fn interval(estimate: &EstimateReport) -> String {

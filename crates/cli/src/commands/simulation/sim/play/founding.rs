@@ -1,6 +1,8 @@
 //! The consortium of a play: keys, pepper, charter and a configuration for each node, made with the
 //! program itself, as members would.
 
+use std::net::Ipv4Addr;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -29,6 +31,7 @@ pub(super) async fn found(
     scenario: &Scenario,
     play: &Play,
     directory: &Path,
+    ports: Option<RangeInclusive<u16>>,
 ) -> anyhow::Result<Vec<Member>> {
     std::fs::create_dir_all(directory)
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
@@ -46,7 +49,13 @@ pub(super) async fn found(
             if governed { format!(",governance={}", governors.add(*id)?) } else { String::new() };
         entries.push((id.as_str(), quota.clone().unwrap_or_default() + &governance));
     }
-    founding::found(directory, scenario.policy_text(), &options, &entries).await?;
+    let policy = scenario.policy_text();
+    match ports.map(|ports| ports.map(|port| (Ipv4Addr::LOCALHOST, port).into())) {
+        Some(addresses) => {
+            founding::found_at(addresses, directory, policy, &options, &entries).await?;
+        }
+        None => founding::found(directory, policy, &options, &entries).await?,
+    }
     if governed {
         governors.follow_up(scenario, &directory.join("charter.toml"))?;
     }

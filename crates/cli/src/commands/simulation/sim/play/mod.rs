@@ -2,11 +2,13 @@
 
 mod founding;
 mod journal;
+mod narration;
 mod nodes;
 mod policies;
 mod report;
 mod stage;
 
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
@@ -14,12 +16,14 @@ use clap::Args;
 use interlock_sim::cascade::scenario::{Follows, Lenders, Setting};
 use interlock_sim::cascade::{Play, Scenario};
 
+use super::policy::{OWN, Replacement};
 use super::run::progress;
 use super::source::Source;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use founding::found;
 use journal::Journal;
+use narration::Narration;
 use nodes::Nodes;
 use report::Report;
 use stage::{Published, Stage};
@@ -33,11 +37,11 @@ const MAX_NODES: u32 = 64;
 /// fast as the nodes can process it. Everything goes through their real APIs, sockets and disks.
 /// Each node's journal is then compared with the same scenario in virtual time: what was announced,
 /// when and why, what came into force, and what each member applied. Exits with code 1 on any
-/// difference.
+/// difference. On a terminal, it also tells one borrower's story as the nodes decide it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock sim play one-platform-fault --nodes 5 --set borrowers.count=2000
+  interlock sim play one-platform-fault --policy automatic --nodes 5 --set borrowers.count=2000
   interlock sim play herding --nodes 8 --set borrowers.count=300 -o json
 
 JSON: {\"scenario\",\"seed\",\"nodes\",\"borrowers\",\"statements\",\"answers\",
@@ -51,6 +55,13 @@ pub(crate) struct SimPlay {
     /// Number of platforms, each with its own node. Default: as in the scenario.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_NODES)))]
     nodes: Option<u32>,
+    /// Play under this policy instead of all the scenario's: a sample (`interlock policy show`) or a
+    /// file.
+    #[arg(long, value_name = "NAME|FILE")]
+    policy: Option<String>,
+    /// The first node's port on 127.0.0.1; the others take the following ones. Default: free ports.
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
+    port: Option<u16>,
     /// Random seed.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -67,27 +78,38 @@ impl SimPlay {
         let scenario = self.scenario()?;
         let play = Play::of(&scenario, self.seed)
             .map_err(|error| Failure::bad_input(error.to_string()))?;
+        let ports = self.ports(scenario.platforms.count)?;
         // Removed when this is dropped, after the nodes.
         let made = self.dir.is_none().then(tempfile::tempdir).transpose();
         let made = made.context("cannot make a directory for the nodes")?;
         let own = made.as_ref().map(|made| made.path().to_owned());
         let home = self.dir.or(own).unwrap_or_default();
-        let members = found(&scenario, &play, &home).await?;
+        let members = found(&scenario, &play, &home, ports).await?;
         let mut nodes = Nodes::start(members).await?;
-        let (said, journals) = match perform(&scenario, &play, &nodes).await {
+        let (said, journals) = match perform(&scenario, &play, &nodes, output).await {
             Ok(done) => done,
-            Err(failure) => return Err(nodes.ended().unwrap_or(failure).into()),
+            Err(error) => return Err(nodes.ended().map_or(error, Into::into)),
         };
         let report = Report::new(&scenario, self.seed, &play, &said, &journals);
         output.result(&report)?;
         Ok(if report.is_alike() { Exit::Done } else { Exit::No })
     }
 
+    fn ports(&self, nodes: u32) -> Result<Option<RangeInclusive<u16>>, Failure> {
+        let Some(first) = self.port else { return Ok(None) };
+        let last = u16::try_from(u32::from(first) + nodes - 1);
+        let last = last.map_err(|_| {
+            Failure::usage(format!("--port {first}: expected room for {nodes} ports up to 65535"))
+        })?;
+        Ok(Some(first..=last))
+    }
+
     /// The scenario, with as many platforms as there are to be nodes.
     fn scenario(&self) -> anyhow::Result<Scenario> {
         let source = Source::find(&self.scenario)?;
         let mut settings = self.settings.clone();
-        let plain = source.read(&settings)?;
+        let policy = Replacement::find(self.policy.as_deref().unwrap_or(OWN))?;
+        let plain = source.read_under(policy.as_ref(), &settings)?;
         let wanted = self.nodes.unwrap_or(plain.platforms.count);
         if wanted > MAX_NODES {
             return Err(Failure::usage(format!(
@@ -102,7 +124,7 @@ impl SimPlay {
             if let Lenders::Drawn(numbers) = &scenario.borrowers.lenders {
                 settings.push(set("borrowers.lenders", at_most(numbers, wanted)));
             }
-            scenario = source.read(&settings)?;
+            scenario = source.read_under(policy.as_ref(), &settings)?;
         }
         let by_graph = matches!(scenario.platforms.follows, Follows::Graph(_));
         if by_graph && scenario.later_policies().next().is_some() {
@@ -118,21 +140,26 @@ async fn perform(
     scenario: &Scenario,
     play: &Play,
     nodes: &Nodes,
-) -> Result<(Published, Vec<Journal>), Failure> {
+    output: &mut Output,
+) -> anyhow::Result<(Published, Vec<Journal>)> {
     let bar = progress(play.lines.len() as u64, 0, "statements");
+    let mut narration = Narration::begin((scenario, play), bar.clone(), output)?;
     let mut stage = Stage::new(scenario, nodes);
     let mut answers = play.answers.iter().peekable();
-    for line in &play.lines {
-        while let Some(answer) = answers.next_if(|answer| answer.at < line.at) {
+    for line in play.lines.iter().map(Some).chain([None]) {
+        while let Some(answer) = answers.next_if(|it| line.is_none_or(|line| it.at < line.at)) {
+            narration.measures_before(answer.at, &mut stage).await?;
             stage.answer(answer).await?;
         }
-        stage.say(line).await?;
-        bar.inc(1);
-    }
-    for answer in answers {
-        stage.answer(answer).await?;
+        narration.measures_before(line.map_or(play.end, |it| it.at), &mut stage).await?;
+        if let Some(line) = line {
+            stage.say(line).await?;
+            narration.published(line)?;
+            bar.inc(1);
+        }
     }
     stage.step(play.end).await?;
+    narration.end()?;
     bar.finish_and_clear();
     Ok((stage.said(), nodes.journals().await?))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_client::view::ErrorReason;
 use interlock_client::{Client, Error};
-use interlock_record::{Statement, StatementId, SubjectTag, Time, hex};
+use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, hex};
 use interlock_sim::cascade::{Answer, Line, Scenario, tag};
 use interlock_wire::v1::subject::By;
 use interlock_wire::v1::{self, KnownRecord, PublishResponse, StepRequest};
@@ -13,7 +13,7 @@ use tonic::Status;
 
 use super::nodes::Nodes;
 use crate::exit::{Exit, Failure};
-use crate::term::wire;
+use crate::term::{from_wire, wire};
 use crate::times::LocalTime;
 use crate::view::{time, timestamp};
 
@@ -89,6 +89,21 @@ impl<'a> Stage<'a> {
             stepped.map_err(|error| Failure::new(Exit::Failed, error.to_string()))??;
         }
         Ok(())
+    }
+
+    /// The measure that each node answers for a borrower now.
+    ///
+    /// # Errors
+    /// [`Failure`] when a node is gone.
+    pub(super) async fn look_up(&self, borrower: u32) -> Result<Vec<Measure>, Failure> {
+        let request =
+            v1::LookupRequest { subjects: vec![subject(tag(borrower))], ..Default::default() };
+        let mut measures = Vec::new();
+        for node in self.nodes.all() {
+            let decisions = node.call(&request).await?.decisions;
+            measures.extend(decisions.first().and_then(|it| from_wire::<Measure>(it.apply)));
+        }
+        Ok(measures)
     }
 
     /// Has a person answer at the time of the answer. That nothing waits for it is noted.

@@ -1,0 +1,42 @@
+//! The value of `--policy`: a policy under which a scenario runs.
+
+use std::path::Path;
+
+use clap::ValueEnum as _;
+
+use crate::commands::simulation::policy::show::Sample;
+use crate::exit::Failure;
+use crate::file::read_text;
+
+/// The name of the scenario's own policy.
+pub(super) const OWN: &str = "scenario";
+
+/// A policy that replaces the scenario's.
+#[derive(Debug)]
+pub(super) struct Replacement {
+    pub name: String,
+    pub text: String,
+}
+
+impl Replacement {
+    /// The sample or file of this name, or none for [`OWN`].
+    ///
+    /// # Errors
+    /// If there is neither, or the file cannot be read.
+    pub(super) fn find(name: &str) -> anyhow::Result<Option<Self>> {
+        let text = match Sample::from_str(name, false) {
+            _ if name == OWN => return Ok(None),
+            Ok(sample) => sample.text().to_owned(),
+            Err(_) if name.contains(['.', '/']) || Path::new(name).exists() => {
+                read_text(Path::new(name))?
+            }
+            Err(_) => {
+                let samples = Sample::value_variants().iter().filter_map(Sample::to_possible_value);
+                let samples: Vec<_> = samples.map(|it| it.get_name().to_owned()).collect();
+                let expected = format!("expected {OWN}, {} or a policy file", samples.join(", "));
+                return Err(Failure::bad_input(format!("--policy {name}: {expected}")).into());
+            }
+        };
+        Ok(Some(Self { name: name.to_owned(), text }))
+    }
+}

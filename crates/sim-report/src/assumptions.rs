@@ -1,0 +1,91 @@
+//! The scenario's inputs, as a reader must know them to judge its results.
+
+use interlock_i18n::{Message, msg};
+use interlock_sim::cascade::Scenario;
+use interlock_sim::cascade::scenario::{Applicants, Cause, Repayment, Spread};
+
+use crate::answer::joined;
+use crate::figure::grouped;
+use crate::story::span;
+
+/// One sentence for each cause or group of applicants, and for how lenders behave.
+pub(crate) fn assumptions(scenario: &Scenario) -> Vec<Message> {
+    let causes = scenario.causes.iter().filter(|it| it.share_ppm > 0).map(|it| cause(it, scenario));
+    let groups = scenario.applicants.iter().map(|group| {
+        let people = msg!(sim_people, count = group.count, number = grouped(group.count.into()));
+        sentences([
+            Some(msg!(sim_assumed_group, name = group.name, people)),
+            Some(applications(group)),
+        ])
+    });
+    let (delays, review) = (&scenario.delays.usual, &scenario.review);
+    let reaction =
+        msg!(sim_assumed_delays, react = spread(delays.react), reopen = spread(delays.reopen));
+    let reaction = (!scenario.causes.is_empty()).then_some(reaction);
+    let review = msg!(
+        sim_assumed_review,
+        after = spread(review.after),
+        deserved = percent(review.confirms_true_ppm),
+        undeserved = percent(review.confirms_false_ppm),
+    );
+    causes.chain(groups).chain(reaction).chain([review]).collect()
+}
+
+fn cause(cause: &Cause, scenario: &Scenario) -> Message {
+    let lender = cause.customers_of.map(|it| scenario.member(it));
+    let share =
+        msg!(sim_assumed_share, name = cause.name, share = percent(cause.share_ppm), lender);
+    let flags = cause.stages.last().filter(|_| cause.seen_ppm > 0).map(|stage| {
+        msg!(
+            sim_assumed_flags,
+            chance = percent(cause.seen_ppm),
+            after = spread(cause.noticed),
+            reason = msg!(report_reason, reason = cause.reason),
+            applied = msg!(measure, measure = stage.applied),
+            deserved = msg!(measure, measure = stage.deserves),
+        )
+    });
+    sentences([
+        Some(share),
+        cause.applies.as_ref().map(applications),
+        flags,
+        cause.draws.map(|it| msg!(sim_assumed_draws, after = spread(it.within))),
+        cause.disputed.map(|it| {
+            msg!(sim_assumed_disputes, share = percent(it.share_ppm), after = spread(it.after))
+        }),
+        cause.withdrawn.map(|it| {
+            msg!(sim_assumed_withdrawals, share = percent(it.share_ppm), after = spread(it.after))
+        }),
+        cause.recalled.map(|it| msg!(sim_assumed_recall, after = span(it.at))),
+        cause.cured.map(|it| {
+            msg!(sim_assumed_cures, share = percent(it.share_ppm), after = spread(it.after))
+        }),
+    ])
+}
+
+fn applications(group: &Applicants) -> Message {
+    let counts = || group.lenders.iter().map(|(count, _)| *count);
+    let ends = [counts().min(), counts().max()].map(Option::unwrap_or_default);
+    let lenders = range(ends.map(|it| Message::verbatim(it.to_string())));
+    let within = spread(group.within);
+    match group.repays {
+        Repayment::Never => msg!(sim_assumed_defaulters, lenders, within),
+        Repayment::After(_) => msg!(sim_assumed_honest, lenders, within),
+    }
+}
+
+fn sentences(parts: impl IntoIterator<Item = Option<Message>>) -> Message {
+    joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
+}
+
+fn spread(spread: Spread) -> Message {
+    range([spread.least, spread.most].map(span))
+}
+
+fn range([least, most]: [Message; 2]) -> Message {
+    if least == most { least } else { msg!(sim_range, least, most) }
+}
+
+fn percent(ppm: u64) -> String {
+    format!("{}%", ppm as f64 / 10_000.0)
+}

@@ -1,0 +1,187 @@
+//! The figures that an answer shows: how each follows from a run, and whether a scenario models it.
+
+use interlock_i18n::{Message, msg};
+use interlock_record::Measure;
+use interlock_report::duration;
+use interlock_sim::cascade::scenario::{Applicants, Cause, Repayment};
+use interlock_sim::cascade::{Scenario, Summary, Tally, Topic, quantile};
+
+const MICROS_PER_SECOND: f64 = 1e6;
+const MICROS_PER_DAY: f64 = 86_400.0 * MICROS_PER_SECOND;
+
+/// Whether people deserved a measure.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Verdict {
+    Rightly,
+    Wrongly,
+}
+
+pub(crate) const VERDICTS: [Verdict; 2] = [Verdict::Rightly, Verdict::Wrongly];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Figure {
+    Flagged,
+    FlaggedByMistake,
+    /// In percent.
+    LossPrevented,
+    /// People whom any lender locked.
+    Locked(Verdict),
+    /// People whom a lender locked that had not flagged them.
+    LockedElsewhere(Verdict),
+    Collective(Verdict),
+    /// People by their most severe measure at such a lender.
+    MostSevere(Measure, Verdict),
+    /// At lenders that had not flagged the person, which is what a policy controls.
+    WrongfulLockDays,
+    AllWrongfulLockDays,
+    /// The most lenders that locked one person wrongly.
+    WidestMistake,
+    // Medians, in seconds.
+    SpreadAfter,
+    Lasted,
+    LiftedAfter,
+    Defaulters,
+    DefaultersWithLoan,
+    HonestAsked,
+    HonestRefused,
+    HonestWithoutLoan,
+}
+
+impl Figure {
+    pub(crate) fn all() -> impl Iterator<Item = Self> {
+        let by_verdict = VERDICTS.into_iter().flat_map(|it| {
+            let measures = Measure::ALL.iter().map(move |measure| Self::MostSevere(*measure, it));
+            measures.chain([Self::Locked(it), Self::LockedElsewhere(it), Self::Collective(it)])
+        });
+        by_verdict.chain([
+            Self::Flagged,
+            Self::FlaggedByMistake,
+            Self::LossPrevented,
+            Self::WrongfulLockDays,
+            Self::AllWrongfulLockDays,
+            Self::WidestMistake,
+            Self::SpreadAfter,
+            Self::Lasted,
+            Self::LiftedAfter,
+            Self::Defaulters,
+            Self::DefaultersWithLoan,
+            Self::HonestAsked,
+            Self::HonestRefused,
+            Self::HonestWithoutLoan,
+        ])
+    }
+
+    /// What preventing losses costs innocent people.
+    pub(crate) const fn cost(scenario: &Scenario) -> Self {
+        match scenario.topic() {
+            Topic::Locks => Self::WrongfulLockDays,
+            Topic::Loans => Self::HonestRefused,
+        }
+    }
+
+    /// Its value in a run, or none if nothing happened that it could measure.
+    pub(crate) fn of(self, tally: &Tally, scenario: &Scenario) -> Option<f64> {
+        let (harm, loans) = (&tally.harm, &tally.loans);
+        let count = match self {
+            Self::Flagged => tally.persons_flagged,
+            Self::FlaggedByMistake => tally.persons_flagged_mistaken,
+            Self::Locked(Verdict::Rightly) => tally.persons_locked_true,
+            Self::Locked(Verdict::Wrongly) => tally.persons_locked_wrongful,
+            Self::LockedElsewhere(Verdict::Rightly) => harm.rightly_locked_elsewhere,
+            Self::LockedElsewhere(Verdict::Wrongly) => tally.persons_locked_elsewhere,
+            Self::Collective(Verdict::Rightly) => tally.collective_true.len() as u64,
+            Self::Collective(Verdict::Wrongly) => tally.collective_wrongful.len() as u64,
+            Self::MostSevere(measure, it) => {
+                harm.elsewhere[usize::from(measure.number())][it as usize]
+            }
+            Self::WidestMistake => harm.widest_mistake,
+            Self::Defaulters => loans.ring,
+            Self::DefaultersWithLoan => loans.together.borrowers,
+            Self::HonestAsked => loans.honest_asked,
+            Self::HonestRefused => loans.honest_refused,
+            Self::HonestWithoutLoan => loans.honest_without,
+            Self::LossPrevented => {
+                let (tried, prevented) = match scenario.topic() {
+                    Topic::Locks => (tally.amount_tried, tally.amount_contained),
+                    Topic::Loans => {
+                        (loans.alone.lent, loans.alone.lent.saturating_sub(loans.together.lent))
+                    }
+                };
+                return (tried > 0).then(|| 100.0 * prevented as f64 / tried as f64);
+            }
+            Self::WrongfulLockDays => return Some(harm.wrongful_micros as f64 / MICROS_PER_DAY),
+            Self::AllWrongfulLockDays => {
+                return Some(tally.wrongful_micros as f64 / MICROS_PER_DAY);
+            }
+            Self::SpreadAfter => return median_seconds(&harm.spread_after),
+            Self::Lasted => return median_seconds(&harm.lasted),
+            Self::LiftedAfter => return median_seconds(&tally.reopened),
+        };
+        Some(count as f64)
+    }
+
+    /// Whether the scenario has what it takes for the figure to be anything but zero.
+    pub(crate) fn is_modelled(self, scenario: &Scenario) -> bool {
+        let causes = || scenario.causes.iter().filter(|cause| cause.share_ppm > 0);
+        let groups = scenario.applicants.iter().filter(|group| group.count > 0);
+        let mut groups = groups.chain(causes().filter_map(|cause| cause.applies.as_ref()));
+        let defaults = |group: &Applicants| group.repays == Repayment::Never;
+        let is_retracted = |cause: &Cause| {
+            cause.withdrawn.is_some() || cause.recalled.is_some() || cause.disputed.is_some()
+        };
+        match self {
+            Self::LossPrevented => causes().any(|it| it.draws.is_some()) || groups.any(defaults),
+            Self::DefaultersWithLoan => groups.any(defaults),
+            Self::HonestAsked | Self::HonestRefused | Self::HonestWithoutLoan => {
+                !groups.all(defaults)
+            }
+            Self::LiftedAfter => causes().any(|it| is_mistaken(it) && is_retracted(it)),
+            _ => true,
+        }
+    }
+
+    /// Its mean over the runs, with the half-width of the confidence interval if there are several.
+    pub(crate) fn shown(self, summary: &Summary) -> Message {
+        let margin = (summary.mean.high - summary.mean.low) / 2.0;
+        let text = |value: f64| match self {
+            Self::SpreadAfter | Self::Lasted | Self::LiftedAfter => duration(whole(value)),
+            Self::LossPrevented => Message::verbatim(format!("{value:.0}%")),
+            _ if value < 10.0 && value.fract() != 0.0 => Message::verbatim(format!("{value:.1}")),
+            _ => Message::verbatim(grouped(whole(value))),
+        };
+        let value = text(summary.mean.value);
+        if summary.runs > 1 && margin > 0.0 {
+            msg!(sim_uncertain, value, margin = text(margin))
+        } else {
+            value
+        }
+    }
+}
+
+/// Whether a cause's flags say more than the borrower deserves.
+pub(crate) fn is_mistaken(cause: &Cause) -> bool {
+    cause.seen_ppm > 0 && cause.stages.iter().any(|stage| stage.applied > stage.deserves)
+}
+
+fn median_seconds(micros: &[u64]) -> Option<f64> {
+    let mut seconds: Vec<f64> = micros.iter().map(|it| *it as f64 / MICROS_PER_SECOND).collect();
+    seconds.sort_unstable_by(f64::total_cmp);
+    quantile(&seconds, 0.5)
+}
+
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "no figure is negative or huge"
+)]
+pub(crate) fn whole(value: f64) -> u64 {
+    value.round() as u64
+}
+
+/// A number with commas between its thousands.
+pub(crate) fn grouped(number: u64) -> String {
+    match number / 1_000 {
+        0 => number.to_string(),
+        thousands => format!("{},{:03}", grouped(thousands), number % 1_000),
+    }
+}

@@ -1,0 +1,58 @@
+//! The runs of a scenario under one policy.
+
+use std::collections::BTreeMap;
+
+use interlock_i18n::Message;
+use interlock_sim::cascade::{Example, Run, Scenario, Summary};
+
+use crate::figure::Figure;
+
+/// What the runs under one policy came to.
+#[derive(Debug)]
+pub struct Outcome {
+    /// The policy's name, or none for the scenario's own.
+    pub(crate) policy: Option<String>,
+    pub(crate) scenario: Scenario,
+    pub(crate) runs: u32,
+    /// Each figure in the runs that have it.
+    values: BTreeMap<Figure, Vec<f64>>,
+    /// Wrongful lock time, or honest people refused, and the loss prevented in each run that has losses.
+    pub(crate) trade_offs: Vec<(f64, f64)>,
+    /// Those of the first run.
+    pub(crate) examples: [Option<Example>; 2],
+}
+
+impl Outcome {
+    /// An outcome without runs. `policy` names the one that replaces the scenario's own.
+    pub fn new(policy: Option<String>, scenario: Scenario) -> Self {
+        let (values, trade_offs, examples) = Default::default();
+        Self { policy, scenario, runs: 0, values, trade_offs, examples }
+    }
+
+    /// Adds the next run.
+    pub fn add(&mut self, run: &Run) {
+        let value = |figure: Figure| figure.of(&run.tally, &self.scenario);
+        for figure in Figure::all() {
+            self.values.entry(figure).or_default().extend(value(figure));
+        }
+        self.trade_offs
+            .extend(value(Figure::cost(&self.scenario)).zip(value(Figure::LossPrevented)));
+        if self.runs == 0 {
+            self.examples = run.tally.harm.examples;
+        }
+        self.runs += 1;
+    }
+
+    pub(crate) fn summary(&self, figure: Figure) -> Option<Summary> {
+        Summary::of(self.values.get(&figure)?)
+    }
+
+    pub(crate) fn mean(&self, figure: Figure) -> f64 {
+        self.summary(figure).map_or(0.0, |it| it.mean.value)
+    }
+
+    /// The title of its column.
+    pub(crate) fn title(&self) -> Message {
+        self.policy.as_ref().map_or_else(|| interlock_i18n::msg!(sim_own_title), Message::verbatim)
+    }
+}

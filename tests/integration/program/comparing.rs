@@ -1,0 +1,88 @@
+//! `interlock sim run` and `sim play` under other policies. The guide's examples cover the short answer.
+
+use std::fs;
+
+use serde_json::Value;
+
+use crate::process::reserve_address;
+use crate::program::run;
+use crate::program::terminal::{terminal, typing};
+
+const FEW: [&str; 5] = ["sim", "run", "frozen-account", "--set", "borrowers.count=600"];
+const SAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config/policy.toml");
+
+fn documents(more: &[&str]) -> Vec<Value> {
+    let ended = run(&[&FEW[..], more, &["-o", "json"]].concat());
+    ended.ended(0).lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+}
+
+#[test]
+fn each_policy_gives_what_it_gives_alone_in_a_document_and_a_directory() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let out = dir.path().display().to_string();
+    let all = documents(&[
+        "--policy",
+        "scenario",
+        "--policy",
+        "automatic",
+        "--policy",
+        SAMPLE,
+        "--out",
+        &out,
+    ]);
+    let (own, set) = (documents(&[]), documents(&["--set", &format!("policy={SAMPLE}")]));
+    assert_eq!(own[0].get("policy"), None);
+    assert!(
+        all.iter()
+            .map(|it| &it["policy"])
+            .eq(["scenario", "automatic", SAMPLE].map(Value::from).iter())
+    );
+    assert!(all.iter().map(|it| &it["columns"]).eq([&own, &set, &set].map(|it| &it[0]["columns"])));
+    assert_ne!(own[0]["columns"], set[0]["columns"]);
+    let rows =
+        |name: &str| fs::read(dir.path().join(name).join("rows.csv")).expect("it was written");
+    assert!(rows("1-scenario") != rows("2-automatic") && rows("2-automatic") == rows("3-policy"));
+}
+
+#[test]
+fn a_wrong_policy_or_an_existing_report_is_refused_before_anything_is_written() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let [out, page] = ["out", "page.html"].map(|it| dir.path().join(it).display().to_string());
+    let with =
+        |more: &[&str]| run(&[&FEW[..], &["--out", &out, "--policy", "scenario"], more].concat());
+    with(&["--html", &page, "--policy", "automatik"])
+        .failed(3, "expected scenario, automatic, reviewed or");
+    with(&["--html", SAMPLE]).failed(3, "already exists");
+    with(&["--policy", "automatic"].repeat(8)).failed(2, "at most 8");
+    assert_eq!(fs::read_dir(dir.path()).expect("it exists").count(), 0);
+}
+
+#[test]
+fn a_terminal_gets_an_answer_that_fits_or_every_figure_in_plain_words() {
+    let shown =
+        |more: &[&str]| typing(terminal(&[&FEW[..], more].concat()), "").ended(0).to_owned();
+    let policies = ["--policy", "scenario", "--policy", "automatic", "--policy", "reviewed"];
+    let answer = shown(&[&policies[..], &["--reps", "3"]].concat());
+    let answer = &answer[answer.find("frozen-account simulates").expect("it begins so")..];
+    assert!(answer.lines().all(|line| line.chars().count() <= 80), "{answer}");
+    assert!(answer.contains('±') && answer.contains("means of 3 runs"), "{answer}");
+    let all = shown(&["--all"]);
+    assert!(all.contains("wrongful_share_p95") && !all.contains("objections"), "{all}");
+    assert!(run(&FEW).ended(0).contains("objections"));
+}
+
+#[test]
+fn a_play_under_a_sample_policy_tells_what_the_nodes_answer() {
+    let address = reserve_address();
+    let (_, port) = address.rsplit_once(':').expect("an address has a port");
+    let play =
+        ["sim", "play", "frozen-account", "--policy", "automatic", "--set", "borrowers.count=100"];
+    let told = typing(terminal(&[&play[..], &["--nodes", "1", "--port", port]].concat()), "");
+    for line in
+        ["p1 flags the borrower", "-> REVIEW at 1 lender", "-> No measure", "every node decided as"]
+    {
+        assert!(told.ended(0).contains(line), "{told:?}");
+    }
+    run(&[&play[..], &["--port", "65535"]].concat()).failed(2, "room for 8 ports");
+    run(&["sim", "play", "collective-lock-loans"]).failed(3, "`applies`");
+}

@@ -61,6 +61,11 @@ fn the_four_eyes_guide_prints_what_it_shows() {
     check_pages(&["guides/four-eyes.md"]);
 }
 
+#[test]
+fn the_guide_to_the_collective_lock_prints_what_it_shows() {
+    check_pages(&["guides/collective-lock.md"]);
+}
+
 fn check_pages(names: &[&str]) {
     // The pages have fixed ports, so they get their own host, which a reserved port number makes unique.
     let [high, low] = ports::reserve().expect("a port is available").port().to_be_bytes();

@@ -6,41 +6,45 @@ sim_people =
         [one] { $number } person
        *[other] { $number } people
     }
-sim_setting = { $name } simulates { $lenders } and { $borrowers } borrowers for { $horizon }.
+sim_setting =
+    { $name } simulates { $lenders } and { $count ->
+        [one] { $borrowers } borrower
+       *[other] { $borrowers } borrowers
+    } for { $horizon }.
 sim_flagged = Lenders flag { $people }, { $mistaken } of them by mistake.
 sim_defaulters = Among them, { $people } will never repay.
 sim_own_policy = the scenario's policy
 sim_own_title = scenario
 sim_result_locks = Under { $policy }, other lenders apply { $watch } to { $rightly } rightly and to { $wrongly } wrongly.
-sim_result_out_of_reach = Under { $policy }, nothing in this scenario can trigger { $watch } at another lender: the limit is { $reach }.
-sim_result_loans = Under { $policy }, lenders ask { $asked } who would repay for proof, and refuse { $refused } or offer them less.
+sim_result_out_of_reach = Under { $policy }, nothing in this scenario can trigger { $watch } at another lender: the most severe possible measure is { $reach }.
+sim_result_loans = Under { $policy }, { $asked } who would repay must show proof, and { $refused } get a refusal or a lower offer.
 sim_result_no_rules = Under { $policy }, nothing changes, because it has no rule for applications or loans.
-sim_result_loss = { $percent }% of the losses are prevented.
+sim_result_loss = All measures together prevent { $percent }% of the losses.
 sim_result_activity_not_modelled = This policy also counts applications and loans, which are not modelled here; collective-lock-loans has them.
 sim_policy = Policy
 sim_loss_prevented = Loss prevented
+sim_loss_prevented_elsewhere = Loss prevented at other lenders
 sim_wrongful_lock_days = Wrongful lock days at other lenders
-sim_people_locked = People locked, rightly / wrongly
+sim_outlasting_lock_days = Of these, after a rightful lock
+sim_people_locked = People locked ({ $watch } or more), rightly / wrongly
 sim_by_any_lender = By any lender
 sim_by_other_lenders = By other lenders
 sim_collectively = By { $percent }% of all lenders
 sim_most_severe = Most severe measure at other lenders, rightly / wrongly
 sim_wrongful_locks = Wrongful locks
-sim_all_wrongful_lock_days = Lock days at all lenders
-sim_widest_mistake = Most lenders for one person
-sim_spread_after = Spread to another lender after
-sim_lasted = Lasted
-sim_lifted_after = Lifted after the retraction within
+sim_widest_mistake = Most lenders locking one person
+sim_spread_after = Spread to other lenders after
+sim_lifted_after = Lifted at other lenders after
+sim_never_lifted = People still locked there at the end
 sim_applicants = Applicants
 sim_defaulters_with_loan = Never repay, but got a loan
 sim_honest_asked = Honest, but asked for proof
 sim_honest_refused = Honest, but refused or offered less
 sim_honest_without_loan = Honest, but left without a loan
 sim_not_modelled = not modelled
-sim_no_case = no case
+sim_no_case = none
 sim_uncertain = { $value } ±{ $margin }
-sim_note_watch = A lock here is { $watch } or more.
-sim_note_terms = Other lenders are those that have not flagged the person. Lock days count each lender, and include locks that outlast their reason; a lender's own lock lasts as long as its flag. Times are medians.
+sim_note_terms = Other lenders are those that have not flagged the person. Lock days count each lender. A rightful lock becomes wrongful when its reason ends. Times are medians.
 sim_note_runs = Figures are means of { $runs } runs, and ± gives their 95% confidence interval.
 sim_note_compare = To compare with the sample policy, add: --policy scenario --policy automatic
 sim_note_more = --all shows every figure, and --html FILE draws the cascade.
@@ -48,13 +52,13 @@ sim_note_more = --all shows every figure, and --html FILE draws the cascade.
 ## The simulator's report
 
 sim_title = Simulation: { $name }
-sim_caution = The borrowers, their behaviour and the lenders' mistakes are assumptions, not measurements. They are the same under every policy, and are listed at the end. The decisions are made by the same engine as on a real node.
+sim_caution = The borrowers, their behaviour and the lenders' mistakes are assumptions, not measurements. They are the same under every policy, and the main ones are listed at the end. The decisions are made by the same engine as on a real node.
 sim_trade_off = Loss prevented, and what it costs innocent people
 sim_meaning = { $measure }: { $meaning }
 sim_trade_off_caption = A large point is a policy, and a small one a single run. Nearer the top left corner is better.
 sim_trade_off_not_modelled = No losses occur in this scenario, so there is nothing to plot against the cost.
 sim_cascade_mistake = One borrower who was affected by mistake
-sim_cascade_deserved = One borrower who was a real risk
+sim_cascade_deserved = One borrower who was restricted rightly
 sim_cascade_choice = Borrower { $borrower } is the one of this kind whom most lenders restricted in the first run, and so is not typical.
 sim_cascade_fewer_steps = Some events are left out.
 sim_cascade_fewer_lenders = Only { $count } lenders are drawn.
@@ -82,7 +86,23 @@ sim_event_application = The borrower applies at { $lender }
 sim_event_spread = Lenders apply the decision
 sim_event_lifting = Lenders ease or lift their measures
 sim_event_changes = Lenders change their measures
-sim_play_introduction = { $lenders } run a real node each, with clocks that jump ahead. This follows borrower { $borrower }; the measures are what the nodes answer.
+sim_play_introduction = { $lenders } run a real node each, with clocks that jump ahead. This follows borrower { $borrower }. The measures are what the nodes answer; a flagging lender may do more on its own.
+sim_policies = The policies
+sim_rule_reasons = What a flag counts for at other lenders
+sim_rule_reason = { $points } points for { $life }, up to { $ceiling }
+sim_rule_measures = What flags must add up to
+sim_rule_threshold =
+    { KNOWN($percent) ->
+        [yes] { $points } points from { $lenders }, if { $percent }% of the others have acted
+       *[no] { $points } points from { $lenders }
+    }
+sim_rule_manual = { $rules }, confirmed by staff
+sim_rule_activities = What applications and loans trigger
+sim_rule_activity = { $kind } at { $lenders } within { $within }
+sim_rule_or = { "; or " }
+sim_rule_none = no rule
+sim_rule_note = Points are for low, medium, high and critical flags. A policy can also reduce them by a flag's confidence and age, cap them per lender, and require a lender to apply a measure itself.
+sim_rule_note_varies = These are the rules at the start. The scenario changes them later, or for some lenders.
 sim_assumptions = Assumptions
 sim_range = { $least } to { $most }
 sim_assumed_share =
@@ -91,11 +111,15 @@ sim_assumed_share =
        *[no] { $name }: affects { $share } of the borrowers.
     }
 sim_assumed_group = { $name }: { $people }.
-sim_assumed_defaulters = They apply at { $lenders } lenders within { $within }, and never repay.
-sim_assumed_honest = They apply at { $lenders } lenders within { $within }, and repay.
+sim_assumed_defaulters = They ask { $lenders } lenders for { $amount } each within { $within }, and never repay.
+sim_assumed_honest = They ask { $lenders } lenders for { $amount } each within { $within }, and repay.
+sim_assumed_takes = They take { $offers } of the offers.
 sim_assumed_flags = A lender that can see it raises a flag ({ $reason }) with a chance of { $chance }, after { $after }. It applies up to { $applied } itself, and the borrower deserves { $deserved }.
-sim_assumed_draws = Money is drawn after { $after }, and is lost unless the account is frozen.
-sim_assumed_disputes = { $share } of the flags are disputed after { $after }.
+sim_assumed_lasts = That holds for { $duration }.
+sim_assumed_episodes = It happens { $times } times, { $every } apart.
+sim_assumed_draws = After { $after }, { $amount } is drawn { $times } times, and is lost unless the account is frozen.
+sim_assumed_echoes = Other lenders copy a flag with a chance of { $chance }, after { $after }.
+sim_assumed_disputes = { $share } of the flags are disputed after { $after }. The lender answers { $answered } of the disputes after { $answer }, and upholds { $upheld } of those.
 sim_assumed_withdrawals = { $share } of the flags are withdrawn after { $after }.
 sim_assumed_recall = All are recalled { $after } after the start.
 sim_assumed_cures = { $share } of the cases are cured after { $after }.

@@ -38,6 +38,10 @@ impl Answer {
             notes: Vec::new(),
         };
         answer.row(msg!(sim_loss_prevented), outcomes, &[Figure::LossPrevented]);
+        if first.scenario.causes.iter().any(|it| it.share_ppm > 0 && it.draws.is_some()) {
+            let figure = Figure::LossPreventedElsewhere;
+            answer.row(msg!(sim_loss_prevented_elsewhere), outcomes, &[figure]);
+        }
         if first.scenario.topic() == Topic::Locks {
             answer.locks(outcomes);
         }
@@ -55,7 +59,11 @@ impl Answer {
     fn locks(&mut self, outcomes: &[Outcome]) {
         let scenario = &outcomes[0].scenario;
         self.row(msg!(sim_wrongful_lock_days), outcomes, &[Figure::WrongfulLockDays]);
-        self.heading(msg!(sim_people_locked));
+        if outcomes.iter().any(|it| it.mean(Figure::OutlastingLockDays) > 0.0) {
+            self.row(msg!(sim_outlasting_lock_days), outcomes, &[Figure::OutlastingLockDays]);
+        }
+        let watch = msg!(measure, measure = scenario.watch);
+        self.heading(msg!(sim_people_locked, watch));
         self.row(msg!(sim_by_any_lender), outcomes, &VERDICTS.map(Figure::Locked));
         self.row(msg!(sim_by_other_lenders), outcomes, &VERDICTS.map(Figure::LockedElsewhere));
         let percent = scenario.collective_permille as f64 / 10.0;
@@ -72,17 +80,11 @@ impl Answer {
             self.rows.pop();
         }
         self.heading(msg!(sim_wrongful_locks));
-        self.row(msg!(sim_all_wrongful_lock_days), outcomes, &[Figure::AllWrongfulLockDays]);
         self.row(msg!(sim_widest_mistake), outcomes, &[Figure::WidestMistake]);
         self.row(msg!(sim_spread_after), outcomes, &[Figure::SpreadAfter]);
-        self.row(msg!(sim_lasted), outcomes, &[Figure::Lasted]);
         self.row(msg!(sim_lifted_after), outcomes, &[Figure::LiftedAfter]);
-        let watch = msg!(measure, measure = scenario.watch);
-        let watch = (scenario.watch != Measure::Lock).then(|| msg!(sim_note_watch, watch));
-        self.notes.push(joined(
-            watch.into_iter().chain([msg!(sim_note_terms)]),
-            msg!(sim_between_sentences),
-        ));
+        self.row(msg!(sim_never_lifted), outcomes, &[Figure::NeverLifted]);
+        self.notes.push(msg!(sim_note_terms));
     }
 
     fn heading(&mut self, label: Message) {
@@ -117,6 +119,7 @@ fn introduction(outcome: &Outcome) -> Message {
         sim_setting,
         name = scenario.name,
         lenders = msg!(lenders, count = scenario.platforms.count),
+        count = scenario.borrowers.count,
         borrowers = grouped(scenario.borrowers.count.into()),
         horizon = span(scenario.horizon),
     );

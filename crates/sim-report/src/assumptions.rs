@@ -1,15 +1,18 @@
 //! The scenario's inputs, as a reader must know them to judge its results.
 
+use interlock_engine::policy::Confirm;
 use interlock_i18n::{Message, msg};
 use interlock_sim::cascade::Scenario;
-use interlock_sim::cascade::scenario::{Applicants, Cause, Repayment, Spread};
+use interlock_sim::cascade::scenario::{Applicants, Cause, Numbers, Repayment, Spread};
 
+use crate::Outcome;
 use crate::answer::joined;
 use crate::figure::grouped;
 use crate::story::span;
 
 /// One sentence for each cause or group of applicants, and for how lenders behave.
-pub(crate) fn assumptions(scenario: &Scenario) -> Vec<Message> {
+pub(crate) fn assumptions(outcomes: &[Outcome]) -> Vec<Message> {
+    let scenario = &outcomes[0].scenario;
     let causes = scenario.causes.iter().filter(|it| it.share_ppm > 0).map(|it| cause(it, scenario));
     let groups = scenario.applicants.iter().map(|group| {
         let people = msg!(sim_people, count = group.count, number = grouped(group.count.into()));
@@ -28,7 +31,13 @@ pub(crate) fn assumptions(scenario: &Scenario) -> Vec<Message> {
         deserved = percent(review.confirms_true_ppm),
         undeserved = percent(review.confirms_false_ppm),
     );
-    causes.chain(groups).chain(reaction).chain([review]).collect()
+    let mut policies = outcomes.iter().flat_map(|it| it.scenario.policies.all());
+    let has_review = scenario.has_applications()
+        || !scenario.platforms.overlays.is_empty()
+        || policies.any(|policy| {
+            policy.measures.keys().any(|it| policy.confirm_of(*it) == Confirm::Manual)
+        });
+    causes.chain(groups).chain(reaction).chain(has_review.then_some(review)).collect()
 }
 
 fn cause(cause: &Cause, scenario: &Scenario) -> Message {
@@ -49,9 +58,29 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
         Some(share),
         cause.applies.as_ref().map(applications),
         flags,
-        cause.draws.map(|it| msg!(sim_assumed_draws, after = spread(it.within))),
+        cause
+            .lasts
+            .filter(|it| it.micros() > 0)
+            .map(|it| msg!(sim_assumed_lasts, duration = span(it))),
+        (cause.episodes.most > 1).then(|| {
+            msg!(sim_assumed_episodes, times = numbers(cause.episodes), every = spread(cause.every))
+        }),
+        cause.draws.map(|it| {
+            let (times, amount) = (numbers(it.count), numbers(it.amount));
+            msg!(sim_assumed_draws, times, amount, after = spread(it.within))
+        }),
+        cause.echoed.map(|it| {
+            msg!(sim_assumed_echoes, chance = percent(it.share_ppm), after = spread(it.after))
+        }),
         cause.disputed.map(|it| {
-            msg!(sim_assumed_disputes, share = percent(it.share_ppm), after = spread(it.after))
+            msg!(
+                sim_assumed_disputes,
+                share = percent(it.share_ppm),
+                after = spread(it.after),
+                answered = percent(it.answered_ppm),
+                answer = spread(it.answer),
+                upheld = percent(it.upheld_ppm),
+            )
         }),
         cause.withdrawn.map(|it| {
             msg!(sim_assumed_withdrawals, share = percent(it.share_ppm), after = spread(it.after))
@@ -65,13 +94,21 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
 
 fn applications(group: &Applicants) -> Message {
     let counts = || group.lenders.iter().map(|(count, _)| *count);
-    let ends = [counts().min(), counts().max()].map(Option::unwrap_or_default);
-    let lenders = range(ends.map(|it| Message::verbatim(it.to_string())));
-    let within = spread(group.within);
-    match group.repays {
-        Repayment::Never => msg!(sim_assumed_defaulters, lenders, within),
-        Repayment::After(_) => msg!(sim_assumed_honest, lenders, within),
-    }
+    let [least, most] = [counts().min(), counts().max()].map(Option::unwrap_or_default);
+    let (lenders, within) = (numbers(Numbers { least, most }), spread(group.within));
+    let amount = numbers(group.amount);
+    let repayment = match group.repays {
+        Repayment::Never => msg!(sim_assumed_defaulters, lenders, within, amount),
+        Repayment::After(_) => msg!(sim_assumed_honest, lenders, within, amount),
+    };
+    sentences([
+        Some(repayment),
+        group.takes.map(|it| msg!(sim_assumed_takes, offers = numbers(it))),
+    ])
+}
+
+fn numbers(numbers: Numbers) -> Message {
+    range([numbers.least, numbers.most].map(|it| Message::verbatim(grouped(it))))
 }
 
 fn sentences(parts: impl IntoIterator<Item = Option<Message>>) -> Message {

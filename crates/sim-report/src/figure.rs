@@ -3,7 +3,7 @@
 use interlock_i18n::{Message, msg};
 use interlock_record::Measure;
 use interlock_report::duration;
-use interlock_sim::cascade::scenario::{Applicants, Cause, Repayment};
+use interlock_sim::cascade::scenario::{Applicants, Repayment};
 use interlock_sim::cascade::{Scenario, Summary, Tally, Topic, quantile};
 
 const MICROS_PER_SECOND: f64 = 1e6;
@@ -24,6 +24,8 @@ pub(crate) enum Figure {
     FlaggedByMistake,
     /// In percent.
     LossPrevented,
+    /// The same without what a lender's own flag prevents.
+    LossPreventedElsewhere,
     /// People whom any lender locked.
     Locked(Verdict),
     /// People whom a lender locked that had not flagged them.
@@ -33,13 +35,15 @@ pub(crate) enum Figure {
     MostSevere(Measure, Verdict),
     /// At lenders that had not flagged the person, which is what a policy controls.
     WrongfulLockDays,
-    AllWrongfulLockDays,
+    /// Those of them after a deserved lock has outlasted its reason.
+    OutlastingLockDays,
     /// The most lenders that locked one person wrongly.
     WidestMistake,
     // Medians, in seconds.
     SpreadAfter,
-    Lasted,
     LiftedAfter,
+    /// People whose wrongful lock at another lender lasts to the end.
+    NeverLifted,
     Defaulters,
     DefaultersWithLoan,
     HonestAsked,
@@ -57,26 +61,19 @@ impl Figure {
             Self::Flagged,
             Self::FlaggedByMistake,
             Self::LossPrevented,
+            Self::LossPreventedElsewhere,
             Self::WrongfulLockDays,
-            Self::AllWrongfulLockDays,
+            Self::OutlastingLockDays,
             Self::WidestMistake,
             Self::SpreadAfter,
-            Self::Lasted,
             Self::LiftedAfter,
+            Self::NeverLifted,
             Self::Defaulters,
             Self::DefaultersWithLoan,
             Self::HonestAsked,
             Self::HonestRefused,
             Self::HonestWithoutLoan,
         ])
-    }
-
-    /// What preventing losses costs innocent people.
-    pub(crate) const fn cost(scenario: &Scenario) -> Self {
-        match scenario.topic() {
-            Topic::Locks => Self::WrongfulLockDays,
-            Topic::Loans => Self::HonestRefused,
-        }
     }
 
     /// Its value in a run, or none if nothing happened that it could measure.
@@ -95,6 +92,7 @@ impl Figure {
                 harm.elsewhere[usize::from(measure.number())][it as usize]
             }
             Self::WidestMistake => harm.widest_mistake,
+            Self::NeverLifted => harm.never_lifted,
             Self::Defaulters => loans.ring,
             Self::DefaultersWithLoan => loans.together.borrowers,
             Self::HonestAsked => loans.honest_asked,
@@ -109,13 +107,16 @@ impl Figure {
                 };
                 return (tried > 0).then(|| 100.0 * prevented as f64 / tried as f64);
             }
+            Self::LossPreventedElsewhere => {
+                let (tried, prevented) = (tally.amount_tried, harm.amount_contained);
+                return (tried > 0).then(|| 100.0 * prevented as f64 / tried as f64);
+            }
             Self::WrongfulLockDays => return Some(harm.wrongful_micros as f64 / MICROS_PER_DAY),
-            Self::AllWrongfulLockDays => {
-                return Some(tally.wrongful_micros as f64 / MICROS_PER_DAY);
+            Self::OutlastingLockDays => {
+                return Some(harm.outlasting_micros as f64 / MICROS_PER_DAY);
             }
             Self::SpreadAfter => return median_seconds(&harm.spread_after),
-            Self::Lasted => return median_seconds(&harm.lasted),
-            Self::LiftedAfter => return median_seconds(&tally.reopened),
+            Self::LiftedAfter => return median_seconds(&harm.lifted_after),
         };
         Some(count as f64)
     }
@@ -126,16 +127,12 @@ impl Figure {
         let groups = scenario.applicants.iter().filter(|group| group.count > 0);
         let mut groups = groups.chain(causes().filter_map(|cause| cause.applies.as_ref()));
         let defaults = |group: &Applicants| group.repays == Repayment::Never;
-        let is_retracted = |cause: &Cause| {
-            cause.withdrawn.is_some() || cause.recalled.is_some() || cause.disputed.is_some()
-        };
         match self {
             Self::LossPrevented => causes().any(|it| it.draws.is_some()) || groups.any(defaults),
             Self::DefaultersWithLoan => groups.any(defaults),
             Self::HonestAsked | Self::HonestRefused | Self::HonestWithoutLoan => {
                 !groups.all(defaults)
             }
-            Self::LiftedAfter => causes().any(|it| is_mistaken(it) && is_retracted(it)),
             _ => true,
         }
     }
@@ -144,23 +141,21 @@ impl Figure {
     pub(crate) fn shown(self, summary: &Summary) -> Message {
         let margin = (summary.mean.high - summary.mean.low) / 2.0;
         let text = |value: f64| match self {
-            Self::SpreadAfter | Self::Lasted | Self::LiftedAfter => duration(whole(value)),
-            Self::LossPrevented => Message::verbatim(format!("{value:.0}%")),
+            Self::SpreadAfter | Self::LiftedAfter => duration(whole(value)),
+            Self::LossPrevented | Self::LossPreventedElsewhere => {
+                Message::verbatim(format!("{value:.0}%"))
+            }
             _ if value < 10.0 && value.fract() != 0.0 => Message::verbatim(format!("{value:.1}")),
             _ => Message::verbatim(grouped(whole(value))),
         };
         let value = text(summary.mean.value);
-        if summary.runs > 1 && margin > 0.0 {
+        // A margin that is finer than the value's unit says nothing.
+        if summary.runs > 1 && text(summary.mean.low.max(0.0)) != text(summary.mean.high) {
             msg!(sim_uncertain, value, margin = text(margin))
         } else {
             value
         }
     }
-}
-
-/// Whether a cause's flags say more than the borrower deserves.
-pub(crate) fn is_mistaken(cause: &Cause) -> bool {
-    cause.seen_ppm > 0 && cause.stages.iter().any(|stage| stage.applied > stage.deserves)
 }
 
 fn median_seconds(micros: &[u64]) -> Option<f64> {

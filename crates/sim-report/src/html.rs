@@ -4,12 +4,12 @@ use askama::Template;
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::Measure;
 use interlock_report::chart::{Axis, Figures, Plot, Series};
-use interlock_sim::cascade::{RunError, Topic};
+use interlock_sim::cascade::{RunError, Scenario, Topic};
 
 use crate::assumptions::assumptions;
 use crate::cascade::Cascade;
 use crate::figure::{Figure, grouped, whole};
-use crate::{Answer, Outcome};
+use crate::{Answer, Outcome, policies};
 
 const COLOURS: [&str; 8] =
     ["#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#a8b1ba", "#1f2328"];
@@ -33,9 +33,13 @@ struct Body<'a> {
     table: Figures,
     notes: Vec<String>,
     trade_off_heading: String,
-    /// Or why there is none.
-    trade_off: Result<Plot, String>,
+    trade_offs: Vec<Plot>,
+    /// Why there are none.
+    no_trade_off: String,
     cascades: Vec<Cascade>,
+    policies_heading: String,
+    policies: Figures,
+    policies_note: String,
     assumptions_heading: String,
     assumptions: Vec<String>,
     limits: String,
@@ -69,21 +73,26 @@ pub fn html(
             )?);
         }
     }
-    let row = |label, cells| texts([vec![label], cells].concat());
+    let titles = texts([vec![msg!(sim_policy)], answer.titles].concat());
+    let table = |rows: Vec<(Message, Vec<Message>)>| Figures {
+        titles: titles.clone(),
+        rows: rows.into_iter().map(|(label, cells)| texts([vec![label], cells].concat())).collect(),
+    };
+    let plot = |cost| trade_off(outcomes, cost, language);
     let body = Body {
         paragraphs: texts(answer.paragraphs),
         caution: text(msg!(sim_caution)),
-        table: Figures {
-            titles: row(msg!(sim_policy), answer.titles),
-            rows: answer.rows.into_iter().map(|(label, cells)| row(label, cells)).collect(),
-        },
+        table: table(answer.rows),
         notes: texts(answer.notes.into_iter().chain(meanings(language)).collect()),
         trade_off_heading: text(msg!(sim_trade_off)),
-        trade_off: trade_off(outcomes, language)
-            .ok_or_else(|| text(msg!(sim_trade_off_not_modelled))),
+        trade_offs: costs(scenario).filter_map(plot).collect(),
+        no_trade_off: text(msg!(sim_trade_off_not_modelled)),
         cascades,
+        policies_heading: text(msg!(sim_policies)),
+        policies: table(policies::rows(outcomes)),
+        policies_note: text(policies::note(outcomes)),
         assumptions_heading: text(msg!(sim_assumptions)),
-        assumptions: texts(assumptions(scenario)),
+        assumptions: texts(assumptions(outcomes)),
         limits: text(msg!(sim_limits)),
         repeat: text(msg!(sim_repeat)),
         command: inputs.command,
@@ -100,12 +109,26 @@ fn meanings(language: Language) -> Option<Message> {
     Message::list(meanings, msg!(separator_semicolon))
 }
 
-/// Loss prevented against its cost, or none if nothing could be lost.
-fn trade_off(outcomes: &[Outcome], language: Language) -> Option<Plot> {
+/// What preventing losses costs innocent people in this scenario, each with its label.
+fn costs(scenario: &Scenario) -> impl Iterator<Item = (Figure, Message)> {
+    let first = match scenario.topic() {
+        Topic::Locks => (Figure::WrongfulLockDays, msg!(sim_wrongful_lock_days)),
+        Topic::Loans => (Figure::HonestRefused, msg!(sim_honest_refused)),
+    };
+    let asked = Figure::HonestAsked.is_modelled(scenario);
+    [first].into_iter().chain(asked.then(|| (Figure::HonestAsked, msg!(sim_honest_asked))))
+}
+
+/// Loss prevented against a cost, or none if nothing could be lost.
+fn trade_off(
+    outcomes: &[Outcome],
+    (cost, label): (Figure, Message),
+    language: Language,
+) -> Option<Plot> {
     /// More runs would only fill the same area.
     const MAX_POINTS: usize = 200;
-    let highest =
-        outcomes.iter().flat_map(|it| &it.trade_offs).map(|(cost, _)| whole(cost.ceil())).max()?;
+    let runs = |outcome: &Outcome| outcome.trade_offs.get(&cost).cloned().unwrap_or_default();
+    let highest = outcomes.iter().flat_map(runs).map(|(cost, _)| whole(cost.ceil())).max()?;
     // The next even multiple of a power of ten, so that both ticks are round.
     let unit = 2 * 10_u64.pow((highest / 2).max(1).ilog10());
     let end = highest.max(1).next_multiple_of(unit);
@@ -113,20 +136,13 @@ fn trade_off(outcomes: &[Outcome], language: Language) -> Option<Plot> {
     let series = outcomes.iter().zip(COLOURS.into_iter().cycle()).map(|(outcome, colour)| Series {
         label: outcome.title().text(language),
         colour,
-        points: outcome.trade_offs.iter().take(MAX_POINTS).copied().map(point).collect(),
-        mean: Some(point((
-            outcome.mean(Figure::cost(&outcome.scenario)),
-            outcome.mean(Figure::LossPrevented),
-        ))),
+        points: runs(outcome).into_iter().take(MAX_POINTS).map(point).collect(),
+        mean: Some(point((outcome.mean(cost), outcome.mean(Figure::LossPrevented)))),
     });
-    let cost = match outcomes[0].scenario.topic() {
-        Topic::Locks => msg!(sim_wrongful_lock_days),
-        Topic::Loans => msg!(sim_honest_refused),
-    };
     Some(Plot {
         caption: msg!(sim_trade_off_caption).text(language),
         axes: [
-            Axis { label: cost.text(language), ticks: [end / 2, end].map(grouped) },
+            Axis { label: label.text(language), ticks: [end / 2, end].map(grouped) },
             Axis::percent(msg!(sim_loss_prevented).text(language)),
         ],
         has_diagonal: false,

@@ -8,6 +8,7 @@ mod cascade;
 mod figure;
 mod html;
 mod outcome;
+mod policies;
 pub mod story;
 
 pub use answer::Answer;

@@ -16,8 +16,8 @@ pub struct Outcome {
     pub(crate) runs: u32,
     /// Each figure in the runs that have it.
     values: BTreeMap<Figure, Vec<f64>>,
-    /// Wrongful lock time, or honest people refused, and the loss prevented in each run that has losses.
-    pub(crate) trade_offs: Vec<(f64, f64)>,
+    /// Each figure with the loss prevented, in the runs that have both.
+    pub(crate) trade_offs: BTreeMap<Figure, Vec<(f64, f64)>>,
     /// Those of the first run.
     pub(crate) examples: [Option<Example>; 2],
 }
@@ -32,11 +32,12 @@ impl Outcome {
     /// Adds the next run.
     pub fn add(&mut self, run: &Run) {
         let value = |figure: Figure| figure.of(&run.tally, &self.scenario);
+        let prevented = value(Figure::LossPrevented);
         for figure in Figure::all() {
-            self.values.entry(figure).or_default().extend(value(figure));
+            let value = value(figure);
+            self.values.entry(figure).or_default().extend(value);
+            self.trade_offs.entry(figure).or_default().extend(value.zip(prevented));
         }
-        self.trade_offs
-            .extend(value(Figure::cost(&self.scenario)).zip(value(Figure::LossPrevented)));
         if self.runs == 0 {
             self.examples = run.tally.harm.examples;
         }

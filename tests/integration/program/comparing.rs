@@ -42,6 +42,7 @@ fn each_policy_gives_what_it_gives_alone_in_a_document_and_a_directory() {
     let rows =
         |name: &str| fs::read(dir.path().join(name).join("rows.csv")).expect("it was written");
     assert!(rows("1-scenario") != rows("2-automatic") && rows("2-automatic") == rows("3-policy"));
+    run(&["sim", "plot", &out]).failed(3, "in subdirectories");
 }
 
 #[test]
@@ -53,6 +54,8 @@ fn a_wrong_policy_or_an_existing_report_is_refused_before_anything_is_written() 
     with(&["--html", &page, "--policy", "automatik"])
         .failed(3, "expected scenario, automatic, reviewed or");
     with(&["--html", SAMPLE]).failed(3, "already exists");
+    run(&[&FEW[..], &["--policy", "automatic", "--set", "policy=mine.toml"]].concat())
+        .failed(2, "--set policy has no effect");
     with(&["--policy", "automatic"].repeat(8)).failed(2, "at most 8");
     assert_eq!(fs::read_dir(dir.path()).expect("it exists").count(), 0);
 }

@@ -21,13 +21,19 @@ pub struct Harm {
     pub rightly_locked_elsewhere: u64,
     /// The time of all undeserved locks at such platforms.
     pub wrongful_micros: u128,
+    /// The part of it that belongs to locks which were deserved when they began.
+    pub outlasting_micros: u128,
+    /// What borrowers could not draw at such platforms, and what they were lent less than by isolated ones.
+    pub amount_contained: u64,
     /// The most platforms that locked one person without its deserving it when they did.
     pub widest_mistake: u64,
     /// For each person whom such a platform locked wrongly: the time from the last flag before that.
     pub spread_after: Vec<u64>,
-    /// For each person who was locked wrongly: for how long any undeserved lock was in force.
-    pub lasted: Vec<u64>,
-    /// The best example of a borrower who was affected rightly, and of one who was affected by mistake.
+    /// For each of them whose wrongful locks there have all ended: the time from the first lock until then.
+    pub lifted_after: Vec<u64>,
+    /// The others, who still have such a lock at the end.
+    pub never_lifted: u64,
+    /// The best example of a borrower who was restricted rightly, and of one who was restricted by mistake.
     pub examples: [Option<Example>; 2],
 }
 
@@ -48,17 +54,22 @@ impl Example {
     pub const fn borrower(self) -> u32 {
         self.borrower.0
     }
+
+    /// None if nothing happened that the borrower would notice.
+    fn if_restricted(self) -> Option<Self> {
+        (self.platforms > 0 || self.elsewhere > Measure::Observe).then_some(self)
+    }
 }
 
 impl Harm {
-    /// The figures of one borrower, whose other figures are in `tally`.
+    /// The figures of one borrower. `tally` has its times and amounts already.
     pub(super) fn of(scenario: &Scenario, plan: &Plan, stories: &Stories, tally: &Tally) -> Self {
-        let mut harm = Self::default();
+        let mut harm = tally.harm.clone();
         if plan.acts.is_empty() {
             return harm;
         }
         let (mut elsewhere, mut platforms, mut is_lifted) = (stories.shared, 0, true);
-        let mut first_wrongful = None::<Time>;
+        let mut wrongful = None::<(Time, Time)>;
         let is_deserved = |at| plan.deserves(at) >= scenario.watch;
         for story in &stories.platforms {
             let unasked =
@@ -75,24 +86,29 @@ impl Harm {
                 if is_deserved(from) {
                     harm.rightly_locked_elsewhere = 1;
                 } else {
-                    first_wrongful = Some(first_wrongful.map_or(from, |it| it.min(from)));
+                    let (first, last) = wrongful.unwrap_or((from, until));
+                    wrongful = Some((first.min(from), last.max(until)));
                 }
             }
         }
         let deserved = plan.truths.iter().map(|it| it.deserves).max().unwrap_or(Measure::None);
         harm.elsewhere[usize::from(elsewhere.number())][usize::from(deserved < elsewhere)] += 1;
-        harm.spread_after.extend(first_wrongful.and_then(|locked| {
+        if let Some((locked, lifted)) = wrongful {
+            let micros = |from: Time, until: Time| until.since(from).micros().unsigned_abs();
             let flags = plan.flags().map(|(act, _)| act.placed.position.time);
-            u64::try_from(locked.since(flags.filter(|at| *at <= locked).max()?).micros()).ok()
-        }));
-        if tally.persons_locked_wrongful > 0 {
-            harm.lasted.push(u64::try_from(tally.wrongful_person_micros).unwrap_or(u64::MAX));
+            let flagged = flags.filter(|at| *at <= locked).max();
+            harm.spread_after.extend(flagged.map(|at| micros(at, locked)));
+            if lifted < scenario.end() {
+                harm.lifted_after.push(micros(locked, lifted));
+            } else {
+                harm.never_lifted = 1;
+            }
         }
         let is_mistake = tally.persons_locked_true == 0
             && (tally.persons_flagged_mistaken > 0 || deserved < elsewhere);
         is_lifted &= tally.flags_taken_back == tally.flags_mistaken;
         let example = Example { platforms, elsewhere, is_lifted, borrower: Reverse(plan.borrower) };
-        harm.examples[usize::from(is_mistake)] = Some(example);
+        harm.examples[usize::from(is_mistake)] = example.if_restricted();
         harm
     }
 
@@ -103,7 +119,7 @@ impl Harm {
         let platforms = course.answers.iter().filter(|it| it.offer == 0).count();
         let example =
             Example { platforms, elsewhere, is_lifted: false, borrower: Reverse(borrower) };
-        harm.examples[usize::from(loans.honest > 0)] = Some(example);
+        harm.examples[usize::from(loans.honest > 0)] = example.if_restricted();
         harm
     }
 
@@ -112,9 +128,12 @@ impl Harm {
         sums.zip(other.elsewhere.as_flattened()).for_each(|(sum, more)| *sum += more);
         self.rightly_locked_elsewhere += other.rightly_locked_elsewhere;
         self.wrongful_micros += other.wrongful_micros;
+        self.outlasting_micros += other.outlasting_micros;
+        self.amount_contained += other.amount_contained;
         self.widest_mistake = self.widest_mistake.max(other.widest_mistake);
         self.spread_after.extend(other.spread_after);
-        self.lasted.extend(other.lasted);
+        self.lifted_after.extend(other.lifted_after);
+        self.never_lifted += other.never_lifted;
         self.examples = [0, 1].map(|index| self.examples[index].max(other.examples[index]));
     }
 }

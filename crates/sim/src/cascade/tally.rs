@@ -124,6 +124,8 @@ tally! {
 /// A time in which a platform had a lock in force.
 #[derive(Debug, Clone, Copy)]
 struct Piece {
+    /// When the whole lock began.
+    began: Time,
     from: Time,
     until: Time,
     deserved: Deserved,
@@ -147,7 +149,7 @@ impl Tally {
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
         tally.statements(plan);
         let mut worst = stories.others;
-        let (mut wrongful, mut elsewhere) = (Vec::new(), 0);
+        let mut wrongful = Vec::new();
         let mut locked = Vec::new();
         for story in &stories.platforms {
             worst = worst.max(gravest(&story.done));
@@ -160,7 +162,10 @@ impl Tally {
                     }
                     tally.wrongful_micros += micros(piece.from, piece.until);
                     if !has_flagged(plan, story.platform, piece.from) {
-                        elsewhere += micros(piece.from, piece.until);
+                        tally.harm.wrongful_micros += micros(piece.from, piece.until);
+                        if plan.deserves(piece.began) >= scenario.watch {
+                            tally.harm.outlasting_micros += micros(piece.from, piece.until);
+                        }
                     }
                     wrongful.push((piece.from, piece.until));
                 }
@@ -171,8 +176,7 @@ impl Tally {
         tally.persons(scenario, plan, &wrongful);
         tally.collective(scenario, plan, locked);
         tally.money(plan, stories);
-        tally.harm =
-            Harm { wrongful_micros: elsewhere, ..Harm::of(scenario, plan, stories, &tally) };
+        tally.harm = Harm::of(scenario, plan, stories, &tally);
         tally
     }
 
@@ -297,6 +301,7 @@ impl Tally {
         let (alone, together) = (self.loans.alone.lent, self.loans.together.lent);
         self.amount_tried += alone;
         self.amount_contained += alone.saturating_sub(together);
+        self.harm.amount_contained += alone.saturating_sub(together);
         for draw in &plan.draws {
             self.draws += 1;
             self.amount_tried += draw.amount;
@@ -306,6 +311,9 @@ impl Tally {
                 .map_or(Measure::None, |index| measure_at(&stories.platforms[index].done, draw.at));
             if measure >= Measure::Freeze {
                 self.amount_contained += draw.amount;
+                if !has_flagged(plan, draw.platform, draw.at) {
+                    self.harm.amount_contained += draw.amount;
+                }
             }
         }
     }
@@ -362,7 +370,7 @@ fn pieces(scenario: &Scenario, plan: &Plan, story: &Story) -> Vec<Piece> {
         for pair in cuts.windows(2) {
             let deserved = plan.deserves(pair[0]) >= scenario.watch;
             let deserved = if deserved { Deserved::Yes } else { Deserved::No };
-            pieces.push(Piece { from: pair[0], until: pair[1], deserved });
+            pieces.push(Piece { began: from, from: pair[0], until: pair[1], deserved });
         }
     }
     pieces

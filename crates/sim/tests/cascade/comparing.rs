@@ -92,3 +92,39 @@ fn the_example_of_a_mistake_spreads_and_is_lifted_as_the_figures_say() {
     assert!(trace.applied.iter().all(|it| it.iter().any(|it| it.measure == Measure::Freeze)));
     assert_eq!(trace.measures_at(scenario.end()), [Measure::None; 8]);
 }
+
+#[test]
+fn locks_that_other_lenders_never_lift_are_counted_and_have_no_time() {
+    let harm = |reopen| {
+        let set = ["borrowers.count=500", "policy.measure.LOCK.rule.0.issuers=1", reopen];
+        let tally = tally(&read("one-platform-fault", "", None, &set));
+        assert!(tally.persons_locked_elsewhere > 0);
+        (tally.persons_locked_elsewhere, tally.harm)
+    };
+    let (people, prompt) = harm("delays.reopen=1s");
+    assert_eq!((prompt.lifted_after.len() as u64, prompt.never_lifted), (people, 0));
+    let (people, never) = harm("delays.reopen=400d");
+    assert_eq!((never.lifted_after.len(), never.never_lifted), (0, people));
+}
+
+#[test]
+fn what_lenders_do_alone_is_no_effect_at_other_lenders() {
+    let set = ["borrowers.count=2000", "policy.reason.ABNORMAL_OPERATION.propagates=false"];
+    let alone = tally(&read("frozen-account", "", None, &set));
+    assert!(alone.amount_contained > 0 && alone.wrongful_micros > 0);
+    assert_eq!((alone.harm.amount_contained, alone.harm.wrongful_micros), (0, 0));
+
+    let shared = tally(&read("frozen-account", "", Some(AUTOMATIC), &["borrowers.count=5000"]));
+    assert!(
+        0 < shared.harm.amount_contained && shared.harm.amount_contained < shared.amount_contained
+    );
+    assert_eq!(shared.persons_locked_elsewhere, 0);
+    assert!(shared.harm.outlasting_micros > 0);
+    assert_eq!(shared.harm.outlasting_micros, shared.harm.wrongful_micros);
+}
+
+#[test]
+fn nobody_is_an_example_without_being_restricted() {
+    let scenario = read(LOANS, "", None, &["cause.stacking.share_ppm=0", "borrowers.count=500"]);
+    assert_eq!(tally(&scenario).harm.examples[0], None);
+}

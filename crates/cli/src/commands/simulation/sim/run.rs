@@ -118,6 +118,16 @@ impl SimRun {
             ))
             .into());
         }
+        let names_a_policy =
+            |it: &&Setting| it.key == "policy" || it.key.starts_with("later_policy");
+        if let Some(setting) = self.settings.iter().find(names_a_policy)
+            && count > 0
+            && self.policies.iter().all(|it| it != OWN)
+        {
+            let key = &setting.key;
+            let why = format!("--set {key} has no effect, because --policy replaces that policy");
+            return Err(Failure::usage(why).into());
+        }
         let source = Source::find(&self.args.scenario)?;
         let names = self.policies.iter().map(Some).chain((count == 0).then_some(None));
         let variant = |(number, name): (usize, Option<&String>)| {

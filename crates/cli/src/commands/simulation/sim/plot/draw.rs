@@ -1,7 +1,7 @@
 //! Draws the plots of a directory of results.
 
 use std::fmt;
-use std::fs::{self, File};
+use std::fs::{self, DirEntry, File};
 use std::io::BufReader;
 use std::path::Path;
 
@@ -37,7 +37,12 @@ impl Plot {
         let mut drawn = Drawn::default();
         let rows = self.directory.join(ROWS);
         let file = File::open(&rows).map_err(|error| {
-            Failure::bad_input(format!("cannot read {}: {error}", rows.display()))
+            let hint = "a comparison of policies has its results in subdirectories, so name one";
+            let has_parts = |entry: DirEntry| entry.path().join(ROWS).exists();
+            let is_comparison =
+                self.directory.read_dir().is_ok_and(|it| it.flatten().any(has_parts));
+            let why = if is_comparison { hint.to_owned() } else { error.to_string() };
+            Failure::bad_input(format!("cannot read {}: {why}", rows.display()))
         })?;
         let rows = read_rows(BufReader::new(file))
             .map_err(|error| Failure::bad_input(format!("{}: {error}", rows.display())))?;

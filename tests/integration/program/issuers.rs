@@ -73,6 +73,18 @@ fn a_copier_is_found_and_locks_are_counted_anew() {
 }
 
 #[test]
+fn locks_are_counted_whatever_the_flags_say() {
+    let locks = |csv: &str| {
+        let ended = issuers(csv, &["--witnesses", "2", "-o", "json"]);
+        serde_json::from_str::<serde_json::Value>(ended.ended(0)).expect("JSON")["locks"].take()
+    };
+    let detailed = events()
+        .replace(",batch\n", ",batch,reason,severity,confidence,measure\n")
+        .replace(",1\n", ",1,OVERDUE,LOW,60,REVIEW\n");
+    assert_eq!(locks(&detailed), locks(&events()));
+}
+
+#[test]
 fn without_a_copier_nothing_is_found() {
     let honest: Vec<String> =
         events().lines().filter(|line| !line.contains(",m2,")).map(str::to_owned).collect();

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::text::FileError;
-use interlock_record::{Measure, MemberId};
+use interlock_record::{Measure, MemberId, Reason};
 
 use crate::log_evidence::LogEvidence;
 use crate::plain;
@@ -30,6 +30,11 @@ pub fn locks(told: &LogEvidence, witnesses: u64, groups: &[Group]) -> Result<Loc
     let rule = format!("issuers = {witnesses}");
     let mut policy = Policy::from_toml("the policy", &plain::policy("", &[&rule]))?;
     policy.groups = groups.to_vec();
+    // Every flag is a witness, whatever it says.
+    let any = policy.reasons[&Reason::Other].clone();
+    policy.reasons = Reason::ALL.iter().map(|reason| (*reason, any.clone())).collect();
+    policy.witness_points = 1;
+    policy.skin_in_game = false;
     let outcome = told.outcome(&Schedule::constant(policy), Measure::Lock);
     Ok(Locks { ever: outcome.ever, at_end: outcome.at_end })
 }

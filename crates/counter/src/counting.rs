@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_engine::evidence::{Activity, Evidence};
 use interlock_engine::timeline::{
-    Coverage, EvaluationContext, Perspective, activity_accounts, activity_counts, attributes,
+    Coverage, EvaluationContext, activity_accounts, activity_counts, attributes,
 };
 use interlock_record::{IdType, MemberId, Position, Span, hex};
 use interlock_wire::counter::{
@@ -52,11 +52,7 @@ impl Transaction {
     /// `shared` has the indexes of the phones, cards and devices whose users are counted.
     pub(crate) fn answer(&self, person: &[Identifier], shared: &[u32]) -> Answer {
         let (charters, at) = (&self.consortium.charters, time(self.now));
-        let setting = EvaluationContext {
-            policies: charters.policies(),
-            members: charters.member_ids(),
-            view: Perspective::Consortium,
-        };
+        let setting = EvaluationContext::consortium(charters);
         let mut rules = Vec::new();
         for (identifier, Identifier { pseudonyms, .. }) in (0..).zip(person) {
             let accounts = activity_accounts(&setting, &self.evidence(pseudonyms.iter()), at);

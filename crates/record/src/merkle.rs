@@ -192,23 +192,6 @@ impl CompactTree {
             .reduce(|right, left| node_hash(left, right))
             .unwrap_or_else(empty_root)
     }
-
-    /// The tree as bytes: the size as 8 bytes big-endian, then the subtree roots.
-    pub fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = self.size.to_be_bytes().to_vec();
-        bytes.extend(self.subtrees.iter().flat_map(|root| root.0));
-        bytes
-    }
-
-    /// The tree that [`CompactTree::to_bytes`] wrote; nothing for any other bytes.
-    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        let (size, roots) = bytes.split_first_chunk::<8>()?;
-        let (roots, rest) = roots.as_chunks::<32>();
-        if !rest.is_empty() {
-            return None;
-        }
-        Self::from_parts(u64::from_be_bytes(*size), roots.iter().copied().map(Digest).collect())
-    }
 }
 
 #[cfg(test)]
@@ -254,27 +237,11 @@ mod tests {
         let mut tree = CompactTree::default();
         for size in 0..=leaves.len() {
             assert_eq!(tree.root(), root_of_leaves(&leaves[..size]), "{size} leaves");
-            assert_eq!(CompactTree::from_bytes(&tree.to_bytes()), Some(tree.clone()));
             if let Some(leaf) = leaves.get(size) {
                 tree.append(*leaf);
             }
         }
         assert_eq!(tree.size(), 70);
-    }
-
-    #[test]
-    fn bytes_that_are_no_tree_are_refused() {
-        let mut tree = CompactTree::default();
-        for leaf in leaves(5) {
-            tree.append(leaf);
-        }
-        let bytes = tree.to_bytes();
-        for end in 0..bytes.len() {
-            assert_eq!(CompactTree::from_bytes(&bytes[..end]), None, "{end} bytes");
-        }
-        let mut wrong_size = bytes;
-        wrong_size[7] = 7;
-        assert_eq!(CompactTree::from_bytes(&wrong_size), None);
     }
 
     #[test]

@@ -72,21 +72,6 @@ pub enum SealError {
     Signer(#[from] SigningFailed),
 }
 
-impl SealError {
-    /// The error's stable name for programs.
-    pub const fn code(&self) -> &'static str {
-        match self {
-            Self::StatementCount { .. } => "STATEMENT_COUNT",
-            Self::OversizedStatement { .. } => "OVERSIZED_STATEMENT",
-            Self::OversizedBody { .. } => "OVERSIZED_BODY",
-            Self::TimeNotLater { .. } => "TIME_NOT_LATER",
-            Self::CharterVersionLower { .. } => "CHARTER_VERSION_LOWER",
-            Self::OutOfRange { .. } => "OUT_OF_RANGE",
-            Self::Signer(_) => "SIGNER_FAILED",
-        }
-    }
-}
-
 /// The next record of a feed, complete except for its signature.
 #[derive(Debug)]
 pub struct UnsignedRecord {

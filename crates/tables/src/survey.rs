@@ -112,8 +112,6 @@ impl Summary {
 pub struct Unread {
     /// Its title, or a name like "column C".
     pub title: String,
-    /// The column that was read instead, if this one's title is known too.
-    pub outranked_by: Option<String>,
     /// What it seems to hold, by its title or its values. An empty column holds nothing.
     pub concern: Option<Concern>,
     /// Whether its title explains the concern away: a guarantor's phone, or the date of a lawsuit.
@@ -204,7 +202,6 @@ impl Survey {
             let is_identifier = matches!(concern, Some(Concern::Identifier(_)));
             Unread {
                 title: header.name(*place),
-                outranked_by: header.outranked.get(place).map(|read| header.name(*read)),
                 concern,
                 is_routine: (is_identifier && owner == Some(&Owner::Other))
                     || (!values.has_ended

@@ -11,7 +11,7 @@ use interlock_engine::ledger::{Column, Ledger, MemoryLedger, decision_of, eviden
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalEvent, LocalEvent, Replica, read_journal, subject_evidence,
 };
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
+use interlock_engine::timeline::{EvaluationContext, timeline};
 use interlock_record::{Measure, MemberId, SubjectTag, Time, VerifiedRecord};
 
 use crate::network::Network;
@@ -203,9 +203,7 @@ fn decided_on_all(replica: &Replica, ledger: &MemoryLedger) -> Result<(), Wrong>
     }
     let decided = decided_on(ledger);
     let charters = replica.charters();
-    let members = charters.member_ids();
-    let policies = charters.policies();
-    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+    let setting = EvaluationContext::consortium(charters);
     for key in verdicts(ledger).evidence.into_keys().filter(|key| !decided.contains_key(key)) {
         let subject = SubjectTag::from_slice(&key).expect("a tag");
         let known = subject_evidence(ledger, charters, subject).expect("memory does not fail");

@@ -12,7 +12,7 @@ use indexmap::IndexMap;
 use super::{Column, KEYS_END};
 
 /// A key and its new value, which is none where the row is removed.
-pub(super) type Change<'a> = (&'a [u8], Option<&'a [u8]>);
+pub(super) type KeyChange<'a> = (&'a [u8], Option<&'a [u8]>);
 
 /// The changes of one column. Hashes only find keys, and never decide the order of the rows.
 type Rows = IndexMap<Key, Option<Vec<u8>>, FixedState>;
@@ -91,7 +91,7 @@ impl PendingChanges {
     }
 
     /// As [`Changes::range`].
-    pub(super) fn range(&self, column: Column, from: &[u8], to: &[u8]) -> Vec<Change<'_>> {
+    pub(super) fn range(&self, column: Column, from: &[u8], to: &[u8]) -> Vec<KeyChange<'_>> {
         // An empty range the wrong way round would panic.
         let Some(rows) = self.columns.get(&column).filter(|_| from < to) else { return Vec::new() };
         let mut ordered = self.ordered.borrow_mut();
@@ -197,7 +197,7 @@ mod tests {
             let in_model = |model: &BTreeMap<Vec<u8>, Option<Vec<u8>>>, from: &Vec<u8>, to: &Vec<u8>| -> Vec<_> {
                 model.clone().into_iter().filter(|(key, _)| from <= key && key < to).collect()
             };
-            let owned = |(key, value): Change<'_>| (key.to_vec(), value.map(<[u8]>::to_vec));
+            let owned = |(key, value): KeyChange<'_>| (key.to_vec(), value.map(<[u8]>::to_vec));
             for (key, value, range) in &steps {
                 let before = pending.get(Column::Timers, key);
                 prop_assert_eq!(before, model.get(key).map(Option::as_deref));

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::changes::Change;
+use super::changes::KeyChange;
 use super::{Changes, Column, Ledger, LedgerError, Row};
 
 /// A column, its first key, and the key after its last.
@@ -110,7 +110,7 @@ pub(super) fn merged_values<'a>(
 /// A range with changes applied. `below` reads a number of its rows without them.
 pub(super) fn merged<'a>(
     below: impl FnOnce(usize) -> Result<Vec<Row>, LedgerError>,
-    changes: impl Iterator<Item = Change<'a>> + Clone,
+    changes: impl Iterator<Item = KeyChange<'a>> + Clone,
     most: usize,
 ) -> Result<Vec<Row>, LedgerError> {
     let mut changed = changes.clone().peekable();

@@ -42,7 +42,9 @@ pub enum ExportError {
     #[error("nothing is known on this subject")]
     NothingKnown,
     /// The entry is not about a decision on the subject.
-    #[error("journal entry {entry} tells of no decision on this subject")]
+    #[error(
+        "journal entry {entry} is not an ANNOUNCED, EFFECTIVE or REVISED entry of this subject"
+    )]
     NoSuchEntry {
         /// The entry.
         entry: u64,

@@ -13,7 +13,7 @@ use crate::ledger::rows::{
 };
 use crate::ledger::{Draft, LedgerError, MemoryLedger, feed_key};
 use crate::replica::{Ineligible, check_eligibility, scope_row};
-use crate::timeline::{EvaluationContext, Explanation, Perspective, explain, timeline};
+use crate::timeline::{EvaluationContext, Explanation, explain, timeline};
 
 /// A statement of a bundle, as a ledger would store it.
 #[derive(Debug)]
@@ -66,9 +66,7 @@ pub(super) fn decide(
     let eligible = checked.iter().filter(|(_, ineligible)| ineligible.is_none());
     let eligible: Vec<PositionedStatement> = eligible.map(|(placed, _)| placed.clone()).collect();
     let (evidence, ids) = assemble(&eligible);
-    let members = charters.member_ids();
-    let policies = charters.policies();
-    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+    let setting = EvaluationContext::consortium(charters);
     let scope = scope_row(&timeline(&setting, &evidence), &ids, charters.policies());
     let explanation = explain(&setting, &evidence, at);
     Ok(Evaluated { checked, scope, explanation })

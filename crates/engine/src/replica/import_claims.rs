@@ -51,14 +51,15 @@ impl<'a> UndoScope<'a> {
     /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
     /// so such a repeat is undone with the earlier import.
     fn keeps(&mut self, sender: u64, claim: Claim) -> Result<bool, LedgerError> {
-        let (ImportRow { id, file, .. }, ledger) = (self.import, self.ledger);
+        let (import, ledger) = (self.import, self.ledger);
         Ok(match self.others.entry((sender, claim)) {
             Entry::Occupied(known) => *known.get(),
             Entry::Vacant(new) => *new.insert(match ImportRow::find(ledger, sender)? {
                 None => true,
                 Some(it) => {
                     it.can_undo()
-                        && (it.id < *id || it.file.items_digest != file.items_digest)
+                        && it.id != import.id
+                        && !it.is_repeat_of(import)
                         && (claim == Claim::Wrote || !it.repeats_an_undone_import(ledger)?)
                 }
             }),

@@ -55,9 +55,7 @@ pub use erasure::{
     ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept, destruction_begun,
     flags_revived_by, has_unqueued_destruction,
 };
-pub use forks::{
-    BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, branch_records, final_heights,
-};
+pub use forks::{BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, final_heights};
 pub(crate) use forks::{ForkPoint, ForkPoints};
 pub use gossip::{
     ASKED_LAST, EXCHANGE_CHARTERS_EVERY, FeedGap, HIDDEN_FEED_PEERS, LATE_AFTER, LATE_BURST_FLAGS,

@@ -14,9 +14,7 @@ use crate::ledger::{Ledger, LedgerError};
 use crate::replica::index::{RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence};
 use crate::replica::known::{EvidenceReader, KnownFlag};
 use crate::replica::publish::own_case_number;
-use crate::timeline::{
-    EvaluationContext, FlagStatus, Perspective, explain, scored_arrears, timeline,
-};
+use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
 /// How much one call looks at.
 const LIMITS: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
@@ -104,11 +102,7 @@ impl RecallPreview {
     ) -> Result<(), LedgerError> {
         let known = subject_evidence(ledger, charters, subject)?;
         let policies = charters.policies();
-        let setting = EvaluationContext {
-            policies,
-            members: charters.member_ids(),
-            view: Perspective::Consortium,
-        };
+        let setting = EvaluationContext::consortium(charters);
         let parts: Vec<_> = by_reason(recall).collect();
         let is_recalled = |placed: &PositionedStatement, flag: &Flag| {
             let version = flag.rule_version.as_deref();

@@ -39,6 +39,7 @@ pub use periods::{Period, periods, protection};
 pub use tally::{MeasureTotals, entered, peer_permille};
 pub use weigh::{Factors, FlagStatus};
 
+use crate::charter::Charters;
 use crate::evidence::{Evidence, Ids};
 use crate::policy::Schedule;
 use activities::Activities;
@@ -54,6 +55,14 @@ pub struct EvaluationContext<'a> {
     pub members: &'a BTreeSet<MemberId>,
     /// Who asks.
     pub view: Perspective,
+}
+
+impl<'a> EvaluationContext<'a> {
+    /// The consortium's view of evidence under these charters.
+    pub const fn consortium(charters: &'a Charters) -> Self {
+        let (policies, members) = (charters.policies(), charters.member_ids());
+        Self { policies, members, view: Perspective::Consortium }
+    }
 }
 
 /// Who asks for a decision.

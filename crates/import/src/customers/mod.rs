@@ -153,7 +153,7 @@ impl CustomerList {
             });
             let (previews, failure) = previews.await;
             for (batch, preview) in previews {
-                let Some(preview) = plan.note_measures(Ok(preview))? else { continue };
+                plan.note_measures(&preview);
                 for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
                     plan.set(*id, RowOutcome::Unchanged, "");
                 }
@@ -165,7 +165,7 @@ impl CustomerList {
                 meter.advance(batch.len());
             }
             if let Some(error) = failure {
-                plan.note_measures(Err(error))?;
+                plan.give_up_measures(error)?;
                 // The node has no preview, so no batch is known to be independent.
                 plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
                 plan.ordered = vec![0..=ItemId::MAX];
@@ -284,7 +284,10 @@ impl Plan {
             let request =
                 v1::PreviewCustomersRequest { remove: batch.to_vec(), ..Default::default() };
             if self.measures.is_some() {
-                self.note_measures(node.call(&request).await)?;
+                match node.call(&request).await {
+                    Ok(preview) => self.note_measures(&preview),
+                    Err(error) => self.give_up_measures(error)?,
+                }
             }
         }
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
@@ -306,19 +309,18 @@ impl Plan {
         true
     }
 
-    fn note_measures(
-        &mut self,
-        preview: Result<v1::PreviewCustomersResponse, interlock_client::Error>,
-    ) -> Result<Option<v1::PreviewCustomersResponse>, Error> {
-        let Some(measures) = &mut self.measures else { return Ok(None) };
-        let preview = if_supported(preview)?;
-        if let Some(preview) = &preview {
+    fn note_measures(&mut self, preview: &v1::PreviewCustomersResponse) {
+        if let Some(measures) = &mut self.measures {
             preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects));
-        } else {
-            self.measures = None;
-            self.input.warnings.push(NO_PREVIEW.to_owned());
         }
-        Ok(preview)
+    }
+
+    /// Fails unless the error says that the node has no preview.
+    fn give_up_measures(&mut self, error: interlock_client::Error) -> Result<(), Error> {
+        if_supported::<()>(Err(error))?;
+        self.measures = None;
+        self.input.warnings.push(NO_PREVIEW.to_owned());
+        Ok(())
     }
 
     fn batch(&self, firsts: &[ItemId]) -> Vec<v1::Customer> {

@@ -47,14 +47,11 @@ impl Sandbox {
     ///
     /// # Errors
     /// The status for the caller.
-    pub(crate) async fn disturb(
-        &self,
-        subjects: impl Iterator<Item = SubjectTag> + Clone,
-    ) -> Result<(), Status> {
-        if !self.slow.is_empty() && subjects.clone().any(|tag| self.slow.contains(&tag)) {
+    pub(crate) async fn disturb(&self, subjects: &[SubjectTag]) -> Result<(), Status> {
+        if subjects.iter().any(|tag| self.slow.contains(tag)) {
             tokio::time::sleep(SLOW_LOOKUP).await;
         }
-        if !self.unavailable.is_empty() && { subjects }.any(|tag| self.unavailable.contains(&tag)) {
+        if subjects.iter().any(|tag| self.unavailable.contains(tag)) {
             let why = "this identifier of the sandbox always brings this error";
             return Err(refusal(ErrorReason::ShuttingDown, why));
         }

@@ -5,9 +5,7 @@ use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
 use interlock_engine::replica::{
     ActRequest, Action, Change, Preview, PreviewRequest, PreviewResult, Published, subject_of,
 };
-use interlock_engine::timeline::{
-    DisputeState, EvaluationContext, Perspective, dispute_state, explain,
-};
+use interlock_engine::timeline::{DisputeState, EvaluationContext, dispute_state, explain};
 use interlock_record::{Statement, StatementId, SubjectTag, Time};
 use interlock_wire::methods::Method;
 use interlock_wire::v1::preview_action_request::Action as Asked;
@@ -225,8 +223,7 @@ impl ReadContext {
         at: Time,
     ) -> Result<bool, LedgerError> {
         let (all, charters) = (self.evidence(&self.profile(borrower)?)?, self.charters.now());
-        let (policies, members) = (charters.policies(), charters.member_ids());
-        let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+        let setting = EvaluationContext::consortium(&charters);
         let (mut open, mut undisputed) = (None, Vec::new());
         for (tag, known) in &all {
             let accounts = explain(&setting, &known.evidence, at).flags;
@@ -243,7 +240,7 @@ impl ReadContext {
                 }
             }
         }
-        Ok(policies.at(at).own_disputes()
+        Ok(setting.policies.at(at).own_disputes()
             && open
                 .is_some_and(|open| undisputed.iter().any(|it| it.0 != open.0 && it.1 == open.1)))
     }

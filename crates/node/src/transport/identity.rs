@@ -29,17 +29,6 @@ pub enum IdentityError {
     Key(String),
 }
 
-impl IdentityError {
-    /// The error's stable name for programs.
-    pub const fn code(&self) -> &'static str {
-        match self {
-            Self::NeverValid(_) => "BINDING_NEVER_VALID",
-            Self::Signer(_) => "SIGNER_FAILED",
-            Self::Key(_) => "TRANSPORT_KEY_FAILED",
-        }
-    }
-}
-
 /// A transport key and the certificate that binds it to a feed. Only lives in memory: a node makes
 /// one when it starts and another before the binding ends.
 #[derive(Clone)]

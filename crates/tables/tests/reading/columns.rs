@@ -26,9 +26,8 @@ fn the_best_title_is_read_and_the_other_is_listed() {
     let file = read(format!("id,loan,id_card,申请日期,放款日期\n7,1,{A},2026-01-01,2026-01-02"));
     assert_eq!(file.data(), ["1 A from 2026-01-02"]);
     let unread = file.summary.unread.iter();
-    let unread: Vec<_> =
-        unread.map(|it| (&*it.title, it.outranked_by.as_deref(), it.concern)).collect();
-    assert_eq!(unread, [("id", Some("id_card"), None), ("申请日期", Some("放款日期"), None)]);
+    let unread: Vec<_> = unread.map(|it| (&*it.title, it.concern)).collect();
+    assert_eq!(unread, [("id", None), ("申请日期", None)]);
 }
 
 #[test]

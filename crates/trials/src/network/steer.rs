@@ -31,8 +31,6 @@ pub enum Delivery {
     Records(Vec<Vec<u8>>),
     /// Heads that it says it knows.
     Heads(Vec<HeadClaim>),
-    /// Proofs of equivocation, or what looks like them.
-    Forks(Vec<Vec<u8>>),
 }
 
 /// Which links connect again.
@@ -156,7 +154,6 @@ impl Network {
                 let (extent, signed) = (FrontierCompleteness::Changes, BTreeMap::new());
                 Frame::Frontier { heads, charters, extent, signed }
             }
-            Delivery::Forks(proofs) => Frame::Forks(proofs.into_iter().map(Arc::new).collect()),
         };
         self.push(self.seat(from), Some(self.seat(to)), frame);
     }

@@ -176,6 +176,11 @@ impl ImportRow {
         rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value)).collect()
     }
 
+    /// Whether this is a later import of exactly the same rows, which is undone with the original.
+    pub(crate) fn is_repeat_of(&self, original: &Self) -> bool {
+        self.id > original.id && self.file.items_digest == original.file.items_digest
+    }
+
     /// The later imports of exactly the same rows, the newest first.
     ///
     /// # Errors
@@ -183,7 +188,7 @@ impl ImportRow {
     pub fn repeats(&self, ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
         let rows = ledger.range(Column::Meta, PREFIX, &Self::key(self.id), usize::MAX)?;
         let later = rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value));
-        let differs = |it: &Self| it.file.items_digest != self.file.items_digest;
+        let differs = |it: &Self| !it.is_repeat_of(self);
         later.filter(|it| !it.as_ref().is_ok_and(differs)).collect()
     }
 
@@ -193,9 +198,7 @@ impl ImportRow {
         ledger: &dyn Ledger,
     ) -> Result<bool, LedgerError> {
         let earlier = Self::list(ledger, self.id.saturating_sub(1), usize::MAX)?;
-        Ok(earlier
-            .iter()
-            .any(|it| it.file.items_digest == self.file.items_digest && it.undo > Some(self.id)))
+        Ok(earlier.iter().any(|it| self.is_repeat_of(it) && it.undo > Some(self.id)))
     }
 
     /// Whether an undo can start.

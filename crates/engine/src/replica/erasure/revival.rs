@@ -12,7 +12,7 @@ use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, PositionedStatement};
 use crate::ledger::{Ledger, LedgerError, row};
 use crate::replica::index::{subject_evidence, subject_of};
-use crate::timeline::{EvaluationContext, FlagScore, FlagStatus, Perspective, explain};
+use crate::timeline::{EvaluationContext, FlagScore, FlagStatus, explain};
 
 /// The flags that `member` must erase first because they would count again, or for more, oldest first. A
 /// cure or dispute that is erased as an error is meant to lose its effect, so it has none.
@@ -66,8 +66,7 @@ pub(super) fn flag_accounts(
     statements: &[PositionedStatement],
     at: Time,
 ) -> BTreeMap<StatementId, FlagScore> {
-    let (policies, members) = (charters.policies(), charters.member_ids());
-    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+    let setting = EvaluationContext::consortium(charters);
     let (evidence, ids) = assemble(statements);
     ids.flags.into_iter().zip(explain(&setting, &evidence, at).flags).collect()
 }

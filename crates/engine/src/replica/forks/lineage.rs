@@ -100,26 +100,6 @@ impl BranchReader {
     }
 }
 
-/// Passes the records of a [`BranchReader`] to `take` until that returns false.
-///
-/// # Errors
-/// [`LedgerError`].
-pub fn branch_records(
-    ledger: &dyn Ledger,
-    feed: FeedId,
-    span: (u64, u64),
-    head: Option<RecordId>,
-    mut take: impl FnMut(LogRow) -> bool,
-) -> Result<(), LedgerError> {
-    let mut reader = BranchReader::new(ledger, feed, span, head)?;
-    while let Some(row) = reader.next(ledger)? {
-        if !take(row) {
-            break;
-        }
-    }
-    Ok(())
-}
-
 /// The feed's head as of record `sequence` of this node's line.
 pub(crate) fn head_at(
     ledger: &dyn Ledger,

@@ -22,7 +22,7 @@ pub(crate) use finality::SeenOrder;
 pub use finality::{MAX_HEADS_NAMED, SEEN_EVERY, final_heights};
 pub use fork_points::MAX_FORKS_PER_FEED;
 pub(crate) use fork_points::{ForkPoint, ForkPoints};
-pub use lineage::{BranchReader, branch_records};
+pub use lineage::BranchReader;
 pub(crate) use lineage::{branch_record, head_at};
 pub(crate) use links::{Lineage, RecordRef};
 

@@ -19,7 +19,7 @@ use crate::policy::{CureScope, Policy};
 use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
 use crate::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
-    Perspective, closed_disputes, dispute_state, explain,
+    closed_disputes, dispute_state, explain,
 };
 
 pub(crate) use digests::{case_digest, history_digest, is_digest, is_signed_case};
@@ -46,8 +46,7 @@ impl<'a> EvidenceReader<'a> {
 
     /// The consortium's view of evidence.
     pub const fn setting(self) -> EvaluationContext<'a> {
-        let (policies, members) = (self.charters.policies(), self.charters.member_ids());
-        EvaluationContext { policies, members, view: Perspective::Consortium }
+        EvaluationContext::consortium(self.charters)
     }
 
     pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>, LedgerError> {

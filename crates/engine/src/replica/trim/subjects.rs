@@ -20,7 +20,7 @@ use crate::replica::index::{TargetKind, target};
 use crate::replica::publish::{Publisher, remove_sealed_under};
 use crate::replica::work::{ErasedStatement, Work};
 use crate::replica::wrongful::keep_statements;
-use crate::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
+use crate::timeline::{EvaluationContext, FlagStatus, explain};
 
 const SWEEP: Sweep = Sweep {
     key: MetaKey::SubjectSweep,
@@ -199,8 +199,7 @@ impl Leftovers<'_> {
         if flags.last().is_none_or(|last| last.position.time > ended_by) {
             return Ok(false);
         }
-        let (policies, members) = (charters.policies(), charters.member_ids());
-        let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+        let setting = EvaluationContext::consortium(charters);
         let accounts = explain(&setting, &assemble(&flags).0, ended_by).flags;
         Ok(accounts
             .iter()

@@ -122,7 +122,7 @@ impl ActivitiesService {
         let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
         let application = Application::read(&resolver, &mut request, self.latest_observation())?;
         let tags: Vec<SubjectTag> = application.applicant.borrower.tags().collect();
-        self.sandbox.disturb(tags.into_iter()).await?;
+        self.sandbox.disturb(&tags).await?;
         let texts = (request.purpose, request.consent);
         let logged =
             self.log_lookup(&resolver, texts, std::slice::from_ref(&application.applicant))?;

@@ -7,7 +7,7 @@ use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{record_at, subject_evidence};
-use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes};
+use interlock_engine::timeline::{Coverage, EvaluationContext, attributes};
 use interlock_record::Time;
 use interlock_wire::v1;
 use tokio::time::Instant;
@@ -63,8 +63,7 @@ impl ReadContext {
             activities: with_activities
                 .map_or(Time::MAX, |it| it.effective_from.unwrap_or(first).max(first)),
         };
-        let (policies, members) = (charters.policies(), charters.member_ids());
-        let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+        let setting = EvaluationContext::consortium(&charters);
         let mut all = v1::Attributes::from(attributes(
             &setting,
             &evidence.iter().collect::<Vec<_>>(),

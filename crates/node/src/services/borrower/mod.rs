@@ -17,7 +17,7 @@ use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_engine::replica::{SubjectEvidence, subject_evidence};
-use interlock_engine::timeline::{EvaluationContext, Perspective, activity_counts};
+use interlock_engine::timeline::{EvaluationContext, activity_counts};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1;
 use tonic::Status;
@@ -119,11 +119,7 @@ impl ReadContext {
                 .activities
                 .extend(subject_evidence(ledger, &charters, *tag)?.evidence.activities);
         }
-        let setting = EvaluationContext {
-            policies: charters.policies(),
-            members: charters.member_ids(),
-            view: Perspective::Consortium,
-        };
+        let setting = EvaluationContext::consortium(&charters);
         Ok(activity_counts(&setting, &merged, at).into())
     }
 

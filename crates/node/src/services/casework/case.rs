@@ -91,7 +91,7 @@ impl CaseworkService {
         let texts = (request.purpose, request.consent);
         self.check_lookup_texts(&resolver, &texts, self.lookup_log.required())?;
         let tags: Vec<SubjectTag> = borrower.tags().collect();
-        self.sandbox.disturb(tags.iter().copied()).await?;
+        self.sandbox.disturb(&tags).await?;
         let view = View::new(&caller, &texts, &borrower);
         let logged =
             self.lookup_log.begin(&caller, texts, once(Some(borrower.preferred().current)))?;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerError, decision_of};
 use interlock_engine::replica::{SubjectEvidence, case_number, may_have_number, notice_ref};
-use interlock_engine::timeline::{EvaluationContext, Explanation, Perspective, explain};
+use interlock_engine::timeline::{EvaluationContext, Explanation, explain};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
@@ -100,12 +100,7 @@ impl ReadContext {
         at: Time,
     ) -> (Vec<v1::FlagAccount>, Explanation) {
         let charters = self.charters.now();
-        let members = charters.member_ids();
-        let setting = EvaluationContext {
-            policies: charters.policies(),
-            members,
-            view: Perspective::Consortium,
-        };
+        let setting = EvaluationContext::consortium(&charters);
         let explanation = explain(&setting, &known.evidence, at);
         (responses::flag_accounts(known, &explanation.flags), explanation)
     }

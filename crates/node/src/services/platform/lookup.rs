@@ -133,7 +133,7 @@ impl ReadContext {
         let point = point.get_or_init(|| ReadPoint::now(self));
         if self.sandbox.disturbs_lookups() {
             let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
-            Box::pin(self.sandbox.disturb(tags.into_iter())).await?;
+            Box::pin(self.sandbox.disturb(&tags)).await?;
         }
         let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
         // Released clients would read unknown activity as none.

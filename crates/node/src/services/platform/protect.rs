@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, record_at, subject_evidence};
-use interlock_engine::timeline::{EvaluationContext, Perspective, over_at};
+use interlock_engine::timeline::{EvaluationContext, over_at};
 use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
@@ -103,11 +103,7 @@ impl ReadContext {
     /// marked together with them. Blocks.
     fn marker_withdrawals(&self, borrower: &Borrower) -> Result<Vec<Draft>, LedgerError> {
         let charters = self.charters.now();
-        let setting = EvaluationContext {
-            policies: charters.policies(),
-            members: charters.member_ids(),
-            view: Perspective::Consortium,
-        };
+        let setting = EvaluationContext::consortium(&charters);
         let mut drafts = Vec::new();
         let mut pending: BTreeSet<_> = borrower.tags().collect();
         let mut seen = BTreeSet::new();

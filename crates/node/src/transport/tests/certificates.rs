@@ -24,7 +24,7 @@ fn a_binding_holds_from_its_first_instant_until_just_before_its_last() {
 fn a_binding_that_never_holds_is_not_made() {
     let never = Binding { not_after: binding("acme").not_before, ..binding("acme") };
     let err = TransportIdentity::generate(never, &key("acme")).expect_err("it never holds");
-    assert_eq!(err.code(), "BINDING_NEVER_VALID");
+    assert!(matches!(err, crate::transport::IdentityError::NeverValid(_)), "{err}");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::ledger::rows::{ErasureRow, MissingContentRow};
 use crate::ledger::{Ledger, LedgerError, hole_key, row};
 use crate::replica::erasure::revival::{flag_accounts, flags_revived_by};
 use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
-use crate::timeline::{EvaluationContext, Perspective, explain, planned_end};
+use crate::timeline::{EvaluationContext, explain, planned_end};
 
 /// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
 /// nearly all of its evidence for a batch of erasures, so they should not come every hour.
@@ -157,8 +157,7 @@ impl RetentionCheck<'_> {
     }
 
     fn setting(&self) -> EvaluationContext<'_> {
-        let (policies, members) = (self.charters.policies(), self.charters.member_ids());
-        EvaluationContext { policies, members, view: Perspective::Consortium }
+        EvaluationContext::consortium(self.charters)
     }
 
     /// When a flag ends, unless it had ended by the cutoff.

@@ -190,7 +190,7 @@ groups:
           description: >-
             Look-ups are soon refused, or answered without a trace, as `[lookups]` says in node.toml. Check the disk and the
             permissions of the directory that it names; the node's log has the error.
-          runbook: docs/guides/review.md#the-look-up-log
+          runbook: docs/guides/audit.md#the-look-up-log
 
       - alert: InterlockBrakeHolds
         expr: interlock_brake_waiting > 0
@@ -231,7 +231,7 @@ groups:
           description: >-
             A borrower objects to a flag of this member. Without an answer, the flag lapses at every member.
             `interlock dispute list --own` shows it, `interlock dispute resolve` answers it.
-          runbook: docs/guides/review.md#disputes
+          runbook: docs/guides/disputes.md#answer-a-dispute
 
       - alert: InterlockQuotaNearlyUsed
         expr: interlock_quota_used_flags / interlock_quota_flags >= 0.8
@@ -252,7 +252,7 @@ groups:
           description: >-
             Its further flags do not count until other members accept them. `interlock breaker list` shows them. Ask the
             member whether they are right.
-          runbook: docs/guides/governance.md#held-records
+          runbook: docs/guides/held-records.md#accept-the-record
 
       - alert: InterlockFeedForked
         # Stays for a day, so that somebody sees it.
@@ -263,7 +263,7 @@ groups:
           description: >-
             Two nodes use one key, or somebody has stolen it. `interlock node forks` shows whose it is. Tell that member: it has to
             replace its feed.
-          runbook: docs/guides/governance.md#forked-feeds
+          runbook: docs/reference/governance.md#forked-feeds
 
       - alert: InterlockLateFlags
         expr: interlock_late_alarms > 0

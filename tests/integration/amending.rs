@@ -50,6 +50,8 @@ async fn a_policy_that_a_quorum_signed_is_in_force_everywhere_at_one_instant() {
     let shown = said(&["charter", "show", "--node", &acme.api()]);
     assert_eq!(shown["version"], 2);
     assert_eq!(shown["versions"][1]["signed"], serde_json::json!(["acme", "bolt", "dune"]));
+    let text = crate::auditing::cli(acme, "", "charter show").expect("it has one");
+    assert!(!text.contains("the consortium's id"), "{text}");
 }
 
 #[tokio::test]

@@ -31,7 +31,7 @@ impl Consent {
         if !self.is_asked() {
             return Ok(());
         }
-        let question = format!("{preview}\nThis cannot be undone. Go on? [y/N] ");
+        let question = format!("{preview}\nThis cannot be undone. Continue? [y/N] ");
         if prompt(&question).await.is_some_and(|line| is_yes(&line)) {
             return Ok(());
         }

@@ -28,8 +28,8 @@ sections! {
     CONFIGURATION = "reference/configuration.md", "Node settings";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "guides/upgrade.md", "Upgrade a node";
-    NEW_PEPPER = "guides/governance.md", "Rotate the pepper";
-    CHARTER_FORK = "guides/governance.md", "Conflicting charter versions";
+    NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";
+    CHARTER_FORK = "reference/governance.md", "Conflicting charter versions";
     COMMON_CHANGES = "guides/governance.md", "Common changes";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
     SIGNER = "guides/signer.md", "Set it up";

@@ -10,13 +10,15 @@ use interlock_i18n::Language;
 
 use super::{Render, time_or_dash};
 use crate::output::{counted, printable};
+use crate::screen::worded;
 use crate::table::Table;
 
 impl Render for SeenView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lenders = counted(self.lenders as usize, "lender");
         let loans = counted(self.loans as usize, "running loan");
-        write!(f, "asked {lenders} within {}, {loans}", self.within)
+        let applied = worded("applied to", "asked");
+        write!(f, "{applied} {lenders} within {}, {loans}", self.within)
     }
 }
 

@@ -103,7 +103,7 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
         remarks.push(format!(
             "paused {} and {} {}, last for {}",
             tallied(peer.pauses, "time"),
-            if crate::screen::is_for_people() { "banned" } else { "shut out" },
+            crate::screen::worded("banned", "shut out"),
             tallied(peer.shut_outs, "time"),
             or_dash(peer.overdrawn.as_ref())
         ));

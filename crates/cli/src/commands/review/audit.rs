@@ -13,6 +13,7 @@ use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::{Output, tallied};
 use crate::screen;
+use crate::screen::worded;
 use crate::table::Table;
 use crate::times::localised;
 use crate::view::{Render, or_dash, short, time_or_dash};
@@ -105,7 +106,7 @@ impl Render for AuditPage {
             write!(f, "{table}")?;
         }
         if screen::is_for_people() && self.entries.iter().any(|entry| entry.subject.is_some()) {
-            write!(f, "\n(ids are shortened: -o json has them whole)")?;
+            write!(f, "\n(ids are shortened: -o json shows them in full)")?;
         }
         write!(f, "\nthe log ends at entry {}, hash {}", self.head_number, self.head_hash)
     }
@@ -116,7 +117,8 @@ impl Render for AuditVerdict {
         match &self.broken {
             None => {
                 let entries = tallied(self.entries, "entry");
-                write!(f, "{entries}, the chain is whole; head {}", self.head_hash)
+                let intact = worded("intact", "whole");
+                write!(f, "{entries}, the chain is {intact}; head {}", self.head_hash)
             }
             Some(broken) => write!(f, "broken: {broken}"),
         }

@@ -16,6 +16,7 @@ use crate::commands::simulation::replay::events::{SaidArgs, read_and_tell};
 use crate::commands::simulation::replay::log_evidence;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
+use crate::screen::worded;
 use crate::table::Table;
 use crate::term::term;
 
@@ -180,7 +181,12 @@ impl fmt::Display for Report {
             counted(self.withdrawals, "withdrawal"),
             counted(self.cures, "cure"),
         )?;
-        let titles = ["issuers asked for", "ever", "opened by take-backs", "at the end"];
+        let titles = [
+            worded("issuers required", "issuers asked for"),
+            "ever",
+            worded("lifted by withdrawals", "opened by take-backs"),
+            "at the end",
+        ];
         let mut table = Table::new(&titles).right(&titles);
         for line in &self.outcomes {
             let k = line.k.map_or_else(|| "as the policy says".to_owned(), |k| k.to_string());

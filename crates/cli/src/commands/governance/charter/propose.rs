@@ -127,7 +127,7 @@ struct MemberChanges {
 #[command(next_help_heading = "Consortium-wide settings")]
 struct CommonChanges {
     /// Raise the version of the rules for interpreting statements. Every member's node must support
-    /// it: see `peers`.
+    /// it: see `node peers`.
     #[arg(long, value_name = "VERSION")]
     rules: Option<u32>,
     /// Replace the policy.

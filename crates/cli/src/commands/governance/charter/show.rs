@@ -223,7 +223,8 @@ impl fmt::Display for CharterView {
             )?;
         }
         writeln!(f, "name      {}", self.name)?;
-        writeln!(f, "hash      {} (of version 1: the consortium's id)", self.hash)?;
+        let role = if self.version == 1 { " (of version 1: the consortium's id)" } else { "" };
+        writeln!(f, "hash      {}{role}", self.hash)?;
         if let Some(consortium) = self.consortium.as_ref().filter(|id| **id != self.hash) {
             writeln!(f, "of        consortium {consortium}")?;
         }

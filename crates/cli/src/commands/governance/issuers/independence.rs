@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::seen::Seen;
 use super::witnesses::LocksView;
 use crate::output::counted;
+use crate::screen::worded;
 use crate::table::Table;
 
 const DAY_MICROS: i64 = 86_400_000_000;
@@ -175,15 +176,19 @@ fn percent(permille: u64) -> String {
 impl fmt::Display for IndependenceView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.pairs.is_empty() {
-            writeln!(f, "no member follows another too faithfully")?;
+            let none =
+                worded("no member copies another", "no member follows another too faithfully");
+            writeln!(f, "{none}")?;
         } else {
             writeln!(f, "{}", self.table())?;
         }
         writeln!(
             f,
-            "{} compared, of {} too few flags to say anything",
+            "{} compared, {} {} {}",
             counted(self.tested, "pair"),
-            self.too_few
+            worded("and", "of"),
+            self.too_few,
+            worded("skipped for too few flags", "too few flags to say anything"),
         )?;
         for group in &self.groups {
             writeln!(f, "not independent by this report: {}", group.join(", "))?;
@@ -236,8 +241,12 @@ fn write_locks(f: &mut fmt::Formatter<'_>, locks: &LocksView) -> fmt::Result {
     let groups: Vec<String> = locks.groups.iter().map(|group| group.join(" + ")).collect();
     writeln!(
         f,
-        "\nlocks among {}, each member a witness, and with one witness each: {}",
+        "\nlocks among {}{}: {}",
         counted(locks.subjects, "subject"),
+        worded(
+            "; GROUPED counts as one witness",
+            ", each member a witness, and with one witness each"
+        ),
         if groups.is_empty() { "nobody".to_owned() } else { groups.join("; ") }
     )?;
     let titles = ["WITNESSES", "EVER", "EVER GROUPED", "AT THE END", "AT THE END GROUPED"];

@@ -168,7 +168,7 @@ impl Level {
 
 /// Scripts may wait for the released wording.
 fn caught_up() -> &'static str {
-    if crate::screen::is_for_people() { "has caught up" } else { "is level" }
+    crate::screen::worded("has caught up", "is level")
 }
 
 #[cfg(test)]

@@ -67,7 +67,7 @@ fn preview(loss: &LossView) -> String {
         return format!("This clears the alarm for {}.", loss.shown());
     }
     format!(
-        "The store has lost {}.\nOnly this node had, of that time:\n{ONLY_HERE}{}\nNobody will be reminded of it any more.",
+        "The store has lost {}.\nOnly this node had, of that time:\n{ONLY_HERE}{}\nThe alarm will be cleared.",
         loss.shown(),
         tokens(loss)
     )

@@ -107,6 +107,13 @@ impl fmt::Display for Summary {
                 counted(self.disputed - self.over_limit, "identifier")
             );
         }
+        if crate::screen::is_for_people() {
+            let disputes = counted(self.disputed - self.over_limit, "dispute");
+            return write!(
+                f,
+                "{disputes} opened: an entry stops counting unless its lender answers by {deadline}"
+            );
+        }
         write!(
             f,
             "{} objected to: what is not answered by {deadline} counts no more after that",

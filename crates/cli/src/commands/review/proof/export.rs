@@ -26,7 +26,7 @@ Example:
 pub(crate) struct Export {
     #[command(flatten)]
     subject: BorrowerArgs,
-    /// Export the decision as of this journal entry (`interlock watch` shows the number). Default:
+    /// Export the decision as of this ANNOUNCED, EFFECTIVE or REVISED event of `interlock watch`. Default:
     /// the current decision.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     event: Option<u64>,

@@ -11,6 +11,7 @@ use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
 use crate::output::{counted, printable};
+use crate::screen::worded;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{Arithmetic, or_dash, short};
@@ -332,7 +333,8 @@ impl VerdictView {
         for fork in &self.forks {
             writeln!(f, "\nproof of equivocation: {fork}")?;
         }
-        writeln!(f, "\ntaken on the word of the node that made the file:")?;
+        let claimed = worded("unproven claims", "taken on the word");
+        writeln!(f, "\n{claimed} of the node that made the file:")?;
         writeln!(
             f,
             "  - that {} had come to it by then, and the instant itself",
@@ -343,7 +345,8 @@ impl VerdictView {
         }
         write!(f, "\nno such file can show:")?;
         for limit in self.cannot_show {
-            write!(f, "\n  - {limit}")?;
+            let command = worded("audit recompute", "audit replay");
+            write!(f, "\n  - {}", limit.replace("audit replay", command))?;
         }
         Ok(())
     }

@@ -10,6 +10,7 @@ use interlock_wire::v1;
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};
 use crate::output::Output;
+use crate::screen::worded;
 use crate::table::Table;
 use crate::term::term;
 use crate::view::{Render, time_or_dash};
@@ -58,7 +59,10 @@ impl List {
 impl Render for QueuePage {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.items.is_empty() {
-            return write!(f, "nothing waits for a person");
+            return f.write_str(worded(
+                "no measure is awaiting approval",
+                "nothing waits for a person",
+            ));
         }
         let mut table = Table::new(&[
             "SUBJECT",

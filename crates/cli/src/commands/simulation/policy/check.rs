@@ -14,6 +14,7 @@ use serde::Serialize;
 use super::eval::read_policy;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
+use crate::screen::worded;
 use crate::table::Table;
 
 /// Validate and summarise policy files, and warn about likely mistakes.
@@ -178,8 +179,8 @@ impl Summary {
         ])
         .right(&points);
         self.reasons.iter().for_each(|row| reasons.row(row.cells()));
-        let titles =
-            ["MEASURE", "POINTS", "KEPT AT", "WITNESSES", "PEERS/1000", "LEAST GROUPS", "CONFIRM"];
+        let groups = worded("MIN GROUPS", "LEAST GROUPS");
+        let titles = ["MEASURE", "POINTS", "KEPT AT", "WITNESSES", "PEERS/1000", groups, "CONFIRM"];
         let mut rules = Table::new(&titles).right(&titles[1..6]);
         self.rules.iter().for_each(|row| rules.row(row.cells()));
         let mut activities =

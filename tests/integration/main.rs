@@ -47,7 +47,6 @@ mod importing;
 mod independence;
 mod joining;
 mod json;
-mod json_page;
 mod lateness;
 mod lender_names;
 mod lifecycle;

@@ -3,8 +3,7 @@
 mod counter;
 
 use std::fs::File;
-use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use interlock_record::SubjectTag;
@@ -236,80 +235,9 @@ async fn the_console_link_signs_in() {
     sandbox.end().await;
 }
 
-/// The manual's commands with what they print there, in their order.
-fn examples(page: &str) -> Vec<(String, Vec<String>)> {
-    let mut examples: Vec<(String, Vec<String>)> = Vec::new();
-    for block in page.split("\n```").skip(1).step_by(2) {
-        for line in block.lines().skip(1) {
-            match line.strip_prefix("$ ") {
-                Some(command) => examples.push((command.to_owned(), Vec::new())),
-                None if examples.last().is_some_and(|(command, _)| command.ends_with('\\')) => {
-                    let (command, _) = examples.last_mut().expect("it is there");
-                    command.extend(["\n", line]);
-                }
-                // Other blocks are parts of a program or a shell.
-                None if !block.contains("\n$ ") => {}
-                None => examples.last_mut().expect("a command").1.push(line.to_owned()),
-            }
-        }
-    }
-    examples
-}
-
-/// A line without what is different each time: times, hashes, tokens, directories, and the blanks between columns.
-fn constant(line: &str) -> String {
-    let word = |word: &str| {
-        let bare = word.trim_matches([',', ';', '.']);
-        let is_time = bare.len() > 19 && bare.as_bytes()[4] == b'-' && bare.as_bytes()[10] == b'T';
-        let is_hash = bare.len() >= 12 && bare.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let varies = is_time || (is_hash && !bare.starts_with("999999"));
-        let is_secret = ["ilk_", "unix:", "/sign-in/"].iter().any(|part| bare.contains(part));
-        if varies || is_secret { "*".to_owned() } else { word.to_owned() }
-    };
-    line.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
-}
-
 #[tokio::test]
-async fn the_manual_shows_what_happens() {
-    let page = include_str!("../../docs/guides/sandbox.md");
-    let (feeds, counter) = page.split_once("## Try a counter").expect("the section exists");
+async fn the_introduction_fits_on_one_screen() {
     let sandbox = Sandbox::start(&["--listen", "127.0.0.1:0"]).await;
-    let printed = &sandbox.printed;
-    assert!(printed.lines().count() <= 24, "it fits on one screen:\n{printed}");
-    run_examples(sandbox, feeds).await;
-    run_examples(Sandbox::start(&["--counter", "--listen", "127.0.0.1:0"]).await, counter).await;
-}
-
-async fn run_examples(sandbox: Sandbox, page: &str) {
-    let printed = &sandbox.printed;
-    let after = |what: &str| {
-        let line = printed.lines().find_map(|line| line.trim().strip_prefix(what));
-        line.unwrap_or_else(|| panic!("{what} in {printed}")).trim().to_owned()
-    };
-    let (address, token) = (after("address"), after("token"));
-    let binaries = Path::new(env!("CARGO_BIN_EXE_interlock")).parent().expect("a directory");
-    let path = format!("{}:{}", binaries.display(), std::env::var("PATH").expect("text"));
-    let examples = examples(page);
-    assert!(examples.len() >= 4, "{examples:?}");
-    for (command, expected) in examples {
-        let said = if command.starts_with("interlock dev") {
-            printed.replace(&address, "http://127.0.0.1:7200")
-        } else if command.starts_with("export INTERLOCK_TOKEN=") {
-            assert!(printed.contains(&format!("\nexport INTERLOCK_TOKEN={token}\n")), "{printed}");
-            continue;
-        } else {
-            let command = command.replace("http://127.0.0.1:7200", &address);
-            let mut shell = Command::new("bash");
-            shell.args(["-c", &command]).env("PATH", &path).stdin(Stdio::null());
-            shell.env("INTERLOCK_TOKEN", &token).env("INTERLOCK_NODE", &address);
-            let ended = shell.output().expect("bash is there");
-            assert!(ended.status.success(), "{command}: {ended:?}");
-            String::from_utf8(ended.stdout).expect("text")
-        };
-        let lines: Vec<String> = said.lines().map(constant).collect();
-        for line in expected.iter().filter(|line| *line != "...") {
-            assert!(lines.contains(&constant(line)), "{command}: no {line:?} in\n{said}");
-        }
-    }
+    assert!(sandbox.printed.lines().count() <= 24, "{}", sandbox.printed);
     sandbox.end().await;
 }

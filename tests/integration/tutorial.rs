@@ -1,4 +1,4 @@
-//! Runs docs/tutorial.md and the guides that continue it, and checks the output that they show.
+//! Runs the examples of the manual, and checks the output that they show.
 //!
 //! `tests/run-page` describes how a page marks its examples and how output is compared.
 
@@ -10,9 +10,69 @@ use interlock_test_support::ports;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
-/// The pages in the order in which they run. `tests/package/tutorial-job` has the same list.
-const PAGES: [&str; 4] =
-    ["tutorial.md", "guides/monitoring.md", "guides/backup.md", "guides/upgrade.md"];
+/// Defines a test for each list of pages, which run in one shell, and `PAGES` with all of them.
+macro_rules! pages {
+    ($check:ident, $($(#[$attribute:meta])* $test:ident: $($page:literal)+;)+) => {
+        pub(super) const PAGES: &[&str] = &[$($($page),+),+];
+        $(
+            #[test]
+            $(#[$attribute])*
+            fn $test() {
+                $check(&[$($page),+]);
+            }
+        )+
+    };
+}
+
+pages! { check,
+    // `tests/package/tutorial-job` has the same list.
+    operating: "tutorial" "guides/monitoring" "guides/backup" "guides/upgrade";
+    reviewing: "tutorial" "guides/review" "guides/disputes" "guides/proof";
+    governing: "tutorial" "guides/governance" "guides/held-records" "guides/erasure"
+        "guides/troubleshooting";
+    audit: "guides/audit";
+    backtest: "guides/backtest";
+    collective_lock: "guides/collective-lock";
+    configuration: "reference/configuration";
+    counter: "guides/counter";
+    customers: "guides/customers";
+    feed_key: "guides/feed-key";
+    founding: "guides/founding";
+    four_eyes: "guides/four-eyes";
+    importing: "guides/importing";
+    independence: "guides/independence";
+    integrating: "integrating";
+    json: "guides/json";
+    laws: "guides/laws";
+    loans: "guides/loans";
+    pepper: "guides/pepper";
+    policy: "guides/policy";
+    reports: "guides/reports";
+    running: "running";
+    sandbox: "guides/sandbox";
+    signer: "guides/signer";
+    simulation: "guides/simulation";
+}
+
+mod ci {
+    use interlock_test_support::postgres::Postgres;
+
+    /// The database that the pages tell the reader to create.
+    const DATABASE: &str = "postgresql://trial:trial@localhost/trial";
+
+    pages! { check_with_database,
+        #[ignore = "needs PostgreSQL"]
+        cluster: "guides/cluster" "guides/cluster-recovery";
+        #[ignore = "needs PostgreSQL"]
+        running_a_counter: "guides/running-a-counter";
+    }
+
+    fn check_with_database(names: &[&str]) {
+        let directory = tempfile::tempdir().expect("a temporary directory can be created");
+        let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
+        super::check_edited(names, |text| text.replace(DATABASE, &postgres.url("postgres")));
+    }
+}
 
 /// Runs pages, given by name and text, in one shell and an empty directory.
 fn run_pages(pages: &[(&str, String)]) -> Output {
@@ -22,8 +82,9 @@ fn run_pages(pages: &[(&str, String)]) -> Output {
     let path = std::env::var("PATH").expect("PATH is set");
     let mut runner = Command::new(Path::new(ROOT).join("tests/run-page"));
     for (name, text) in pages {
-        let file = Path::new(name).file_name().expect("a page has a file name");
-        fs::write(directory.path().join(file), text).expect("the directory is writable");
+        let file =
+            Path::new(Path::new(name).file_name().expect("a page has a name")).with_extension("md");
+        fs::write(directory.path().join(&file), text).expect("the directory is writable");
         runner.arg(file);
     }
     runner
@@ -37,42 +98,40 @@ fn run_pages(pages: &[(&str, String)]) -> Output {
 }
 
 #[test]
-fn the_tutorial_and_its_guides_print_what_they_show() {
-    check_pages(&PAGES);
+fn every_page_with_examples_is_run() {
+    // `tests/package/compose` runs this one.
+    let run = [PAGES, ci::PAGES, &["guides/containers"]].concat();
+    for directory in ["", "guides/", "reference/", "internals/"] {
+        for entry in fs::read_dir(format!("{ROOT}/docs/{directory}")).expect("it exists") {
+            let path = entry.expect("the directory is readable").path();
+            let has_examples = fs::read_to_string(&path).is_ok_and(|it| it.contains("```console"));
+            let name = format!("{directory}{}", path.file_stem().expect("it has a name").display());
+            assert!(!has_examples || run.contains(&name.as_str()), "no test runs {name}");
+        }
+    }
 }
 
 #[test]
-fn the_importing_guide_prints_what_it_shows() {
-    check_pages(&["guides/importing.md"]);
+fn the_rust_guide_shows_the_examples_that_are_compiled() {
+    let read = |path: &str| fs::read_to_string(format!("{ROOT}/{path}")).expect("it exists");
+    let page = read("docs/guides/rust.md");
+    let shown = page.split("```").filter_map(|block| block.strip_prefix("rust\n"));
+    let files =
+        ["lookup", "backend", "counter"].map(|it| read(&format!("crates/client/examples/{it}.rs")));
+    assert_eq!(shown.collect::<Vec<_>>(), files);
 }
 
-#[test]
-fn the_loans_guide_prints_what_it_shows() {
-    check_pages(&["guides/loans.md"]);
+fn check(names: &[&str]) {
+    check_edited(names, |text| text);
 }
 
-#[test]
-fn the_customers_guide_prints_what_it_shows() {
-    check_pages(&["guides/customers.md"]);
-}
-
-#[test]
-fn the_four_eyes_guide_prints_what_it_shows() {
-    check_pages(&["guides/four-eyes.md"]);
-}
-
-#[test]
-fn the_guide_to_the_collective_lock_prints_what_it_shows() {
-    check_pages(&["guides/collective-lock.md"]);
-}
-
-fn check_pages(names: &[&str]) {
+fn check_edited(names: &[&str], edit: impl Fn(String) -> String) {
     // The pages have fixed ports, so they get their own host, which a reserved port number makes unique.
     let [high, low] = ports::reserve().expect("a port is available").port().to_be_bytes();
     let host = format!("127.1.{high}.{low}");
     let pages = names.iter().map(|&name| {
-        let text = fs::read_to_string(Path::new(ROOT).join("docs").join(name));
-        (name, text.expect("the page exists").replace("127.0.0.1", &host))
+        let text = fs::read_to_string(format!("{ROOT}/docs/{name}.md"));
+        (name, edit(text.expect("the page exists").replace("127.0.0.1", &host)))
     });
     let output = run_pages(&pages.collect::<Vec<_>>());
     let [transcript, errors] =

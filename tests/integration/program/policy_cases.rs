@@ -83,43 +83,11 @@ fn what_cannot_be_tested_is_no_failed_case() {
 }
 
 #[test]
-fn the_manual_shows_what_happens() {
+fn the_manual_has_the_number_of_cases() {
+    let tested = run(&["policy", "test", "--policy", &config(SAMPLES[0]), &config("cases.jsonl")]);
+    let count = tested.ended(0).rsplit(' ').nth(2).expect("a number");
     let page = include_str!("../../../docs/guides/policy.md");
-    let mut blocks =
-        page.split("```").skip(1).step_by(2).map(|block| block.trim_start_matches("sh"));
-    let mut block = |begin: &str| {
-        let found = blocks.find(|block| block.trim_start().starts_with(begin));
-        found.unwrap_or_else(|| panic!("no example begins with {begin:?}")).trim_start()
-    };
-    let dir = tempfile::tempdir().expect("a directory of our own");
-    let path = |name: &str| dir.path().join(name).display().to_string();
-    fs::write(path("person.jsonl"), block("{\"kind\":\"flag\"")).expect("written");
-    let (command, shown) = block("$ interlock policy eval").split_once('\n').expect("lines");
-    let at = command.split_once("--at ").expect("a time").1;
-    let policy = config(SAMPLES[0]);
-    let words = ["--policy", &policy, "--evidence", &path("person.jsonl"), "--at", at];
-    let evaluated = run(&[&["policy", "eval"], &words[..]].concat());
-    assert_eq!(evaluated.ended(0).trim_end(), shown.trim_end());
-
-    fs::write(path("cases.jsonl"), block("# Late payments")).expect("written");
-    run(&["policy", "test", "--policy", &policy, &path("cases.jsonl")]).ended(0);
-    let tested = run(&["policy", "test", "--policy", &policy, &config("cases.jsonl")]);
-    let count = tested.ended(0).rsplit(' ').nth(2).expect("a number").to_owned();
-    assert!(page.contains(&format!("| {count} ordinary cases")), "there are {count}");
-
-    let deleted = block("toml\n[id_type").trim_start_matches("toml").trim();
-    let sample = fs::read_to_string(&policy).expect("the sample is readable");
-    let lines: Vec<&str> = sample.lines().collect();
-    let is_deleted =
-        |pair: &[&str]| pair.iter().zip(deleted.lines()).all(|(it, shown)| it.starts_with(shown));
-    let start = lines.windows(2).position(is_deleted).expect("the sample has these lines");
-    let edited = [&lines[..start], &lines[start + 2..]].concat().join("\n");
-    fs::write(path("mine.toml"), edited).expect("written");
-    let tested = run(&["policy", "test", "--policy", &path("mine.toml"), &config("cases.jsonl")]);
-    let printed = tested.ended(1);
-    for line in block("$ interlock policy test").lines().skip(1).filter(|line| *line != "...") {
-        assert!(printed.contains(line), "{line:?} is not in:\n{printed}");
-    }
+    assert!(page.contains(&format!("has {count} ordinary cases")), "there are {count}");
 }
 
 /// Each table of a policy with its required keys. `?` marks the place for an unknown key.

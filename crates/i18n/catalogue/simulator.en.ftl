@@ -12,10 +12,14 @@ sim_setting =
        *[other] { $borrowers } borrowers
     } for { $horizon }.
 sim_flagged = Lenders flag { $people }, { $mistaken } of them by mistake.
+sim_changed = It is changed by { $settings }.
+sim_overlaid = Some lenders add rules of their own to every policy.
 sim_defaulters = Among them, { $people } will never repay.
 sim_own_policy = the scenario's policy
 sim_own_title = scenario
-sim_result_locks = Under { $policy }, other lenders apply { $watch } to { $rightly } rightly and to { $wrongly } wrongly.
+sim_result_locks = Under { $policy }, other lenders apply at least { $watch } to { $rightly } rightly and to { $wrongly } wrongly.
+sim_result_milder = Other lenders wrongly apply { $measures } to { $people }.
+sim_or = { " or " }
 sim_result_out_of_reach = Under { $policy }, nothing in this scenario can trigger { $watch } at another lender: the most severe possible measure is { $reach }.
 sim_result_loans = Under { $policy }, { $asked } who would repay must show proof, and { $refused } get a refusal or a lower offer.
 sim_result_no_rules = Under { $policy }, nothing changes, because it has no rule for applications or loans.
@@ -47,7 +51,7 @@ sim_uncertain = { $value } ±{ $margin }
 sim_note_terms = Other lenders are those that have not flagged the person. Lock days count each lender. A rightful lock becomes wrongful when its reason ends. Times are medians.
 sim_note_runs = Figures are means of { $runs } runs, and ± gives their 95% confidence interval.
 sim_note_compare = To compare with the sample policy, add: --policy scenario --policy automatic
-sim_note_more = --all shows every figure, and --html FILE draws the cascade.
+sim_note_more = --all adds every figure, and --html FILE draws the cascade.
 
 ## The simulator's report
 
@@ -91,11 +95,8 @@ sim_policies = The policies
 sim_rule_reasons = What a flag counts for at other lenders
 sim_rule_reason = { $points } points for { $life }, up to { $ceiling }
 sim_rule_measures = What flags must add up to
-sim_rule_threshold =
-    { KNOWN($percent) ->
-        [yes] { $points } points from { $lenders }, if { $percent }% of the others have acted
-       *[no] { $points } points from { $lenders }
-    }
+sim_rule_threshold = { $points } points from { $lenders }
+sim_rule_peers = { $percent }% of the other lenders have acted
 sim_rule_manual = { $rules }, confirmed by staff
 sim_rule_activities = What applications and loans trigger
 sim_rule_activity = { $kind } at { $lenders } within { $within }
@@ -114,7 +115,12 @@ sim_assumed_group = { $name }: { $people }.
 sim_assumed_defaulters = They ask { $lenders } lenders for { $amount } each within { $within }, and never repay.
 sim_assumed_honest = They ask { $lenders } lenders for { $amount } each within { $within }, and repay.
 sim_assumed_takes = They take { $offers } of the offers.
-sim_assumed_flags = A lender that can see it raises a flag ({ $reason }) with a chance of { $chance }, after { $after }. It applies up to { $applied } itself, and the borrower deserves { $deserved }.
+sim_assumed_flags = { $who } raises a flag ({ $reason }) with a chance of { $chance }, after { $after }. It applies up to { $applied } itself, and the borrower deserves { $deserved }.
+sim_seers_lenders = Each of the borrower's lenders
+sim_seers_one_lender = Only one of the borrower's lenders
+sim_seers_all = Every lender in the consortium
+sim_assumed_lenders = A borrower has { $lenders } lenders.
+sim_assumed_breaker = A lender's flags are held back beyond { $flags } within { $window }.
 sim_assumed_lasts = That holds for { $duration }.
 sim_assumed_episodes = It happens { $times } times, { $every } apart.
 sim_assumed_draws = After { $after }, { $amount } is drawn { $times } times, and is lost unless the account is frozen.
@@ -124,6 +130,6 @@ sim_assumed_withdrawals = { $share } of the flags are withdrawn after { $after }
 sim_assumed_recall = All are recalled { $after } after the start.
 sim_assumed_cures = { $share } of the cases are cured after { $after }.
 sim_assumed_delays = Lenders apply a more severe measure after { $react }, and a milder one after { $reopen }.
-sim_assumed_review = Where staff must decide, they take { $after }, and confirm { $deserved } of the deserved and { $undeserved } of the undeserved restrictions.
+sim_assumed_review = Staff are assumed to take { $after } for a review, and to confirm { $deserved } of the deserved and { $undeserved } of the undeserved restrictions.
 sim_limits = Every lender applies every decision. A lender's other checks, and how borrowers adapt to a policy, are not modelled.
 sim_repeat = This command repeats the results:

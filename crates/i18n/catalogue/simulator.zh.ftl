@@ -10,10 +10,14 @@ sim_setting =
        *[other] { $borrowers } 名借款人
     }，为期 { $horizon }。
 sim_flagged = 各机构共报送 { $people }，其中 { $mistaken } 人属于误报。
+sim_changed = 已修改的设置：{ $settings }。
+sim_overlaid = 部分机构在各套规则之外另有本机构的规定。
 sim_defaulters = 其中 { $people }不会还款。
 sim_own_policy = 场景自带规则
 sim_own_title = 场景自带规则
-sim_result_locks = 采用“{ $policy }”时，其他机构对 { $rightly }正确采取了“{ $watch }”，对 { $wrongly } 人错误采取了该措施。
+sim_result_locks = 采用“{ $policy }”时，其他机构对 { $rightly }正确采取了“{ $watch }”或更严格的措施，对 { $wrongly } 人错误采取了此类措施。
+sim_result_milder = 另有 { $people }被错误采取了“{ $measures }”。
+sim_or = ”或“
 sim_result_out_of_reach = 采用“{ $policy }”时，本场景中的任何情况都不会使其他机构采取“{ $watch }”，最多只到“{ $reach }”。
 sim_result_loans = 采用“{ $policy }”时，会正常还款的申请人中有 { $asked }被要求补充证明，{ $refused }被拒绝或降额。
 sim_result_no_rules = “{ $policy }”没有针对申请和贷款的条件，因此不起作用。
@@ -85,11 +89,8 @@ sim_policies = 各套规则
 sim_rule_reasons = 一条报送在其他机构的效力
 sim_rule_reason = { $points } 分，有效期 { $life }，最高“{ $ceiling }”
 sim_rule_measures = 报送须达到的条件
-sim_rule_threshold =
-    { KNOWN($percent) ->
-        [yes] { $lenders }合计 { $points } 分，且 { $percent }% 的其他机构已采取措施
-       *[no] { $lenders }合计 { $points } 分
-    }
+sim_rule_threshold = { $lenders }合计 { $points } 分
+sim_rule_peers = { $percent }% 的其他机构已采取措施
 sim_rule_manual = { $rules }，须人工确认
 sim_rule_activities = 申请和贷款触发的措施
 sim_rule_activity = { $within }内涉及 { $lenders }（{ $kind }）
@@ -108,7 +109,12 @@ sim_assumed_group = { $name }：{ $people }。
 sim_assumed_defaulters = 他们在 { $within }内向 { $lenders } 家机构各申请 { $amount }，且不会还款。
 sim_assumed_honest = 他们在 { $within }内向 { $lenders } 家机构各申请 { $amount }，并会正常还款。
 sim_assumed_takes = 他们接受其中 { $offers } 笔。
-sim_assumed_flags = 能发现该情况的机构有 { $chance } 的概率在 { $after }后报送（{ $reason }），并自行采取最高“{ $applied }”；借款人应受的措施为“{ $deserved }”。
+sim_assumed_flags = { $who }有 { $chance } 的概率在 { $after }后报送（{ $reason }），并自行采取最高“{ $applied }”；借款人应受的措施为“{ $deserved }”。
+sim_seers_lenders = 借款人的每家放贷机构
+sim_seers_one_lender = 借款人的放贷机构中仅有一家
+sim_seers_all = 联盟中的每家机构
+sim_assumed_lenders = 每名借款人有 { $lenders } 家放贷机构。
+sim_assumed_breaker = 一家机构在 { $window }内超过 { $flags } 条的报送会被暂扣。
 sim_assumed_lasts = 该情况持续 { $duration }。
 sim_assumed_episodes = 共发生 { $times } 次，间隔 { $every }。
 sim_assumed_draws = { $after }后提款 { $times } 次，每次 { $amount }，若未暂停提款即形成损失。
@@ -118,6 +124,6 @@ sim_assumed_withdrawals = { $share } 的报送在 { $after }后撤回。
 sim_assumed_recall = 开始 { $after }后全部召回。
 sim_assumed_cures = { $share } 的情况在 { $after }后消除。
 sim_assumed_delays = 机构在 { $react }后执行更严格的措施，在 { $reopen }后执行更宽松的措施。
-sim_assumed_review = 需人工决定时耗时 { $after }；应受限制的情形有 { $deserved } 获确认，不应受限制的情形有 { $undeserved } 获确认。
+sim_assumed_review = 假设人工审核耗时 { $after }；应受限制的情形有 { $deserved } 获确认，不应受限制的情形有 { $undeserved } 获确认。
 sim_limits = 假设所有机构均执行全部措施。机构自身的其他风控手段，以及借款人针对规则改变行为的情况，均未模拟。
 sim_repeat = 以下命令可重现本结果：

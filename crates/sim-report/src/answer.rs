@@ -5,7 +5,8 @@ use interlock_record::{Measure, Reason};
 use interlock_sim::cascade::{Scenario, Topic};
 
 use crate::Outcome;
-use crate::figure::{Figure, VERDICTS, Verdict, grouped, whole};
+use crate::assumptions::review;
+use crate::figure::{Figure, VERDICTS, Verdict, grouped, number, whole};
 use crate::story::span;
 
 /// The answer to a comparison, in no language yet.
@@ -52,6 +53,7 @@ impl Answer {
             answer.row(msg!(sim_honest_refused), outcomes, &[Figure::HonestRefused]);
             answer.row(msg!(sim_honest_without_loan), outcomes, &[Figure::HonestWithoutLoan]);
         }
+        answer.notes.extend(review(outcomes));
         answer.notes.extend((first.runs > 1).then(|| msg!(sim_note_runs, runs = first.runs)));
         answer
     }
@@ -109,8 +111,13 @@ pub(crate) fn joined(parts: impl IntoIterator<Item = Message>, separator: Messag
 }
 
 fn people(outcome: &Outcome, figure: Figure) -> Message {
-    let count = whole(outcome.mean(figure));
-    msg!(sim_people, count, number = grouped(count))
+    people_on_average(outcome.mean(figure))
+}
+
+fn people_on_average(mean: f64) -> Message {
+    let number = number(mean);
+    let count = if number == "1" { 1_u64 } else { 2 };
+    msg!(sim_people, count, number)
 }
 
 fn introduction(outcome: &Outcome) -> Message {
@@ -125,12 +132,17 @@ fn introduction(outcome: &Outcome) -> Message {
     );
     let events = match scenario.topic() {
         Topic::Locks => {
-            let mistaken = grouped(whole(outcome.mean(Figure::FlaggedByMistake)));
+            let mistaken = number(outcome.mean(Figure::FlaggedByMistake));
             msg!(sim_flagged, people = people(outcome, Figure::Flagged), mistaken)
         }
         Topic::Loans => msg!(sim_defaulters, people = people(outcome, Figure::Defaulters)),
     };
-    joined([setting, events], msg!(sim_between_sentences))
+    let changed =
+        Message::list(outcome.settings.iter().map(Message::verbatim), msg!(separator_comma));
+    let changed = changed.map(|settings| msg!(sim_changed, settings));
+    let overlaid = (!scenario.platforms.overlays.is_empty()).then(|| msg!(sim_overlaid));
+    let parts = [Some(setting), changed, overlaid, Some(events)];
+    joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
 }
 
 fn result(outcome: &Outcome) -> Message {
@@ -148,14 +160,26 @@ fn result(outcome: &Outcome) -> Message {
         }
         Topic::Locks => {
             let rightly = people(outcome, Figure::LockedElsewhere(Verdict::Rightly));
-            let wrongly = grouped(whole(outcome.mean(Figure::LockedElsewhere(Verdict::Wrongly))));
+            let wrongly = number(outcome.mean(Figure::LockedElsewhere(Verdict::Wrongly)));
             msg!(sim_result_locks, policy, watch, rightly, wrongly)
         }
     };
     let loss = outcome.summary(Figure::LossPrevented);
     let loss = loss.map(|it| msg!(sim_result_loss, percent = whole(it.mean.value)));
     let unfair = misses_activity(scenario).then(|| msg!(sim_result_activity_not_modelled));
-    joined([Some(effect), loss, unfair].into_iter().flatten(), msg!(sim_between_sentences))
+    let parts = [Some(effect), milder_mistakes(outcome), loss, unfair];
+    joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
+}
+
+/// The wrongful restrictions at other lenders that are too mild to count as locks.
+fn milder_mistakes(outcome: &Outcome) -> Option<Message> {
+    let wrongly = |measure| outcome.mean(Figure::MostSevere(measure, Verdict::Wrongly));
+    let milder = Measure::ReduceLimit..outcome.scenario.watch;
+    let measures =
+        Measure::ALL.iter().copied().filter(|it| milder.contains(it) && wrongly(*it) > 0.0);
+    let people = people_on_average(measures.clone().map(wrongly).sum());
+    let names = Message::list(measures.map(|measure| msg!(measure, measure)), msg!(sim_or))?;
+    Some(msg!(sim_result_milder, measures = names, people))
 }
 
 /// Whether the policy's answer to loan stacking is activity, which the scenario does not generate.

@@ -1,9 +1,11 @@
 //! The scenario's inputs, as a reader must know them to judge its results.
 
-use interlock_engine::policy::Confirm;
+use interlock_engine::policy::{Confirm, Policy};
 use interlock_i18n::{Message, msg};
 use interlock_sim::cascade::Scenario;
-use interlock_sim::cascade::scenario::{Applicants, Cause, Numbers, Repayment, Spread};
+use interlock_sim::cascade::scenario::{
+    Applicants, Cause, Lenders, Numbers, Observers, Repayment, Spread,
+};
 
 use crate::Outcome;
 use crate::answer::joined;
@@ -21,23 +23,46 @@ pub(crate) fn assumptions(outcomes: &[Outcome]) -> Vec<Message> {
             Some(applications(group)),
         ])
     });
-    let (delays, review) = (&scenario.delays.usual, &scenario.review);
+    let delays = &scenario.delays.usual;
     let reaction =
         msg!(sim_assumed_delays, react = spread(delays.react), reopen = spread(delays.reopen));
     let reaction = (!scenario.causes.is_empty()).then_some(reaction);
-    let review = msg!(
-        sim_assumed_review,
-        after = spread(review.after),
-        deserved = percent(review.confirms_true_ppm),
-        undeserved = percent(review.confirms_false_ppm),
-    );
-    let mut policies = outcomes.iter().flat_map(|it| it.scenario.policies.all());
-    let has_review = scenario.has_applications()
-        || !scenario.platforms.overlays.is_empty()
-        || policies.any(|policy| {
-            policy.measures.keys().any(|it| policy.confirm_of(*it) == Confirm::Manual)
-        });
-    causes.chain(groups).chain(reaction).chain(has_review.then_some(review)).collect()
+    let lenders = match &scenario.borrowers.lenders {
+        Lenders::Drawn(counts) if !scenario.causes.is_empty() => {
+            Some(msg!(sim_assumed_lenders, lenders = weighted(counts)))
+        }
+        _ => None,
+    };
+    let breaker = scenario.platforms.breaker.as_ref().map(|it| {
+        msg!(sim_assumed_breaker, flags = grouped(it.quota.flags), window = span(it.quota.window))
+    });
+    let others = [reaction, breaker, review(outcomes)].into_iter().flatten();
+    lenders.into_iter().chain(causes).chain(groups).chain(others).collect()
+}
+
+/// How staff decide, if any result depends on them.
+pub(crate) fn review(outcomes: &[Outcome]) -> Option<Message> {
+    let needs_staff = |outcome: &Outcome| {
+        let (scenario, reach) = (&outcome.scenario, outcome.scenario.reach());
+        let is_manual = |policy: &Policy| {
+            policy
+                .measures
+                .keys()
+                .any(|it| *it <= reach && policy.confirm_of(*it) == Confirm::Manual)
+        };
+        scenario.has_applications()
+            || !scenario.platforms.overlays.is_empty()
+            || scenario.policies.all().any(is_manual)
+    };
+    let review = &outcomes[0].scenario.review;
+    outcomes.iter().any(needs_staff).then(|| {
+        msg!(
+            sim_assumed_review,
+            after = spread(review.after),
+            deserved = percent(review.confirms_true_ppm),
+            undeserved = percent(review.confirms_false_ppm),
+        )
+    })
 }
 
 fn cause(cause: &Cause, scenario: &Scenario) -> Message {
@@ -47,6 +72,13 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
     let flags = cause.stages.last().filter(|_| cause.seen_ppm > 0).map(|stage| {
         msg!(
             sim_assumed_flags,
+            who = match cause.seers {
+                Observers::Lenders => msg!(sim_seers_lenders),
+                Observers::OneLender => msg!(sim_seers_one_lender),
+                Observers::Platforms => msg!(sim_seers_all),
+                Observers::One(platform) =>
+                    Message::verbatim(scenario.member(platform).to_string()),
+            },
             chance = percent(cause.seen_ppm),
             after = spread(cause.noticed),
             reason = msg!(report_reason, reason = cause.reason),
@@ -93,9 +125,7 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
 }
 
 fn applications(group: &Applicants) -> Message {
-    let counts = || group.lenders.iter().map(|(count, _)| *count);
-    let [least, most] = [counts().min(), counts().max()].map(Option::unwrap_or_default);
-    let (lenders, within) = (numbers(Numbers { least, most }), spread(group.within));
+    let (lenders, within) = (weighted(&group.lenders), spread(group.within));
     let amount = numbers(group.amount);
     let repayment = match group.repays {
         Repayment::Never => msg!(sim_assumed_defaulters, lenders, within, amount),
@@ -105,6 +135,13 @@ fn applications(group: &Applicants) -> Message {
         Some(repayment),
         group.takes.map(|it| msg!(sim_assumed_takes, offers = numbers(it))),
     ])
+}
+
+/// The range of numbers that have weights.
+fn weighted(entries: &[(u64, u64)]) -> Message {
+    let counts = || entries.iter().map(|(count, _)| *count);
+    let [least, most] = [counts().min(), counts().max()].map(Option::unwrap_or_default);
+    numbers(Numbers { least, most })
 }
 
 fn numbers(numbers: Numbers) -> Message {

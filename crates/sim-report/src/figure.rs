@@ -145,12 +145,12 @@ impl Figure {
             Self::LossPrevented | Self::LossPreventedElsewhere => {
                 Message::verbatim(format!("{value:.0}%"))
             }
-            _ if value < 10.0 && value.fract() != 0.0 => Message::verbatim(format!("{value:.1}")),
-            _ => Message::verbatim(grouped(whole(value))),
+            _ => Message::verbatim(number(value)),
         };
         let value = text(summary.mean.value);
-        // A margin that is finer than the value's unit says nothing.
-        if summary.runs > 1 && text(summary.mean.low.max(0.0)) != text(summary.mean.high) {
+        // A margin that is much finer than the value says nothing.
+        let is_visible = text(margin) != text(0.0) && margin * 200.0 > summary.mean.value;
+        if summary.runs > 1 && is_visible {
             msg!(sim_uncertain, value, margin = text(margin))
         } else {
             value
@@ -173,10 +173,20 @@ pub(crate) fn whole(value: f64) -> u64 {
     value.round() as u64
 }
 
+/// A count or its mean, with a decimal if it is small.
+pub(crate) fn number(value: f64) -> String {
+    if value < 10.0 && value.fract() != 0.0 {
+        // What happened at all is never shown as zero.
+        format!("{:.1}", value.max(0.1))
+    } else {
+        grouped(whole(value))
+    }
+}
+
 /// A number with commas between its thousands.
-pub(crate) fn grouped(number: u64) -> String {
-    match number / 1_000 {
-        0 => number.to_string(),
-        thousands => format!("{},{:03}", grouped(thousands), number % 1_000),
+pub(crate) fn grouped(count: u64) -> String {
+    match count / 1_000 {
+        0 => count.to_string(),
+        thousands => format!("{},{:03}", grouped(thousands), count % 1_000),
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_i18n::Message;
+use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{Example, Run, Scenario, Summary};
 
 use crate::figure::Figure;
@@ -13,6 +14,8 @@ pub struct Outcome {
     /// The policy's name, or none for the scenario's own.
     pub(crate) policy: Option<String>,
     pub(crate) scenario: Scenario,
+    /// The settings by which it differs from its files.
+    pub(crate) settings: Vec<String>,
     pub(crate) runs: u32,
     /// Each figure in the runs that have it.
     values: BTreeMap<Figure, Vec<f64>>,
@@ -24,9 +27,10 @@ pub struct Outcome {
 
 impl Outcome {
     /// An outcome without runs. `policy` names the one that replaces the scenario's own.
-    pub fn new(policy: Option<String>, scenario: Scenario) -> Self {
+    pub fn new(policy: Option<String>, scenario: Scenario, settings: &[Setting]) -> Self {
+        let settings = settings.iter().map(Setting::to_string).collect();
         let (values, trade_offs, examples) = Default::default();
-        Self { policy, scenario, runs: 0, values, trade_offs, examples }
+        Self { policy, scenario, settings, runs: 0, values, trade_offs, examples }
     }
 
     /// Adds the next run.

@@ -64,9 +64,11 @@ fn weight(policy: &Policy, reason: Reason) -> Option<Message> {
 fn thresholds(policy: &Policy, measure: Measure) -> Option<Message> {
     let rule = |rule: &Rule| {
         let lenders = msg!(lenders, count = rule.issuers.max(1));
-        let percent =
-            (rule.peer_permille > 0).then(|| (rule.peer_permille as f64 / 10.0).to_string());
-        msg!(sim_rule_threshold, points = rule.points, lenders, percent)
+        let flags = (rule.points > 0 || rule.issuers > 0)
+            .then(|| msg!(sim_rule_threshold, points = rule.points, lenders));
+        let percent = (rule.peer_permille as f64 / 10.0).to_string();
+        let peers = (rule.peer_permille > 0).then(|| msg!(sim_rule_peers, percent));
+        joined(flags.into_iter().chain(peers), msg!(separator_comma))
     };
     let rules = Message::list(policy.rules_of(measure).iter().map(rule), msg!(sim_rule_or))?;
     Some(match policy.confirm_of(measure) {

@@ -43,6 +43,8 @@ fn each_policy_gives_what_it_gives_alone_in_a_document_and_a_directory() {
         |name: &str| fs::read(dir.path().join(name).join("rows.csv")).expect("it was written");
     assert!(rows("1-scenario") != rows("2-automatic") && rows("2-automatic") == rows("3-policy"));
     run(&["sim", "plot", &out]).failed(3, "in subdirectories");
+    run(&[&FEW[..], &["--policy", "reviewed", "--out", &out]].concat())
+        .failed(3, "without results");
 }
 
 #[test]
@@ -75,6 +77,30 @@ fn a_terminal_gets_an_answer_that_fits_or_every_figure_in_plain_words() {
 }
 
 #[test]
+fn the_answer_names_settings_perfect_staff_and_milder_or_rare_mistakes() {
+    let shown = |line: &str| {
+        let words: Vec<&str> = ["sim", "run"].into_iter().chain(line.split(' ')).collect();
+        typing(terminal(&words), "").ended(0).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let closing = shown("overdue-forgotten");
+    assert!(closing.contains("wrongly apply FREEZE or LOCK to 19 people"), "{closing}");
+    let reviewed = shown("frozen-account --policy reviewed --set borrowers.count=100");
+    assert!(reviewed.contains("changed by borrowers.count=100"), "{reviewed}");
+    assert!(reviewed.contains("0% of the undeserved"), "{reviewed}");
+    let rare = shown("frozen-account --reps 20 --set borrowers.count=5");
+    assert!(rare.contains("rightly and to 0.") && !rare.contains("±0%"), "{rare}");
+}
+
+#[test]
+fn the_report_can_go_into_the_new_output_directory() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let [out, page] = ["out", "out/page.html"].map(|it| dir.path().join(it).display().to_string());
+    run(&[&FEW[..], &["--out", &out, "--html", &page]].concat()).ended(0);
+    let page = fs::read_to_string(page).expect("it was written");
+    assert!(page.contains("Only one of the borrower"), "{page}");
+}
+
+#[test]
 fn a_play_under_a_sample_policy_tells_what_the_nodes_answer() {
     let address = reserve_address();
     let (_, port) = address.rsplit_once(':').expect("an address has a port");
@@ -87,5 +113,9 @@ fn a_play_under_a_sample_policy_tells_what_the_nodes_answer() {
         assert!(told.ended(0).contains(line), "{told:?}");
     }
     run(&[&play[..], &["--port", "65535"]].concat()).failed(2, "room for 8 ports");
+    let taken = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is available");
+    let taken = taken.local_addr().expect("it is bound");
+    let port = taken.port().to_string();
+    run(&[&play[..], &["--nodes", "1", "--port", &port]].concat()).failed(8, &taken.to_string());
     run(&["sim", "play", "collective-lock-loans"]).failed(3, "`applies`");
 }

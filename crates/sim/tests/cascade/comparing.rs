@@ -128,3 +128,16 @@ fn nobody_is_an_example_without_being_restricted() {
     let scenario = read(LOANS, "", None, &["cause.stacking.share_ppm=0", "borrowers.count=500"]);
     assert_eq!(tally(&scenario).harm.examples[0], None);
 }
+
+#[test]
+fn a_wrongful_measure_that_applications_trigger_has_a_time_to_spread() {
+    let tally = tally(&read(LOANS, "", Some(AUTOMATIC), &["borrowers.count=500", "watch=REVIEW"]));
+    assert!(tally.persons_locked_elsewhere > 0);
+    assert_eq!(tally.harm.spread_after.len() as u64, tally.persons_locked_elsewhere);
+}
+
+#[test]
+fn a_setting_adds_an_optional_table() {
+    let scenario = read("frozen-account", "", None, &["review.confirms_false_ppm=7"]);
+    assert_eq!(scenario.review.confirms_false_ppm, 7);
+}

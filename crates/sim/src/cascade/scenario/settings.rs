@@ -66,6 +66,9 @@ fn value(text: &str) -> Value {
     text.parse().unwrap_or_else(|_| Value::from(text))
 }
 
+/// The tables that a setting adds if the file lacks them.
+const OPTIONAL_TABLES: [&str; 2] = ["delays", "review"];
+
 /// The item that `key` leads to; its last key may be new.
 fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
     let mut item = root;
@@ -104,6 +107,9 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
                 let table = other
                     .as_table_like_mut()
                     .ok_or_else(|| format!("expected {} to be a table or a list", way()))?;
+                if index == 0 && !last && OPTIONAL_TABLES.contains(step) {
+                    table.entry(step).or_insert(toml_edit::table());
+                }
                 if !last && table.get(step).is_none() {
                     return Err(format!("expected a key of {}, got {step:?}", way()));
                 }

@@ -1,5 +1,6 @@
 //! `interlock sim run`: runs of one scenario.
 
+use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -86,6 +87,11 @@ impl SimRun {
         }
         let variants = self.variants()?;
         // Before the runs, which may take long.
+        if let Some(out) = &self.out
+            && self.html.as_deref().and_then(Path::parent) == Some(out)
+        {
+            fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
+        }
         let page = self.html.as_deref().map(PrivateFile::create).transpose()?;
         let bar = progress(u64::from(self.args.reps) * variants.len() as u64, 0, "runs");
         let results = variants.into_iter().map(|variant| self.simulate(variant, &bar));
@@ -98,12 +104,14 @@ impl SimRun {
             page.file().write_all(text.as_bytes()).context(page.failure())?;
             page.finish()?;
         }
-        if screen::is_for_people() && !self.all {
+        if screen::is_for_people() {
             let mut answer = Answer::of(&outcomes);
             answer.notes.extend(self.policies.is_empty().then(|| msg!(sim_note_compare)));
-            answer.notes.extend(self.html.is_none().then(|| msg!(sim_note_more)));
+            answer.notes.extend((self.html.is_none() && !self.all).then(|| msg!(sim_note_more)));
             output.line(laid_out(&answer, language).trim_end())?;
-        } else {
+            self.all.then(|| output.line("")).transpose()?;
+        }
+        if self.all || !screen::is_for_people() {
             reports.iter().try_for_each(|report| output.result(report))?;
         }
         Ok(Exit::Done)
@@ -127,6 +135,13 @@ impl SimRun {
             let key = &setting.key;
             let why = format!("--set {key} has no effect, because --policy replaces that policy");
             return Err(Failure::usage(why).into());
+        }
+        // An earlier comparison has its results in subdirectories.
+        let earlier = self.out.iter().filter(|_| count > 0).flat_map(fs::read_dir).flatten();
+        for entry in
+            earlier.flatten().filter(|it| it.file_name().to_string_lossy().starts_with("1-"))
+        {
+            check_unused(&entry.path())?;
         }
         let source = Source::find(&self.args.scenario)?;
         let names = self.policies.iter().map(Some).chain((count == 0).then_some(None));
@@ -159,7 +174,8 @@ impl SimRun {
         let logged = if directory.is_some() { Logged::First } else { Logged::None };
         let runs = Runs { seed, reps, jobs: self.args.jobs(), logged };
         let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
-        let mut outcome = Outcome::new(name.clone().filter(|it| it != OWN), scenario.clone());
+        let mut outcome =
+            Outcome::new(name.clone().filter(|it| it != OWN), scenario.clone(), &self.settings);
         let mut rows = Vec::new();
         runs.run(&scenario, |run: Run| {
             let row = Row::of(&scenario, &self.settings, &run);

@@ -8,6 +8,7 @@ mod policies;
 mod report;
 mod stage;
 
+use std::net::{Ipv4Addr, TcpListener};
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
@@ -101,6 +102,12 @@ impl SimPlay {
         let last = last.map_err(|_| {
             Failure::usage(format!("--port {first}: expected room for {nodes} ports up to 65535"))
         })?;
+        // Otherwise only a node's neighbours would fail, after waiting for it.
+        for port in first..=last {
+            TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|error| {
+                Failure::new(Exit::Failed, format!("cannot listen on 127.0.0.1:{port}: {error}"))
+            })?;
+        }
         Ok(Some(first..=last))
     }
 

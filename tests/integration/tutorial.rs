@@ -90,6 +90,7 @@ fn run_pages(pages: &[(&str, String)]) -> Output {
     runner
         .current_dir(directory.path())
         .env("PATH", format!("{programs}:{path}"))
+        .env("no_proxy", "*")
         .env_remove("INTERLOCK_NODE")
         .env_remove("RUST_LOG")
         .stdin(Stdio::null())

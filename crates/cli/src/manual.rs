@@ -31,6 +31,7 @@ sections! {
     NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";
     CHARTER_FORK = "reference/governance.md", "Conflicting charter versions";
     COMMON_CHANGES = "guides/governance.md", "Common changes";
+    LOST_FEED_KEY = "guides/feed-key.md", "If the key is lost or stolen";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
     SIGNER = "guides/signer.md", "Set it up";
     CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";

@@ -278,7 +278,7 @@ fn lost_key(site: &Site<'_>) -> Message {
     let propose = format!(
         "interlock charter propose --retire {member}/{feed} --add-feed {member}/{next}=$(cat {public}) --out next.toml"
     );
-    msg!(doctor_feed_key_missing_fix, keygen = make, propose, see = see(manual::COMMON_CHANGES))
+    msg!(doctor_feed_key_missing_fix, keygen = make, propose, see = see(manual::LOST_FEED_KEY))
 }
 
 /// The other members' nodes give it to a member.

@@ -124,7 +124,7 @@ fn check_signing(
     }
     let show = site.ask("node peers");
     let fix = match status.not_signing_diagnostic.as_ref().map(v1::Diagnostic::code) {
-        Some(v1::DiagnosticCode::FeedRetired) => see(manual::COMMON_CHANGES),
+        Some(v1::DiagnosticCode::FeedRetired) => see(manual::LOST_FEED_KEY),
         _ => msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING)),
     };
     let finding =

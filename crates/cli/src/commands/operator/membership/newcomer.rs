@@ -147,7 +147,7 @@ impl<'a> Newcomer<'a> {
         Err(Failure::bad_input(format!(
             "the feed key {name} is lost, and cannot be made again. If there is a copy, put it there. Else {member} needs a new feed: interlock key generate --out NEW makes a key, a member runs interlock charter propose --retire {feed} --add-feed {member}/{next}=KEY, and {member} sets feed = {next}, feed_key and another last_signed in {}. See {}",
             self.files.config().display(),
-            manual::COMMON_CHANGES
+            manual::LOST_FEED_KEY
         ))
         .into())
     }

@@ -12,7 +12,7 @@ sim_setting =
        *[other] { $borrowers } borrowers
     } for { $horizon }.
 sim_flagged = Lenders flag { $people }, { $mistaken } of them by mistake.
-sim_changed = It is changed by { $settings }.
+sim_changed = The scenario is changed by { $settings }.
 sim_overlaid = Some lenders add rules of their own to every policy.
 sim_defaulters = Among them, { $people } will never repay.
 sim_own_policy = the scenario's policy
@@ -121,6 +121,9 @@ sim_seers_one_lender = Only one of the borrower's lenders
 sim_seers_all = Every lender in the consortium
 sim_assumed_lenders = A borrower has { $lenders } lenders.
 sim_assumed_breaker = A lender's flags are held back beyond { $flags } within { $window }.
+sim_assumed_releases_none = They are never released.
+sim_assumed_releases_correct = Other lenders release every correct one after { $after }, and never a mistaken one.
+sim_assumed_releases_all = Other lenders release all of them after { $after }, including the mistaken ones.
 sim_assumed_lasts = That holds for { $duration }.
 sim_assumed_episodes = It happens { $times } times, { $every } apart.
 sim_assumed_draws = After { $after }, { $amount } is drawn { $times } times, and is lost unless the account is frozen.

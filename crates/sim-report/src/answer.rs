@@ -141,7 +141,7 @@ fn introduction(outcome: &Outcome) -> Message {
         Message::list(outcome.settings.iter().map(Message::verbatim), msg!(separator_comma));
     let changed = changed.map(|settings| msg!(sim_changed, settings));
     let overlaid = (!scenario.platforms.overlays.is_empty()).then(|| msg!(sim_overlaid));
-    let parts = [Some(setting), changed, overlaid, Some(events)];
+    let parts = [Some(setting), Some(events), changed, overlaid];
     joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
 }
 

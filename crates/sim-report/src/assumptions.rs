@@ -4,7 +4,7 @@ use interlock_engine::policy::{Confirm, Policy};
 use interlock_i18n::{Message, msg};
 use interlock_sim::cascade::Scenario;
 use interlock_sim::cascade::scenario::{
-    Applicants, Cause, Lenders, Numbers, Observers, Repayment, Spread,
+    Applicants, Cause, Lenders, Numbers, Observers, Releases, Repayment, Spread,
 };
 
 use crate::Outcome;
@@ -28,13 +28,21 @@ pub(crate) fn assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         msg!(sim_assumed_delays, react = spread(delays.react), reopen = spread(delays.reopen));
     let reaction = (!scenario.causes.is_empty()).then_some(reaction);
     let lenders = match &scenario.borrowers.lenders {
-        Lenders::Drawn(counts) if !scenario.causes.is_empty() => {
+        // The lenders of a borrower who applies are those that it asks.
+        Lenders::Drawn(counts) if scenario.causes.iter().any(|it| it.applies.is_none()) => {
             Some(msg!(sim_assumed_lenders, lenders = weighted(counts)))
         }
         _ => None,
     };
     let breaker = scenario.platforms.breaker.as_ref().map(|it| {
-        msg!(sim_assumed_breaker, flags = grouped(it.quota.flags), window = span(it.quota.window))
+        let (flags, window) = (grouped(it.quota.flags), span(it.quota.window));
+        let after = spread(it.released_after);
+        let releases = match it.releases {
+            Releases::None => msg!(sim_assumed_releases_none),
+            Releases::True => msg!(sim_assumed_releases_correct, after),
+            Releases::All => msg!(sim_assumed_releases_all, after),
+        };
+        sentences([msg!(sim_assumed_breaker, flags, window), releases].map(Some))
     });
     let others = [reaction, breaker, review(outcomes)].into_iter().flatten();
     lenders.into_iter().chain(causes).chain(groups).chain(others).collect()

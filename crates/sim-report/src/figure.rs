@@ -173,11 +173,12 @@ pub(crate) fn whole(value: f64) -> u64 {
     value.round() as u64
 }
 
-/// A count or its mean, with a decimal if it is small.
+/// A count or its mean, with decimals if it is small.
 pub(crate) fn number(value: f64) -> String {
     if value < 10.0 && value.fract() != 0.0 {
-        // What happened at all is never shown as zero.
-        format!("{:.1}", value.max(0.1))
+        // A rare event keeps its first significant digit.
+        let decimals = (1..9).find(|it| value * 10_f64.powi(*it) >= 1.0).unwrap_or(9);
+        format!("{value:.*}", decimals.unsigned_abs() as usize)
     } else {
         grouped(whole(value))
     }

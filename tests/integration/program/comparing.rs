@@ -5,8 +5,8 @@ use std::fs;
 use serde_json::Value;
 
 use crate::process::reserve_address;
-use crate::program::run;
 use crate::program::terminal::{terminal, typing};
+use crate::program::{command, run};
 
 const FEW: [&str; 5] = ["sim", "run", "frozen-account", "--set", "borrowers.count=600"];
 const SAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config/policy.toml");
@@ -74,6 +74,13 @@ fn a_terminal_gets_an_answer_that_fits_or_every_figure_in_plain_words() {
     let all = shown(&["--all"]);
     assert!(all.contains("wrongful_share_p95") && !all.contains("objections"), "{all}");
     assert!(run(&FEW).ended(0).contains("objections"));
+    let no_losses = ["sim", "run", "collective-lock", "--set", "borrowers.count=100", "--all"];
+    let tried = |text: &str| {
+        let row = text.lines().find(|line| line.starts_with("amount_tried"));
+        row.expect("it has the row").contains("not modelled")
+    };
+    assert!(tried(typing(terminal(&no_losses), "").ended(0)));
+    assert!(!tried(&all) && !tried(run(&no_losses).ended(0)));
 }
 
 #[test]
@@ -89,15 +96,41 @@ fn the_answer_names_settings_perfect_staff_and_milder_or_rare_mistakes() {
     assert!(reviewed.contains("0% of the undeserved"), "{reviewed}");
     let rare = shown("frozen-account --reps 20 --set borrowers.count=5");
     assert!(rare.contains("rightly and to 0.") && !rare.contains("±0%"), "{rare}");
+    let rarer = shown(
+        "frozen-account --reps 1000 --set borrowers.count=1 --set cause.journey.share_ppm=2000",
+    );
+    assert!(rarer.contains("Lenders flag 0.004 people"), "{rarer}");
 }
 
 #[test]
 fn the_report_can_go_into_the_new_output_directory() {
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let [out, page] = ["out", "out/page.html"].map(|it| dir.path().join(it).display().to_string());
-    run(&[&FEW[..], &["--out", &out, "--html", &page]].concat()).ended(0);
-    let page = fs::read_to_string(page).expect("it was written");
+    let words = [&FEW[..], &["--out", "out", "--html", "./out/page.html"]].concat();
+    let output = command(&words).current_dir(dir.path()).output().expect("the program starts");
+    assert!(output.status.success(), "{output:?}");
+    let page = fs::read_to_string(dir.path().join("out/page.html")).expect("it was written");
     assert!(page.contains("Only one of the borrower"), "{page}");
+}
+
+#[test]
+fn the_report_states_the_assumptions_that_decide_the_result_and_no_others() {
+    let page = |scenario: &str, more: &[&str]| {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let path = dir.path().join("page.html").display().to_string();
+        let few = ["sim", "run", scenario, "--set", "borrowers.count=100", "--html", &path];
+        run(&[&few[..], more].concat()).ended(0);
+        fs::read_to_string(path).expect("it was written")
+    };
+    for (releases, sentence) in [
+        ("none", "They are never released"),
+        ("'true'", "and never a mistaken one"),
+        ("all", "including the mistaken ones"),
+    ] {
+        let setting = format!("platforms.breaker.releases={releases}");
+        let page = page("one-platform-fault", &["--set", &setting]);
+        assert!(page.contains(sentence) && page.contains("A borrower has 1 to 3"), "{releases}");
+    }
+    assert!(!page("collective-lock-loans", &[]).contains("A borrower has"));
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub struct Harm {
     pub amount_contained: u64,
     /// The most platforms that locked one person without its deserving it when they did.
     pub widest_mistake: u64,
-    /// For each person whom such a platform locked wrongly: the time from the last flag or activity before that.
+    /// For each person whom such a platform locked wrongly: the time from the last flag, or activity that can lock.
     pub spread_after: Vec<u64>,
     /// For each of them whose wrongful locks there have all ended: the time from the first lock until then.
     pub lifted_after: Vec<u64>,
@@ -95,9 +95,13 @@ impl Harm {
         harm.elsewhere[usize::from(elsewhere.number())][usize::from(deserved < elsewhere)] += 1;
         if let Some((locked, lifted)) = wrongful {
             let micros = |from: Time, until: Time| until.since(from).micros().unsigned_abs();
+            let rules = &scenario.policies.at(locked).activities;
             let evidence =
-                plan.acts.iter().map(|act| &act.placed).filter(|it| {
-                    matches!(it.statement, Statement::Flag(_) | Statement::Activity(_))
+                plan.acts.iter().map(|act| &act.placed).filter(|it| match &it.statement {
+                    Statement::Activity(activity) => rules
+                        .iter()
+                        .any(|rule| rule.kind == activity.kind && rule.measure >= scenario.watch),
+                    other => matches!(other, Statement::Flag(_)),
                 });
             let flagged = evidence.map(|it| it.position.time).filter(|at| *at <= locked).max();
             harm.spread_after.extend(flagged.map(|at| micros(at, locked)));

@@ -137,6 +137,14 @@ fn a_wrongful_measure_that_applications_trigger_has_a_time_to_spread() {
 }
 
 #[test]
+fn activity_that_the_policy_ignores_does_not_shorten_the_time_to_spread() {
+    let tally = tally(&read(LOANS, "", None, &["watch=REVIEW", "delays.react=2d"]));
+    let mut times = tally.harm.spread_after;
+    times.sort_unstable();
+    assert!(times[times.len() / 2] >= 48 * 3_600_000_000, "{times:?}");
+}
+
+#[test]
 fn a_setting_adds_an_optional_table() {
     let scenario = read("frozen-account", "", None, &["review.confirms_false_ppm=7"]);
     assert_eq!(scenario.review.confirms_false_ppm, 7);

@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::{Path, PathBuf, absolute};
 use std::time::Duration;
 
 use anyhow::Context as _;
@@ -87,8 +87,8 @@ impl SimRun {
         }
         let variants = self.variants()?;
         // Before the runs, which may take long.
-        if let Some(out) = &self.out
-            && self.html.as_deref().and_then(Path::parent) == Some(out)
+        if let (Some(out), Some(page)) = (&self.out, &self.html)
+            && absolute(page)?.parent() == Some(&absolute(out)?)
         {
             fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         }

@@ -25,6 +25,8 @@ pub(super) struct Report {
     reps: u32,
     #[serde(skip)]
     topic: Topic,
+    #[serde(skip)]
+    has_draws: bool,
     columns: BTreeMap<&'static str, ColumnReport>,
 }
 
@@ -79,8 +81,18 @@ impl Report {
             seed,
             reps,
             topic,
+            has_draws: scenario.causes.iter().any(|it| it.share_ppm > 0 && it.draws.is_some()),
             columns: columns.collect(),
         }
+    }
+
+    /// The mean of a column. A terminal does not show a zero for losses that the scenario lacks.
+    fn mean(&self, name: &str, report: &ColumnReport) -> Result<f64, &'static str> {
+        let is_about_draws = ["draws", "amount_tried", "amount_contained"].contains(&name);
+        if is_about_draws && !self.has_draws && screen::is_for_people() {
+            return Err("not modelled");
+        }
+        report.mean.as_ref().map(|mean| mean.value).ok_or(NO_VALUE)
     }
 }
 
@@ -97,8 +109,7 @@ impl fmt::Display for Report {
             let mut table =
                 Table::new(&["column", "value", "unit", "what it says"]).right(&["value"]);
             for (name, report) in columns {
-                let value =
-                    report.mean.as_ref().map_or(NO_VALUE.to_owned(), |mean| number(mean.value));
+                let value = self.mean(name, report).map_or_else(str::to_owned, number);
                 let cells = [name, &value, report.unit, &description(report.about)];
                 table.row(cells.map(str::to_owned));
             }
@@ -111,14 +122,17 @@ impl fmt::Display for Report {
             let mut cells = vec![name.to_owned()];
             let mut quantiles = report.quantiles.values();
             let found = (&report.mean, quantiles.next(), quantiles.next(), quantiles.next());
-            match found {
-                (Some(mean), Some(least), Some(median), Some(most)) => {
+            match (self.mean(name, report), found) {
+                (Ok(_), (Some(mean), Some(least), Some(median), Some(most))) => {
                     for estimate in [mean, median] {
                         cells.extend([number(estimate.value), interval(estimate)]);
                     }
                     cells.extend([least, most].map(|estimate| number(estimate.value)));
                 }
-                _ => cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 6)),
+                (mean, _) => {
+                    cells.push(mean.err().unwrap_or(NO_VALUE).to_owned());
+                    cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 5));
+                }
             }
             cells.push(report.runs.to_string());
             cells.push(report.unit.to_owned());

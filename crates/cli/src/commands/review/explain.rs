@@ -6,7 +6,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::explanation::Explanation;
-use interlock_client::view::{DecisionView, EndingView, ExplanationView};
+use interlock_client::view::{DecisionView, EndingView, ExplanationView, Hint};
 use interlock_i18n::Language;
 use jiff::tz::TimeZone;
 
@@ -114,9 +114,23 @@ impl Render for ExplanationView {
         write!(f, "{arithmetic}{}", ActivityTable(self))?;
         self.counter.iter().try_for_each(|counter| counter.render(f))?;
         for hint in &self.hints {
-            writeln!(f, "\nhint: {hint}")?;
+            let text = if screen::is_for_people() { for_terminal(hint) } else { hint.to_string() };
+            writeln!(f, "\nhint: {text}")?;
         }
         write!(f, "\n{}", self.freshness.shown())
+    }
+}
+
+/// A hint in the glossary's words. JSON and piped output keep the released ones.
+fn for_terminal(hint: &Hint) -> String {
+    match hint {
+        Hint::Unheard { members } => {
+            format!("this node may be behind: no recent contact with {}", members.join(", "))
+        }
+        Hint::CountOnce { issuer, reason, flags } => format!(
+            "{issuer} has {flags} cases of {reason}: only the one with the most points counts"
+        ),
+        other => other.to_string(),
     }
 }
 

@@ -13,6 +13,7 @@ use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
 use crate::consent::Consent;
 use crate::exit::{Exit, say};
 use crate::output::{Output, counted};
+use crate::screen::worded;
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, Moment};
@@ -92,7 +93,7 @@ impl Recall {
             return recalled;
         }
         let exit = recalled.context("nothing is restored until you repeat the command")?;
-        say(&format!("{flags} on {borrowers} taken back"));
+        say(&format!("{flags} on {borrowers} {}", worded("recalled", "taken back")));
         let mut restore = node.restore(&preview, &key);
         let later = "what had stood before is not raised again: repeat the command to do it";
         while let Some(written) = restore.next().await.map_err(write_failure).context(later)? {

@@ -116,3 +116,9 @@ fn json_has_what_is_missing() {
     assert_eq!(json["measures"][0]["rules"][0]["missing"]["points"], 38);
     assert_eq!(json["flags"][0]["standing"], "COUNTS");
 }
+
+#[test]
+fn a_terminal_gets_hints_in_the_words_of_the_glossary() {
+    let hint = Hint::Unheard { members: vec!["bolt".to_owned(), "cord".to_owned()] };
+    assert_eq!(for_terminal(&hint), "this node may be behind: no recent contact with bolt, cord");
+}

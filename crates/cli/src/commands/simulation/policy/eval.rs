@@ -15,6 +15,7 @@ use crate::clock;
 use crate::exit::{Exit, Failure, say};
 use crate::file::read_text;
 use crate::output::{Format, Output, printable};
+use crate::screen::worded;
 use crate::table::Table;
 use crate::times::{self, Moment};
 
@@ -77,7 +78,8 @@ impl Eval {
             EvidenceFile::parse(&self.evidence.display().to_string(), &read_text(&self.evidence)?)?;
         let members = self.members(&file)?;
         for InertLine { number, why } in file.inert_lines(&members) {
-            say(&format!("{}:{number}: this line means nothing: {why}", self.evidence.display()));
+            let effect = worded("has no effect", "means nothing");
+            say(&format!("{}:{number}: this line {effect}: {why}", self.evidence.display()));
         }
         let view = self.view.map_or(Perspective::Consortium, Perspective::Member);
         let setting = EvaluationContext { policies: &policies, members: &members, view };

@@ -15,6 +15,7 @@ use super::eval::{distinct, schedule};
 use crate::exit::{Exit, say};
 use crate::file::read_text;
 use crate::output::Output;
+use crate::screen::worded;
 use outcome::outcome;
 use report::Report;
 
@@ -72,7 +73,8 @@ impl Test {
             let cases = file::read(&name, &read_text(path)?, members.as_ref())?;
             for case in &cases {
                 for (line, why) in &case.inert {
-                    say(&format!("{name}:{line}: case {:?}: this means nothing: {why}", case.name));
+                    let effect = worded("has no effect", "means nothing");
+                    say(&format!("{name}:{line}: case {:?}: this {effect}: {why}", case.name));
                 }
             }
             let outcomes: Vec<_> =

@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use super::file::{Case, Expectation, Stage};
 use crate::output::counted;
+use crate::screen::worded;
 
 /// The most flags whose points are listed.
 const MAX_FLAGS: usize = 12;
@@ -177,7 +178,7 @@ fn weight(account: &FlagScore) -> Option<String> {
         FlagStatus::Counts => return Some(points(account)),
         FlagStatus::NotYet | FlagStatus::Replaced => return None,
         FlagStatus::Expired => "too old",
-        FlagStatus::TakenBack => "taken back",
+        FlagStatus::TakenBack => worded("retracted", "taken back"),
         FlagStatus::Settled => "settled by a dispute",
         FlagStatus::Echo => "derived from other flags",
         FlagStatus::Held => "held by the breaker",

@@ -55,6 +55,8 @@ pages! { check,
 }
 
 mod ci {
+    use std::path::Path;
+
     use interlock_test_support::postgres::Postgres;
 
     /// The database that the pages tell the reader to create.
@@ -65,6 +67,38 @@ mod ci {
         cluster: "guides/cluster" "guides/cluster-recovery";
         #[ignore = "needs PostgreSQL"]
         running_a_counter: "guides/running-a-counter";
+    }
+
+    #[test]
+    #[ignore = "needs the built examples"]
+    fn the_rust_examples_print_what_their_guide_shows() {
+        let examples = Path::new(env!("CARGO_BIN_EXE_interlock")).with_file_name("examples");
+        super::check_edited(&["guides/rust"], |text| {
+            let blocks = text.split("```text\n$ cargo run -q -p interlock-client --example ");
+            let runs = blocks.skip(1).map(|block| {
+                let (shown, _) = block.split_once("```").expect("the block ends");
+                let option = if shown.starts_with("counter") { "--counter" } else { "" };
+                format!(
+                    r#"```console
+$ interlock dev {option} --listen $address >log 2>&1 & sandbox=$!
+```
+```console retry
+$ grep -c INTERLOCK_TOKEN= log
+1
+```
+```console
+$ export INTERLOCK_NODE=http://$address INTERLOCK_TOKEN=$(awk '$1 == "token" {{ print $2 }}' log)
+$ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
+```
+"#,
+                    examples.display()
+                )
+            });
+            let runs: Vec<String> = runs.collect();
+            assert_eq!(runs.len(), 3);
+            let address = crate::process::reserve_address();
+            format!("```console\n$ address={address}\n```\n{}", runs.concat())
+        });
     }
 
     fn check_with_database(names: &[&str]) {

@@ -167,7 +167,12 @@ async fn go_on(released: &Released<'_>) {
     let braked = "999999199001010032";
     assert_eq!(applied(coil, braked), "REVIEW");
     answer(coil, "", "review brake let-through --yes --by li --why checked");
-    assert_eq!(applied(coil, braked), "LOCK");
+    // The node applies the held measures in the steps after its answer.
+    eventually("the held lock is applied", async || {
+        let measure = applied(coil, braked);
+        if measure == "LOCK" { Ok(()) } else { Err(measure.to_string()) }
+    })
+    .await;
 }
 
 /// With its map, each import finds its rows stored already.

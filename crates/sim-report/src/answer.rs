@@ -39,7 +39,7 @@ impl Answer {
             notes: Vec::new(),
         };
         answer.row(msg!(sim_loss_prevented), outcomes, &[Figure::LossPrevented]);
-        if first.scenario.causes.iter().any(|it| it.share_ppm > 0 && it.draws.is_some()) {
+        if first.scenario.has_draws() {
             let figure = Figure::LossPreventedElsewhere;
             answer.row(msg!(sim_loss_prevented_elsewhere), outcomes, &[figure]);
         }

@@ -123,12 +123,12 @@ impl Figure {
 
     /// Whether the scenario has what it takes for the figure to be anything but zero.
     pub(crate) fn is_modelled(self, scenario: &Scenario) -> bool {
-        let causes = || scenario.causes.iter().filter(|cause| cause.share_ppm > 0);
+        let causes = scenario.causes.iter().filter(|cause| cause.share_ppm > 0);
         let groups = scenario.applicants.iter().filter(|group| group.count > 0);
-        let mut groups = groups.chain(causes().filter_map(|cause| cause.applies.as_ref()));
+        let mut groups = groups.chain(causes.filter_map(|cause| cause.applies.as_ref()));
         let defaults = |group: &Applicants| group.repays == Repayment::Never;
         match self {
-            Self::LossPrevented => causes().any(|it| it.draws.is_some()) || groups.any(defaults),
+            Self::LossPrevented => scenario.has_draws() || groups.any(defaults),
             Self::DefaultersWithLoan => groups.any(defaults),
             Self::HonestAsked | Self::HonestRefused | Self::HonestWithoutLoan => {
                 !groups.all(defaults)

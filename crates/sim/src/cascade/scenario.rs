@@ -239,6 +239,11 @@ impl Scenario {
         !self.applicants.is_empty() || self.causes.iter().any(|cause| cause.applies.is_some())
     }
 
+    /// Whether any flagged borrower tries to draw money.
+    pub fn has_draws(&self) -> bool {
+        self.causes.iter().any(|cause| cause.share_ppm > 0 && cause.draws.is_some())
+    }
+
     /// The consortium's first policy, as it was read.
     pub fn policy_text(&self) -> &str {
         // It is the first file that a scenario names.

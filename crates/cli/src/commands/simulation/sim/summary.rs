@@ -13,6 +13,7 @@ use crate::table::Table;
 
 /// What stands where no run has a value.
 const NO_VALUE: &str = "-";
+const NOT_MODELLED: &str = "not modelled";
 
 /// What the runs of a scenario came to.
 #[derive(Debug, Serialize)]
@@ -81,18 +82,15 @@ impl Report {
             seed,
             reps,
             topic,
-            has_draws: scenario.causes.iter().any(|it| it.share_ppm > 0 && it.draws.is_some()),
+            has_draws: scenario.has_draws(),
             columns: columns.collect(),
         }
     }
 
-    /// The mean of a column. A terminal does not show a zero for losses that the scenario lacks.
-    fn mean(&self, name: &str, report: &ColumnReport) -> Result<f64, &'static str> {
+    /// Whether a column is shown as not modelled. A terminal does not show a zero for losses that the scenario lacks.
+    fn is_unmodelled(&self, name: &str) -> bool {
         let is_about_draws = ["draws", "amount_tried", "amount_contained"].contains(&name);
-        if is_about_draws && !self.has_draws && screen::is_for_people() {
-            return Err("not modelled");
-        }
-        report.mean.as_ref().map(|mean| mean.value).ok_or(NO_VALUE)
+        is_about_draws && !self.has_draws && screen::is_for_people()
     }
 }
 
@@ -109,7 +107,11 @@ impl fmt::Display for Report {
             let mut table =
                 Table::new(&["column", "value", "unit", "what it says"]).right(&["value"]);
             for (name, report) in columns {
-                let value = self.mean(name, report).map_or_else(str::to_owned, number);
+                let value = match &report.mean {
+                    _ if self.is_unmodelled(name) => NOT_MODELLED.to_owned(),
+                    Some(mean) => number(mean.value),
+                    None => NO_VALUE.to_owned(),
+                };
                 let cells = [name, &value, report.unit, &description(report.about)];
                 table.row(cells.map(str::to_owned));
             }
@@ -122,17 +124,18 @@ impl fmt::Display for Report {
             let mut cells = vec![name.to_owned()];
             let mut quantiles = report.quantiles.values();
             let found = (&report.mean, quantiles.next(), quantiles.next(), quantiles.next());
-            match (self.mean(name, report), found) {
-                (Ok(_), (Some(mean), Some(least), Some(median), Some(most))) => {
+            match found {
+                _ if self.is_unmodelled(name) => {
+                    cells.push(NOT_MODELLED.to_owned());
+                    cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 5));
+                }
+                (Some(mean), Some(least), Some(median), Some(most)) => {
                     for estimate in [mean, median] {
                         cells.extend([number(estimate.value), interval(estimate)]);
                     }
                     cells.extend([least, most].map(|estimate| number(estimate.value)));
                 }
-                (mean, _) => {
-                    cells.push(mean.err().unwrap_or(NO_VALUE).to_owned());
-                    cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 5));
-                }
+                _ => cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 6)),
             }
             cells.push(report.runs.to_string());
             cells.push(report.unit.to_owned());

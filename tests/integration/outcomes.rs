@@ -10,6 +10,7 @@ use crate::consortium::{Consortium, run};
 use crate::governed::said;
 use crate::hostile::reason;
 use crate::node::Node;
+use crate::program::terminal::{terminal, typing};
 
 async fn raise(node: &Node, request: v1::RaiseFlagsRequest) -> v1::PublishResponse {
     node.platform().await.raise_flags(request).await.expect("a good request").into_inner()
@@ -314,6 +315,20 @@ async fn a_recall_is_previewed_and_restores_what_had_stood() {
         })
         .await;
     }
+}
+
+#[tokio::test]
+async fn a_terminal_is_told_how_many_flags_were_recalled_before_others_are_restored() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &consortium.nodes[0];
+    for rule in ["true", "import"] {
+        acme.raise(v1::FlagDraft { rule_version: rule.to_owned(), ..flag(tag(1), Severity::High) })
+            .await;
+    }
+    let recall = ["flag", "recall", "--rule-version", "import", "--cause", "ERROR", "--restore"];
+    let seen = typing(terminal(&[&recall[..], &["--yes", "--node", &acme.api()]].concat()), "");
+    assert_eq!(seen.code, Some(0), "{seen:?}");
+    assert!(seen.stdout.contains("1 flag on 1 borrower recalled"), "{seen:?}");
 }
 
 #[tokio::test]

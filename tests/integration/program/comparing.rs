@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::process::reserve_address;
 use crate::program::terminal::{terminal, typing};
-use crate::program::{command, run};
+use crate::program::{ProgramExit, command, run};
 
 const FEW: [&str; 5] = ["sim", "run", "frozen-account", "--set", "borrowers.count=600"];
 const SAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config/policy.toml");
@@ -92,7 +92,8 @@ fn the_answer_names_settings_perfect_staff_and_milder_or_rare_mistakes() {
     let closing = shown("overdue-forgotten");
     assert!(closing.contains("wrongly apply FREEZE or LOCK to 19 people"), "{closing}");
     let reviewed = shown("frozen-account --policy reviewed --set borrowers.count=100");
-    assert!(reviewed.contains("changed by borrowers.count=100"), "{reviewed}");
+    let opening = "of them by mistake. The scenario is changed by borrowers.count=100";
+    assert!(reviewed.contains(opening), "{reviewed}");
     assert!(reviewed.contains("0% of the undeserved"), "{reviewed}");
     let rare = shown("frozen-account --reps 20 --set borrowers.count=5");
     assert!(rare.contains("rightly and to 0.") && !rare.contains("±0%"), "{rare}");
@@ -107,7 +108,7 @@ fn the_report_can_go_into_the_new_output_directory() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let words = [&FEW[..], &["--out", "out", "--html", "./out/page.html"]].concat();
     let output = command(&words).current_dir(dir.path()).output().expect("the program starts");
-    assert!(output.status.success(), "{output:?}");
+    ProgramExit::from(output).ended(0);
     let page = fs::read_to_string(dir.path().join("out/page.html")).expect("it was written");
     assert!(page.contains("Only one of the borrower"), "{page}");
 }

@@ -2,9 +2,10 @@
 
 use std::fs;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::program::run;
+use crate::program::terminal::{terminal, typing};
 
 const CONFIG: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
 const SAMPLES: [&str; 2] = ["policy.toml", "policy-reviewed.toml"];
@@ -70,6 +71,43 @@ fn a_policy_that_does_harm_fails_and_says_where() {
     // From then on, the sample decides again.
     let later = format!("{}@2026-01-01T12:00:00Z", config(SAMPLES[0]));
     run(&[&words[..], &["--policy", &later]].concat()).ended(0);
+}
+
+#[test]
+fn a_terminal_gets_the_words_of_the_glossary_and_a_pipe_the_released_ones() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = |name: &str| dir.path().join(name).display().to_string();
+    let withdrawal = |issuer: &str| {
+        json!({
+            "kind": "withdraw", "target": "f1", "issuer": issuer, "cause": "ERROR",
+            "time": "2026-01-02T00:00:00Z",
+        })
+    };
+    let flag = json!({
+        "kind": "flag", "id": "f1", "issuer": "acme", "subject": "p", "id_type": "DEVICE",
+        "reason": "FRAUD_SUSPECTED", "severity": "HIGH", "confidence": 100,
+        "applied_measure": "LOCK", "time": "2026-01-01T00:00:00Z",
+    });
+    let evidence = [flag, withdrawal("bolt"), withdrawal("acme")];
+    let expect = json!([{"at": "2026-01-03T00:00:00Z", "at_least": "LOCK"}]);
+    let case = json!({"case": "withdrawn", "evidence": evidence, "expect": expect});
+    fs::write(path("cases"), case.to_string()).expect("it is writable");
+    fs::write(path("evidence"), evidence.map(|it| it.to_string()).join("\n"))
+        .expect("it is writable");
+    let eval = ["eval", "--evidence", &path("evidence")];
+    let test = ["test", &path("cases")];
+    for (command, shown, piped) in [
+        (&eval[..], "this line has no effect", "this line means nothing"),
+        (&test, "this has no effect", "this means nothing"),
+        (&test, "no points, retracted", "no points, taken back"),
+    ] {
+        let policy = config(SAMPLES[0]);
+        let words = [&["policy"], command, &["--policy", &policy]].concat();
+        let seen = typing(terminal(&words), "").stdout;
+        assert!(seen.split_whitespace().collect::<Vec<_>>().join(" ").contains(shown), "{seen}");
+        let read = run(&words);
+        assert!(read.stdout.contains(piped) || read.stderr.contains(piped), "{read:?}");
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! An explanation as text.
 
+use interlock_client::term::Term;
 use interlock_wire::v1;
 
 use super::*;
@@ -121,4 +122,8 @@ fn json_has_what_is_missing() {
 fn a_terminal_gets_hints_in_the_words_of_the_glossary() {
     let hint = Hint::Unheard { members: vec!["bolt".to_owned(), "cord".to_owned()] };
     assert_eq!(for_terminal(&hint), "this node may be behind: no recent contact with bolt, cord");
+    let reason = Term::from_wire(v1::Reason::Overdue.into());
+    let hint = Hint::CountOnce { issuer: "bolt".to_owned(), reason, flags: 2 };
+    let expected = "bolt has 2 cases of OVERDUE: only the one with the most points counts";
+    assert_eq!(for_terminal(&hint), expected);
 }

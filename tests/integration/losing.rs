@@ -156,7 +156,7 @@ fn can_mount() -> bool {
 async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     const DISK: usize = 400 * 1024 * 1024;
     if !can_mount() {
-        eprintln!("left out: this machine lets nobody mount a disk");
+        interlock_test_support::skip("this machine does not allow mounting a small disk");
         return;
     }
     let mut consortium = Consortium::found(&["acme", "bolt"]);

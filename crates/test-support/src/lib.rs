@@ -3,9 +3,12 @@
 
 pub mod ports;
 pub mod process;
+mod skipping;
 pub mod wait;
 
 pub mod haproxy;
 pub mod postgres;
 pub mod program;
 pub mod relay;
+
+pub use skipping::skip;

@@ -130,7 +130,7 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
     }
     println!("{}", total.table());
     for what in left_out {
-        println!("{what}");
+        println!("SKIPPED: {what}");
     }
     // It stays where it has something in it that is not ours.
     let _ = std::fs::remove_dir(&dir);
@@ -200,12 +200,12 @@ fn leave_out_what_cannot_be(counts: &mut [(Fault, u64)], dir: &Path) -> Vec<Stri
             continue;
         };
         if let Err(error) = means {
-            left_out.push(format!("LEFT OUT: {} {count}: {error:#}", fault.option()));
+            left_out.push(format!("{} {count}: {error:#}", fault.option()));
             *count = 0;
         }
     }
     for what in &left_out {
-        eprintln!("{what}");
+        interlock_test_support::skip(what);
     }
     left_out
 }

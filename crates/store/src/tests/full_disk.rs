@@ -5,6 +5,8 @@ use std::io::Write as _;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use interlock_test_support::skip;
+
 use super::*;
 
 /// In the process with the small disk: where that is.
@@ -25,10 +27,11 @@ fn run_on_small_disk(test: &str) {
     match command.output() {
         Ok(done) if done.status.success() => {}
         Ok(done) if done.stderr.starts_with(b"unshare:") || done.status.code() == Some(NO_DISK) => {
-            eprintln!("left out: this machine lets nobody mount a disk: {done:?}");
+            let error = String::from_utf8_lossy(&done.stderr);
+            skip(&format!("this machine does not allow mounting a small disk: {error}"));
         }
         Ok(done) => panic!("{}", String::from_utf8_lossy(&[done.stdout, done.stderr].concat())),
-        Err(error) => eprintln!("left out: there is no `unshare`: {error}"),
+        Err(error) => skip(&format!("cannot run `unshare`: {error}")),
     }
 }
 

@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use super::data::Released;
+use super::fixture::Released;
 use super::versioned_node::VersionedNode;
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
@@ -53,9 +53,8 @@ mod ci {
     use super::{ARCHIVE, DUMP, configure, elected};
     use crate::cluster::fixture::DATABASE;
     use crate::released::continuing::{applied, approve, settle_loan, store_format};
-    use crate::released::data::{
-        JOURNAL, Released, ask, compare_or_record, move_to_own_addresses, program_under_test,
-    };
+    use crate::released::data::{JOURNAL, ask, compare_or_record};
+    use crate::released::fixture::{Released, move_to_own_addresses, program_under_test};
     use crate::released::releases::EXTENDED_2D1D4D7F;
 
     /// Every feature of a store but an unfinished recall.
@@ -113,7 +112,7 @@ mod ci {
         let leader = [&a, &b][elected(&[&a, &b]).await];
         leader.node.signs().await;
         assert_eq!(leader.node.status().await.loss, None);
-        approve(&a.node, &released.path("zhao.token"), "FREEZE").expect("zhao is a second person");
+        approve(&a.node, &released.token("zhao"), "FREEZE").expect("zhao is a second person");
         assert_eq!(applied(&b.node, "999999199001010075"), "FREEZE");
         settle_loan(&b.node, &acme.node, "K-4", "999999199001010112").await;
         assert_eq!(acme.node.status().await.equivocations, 1, "only bolt's old feed has forked");

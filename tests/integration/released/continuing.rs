@@ -10,7 +10,7 @@ use interlock_record::{Span, SubjectTag, Time};
 use interlock_store::Store;
 use serde_json::{Value, json};
 
-use super::data::{MEMBERS, Released, move_to_own_addresses};
+use super::fixture::{MEMBERS, Released};
 use super::releases::EXTENDED_2D1D4D7F;
 use crate::auditing::cli;
 use crate::eventually;
@@ -63,12 +63,11 @@ pub(super) fn applied(node: &Node, id_number: &str) -> Value {
 }
 
 /// Has the holder of this token approve the pending request whose measure is `measure`.
-pub(super) fn approve(node: &Node, token_file: &Path, measure: &str) -> Result<String, String> {
+pub(super) fn approve(node: &Node, token: &str, measure: &str) -> Result<String, String> {
     let pending = answer(node, "", "review approvals");
     let mut requests = pending["approvals"].as_array().expect("a list").iter();
     let request = requests.find(|it| it["measure"] == measure).expect("the request is pending");
-    let token = std::fs::read_to_string(token_file).expect("the fixture has it");
-    cli(node, token.trim(), &format!("review approve {} --by wang --why checked", request["id"]))
+    cli(node, token, &format!("review approve {} --by wang --why checked", request["id"]))
 }
 
 /// Reports that a flagged loan was repaid, and waits until a peer has dropped its measure.
@@ -115,6 +114,7 @@ async fn work_that_the_released_program_began_goes_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "a repeated variant: runs in `scripts/test full`"]
 async fn so_it_does_after_a_restore_of_its_backup() {
     let released = Released::unpack(&EXTENDED_2D1D4D7F);
     released.restore_coil();
@@ -122,6 +122,7 @@ async fn so_it_does_after_a_restore_of_its_backup() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "a repeated variant: runs in `scripts/test full`"]
 async fn work_goes_on_after_batched_rows_are_turned_on() {
     let released = Released::unpack(&EXTENDED_2D1D4D7F);
     for member in MEMBERS {
@@ -134,15 +135,7 @@ async fn work_goes_on_after_batched_rows_are_turned_on() {
 }
 
 async fn go_on(released: &Released<'_>) {
-    let mut nodes = MEMBERS.map(|member| released.node(member));
-    for node in &mut nodes {
-        node.start();
-        node.node.answers().await;
-    }
-    move_to_own_addresses(released, &nodes);
-    for node in &nodes {
-        node.connected().await;
-    }
+    let nodes = released.start().await;
     let [acme, bolt, coil] = nodes.each_ref().map(|node| &node.node);
     // A restored node asks its peers in turn for activities, and time must pass between its requests.
     let mut now: Time = EXTENDED_2D1D4D7F.now.parse().expect("a time");
@@ -198,11 +191,10 @@ fn a_second_person_approves(released: &Released<'_>, coil: &Node) {
     for (id_number, before, requested) in
         [("999999199001010104", "NONE", "LOCK"), ("999999199001010016", "LOCK", "REVIEW")]
     {
-        let own =
-            approve(coil, &released.path("li.token"), requested).expect_err("li asked for it");
+        let own = approve(coil, &released.token("li"), requested).expect_err("li asked for it");
         assert!(own.contains("OWN_REQUEST"), "{own}");
         assert_eq!(applied(coil, id_number), before);
-        approve(coil, &released.path("wang.token"), requested).expect("wang is a second person");
+        approve(coil, &released.token("wang"), requested).expect("wang is a second person");
         assert_eq!(applied(coil, id_number), requested);
     }
     assert_eq!(answer(coil, "", "review approvals")["total"], 0);

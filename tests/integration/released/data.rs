@@ -3,29 +3,27 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::path::PathBuf;
 
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use interlock_wire::v1;
-use ruzstd::decoding::StreamingDecoder;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 use super::differences;
+use super::fixture::{
+    MEMBERS, Released, move_to_own_addresses, program_under_test, records_answers,
+};
 use super::releases::{
-    EXTENDED_2D1D4D7F, RELEASE_2D1D4D7F, RELEASE_6E89E7C, RELEASE_C1959F6, Release,
-    test_each_release,
+    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, RELEASE_0AC3781C, RELEASE_2D1D4D7F, RELEASE_6E89E7C,
+    RELEASE_C1959F6, Release, test_each_release,
 };
 use super::versioned_node::{VersionedNode, run};
 use crate::calls::instant;
 use crate::eventually;
 use crate::governed::word;
 use crate::node::{Node, program};
-use crate::process::reserve_address;
 
-pub(super) const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
 /// What every node is asked, as commands.
 const QUERIES: [&str; 13] = [
     "status",
@@ -49,70 +47,6 @@ const LOOKUP: &str = "check --id-number";
 
 /// Answers by query.
 pub(super) type Answers = BTreeMap<String, Value>;
-
-/// The fixture, unpacked into a directory of its own.
-pub(super) struct Released<'a> {
-    release: &'a Release,
-    dir: TempDir,
-}
-
-impl<'a> Released<'a> {
-    pub(super) fn unpack(release: &'a Release) -> Self {
-        let this = Self { release, dir: tempfile::tempdir().expect("a directory of our own") };
-        this.add("data.tar.zst");
-        this
-    }
-
-    /// Unpacks one of the release's archives into the directory.
-    pub(super) fn add(&self, archive: &str) {
-        let packed = File::open(self.release.file(archive)).expect("it is in the repository");
-        let unpacked = StreamingDecoder::new(packed).expect("zstd");
-        tar::Archive::new(unpacked).unpack(self.dir.path()).expect("a tar archive");
-    }
-
-    pub(super) fn path(&self, name: &str) -> PathBuf {
-        self.dir.path().join(name)
-    }
-
-    /// Replaces coil's store with its backup.
-    pub(super) fn restore_coil(&self) {
-        let (data, backup) = (self.path("coil/data"), self.path("coil.backup"));
-        std::fs::remove_dir_all(&data).expect("it is ours");
-        let restore = ["restore", "--from", word(&backup), "--data", word(&data)];
-        let report = run(&program_under_test(self.release), &restore);
-        assert_eq!(report["without_content_key"], 0, "{report}");
-    }
-
-    /// A node on the home directory of this name, which listens at a free address.
-    pub(super) fn node(&self, name: &str) -> VersionedNode {
-        let address = reserve_address();
-        let node = Node::new(name, self.path(name), address);
-        let text = std::fs::read_to_string(node.path("node.toml")).expect("the fixture has it");
-        let mut config: toml_edit::DocumentMut = text.parse().expect("TOML");
-        config["listen"] = node.address.as_str().into();
-        config["clock"]["stands_at"] = self.release.now.into();
-        config["api"]["socket"] = "interlock.sock".into();
-        if config["api"].get("listen").is_some() {
-            config["api"]["listen"] = reserve_address().into();
-        }
-        std::fs::write(node.path("node.toml"), config.to_string()).expect("it is writable");
-        VersionedNode::new(node, &program_under_test(self.release))
-    }
-}
-
-/// Whether the released program is to write its answers down.
-pub(super) fn records_answers() -> bool {
-    std::env::var("INTERLOCK_BLESS").is_ok_and(|value| value == "1")
-}
-
-/// Today's program, or the released one where its answers are written down.
-pub(super) fn program_under_test(release: &Release) -> PathBuf {
-    if records_answers() {
-        release.program().expect("INTERLOCK_RELEASED names the program whose answers are written")
-    } else {
-        PathBuf::from(program().get_program())
-    }
-}
 
 async fn journal(node: &Node) -> Vec<Value> {
     // A trimmed journal does not begin with entry 1.
@@ -227,44 +161,11 @@ fn of_the_program(path: &str) -> bool {
     ["/status/version", "/status/newest_rules", "/status/not_signing", "/status/disk"]
         .contains(&path)
         || path.ends_with("/hints")
+        || path.ends_with("/counter/problem")
         || path.ends_with("--borrower --lang zh/text")
 }
 
-/// The charter names addresses at which other programs may listen by now. Gives it these nodes' own, as the
-/// members of a consortium that moves would.
-pub(super) fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
-    let version = released.path("next.toml");
-    let addresses = MEMBERS.iter().zip(nodes).flat_map(|(member, node)| {
-        ["--address".to_owned(), format!("{member}={}", node.node.address)]
-    });
-    let propose =
-        ["charter", "propose", "--effective-from", "2099-01-01T00:00:00Z", "--out", word(&version)];
-    nodes[0].run(&propose.map(str::to_owned).into_iter().chain(addresses).collect::<Vec<_>>());
-    let signatures = ["acme", "bolt"].map(|member| {
-        let key = released.path(released.release.governance).join(member).join("governance.key");
-        let out = released.path(&format!("{member}.sig"));
-        let sign = ["--member", member, "--key", word(&key), "--out", word(&out)];
-        run(&nodes[0].program, &[&["charter", "sign", word(&version)], &sign[..]].concat());
-        out
-    });
-    // They do not reach each other yet: each is given the version.
-    for node in nodes {
-        let mut apply = vec!["charter", "apply", word(&version)];
-        apply.extend(signatures.iter().flat_map(|signature| ["--signature", word(signature)]));
-        assert_eq!(node.run(&apply)["holds"], true, "at {}", node.node.name);
-    }
-}
-
-test_each_release!(
-    data: nodes_open_released_data_and_form_the_same_consortium,
-    a_released_proof_verifies
-);
-
-#[tokio::test(flavor = "multi_thread")]
-async fn so_they_do_with_the_extended_data() {
-    nodes_open_released_data_and_form_the_same_consortium(&EXTENDED_2D1D4D7F).await;
-    a_released_proof_verifies(&EXTENDED_2D1D4D7F).await;
-}
+test_each_release!(data: nodes_open_released_data_and_form_the_same_consortium);
 
 async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release) {
     let released = Released::unpack(release);
@@ -336,7 +237,9 @@ async fn a_released_backup_is_completed_with_activity_from_peers() {
 }
 
 #[tokio::test]
-async fn so_is_a_backup_of_2d1d4d7f() {
+#[ignore = "a repeated variant: runs in `scripts/test full`"]
+async fn later_backups_are_completed_from_peers() {
+    restore_beside_peers(&RELEASE_0AC3781C).await;
     restore_beside_peers(&RELEASE_2D1D4D7F).await;
 }
 
@@ -347,14 +250,7 @@ async fn restore_beside_peers(release: &Release) {
     }
     let released = Released::unpack(release);
     released.restore_coil();
-    let mut nodes = MEMBERS.map(|member| released.node(member));
-    for node in &mut nodes {
-        node.start();
-        node.node.answers().await;
-    }
-    move_to_own_addresses(&released, &nodes);
-    let coil = &nodes[2];
-    coil.connected().await;
+    let [_, _, coil] = &released.start().await;
     let loss = coil.node.status().await.loss.expect("a restore raises the alarm");
     assert!(loss.restored && loss.since.is_some(), "{loss:?}");
     eventually("coil has fetched the missing content", async || {
@@ -363,9 +259,9 @@ async fn restore_beside_peers(release: &Release) {
     })
     .await;
 
-    let mut expected = expected(released.release, "coil");
+    let mut expected = expected(release, "coil");
     // The new store and the new charter version change these.
-    for query in [released.release.watch, JOURNAL, "status", "charter show"] {
+    for query in [release.watch, JOURNAL, "status", "charter show"] {
         expected.remove(query);
     }
     let answers = ask(coil, expected.keys().cloned()).await;
@@ -374,7 +270,13 @@ async fn restore_beside_peers(release: &Release) {
     });
 }
 
-async fn a_released_proof_verifies(release: &Release) {
+#[test]
+fn released_proofs_verify() {
+    let own = [RELEASE_6E89E7C, RELEASE_C1959F6, RELEASE_2D1D4D7F, RELEASE_0AC3781C];
+    own.iter().chain(&[EXTENDED_2D1D4D7F, EXTENDED_0AC3781C]).for_each(verify_proof);
+}
+
+fn verify_proof(release: &Release) {
     let released = Released::unpack(release);
     let (proof, charter) = (released.path("coil.proof"), released.path("charter.toml"));
     let verify = ["decision", "verify", word(&proof), "--charter", word(&charter)];
@@ -384,7 +286,7 @@ async fn a_released_proof_verifies(release: &Release) {
 
 #[tokio::test]
 async fn a_released_token_keeps_its_roles() {
-    for release in [&RELEASE_C1959F6, &RELEASE_2D1D4D7F] {
+    for release in [&RELEASE_C1959F6, &RELEASE_2D1D4D7F, &RELEASE_0AC3781C] {
         check_token(release).await;
     }
 }
@@ -394,10 +296,10 @@ async fn check_token(release: &Release) {
     let mut coil = released.node("coil");
     coil.start();
     coil.node.answers().await;
-    let token = std::fs::read_to_string(released.path("coil.token")).expect("the fixture has it");
+    let token = released.token("coil");
     let exit_code = |words: &[&str]| {
         let mut command = program();
-        command.args(words).args(["--node", &coil.node.api()]).env("INTERLOCK_TOKEN", token.trim());
+        command.args(words).args(["--node", &coil.node.api()]).env("INTERLOCK_TOKEN", &token);
         command.output().expect("the program starts").status.code()
     };
     assert_eq!(exit_code(&["lookup", "--id-number", release.id_number]), Some(0));

@@ -1,58 +1,77 @@
-//! Has 2d1d4d7f write `tests/released/2d1d4d7f/extended`: runs its nodes, and the commands in `history` there.
+//! Has a released program write its extended data: runs its servers, and the commands in its `history`.
+//!
+//! Without `INTERLOCK_BLESS`, these tests only show that the data can still be written.
 
 use std::path::Path;
 use std::process::Command;
 
 use super::cluster_data::{self, ARCHIVE, DUMP, elected};
 use super::continuing::assert_coverage;
-use super::data::{MEMBERS, Released, records_answers};
-use super::releases::{EXTENDED_2D1D4D7F, RELEASE_2D1D4D7F};
+use super::counter_data::{self, Counter};
+use super::fixture::{MEMBERS, Released, records_answers};
+use super::releases::{
+    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, RELEASE_0AC3781C, RELEASE_2D1D4D7F, Release,
+};
 use super::versioned_node::run;
 use crate::governed::word;
 
 /// After the last phase of the single nodes, and before the time of the recorded answers.
 const CLUSTER_TIME: &str = "2090-01-01T06:30:00Z";
 
-/// Without `INTERLOCK_BLESS`, this only shows that the data can still be made.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
-async fn the_released_program_writes_the_extended_data() {
+async fn release_0ac3781c() {
+    let Some(program) = RELEASE_0AC3781C.program() else { return };
+    write_single_nodes(&Released::unpack(&RELEASE_0AC3781C), &EXTENDED_0AC3781C, &program).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
+async fn release_2d1d4d7f() {
     let Some(program) = RELEASE_2D1D4D7F.program() else { return };
-    let released = Released::unpack(&RELEASE_2D1D4D7F);
-    write_single_nodes(&released, &program).await;
-    pack(&released, "data.tar.zst", &["."]);
+    let (released, extended) = (Released::unpack(&RELEASE_2D1D4D7F), &EXTENDED_2D1D4D7F);
+    write_single_nodes(&released, extended, &program).await;
     // Today's code must not open the store from which the cluster is made.
     let copy = released.path("coil.copy");
     succeed(Command::new("cp").arg("-a").arg(released.path("coil")).arg(&copy));
     assert_coverage(&copy.join("data"), &released.path("bolt/data"));
-    write_cluster(&released, &program).await;
+    write_cluster(&released, extended, &program).await;
     let configured = ["node.toml", "charter.toml", "*.key"].map(|it| format!("--exclude={it}"));
     let mut words = configured.each_ref().map(String::as_str).to_vec();
     words.extend(["coil", "coil.b", "coil.c", "zhao.token", DUMP]);
-    pack(&released, ARCHIVE, &words);
+    pack(&released, extended, ARCHIVE, &words);
 }
 
-async fn write_single_nodes(released: &Released<'_>, program: &Path) {
+async fn write_single_nodes(released: &Released<'_>, extended: &Release, program: &Path) {
     let mut nodes = MEMBERS.map(|member| released.node(member).node);
-    for line in history(released, program, "phases").lines() {
+    for line in history(released, extended, program, "phases").lines() {
         let words: Vec<&str> = line.split_whitespace().collect();
-        let [phase, time, members @ ..] = &words[..] else { panic!("not a phase: {line}") };
+        let [phase, time, servers @ ..] = &words[..] else { panic!("not a phase: {line}") };
+        let counter = if servers.contains(&"counter") {
+            Some(Counter::start(released, program, time).await)
+        } else {
+            None
+        };
         let mut running: Vec<_> =
-            nodes.iter_mut().filter(|node| members.contains(&node.name.as_str())).collect();
+            nodes.iter_mut().filter(|node| servers.contains(&node.name.as_str())).collect();
         for node in &mut running {
             node.reconfigure(|config| config["clock"]["stands_at"] = (*time).into());
-            node.forced = members.len() == 1;
+            node.forced = servers.len() == 1;
             node.start_program(program);
             node.answers().await;
         }
-        history(released, program, phase);
+        history(released, extended, program, phase);
         for node in running {
             assert!(node.terminate().await.success(), "{}", node.log());
         }
+        if let Some(counter) = counter {
+            save_dump(&counter.dump(), &released.path(counter_data::DUMP));
+        }
     }
+    pack(released, extended, "data.tar.zst", &["."]);
 }
 
-async fn write_cluster(released: &Released<'_>, program: &Path) {
+async fn write_cluster(released: &Released<'_>, extended: &Release, program: &Path) {
     let (cluster, mut nodes) = cluster_data::configure(released, program);
     for (index, command) in ["init", "join", "join"].into_iter().enumerate() {
         let node = &mut nodes[index];
@@ -65,28 +84,32 @@ async fn write_cluster(released: &Released<'_>, program: &Path) {
     }
     let [a, b, c] = nodes.each_mut().map(|node| &mut node.node);
     c.terminate().await;
-    history(released, program, "cluster");
+    history(released, extended, program, "cluster");
     b.kill();
     a.kill();
+    save_dump(&cluster.dump(), &released.path(DUMP));
+}
+
+fn save_dump(dump: &str, file: &Path) {
     // Older versions of psql do not know `\restrict`.
-    let dump = cluster.dump();
     let is_portable =
         |line: &&str| !line.starts_with("\\restrict") && !line.starts_with("\\unrestrict");
     let lines: Vec<&str> = dump.lines().filter(is_portable).collect();
-    std::fs::write(released.path(DUMP), lines.join("\n")).expect("the directory is writable");
+    std::fs::write(file, lines.join("\n")).expect("the directory is writable");
 }
 
-fn history(released: &Released<'_>, program: &Path, phase: &str) -> String {
-    let mut command = Command::new(EXTENDED_2D1D4D7F.file("history"));
+fn history(released: &Released<'_>, extended: &Release, program: &Path, phase: &str) -> String {
+    let mut command = Command::new(extended.file("history"));
+    command.env("COUNTER_ADDRESS", &released.counter_address);
     succeed(command.arg(phase).current_dir(released.path("")).env("INTERLOCK", program))
 }
 
 /// With `INTERLOCK_BLESS`, replaces an archive in the repository.
-fn pack(released: &Released<'_>, archive: &str, files: &[&str]) {
+fn pack(released: &Released<'_>, extended: &Release, archive: &str, files: &[&str]) {
     if records_answers() {
         let mut tar = Command::new("tar");
         tar.args(["--create", "--use-compress-program=zstd -19", "--file"]);
-        tar.arg(EXTENDED_2D1D4D7F.file(archive));
+        tar.arg(extended.file(archive));
         tar.args(["--exclude=node.log", "--exclude=*.sock", "--exclude=LOG*"]);
         succeed(tar.args(files).current_dir(released.path("")));
     }

@@ -40,6 +40,7 @@ async fn all_show(consortium: &MixedConsortium, expected: Value) {
 }
 
 #[tokio::test]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn amounts_and_buyers_are_not_silently_lost_on_an_old_node() {
     let Some(released) = RELEASE_2D1D4D7F.program() else { return };
     let today = PathBuf::from(program().get_program());
@@ -70,6 +71,7 @@ async fn amounts_and_buyers_are_not_silently_lost_on_an_old_node() {
 }
 
 #[tokio::test]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn old_and_new_members_agree_on_a_loans_history() {
     let Some(released) = RELEASE_2D1D4D7F.program() else { return };
     let today = PathBuf::from(program().get_program());

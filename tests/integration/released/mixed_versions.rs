@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
+use interlock_engine::ledger::Feature;
 
 use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, subject};
@@ -14,6 +15,7 @@ use crate::process::reserve_address;
 use crate::undialable::hide;
 
 test_each_release!(programs_before_0_2: undialable_nodes_of_both_versions_cause_no_refusals);
+test_each_release!(programs_since_0_2: undialable_nodes_of_both_versions_sign_and_exchange_records);
 test_each_release!(
     programs: members_of_both_versions_that_the_charter_moves_stay_in_touch,
     members_of_both_versions_decide_alike_and_one_upgrades_in_place
@@ -77,7 +79,13 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
     let check = ["check", "--tag", &after];
     assert_eq!(acme.run_with(&released, &check)["decisions"][0]["apply"], "LOCK");
 
-    // The released program must not misread batched rows.
+    if Feature::BatchedRows.is_in(release.newest_store) {
+        consortium.nodes[0].upgrade(&released).await;
+        consortium.connected().await;
+        consortium.decides(&all).await;
+        return;
+    }
+    // An older program must not misread batched rows.
     let acme = &mut consortium.nodes[0].node;
     acme.terminate().await;
     acme.edit("node.toml", "batched_rows = true\n", "");
@@ -130,30 +138,21 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
 }
 
 /// From 0.2.0 on, both versions send records over connections that the other has opened.
-mod callbacks {
-    mod ci {
-        use super::super::{MixedConsortium, PathBuf, hide, program, raise, subject};
-        use crate::released::releases::RELEASE_2D1D4D7F;
-
-        #[tokio::test(flavor = "multi_thread")]
-        #[ignore = "needs a released program: runs in `scripts/test ci`"]
-        async fn undialable_nodes_of_both_versions_sign_and_exchange_records() {
-            let Some(released) = RELEASE_2D1D4D7F.program() else { return };
-            let today = PathBuf::from(program().get_program());
-            let mut consortium = MixedConsortium::start(&released, &today).await;
-            for (index, program) in [(1, &released), (3, &today)] {
-                let node = &mut consortium.nodes[index];
-                hide(&node.node);
-                node.upgrade(program).await;
-                node.node.answers().await;
-            }
-            let [_, bolt, _, dune] = &consortium.nodes;
-            let locked = subject(0x60);
-            for node in [bolt, dune] {
-                node.node.signs().await;
-                raise(node, &locked, "right");
-            }
-            consortium.decides(&[(&locked, "LOCK")]).await;
-        }
+async fn undialable_nodes_of_both_versions_sign_and_exchange_records(release: &Release) {
+    let Some(released) = release.program() else { return };
+    let today = PathBuf::from(program().get_program());
+    let mut consortium = MixedConsortium::start(&released, &today).await;
+    for (index, program) in [(1, &released), (3, &today)] {
+        let node = &mut consortium.nodes[index];
+        hide(&node.node);
+        node.upgrade(program).await;
+        node.node.answers().await;
     }
+    let [_, bolt, _, dune] = &consortium.nodes;
+    let locked = subject(0x60);
+    for node in [bolt, dune] {
+        node.node.signs().await;
+        raise(node, &locked, "right");
+    }
+    consortium.decides(&[(&locked, "LOCK")]).await;
 }

@@ -5,12 +5,15 @@
 
 mod cluster_data;
 mod continuing;
+mod counter_data;
 mod data;
 mod erasures;
 mod extending;
+mod fixture;
 mod loan_history;
 mod mixed_consortium;
 mod mixed_versions;
+mod pending_changes;
 pub(crate) mod releases;
 mod switching;
 mod upgrading_a_cluster;

@@ -1,6 +1,5 @@
 //! The releases that today's program must stay compatible with.
 
-use std::io::Write as _;
 use std::path::PathBuf;
 
 /// Names a directory that has each released program as `interlock-COMMIT`.
@@ -13,6 +12,8 @@ pub(crate) struct Release {
     pub(super) directory: &'static str,
     /// The newest charter rules that its program knows.
     pub(super) newest_rules: u32,
+    /// The newest store format that its program opens.
+    pub(super) newest_store: u32,
     /// What the nodes' clocks show: after the last record. So no answer depends on when the test runs.
     pub(super) now: &'static str,
     /// The directory with the members' governance keys.
@@ -29,6 +30,7 @@ pub(crate) const RELEASE_6E89E7C: Release = Release {
     commit: "6e89e7c",
     directory: "6e89e7c",
     newest_rules: 1,
+    newest_store: 2,
     now: "2026-12-18T16:00:00Z",
     governance: "governance",
     id_number: "11010519491231002X",
@@ -40,6 +42,7 @@ pub(crate) const RELEASE_C1959F6: Release = Release {
     commit: "c1959f6",
     directory: "c1959f6",
     newest_rules: 2,
+    newest_store: 33,
     now: "2026-12-25T01:02:04Z",
     governance: "gov",
     id_number: "999999199001010016",
@@ -59,6 +62,7 @@ pub(crate) const RELEASE_2D1D4D7F: Release = Release {
     commit: "2d1d4d7f",
     directory: "2d1d4d7f",
     newest_rules: 3,
+    newest_store: 513,
     now: "2026-12-26T22:58:51Z",
     governance: "gov",
     id_number: "999999199001010016",
@@ -94,47 +98,75 @@ pub(super) const EXTENDED_2D1D4D7F: Release = Release {
     ..RELEASE_2D1D4D7F
 };
 
+pub(crate) const RELEASE_0AC3781C: Release = Release {
+    commit: "0ac3781c",
+    directory: "0ac3781c",
+    newest_store: 2049,
+    now: "2026-12-30T01:51:04Z",
+    watch: "watch --cursor 7fe14195ac087dba.10 --limit 5",
+    ..RELEASE_2D1D4D7F
+};
+
+/// The same consortium with a counter, imports, pending changes and batched rows.
+pub(super) const EXTENDED_0AC3781C: Release = Release {
+    directory: "0ac3781c/extended",
+    now: "2090-01-01T07:00:00Z",
+    watch: "watch --cursor 7fe14195ac087dba.100 --limit 20",
+    queries: &[
+        ("coil", "loan show history buyer moved finished-L1 partial-L1"),
+        ("coil", "imports list"),
+        ("coil", "customers list"),
+        ("coil", "token list"),
+        ("coil", "lookup --attributes --allow-unknown-activity --passport USA-history1"),
+    ],
+    ..RELEASE_0AC3781C
+};
+
+/// The only release whose program runs in `scripts/test ci`.
+pub(crate) const NEWEST_RELEASE: Release = RELEASE_0AC3781C;
+
 /// Makes one test per release of each named `async fn(&Release)`. The first word selects the releases and the tiers:
 ///
-/// - `data`: all releases, in `scripts/test`.
+/// - `data`: the newest release's data and all extended data in `scripts/test`, and the rest in `full`.
 /// - `programs`: the newest release in `scripts/test ci`, and the older ones in `full`.
-/// - `programs_before_0_2`: only these, in `full`.
+/// - `programs_since_0_2`: the same, without the releases before 0.2.0.
+/// - `programs_before_0_2`: only those, in `full`.
 macro_rules! test_each_release {
-    (data: $($test:ident),+ $(,)?) => {$(
+    ($selection:ident: $($test:ident),+ $(,)?) => {$(
         mod $test {
             use crate::released::releases::test_each_release;
 
-            test_each_release!(@ release_6e89e7c, RELEASE_6E89E7C, super::$test);
-            test_each_release!(@ release_c1959f6, RELEASE_C1959F6, super::$test);
-            test_each_release!(@ release_2d1d4d7f, RELEASE_2D1D4D7F, super::$test);
+            test_each_release!($selection $test);
         }
     )+};
-    (programs: $($test:ident),+ $(,)?) => {
-        $crate::released::releases::test_each_release!(programs_before_0_2: $($test),+);
-
-        mod ci {$(
-            mod $test {
-                crate::released::releases::test_each_release!(
-                    @ #[ignore = "needs a released program: runs in `scripts/test ci`"]
-                    release_2d1d4d7f, RELEASE_2D1D4D7F, super::super::$test
-                );
-            }
-        )+}
+    (data $test:ident) => {
+        test_each_release!(programs_before_0_2 $test);
+        test_each_release!(full release_2d1d4d7f, RELEASE_2D1D4D7F, $test);
+        test_each_release!(@ release_0ac3781c, RELEASE_0AC3781C, super::$test);
+        test_each_release!(@ extended_2d1d4d7f, EXTENDED_2D1D4D7F, super::$test);
+        test_each_release!(@ extended_0ac3781c, EXTENDED_0AC3781C, super::$test);
     };
-    (programs_before_0_2: $($test:ident),+ $(,)?) => {$(
-        mod $test {
-            use crate::released::releases::test_each_release;
+    (programs $test:ident) => {
+        test_each_release!(programs_before_0_2 $test);
+        test_each_release!(programs_since_0_2 $test);
+    };
+    (programs_before_0_2 $test:ident) => {
+        test_each_release!(full release_6e89e7c, RELEASE_6E89E7C, $test);
+        test_each_release!(full release_c1959f6, RELEASE_C1959F6, $test);
+    };
+    (programs_since_0_2 $test:ident) => {
+        test_each_release!(full release_2d1d4d7f, RELEASE_2D1D4D7F, $test);
 
-            test_each_release!(
-                @ #[ignore = "needs an older release: runs in `scripts/test full`"]
-                release_6e89e7c, RELEASE_6E89E7C, super::$test
-            );
-            test_each_release!(
-                @ #[ignore = "needs an older release: runs in `scripts/test full`"]
-                release_c1959f6, RELEASE_C1959F6, super::$test
+        mod ci {
+            super::test_each_release!(
+                @ #[ignore = "needs a released program: runs in `scripts/test ci`"]
+                newest_release, NEWEST_RELEASE, super::super::$test
             );
         }
-    )+};
+    };
+    (full $name:ident, $release:ident, $test:ident) => {
+        test_each_release!(@ #[ignore = "runs in `scripts/test full`"] $name, $release, super::$test);
+    };
     (@ $(#[$attribute:meta])* $name:ident, $release:ident, $test:path) => {
         #[tokio::test(flavor = "multi_thread")]
         $(#[$attribute])*
@@ -154,12 +186,10 @@ impl Release {
     /// Its program. Without it the test is skipped, and this says so.
     pub(crate) fn program(&self) -> Option<PathBuf> {
         let Some(directory) = std::env::var_os(PROGRAMS).filter(|path| !path.is_empty()) else {
-            // The test harness hides what `eprintln!` writes in a test that passes.
-            let _ = writeln!(
-                std::io::stderr(),
-                "SKIPPED: a test with the program of {}, because {PROGRAMS} is not set (tests/released/README.md)",
+            interlock_test_support::skip(&format!(
+                "it needs the program of {}, and {PROGRAMS} is not set (tests/released/README.md)",
                 self.commit
-            );
+            ));
             return None;
         };
         let path = PathBuf::from(directory).join(format!("interlock-{}", self.commit));

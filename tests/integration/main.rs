@@ -21,6 +21,7 @@ mod clocks;
 mod cluster;
 mod colluding;
 mod compact_rows;
+mod compatibility;
 mod connecting;
 mod consortium;
 mod containers;

@@ -1,0 +1,55 @@
+//! The only differences from the newest release that programs may see, apart from new JSON fields.
+
+/// Each entry corrects a wrong result, and belongs in the changelog too. A release empties the table.
+///
+/// Copy the fields from the failure, and replace what varies with `*`:
+///
+/// ```text
+/// Permitted {
+///     corrects: "A dry run omitted the warning that the import gives.",
+///     run: "customers.*",
+///     call: "* PreviewCustomers *",
+///     path: "/body/add/warnings/*",
+///     released: "(nothing)",
+///     today: "*DIAGNOSTIC_CODE_EXAMPLE*",
+///     extent: Extent::Value,
+/// },
+/// ```
+pub(super) const PERMITTED: &[Permitted] = &[];
+
+/// A permitted difference. All five patterns must match in full; `*` matches any text.
+#[derive(Clone, Copy)]
+pub(super) struct Permitted {
+    /// The release's wrong result.
+    pub(super) corrects: &'static str,
+    /// The script and its mode, such as `loans.strict`.
+    pub(super) run: &'static str,
+    /// The caller, and the call or command.
+    pub(super) call: &'static str,
+    /// The place in the answer.
+    pub(super) path: &'static str,
+    /// The release's value, as JSON.
+    pub(super) released: &'static str,
+    /// Today's value, as JSON.
+    pub(super) today: &'static str,
+    pub(super) extent: Extent,
+}
+
+/// How much may differ once an entry matches.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Extent {
+    /// Only that value.
+    Value,
+    /// The whole answer, as when a call is now refused.
+    Answer,
+    /// All later answers too, because the nodes now hold different data. Put such a call last in its script.
+    RestOfRun,
+}
+
+#[test]
+fn every_entry_names_the_wrong_result_and_a_place() {
+    for entry in PERMITTED {
+        assert!(!entry.corrects.is_empty(), "{}: which result was wrong?", entry.call);
+        assert!(entry.path.starts_with('/'), "too broad: {}", entry.corrects);
+    }
+}

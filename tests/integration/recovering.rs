@@ -106,11 +106,11 @@ async fn restore_many_applications(program_of_peer: Option<&Path>) {
     assert_eq!(acme.refusals("TOO_MANY_RANGES").await, 0);
 }
 
-mod ci {
+mod full {
     use crate::released::releases::RELEASE_2D1D4D7F;
 
     #[tokio::test]
-    #[ignore = "2,200 writes: scripts/test ci"]
+    #[ignore = "2,200 writes: scripts/test full"]
     async fn a_restored_node_fetches_many_applications_from_a_released_or_a_current_peer() {
         super::restore_many_applications(RELEASE_2D1D4D7F.program().as_deref()).await;
     }

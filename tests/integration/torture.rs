@@ -1,10 +1,11 @@
-//! Five nodes under load lose twenty processes at random moments, and nothing that they acknowledged.
-//! A cluster goes through one fault of each kind. `scripts/torture` does more.
+//! Five nodes under load lose six processes at random moments, and nothing that they acknowledged.
+//! A cluster goes through faults under load. `scripts/torture` does more.
 
 use std::path::PathBuf;
 
 use interlock_torture::cluster::deployment::Reads;
 use interlock_torture::cluster::procedures::Procedure;
+use interlock_torture::cluster::schedule::KINDS;
 use interlock_torture::cluster::{self, exceeded_limits, writers};
 
 const SEED: u64 = 20;
@@ -23,7 +24,7 @@ async fn torture_cluster(
         procedures,
         reads,
         program: PathBuf::from(env!("CARGO_BIN_EXE_interlock")),
-        peers: crate::released::releases::RELEASE_2D1D4D7F.program(),
+        peers: crate::released::releases::NEWEST_RELEASE.program(),
         upgrade_from: None,
         dir: dir.path().to_owned(),
     };
@@ -50,17 +51,24 @@ async fn a_cluster_keeps_its_guarantees_through_every_procedure() {
     torture_cluster(2, &Procedure::ALL, Reads::Linearizable, <[String]>::is_empty).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
+async fn a_cluster_keeps_its_guarantees_through_every_kind_of_fault() {
+    torture_cluster(KINDS, &[], Reads::Linearizable, <[String]>::is_empty).await;
+}
+
 mod ci {
     use std::path::PathBuf;
 
-    use interlock_torture::cluster::schedule::KINDS;
     use interlock_torture::faults::Fault;
     use interlock_torture::figures::Figure;
     use interlock_torture::round::{Round, run};
 
     use super::SEED;
 
-    const KILLS: usize = 20;
+    const KILLS: usize = 6;
+    /// A kill, a database failover, a freeze, a rolling restart and an isolated leader.
+    const CLUSTER_FAULTS: usize = 5;
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "slow: runs in `scripts/test ci`"]
@@ -89,7 +97,13 @@ mod ci {
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test ci`"]
-    async fn a_cluster_keeps_its_guarantees_through_every_kind_of_fault() {
-        super::torture_cluster(KINDS, &[], super::Reads::Linearizable, <[String]>::is_empty).await;
+    async fn a_cluster_keeps_its_guarantees_through_the_main_faults() {
+        super::torture_cluster(
+            CLUSTER_FAULTS,
+            &[],
+            super::Reads::Linearizable,
+            <[String]>::is_empty,
+        )
+        .await;
     }
 }

@@ -15,7 +15,7 @@ const MAX_FILES: usize = 48;
 const MAX_CORPUS_BYTES: usize = 200 * 1024;
 /// Files up to this length are also tried with every byte changed.
 const SWEPT_BYTES: usize = 400;
-/// In `ci`, files up to this length are also tried with every value of every byte.
+/// In `full`, files up to this length are also tried with every value of every byte.
 const EVERY_VALUE_BYTES: usize = 24;
 
 fn corpus() -> PathBuf {
@@ -135,9 +135,9 @@ replayed!(
     timestamp
 );
 
-mod ci {
+mod full {
     #[test]
-    #[ignore = "slow: scripts/test ci"]
+    #[ignore = "slow: scripts/test full"]
     fn short_files_are_replayed_with_every_value_of_every_byte() {
         for (name, _) in super::TARGETS {
             super::replay(name, super::EVERY_VALUE_BYTES);

@@ -19,14 +19,16 @@ use crate::importing::{day, person};
 use crate::node::Node;
 use crate::peppers::{comes, hand_out};
 
-on_both_stores!(
-    random_histories_give_the_answers_of_the_feeds,
-    counts_and_links_survive_a_pepper_rotation,
-    simultaneous_applications_count_each_other,
-    imports_are_repeatable_and_can_be_undone,
-    undoing_a_repeated_import_leaves_the_first_as_in_the_feeds,
-    activity_from_before_the_switch_is_closed_but_not_added
-);
+on_both_stores! {
+    ci:
+        simultaneous_applications_count_each_other;
+    full:
+        random_histories_give_the_answers_of_the_feeds,
+        counts_and_links_survive_a_pepper_rotation,
+        imports_are_repeatable_and_can_be_undone,
+        undoing_a_repeated_import_leaves_the_first_as_in_the_feeds,
+        activity_from_before_the_switch_is_closed_but_not_added;
+}
 
 const STEPS_PER_PERSON: usize = 40;
 

@@ -25,10 +25,12 @@ use super::{
 use crate::governed::{SEEN_SOON, all_at};
 use crate::released::releases::RELEASE_2D1D4D7F;
 
-on_both_stores!(
-    a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name,
-    a_member_reaches_only_its_own_entries_with_valid_calls
-);
+on_both_stores! {
+    ci:
+        a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name;
+    full:
+        a_member_reaches_only_its_own_entries_with_valid_calls;
+}
 
 struct OnlyKey(ConsortiumId, PublicKey);
 

@@ -56,22 +56,22 @@ lenders = 2
 measure = "REDUCE_LIMIT"
 "#;
 
-/// Runs each of these functions once for each store.
+/// Runs each of these functions in memory, and again on PostgreSQL in the tier that it is listed under.
 macro_rules! on_both_stores {
-    ($($test:ident),+ $(,)?) => {
-        mod in_memory {$(
+    ($($tier:ident: $($test:ident),+;)+) => {
+        mod in_memory {$($(
             #[tokio::test(flavor = "multi_thread")]
             async fn $test() {
                 Box::pin(super::$test(crate::counter::Backing::Memory)).await;
             }
-        )+}
-        mod ci {$(
+        )+)+}
+        $(mod $tier {$(
             #[tokio::test(flavor = "multi_thread")]
             #[ignore = "needs PostgreSQL"]
             async fn $test() {
                 Box::pin(super::$test(crate::counter::Backing::Postgres)).await;
             }
-        )+}
+        )+})+
     };
 }
 use on_both_stores;

@@ -12,14 +12,16 @@ use crate::approvals::{owner, pending};
 use crate::node::Node;
 use crate::tokens::create;
 
-on_both_stores!(
-    a_review_is_explained_and_disputed_and_unanswered_entries_end,
-    upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag,
-    a_resumed_loan_keeps_the_record_of_its_disputes,
-    a_corrected_application_keeps_its_dispute_and_loses_its_old_links,
-    deleting_a_duplicate_application_leaves_the_earlier_explanation,
-    the_monthly_report_names_a_disputed_identifier_and_its_missed_deadline
-);
+on_both_stores! {
+    ci:
+        a_review_is_explained_and_disputed_and_unanswered_entries_end;
+    full:
+        upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag,
+        a_resumed_loan_keeps_the_record_of_its_disputes,
+        a_corrected_application_keeps_its_dispute_and_loses_its_old_links,
+        deleting_a_duplicate_application_leaves_the_earlier_explanation,
+        the_monthly_report_names_a_disputed_identifier_and_its_missed_deadline;
+}
 
 fn monthly_disputes(node: &Node, dispute: &v1::OpenDispute) -> Vec<Value> {
     let since = jiff::Timestamp::from_second(dispute.since.expect("a time").seconds);

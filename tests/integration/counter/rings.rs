@@ -13,18 +13,20 @@ use crate::approvals::owner;
 use crate::eventually;
 use crate::node::Node;
 
-on_both_stores!(
-    the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not,
-    a_phone_counts_for_thirty_days_and_a_link_lasts_for_180,
-    a_person_counts_once_however_often_they_apply,
-    corrections_and_disputes_remove_links_and_defaults,
-    closed_and_erased_entries_leave_nothing_behind,
-    an_identifier_counts_from_the_check_that_first_names_it,
-    a_default_follows_the_documents_that_its_lender_checked_together,
-    the_default_of_a_loan_too_old_to_keep_does_not_count,
-    an_application_that_is_recorded_again_renews_its_links,
-    a_corrected_application_gets_a_link_of_its_own,
-);
+on_both_stores! {
+    ci:
+        a_phone_counts_for_thirty_days_and_a_link_lasts_for_180,
+        corrections_and_disputes_remove_links_and_defaults,
+        closed_and_erased_entries_leave_nothing_behind;
+    full:
+        the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not,
+        a_person_counts_once_however_often_they_apply,
+        an_identifier_counts_from_the_check_that_first_names_it,
+        a_default_follows_the_documents_that_its_lender_checked_together,
+        the_default_of_a_loan_too_old_to_keep_does_not_count,
+        an_application_that_is_recorded_again_renews_its_links,
+        a_corrected_application_gets_a_link_of_its_own;
+}
 
 const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
 const PHONE: [(IdType, &str); 1] = [(IdType::Phone, "13912345671")];

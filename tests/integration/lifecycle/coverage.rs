@@ -1,13 +1,13 @@
 //! The states worth testing. The shorter tiers run the model alone to choose seeds that reach them all.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use interlock_wire::v1::{Measure, Outcome};
 
 use super::cast::Person::Ann;
 use super::cast::{Group, LENDERS, Spelling};
-use super::history::{Change, Excess, Op, Status};
+use super::history::{Change, Excess, Op, Status, generate};
 use super::model::{Account, Answer, Api, Model, Sharing};
 
 pub(super) struct Step {
@@ -230,5 +230,24 @@ pub(super) fn seeds_reaching(
         seeds.push(*seed);
         missing = &missing - reached;
     }
+    seeds
+}
+
+/// Drops each seed whose states are also reached by the remaining seeds, or by those that run `elsewhere`.
+pub(super) fn without_redundant(
+    states: &[State],
+    mut seeds: Vec<u64>,
+    elsewhere: &[u64],
+) -> Vec<u64> {
+    let of_seed = |seed: &u64| (*seed, reached(generate(*seed, |_| true), states));
+    let mut kept: BTreeMap<_, _> = seeds.iter().chain(elsewhere).map(of_seed).collect();
+    seeds.retain(|seed| {
+        let own = kept.remove(seed).unwrap_or_default();
+        let is_needed = own.iter().any(|state| kept.values().all(|it| !it.contains(state)));
+        if is_needed {
+            kept.insert(*seed, own);
+        }
+        is_needed
+    });
     seeds
 }

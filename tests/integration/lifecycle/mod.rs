@@ -26,8 +26,7 @@ const PROGRAM: &str = "INTERLOCK_PROGRAM";
 
 #[tokio::test]
 async fn random_histories() {
-    check_seeds(target(), || coverage::seeds_reaching(coverage::COMMON, 0..20, history::generate))
-        .await;
+    check_seeds(target(), common_seeds).await;
 }
 
 #[tokio::test]
@@ -36,27 +35,23 @@ async fn a_clerk_alone() {
 }
 
 mod ci {
-    use super::coverage::{RARE, seeds_reaching};
+    use super::coverage::{RARE, seeds_reaching, without_redundant};
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
     async fn random_histories() {
         super::check_seeds(super::target(), || {
-            seeds_reaching(RARE, 20..200, super::history::generate)
+            let seeds = seeds_reaching(RARE, 20..200, super::history::generate);
+            without_redundant(RARE, seeds, &super::common_seeds())
         })
         .await;
-    }
-
-    #[tokio::test]
-    #[ignore = "slow: runs in `scripts/test ci`"]
-    async fn a_clerk_alone() {
-        super::check_clerk_alone(super::target(), 1..3).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL: runs in `scripts/test ci`"]
     async fn on_a_cluster() {
-        super::check_seeds(super::target().with_siblings(), || vec![0, 1]).await;
+        // This seed has every kind of disruption.
+        super::check_seeds(super::target().with_siblings(), || vec![0]).await;
     }
 }
 
@@ -70,14 +65,18 @@ mod full {
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test full`"]
     async fn a_clerk_alone() {
-        super::check_clerk_alone(super::target(), 3..60).await;
+        super::check_clerk_alone(super::target(), 1..60).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn on_a_cluster() {
-        super::check_seeds(super::target().with_siblings(), || (2..22).collect()).await;
+        super::check_seeds(super::target().with_siblings(), || (1..22).collect()).await;
     }
+}
+
+fn common_seeds() -> Vec<u64> {
+    coverage::seeds_reaching(coverage::COMMON, 0..20, history::generate)
 }
 
 fn target() -> Target {
@@ -86,7 +85,7 @@ fn target() -> Target {
 
 async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
     if target.has_siblings {
-        check(target, "ci::on_a_cluster -- --ignored", default, |seed, ops| {
+        check(target, "full::on_a_cluster -- --ignored", default, |seed, ops| {
             history::disrupt(seed, &ops)
         })
         .await;

@@ -24,12 +24,6 @@ mod ci {
         let seeds = || seeds_reaching(RARE_WITH_COUNTER, 20..200, generate_with_counter);
         check_seeds(target().with_counter_on_postgres(), seeds).await;
     }
-
-    #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs PostgreSQL: runs in `scripts/test ci`"]
-    async fn on_a_cluster() {
-        check_seeds(target().with_counter_on_postgres().with_siblings(), || vec![1]).await;
-    }
 }
 
 mod full {
@@ -50,6 +44,6 @@ mod full {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn on_a_cluster() {
-        check_seeds(target().with_counter_on_postgres().with_siblings(), || (2..8).collect()).await;
+        check_seeds(target().with_counter_on_postgres().with_siblings(), || (1..8).collect()).await;
     }
 }

@@ -59,11 +59,11 @@ fn threads_change_nothing() {
     assert_eq!(rows(Case::Herding, 1), rows(Case::Herding, 3));
 }
 
-mod ci {
+mod full {
     use super::{Case, rows};
 
     #[test]
-    #[ignore = "slow: scripts/test ci"]
+    #[ignore = "slow: scripts/test full"]
     fn threads_change_nothing_in_a_cascade() {
         assert_eq!(rows(Case::Watts, 1), rows(Case::Watts, 3));
     }

@@ -317,20 +317,22 @@ fn a_dispute_of_a_dead_flag_binds_the_next_one() {
     assert_eq!(count(&lone.ledger, Column::Disputes), 1);
 }
 
-mod ci {
+mod full {
     use proptest::prelude::*;
-
-    use super::bytes_for_more_flags;
 
     proptest! {
         #![proptest_config(ProptestConfig { cases: 21, failure_persistence: None, ..ProptestConfig::default() })]
 
         #[test]
-        #[ignore = "more seeds: scripts/test ci"]
+        #[ignore = "more seeds: scripts/test full"]
         fn whatever_is_said_the_decision_is_that_of_all_statements(seed: u64) {
             super::check_talk(seed)?;
         }
     }
+}
+
+mod ci {
+    use super::bytes_for_more_flags;
 
     #[test]
     #[ignore = "slow: scripts/test ci"]

@@ -118,14 +118,14 @@ proptest! {
     }
 }
 
-mod ci {
+mod full {
     use proptest::prelude::*;
 
     proptest! {
         #![proptest_config(ProptestConfig { cases: 18, failure_persistence: None, ..ProptestConfig::default() })]
 
         #[test]
-        #[ignore = "more seeds: scripts/test ci"]
+        #[ignore = "more seeds: scripts/test full"]
         fn every_decision_is_proven(seed: u64) {
             super::prove_after_talk(seed)?;
             super::prove_with_breaker_and_groups(seed)?;

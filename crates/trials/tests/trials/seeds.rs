@@ -6,11 +6,11 @@ use interlock_record::Span;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape, Trials};
 
 fn play(shape: TrialShape, seeds: u64) -> Tally {
-    play_until(shape, seeds, |_| false)
+    play_until(shape, seeds, |_, _| false)
 }
 
-/// Plays the seeds in order, and stops early once the tally is enough.
-fn play_until(shape: TrialShape, seeds: u64, is_enough: impl Fn(&Tally) -> bool) -> Tally {
+/// Plays the seeds in order, and stops early once the last seed and the tally are enough.
+fn play_until(shape: TrialShape, seeds: u64, is_enough: impl Fn(u64, &Tally) -> bool) -> Tally {
     let jobs = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     let mut tally = Tally::default();
     // An error ends the run: with a message, it is a failure.
@@ -20,7 +20,7 @@ fn play_until(shape: TrialShape, seeds: u64, is_enough: impl Fn(&Tally) -> bool)
             return Err(Some(format!("interlock sim chaos --seed {seed}: {wrong}\n{plan}")));
         }
         tally.merge(&outcome.tally);
-        if is_enough(&tally) { Err(None) } else { Ok(()) }
+        if is_enough(trial.seed, &tally) { Err(None) } else { Ok(()) }
     };
     let played = Trials { shape, from: 1, seeds, jobs }.run(take);
     assert_eq!(played.err().flatten(), None, "{shape:?}");
@@ -29,10 +29,10 @@ fn play_until(shape: TrialShape, seeds: u64, is_enough: impl Fn(&Tally) -> bool)
 
 #[test]
 fn small_consortia_come_through_whatever_happens() {
-    play(
-        TrialShape { members: 5, lasts: Span::from_secs(900), faults: 8, ..TrialShape::USUAL },
-        50,
-    );
+    let shape =
+        TrialShape { members: 5, lasts: Span::from_secs(900), faults: 8, ..TrialShape::USUAL };
+    let tally = play_until(shape, 300, |seed, tally| seed >= 50 && is_complete(tally));
+    assert_every_state_is_reached(&tally);
 }
 
 #[test]
@@ -40,21 +40,20 @@ fn two_hours_of_twenty_members_end_well() {
     play(TrialShape::USUAL, 2);
 }
 
+fn is_complete(tally: &Tally) -> bool {
+    tally.never().next().is_none()
+}
+
 fn assert_every_state_is_reached(tally: &Tally) {
     let never: Vec<State> = tally.never().collect();
     assert!(never.is_empty(), "{never:?}\n{tally}");
 }
 
-mod ci {
-    use super::{Tally, TrialShape};
-
-    #[test]
-    #[ignore = "more seeds: scripts/test ci"]
-    fn a_hundred_hours_of_twenty_members_are_enough_to_meet_everything() {
-        let is_complete = |tally: &Tally| tally.never().next().is_none();
-        let tally = super::play_until(TrialShape::USUAL, 100, is_complete);
-        super::assert_every_state_is_reached(&tally);
-    }
+#[test]
+#[ignore = "more seeds: scripts/test full"]
+fn a_hundred_hours_of_twenty_members_are_enough_to_meet_everything() {
+    let tally = play_until(TrialShape::USUAL, 100, |_, tally| is_complete(tally));
+    assert_every_state_is_reached(&tally);
 }
 
 /// More of them: `interlock sim chaos --seeds 10000`.

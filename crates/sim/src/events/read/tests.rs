@@ -186,7 +186,7 @@ fn whatever_a_file_holds_is_read_or_named_by_line() {
     holds_with_any_byte_replaced_by(b"\0\t\n\r \",-.09:;TZa\x7f\x80\xc3\xff");
 }
 
-mod ci {
+mod full {
     #[test]
     #[ignore = "slow"]
     fn whatever_a_file_holds_is_read_or_named_by_line() {

@@ -9,6 +9,12 @@ profile=dev portable=no BUILD_DIR=$CARGO_TARGET_DIR/debug
 say() { printf '%s\n' "$*" >&2; }
 die() { say "$(basename "$0"): $*"; exit 1; }
 
+# note_skip TEST REASON: reports a test that cannot run here. scripts/test lists these at its end.
+note_skip() {
+    say "SKIPPED: $1: $2"
+    [ -z "${INTERLOCK_SKIPPED:-}" ] || echo "$1: $2" >>"$INTERLOCK_SKIPPED"
+}
+
 # need_tools [COMMAND]...: makes sure that everything is there that a build needs, and these commands: installs it where
 # it can, else says what is missing.
 need_tools() {
@@ -181,7 +187,7 @@ need_promtool() {
     command -v promtool >/dev/null || unpack_package prometheus
 }
 
-# Selects the fully optimised build, for packages and measurements. With INTERLOCK_PORTABLE=1 that is the portable one,
+# Selects the optimised build, for packages and measurements. With INTERLOCK_PORTABLE=1 that is the portable one,
 # which runs on old systems. It has its own target directory, so neither build invalidates the other.
 use_release() {
     profile=release portable=no BUILD_DIR=$CARGO_TARGET_DIR/release
@@ -255,6 +261,8 @@ run_cargo() (
     use_linker
     use_rocksdb
     own_target
+    # librdkafka's Makefile ignores cargo's profile. CFLAGS would also reach the C code that must stay optimised.
+    [ $profile != dev ] || export GNUMAKEFLAGS='--eval=%.o:CFLAGS+=-O0 --eval=%.o:CFLAGS+=-g0'
     cargo "$@"
 )
 

@@ -1,6 +1,9 @@
 # Runs the named parts of a long job, times them, and lets an interrupted job resume; to be sourced after lib.sh.
 #
 # The part `some-name` is the function `part_some_name`. It runs in a subshell. A failed part does not stop the others.
+#
+# A part gets the names of two files in its environment. Each test that it skips appends a line to INTERLOCK_SKIPPED. If
+# the part is itself a job with parts, their rows go to INTERLOCK_SUBPARTS. The final table shows both.
 
 # The directory with one file for each part that has passed, and the version of the checkout that it is for.
 checkpoints='' checkpoint_version=''
@@ -30,7 +33,7 @@ clear_checkpoints() { [ -z "$checkpoints" ] || rm -rf "$checkpoints"; }
 
 # skip REASON: ends the part that is running, which then has neither passed nor failed.
 skip() {
-    say "SKIPPED: $1"
+    note_skip "$running_part" "$1"
     touch "$results/$running_part.skipped"
     exit 0
 }
@@ -42,6 +45,9 @@ run_part() {
     say "== $name"
     [ -z "$checkpoints" ] || rm -f "$checkpoints/$name"
     rm -f "$results/$name".{passed,skipped}
+    local -x INTERLOCK_SKIPPED=$results/$name.skips INTERLOCK_SUBPARTS=$results/$name.rows
+    : >"$INTERLOCK_SKIPPED"
+    : >"$INTERLOCK_SUBPARTS"
     set +e
     # The timing is reported on the shell's stderr, so the part gets the original one. The outer subshell keeps the
     # background's CPU time out of it.
@@ -56,14 +62,16 @@ run_part() {
         outcome=skipped
     else
         outcome=passed
+        [ ! -s "$INTERLOCK_SKIPPED" ] || outcome="$(sort -u "$INTERLOCK_SKIPPED" | wc -l) skipped, the rest passed"
         touch "$results/$name.passed"
     fi
     say "== $name: $outcome after $wall s"
-    printf -v row '%-20s %7d %7d  %s' "$name" "$wall" $((user + system)) $outcome
-    echo "$row" >>"$results/table"
+    printf -v row '%-20s %7d %7d  %s' "$name" "$wall" $((user + system)) "$outcome"
+    echo "$row" | cat - "$INTERLOCK_SUBPARTS" >>"$results/table"
     # The files may have been edited meanwhile.
     if has_passed "$name" && [ -n "$checkpoints" ] && [ "$(clean_commit)" = "$checkpoint_version" ]; then
         mkdir -p "$checkpoints"
+        cp "$INTERLOCK_SKIPPED" "$checkpoints"
         echo "$row" >"$checkpoints/$name"
     fi
 }
@@ -77,6 +85,7 @@ resume_parts() {
     for name in "$@"; do
         if [ -n "$checkpoints" ] && [ -s "$checkpoints/$name" ]; then
             echo "$(<"$checkpoints/$name") earlier" >>"$results/table"
+            cp "$checkpoints/$name.skips" "$results"
         else
             run_part "$name"
         fi
@@ -109,10 +118,26 @@ finish_background() {
 
 stop_background() { [ -z "$background_pid" ] || kill -- "-$background_pid" 2>/dev/null || true; }
 
-# Prints the result and the times of each part, and exits with code 1 if any has failed.
+# Lists the tests that were skipped, and passes them on to the job that this one is a part of.
+report_skips() {
+    local skips
+    skips=$(find "$results" -maxdepth 1 -name '*.skips' -exec sort -u {} +)
+    [ -n "$skips" ] || return 0
+    printf '\nskipped:\n  %s\n' "${skips//$'\n'/$'\n'  }" >&2
+    [ -z "${INTERLOCK_SKIPPED:-}" ] || echo "$skips" >>"$INTERLOCK_SKIPPED"
+}
+
+# Prints the result and the times of each part, and exits with code 1 if any has failed. Warns if the job has taken
+# longer than budget_minutes.
 report_parts() {
     printf '\n%-20s %7s %7s\n' part seconds CPU >&2
     cat "$results/table" >&2
     printf '%-20s %7d\n' 'this run' $SECONDS >&2
+    # Indents the names, and keeps the columns in place.
+    [ -z "${INTERLOCK_SUBPARTS:-}" ] || sed -E 's/^([^ ]+)  /  \1/' "$results/table" >>"$INTERLOCK_SUBPARTS"
+    report_skips
+    if [ -n "${budget_minutes:-}" ] && ((SECONDS > budget_minutes * 60)); then
+        say "WARNING: this run took $((SECONDS / 60)) min $((SECONDS % 60)) s, which is over its budget of $budget_minutes min"
+    fi
     [ ! -e "$results/failed" ] || die "failed: $(paste -sd ' ' "$results/failed")"
 }

@@ -41,18 +41,28 @@ export async function submitAction(page, choice, why = "Checked the documents") 
 
 /** Fails on a serious or critical finding of axe-core, or if the page scrolls horizontally. */
 export async function checkAccessibility(page) {
-  const where = `${page.url()} at ${page.viewportSize().width} px`;
   const serious = (await accessibilityFindings(page)).filter(({ impact }) => ["serious", "critical"].includes(impact));
-  assert.ok(serious.length === 0, `${where}:\n${serious.map(({ text }) => text).join("\n")}`);
-  assert.equal(await horizontalOverflow(page), 0, `${where} scrolls horizontally`);
+  assert.ok(serious.length === 0, `${where(page)}:\n${serious.map(({ text }) => text).join("\n")}`);
+  await checkOverflow(page);
 }
 
-/** Runs `checkAccessibility` at every width. */
+/**
+ * Checks at every width that the page does not scroll horizontally. The full run also applies axe-core at every width.
+ * Otherwise it sees English pages in the wide window, and Chinese ones in the narrow one.
+ */
 export async function checkAllWidths(page) {
   const before = page.viewportSize();
+  const isChinese = (await page.locator("html").getAttribute("lang"))?.startsWith("zh");
+  const axeWidths = process.env.INTERLOCK_ALL_WIDTHS ? WIDTHS : [WIDTHS[isChinese ? 1 : 0]];
   for (const width of WIDTHS) {
     await page.setViewportSize({ ...before, width });
-    await checkAccessibility(page);
+    await (axeWidths.includes(width) ? checkAccessibility(page) : checkOverflow(page));
   }
   await page.setViewportSize(before);
 }
+
+async function checkOverflow(page) {
+  assert.equal(await horizontalOverflow(page), 0, `${where(page)} scrolls horizontally`);
+}
+
+const where = (page) => `${page.url()} at ${page.viewportSize().width} px`;

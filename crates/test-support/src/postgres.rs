@@ -12,7 +12,7 @@ use std::net::Ipv4Addr;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::mpsc;
+use std::sync::{OnceLock, mpsc};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
@@ -59,14 +59,7 @@ impl Postgres {
     /// be able to enter the directories above. The server logs to `postgres.log` there.
     pub fn start(directory: &Path) -> io::Result<Self> {
         let mut this = Self::prepare(directory)?;
-        run(this.as_owner("initdb").args([
-            "--pgdata=data",
-            "--username=interlock",
-            "--auth=trust",
-            "--encoding=UTF8",
-            "--locale=C",
-            "--no-sync",
-        ]))?;
+        this.initialise()?;
         this.append_to("postgresql.conf", SETTINGS)?;
         this.restart()?;
         Ok(this)
@@ -240,6 +233,36 @@ impl Postgres {
         }
         let port = reserve_at(Ipv4Addr::LOCALHOST)?.port();
         Ok(Self { programs, directory: fs::canonicalize(directory)?, port, running: None })
+    }
+
+    /// Creates the data directory. `initdb` takes a second, so later servers unpack a copy of its first result.
+    fn initialise(&self) -> io::Result<()> {
+        static TEMPLATE: OnceLock<Vec<u8>> = OnceLock::new();
+        let archive = self.directory.join("template.tar");
+        let tar = |mode| {
+            run(Command::new("tar")
+                .current_dir(&self.directory)
+                .arg(mode)
+                .arg(&archive)
+                .arg("data"))
+        };
+        if let Some(template) = TEMPLATE.get() {
+            fs::write(&archive, template)?;
+            tar("-xf")?;
+        } else {
+            run(self.as_owner("initdb").args([
+                "--pgdata=data",
+                "--username=interlock",
+                "--auth=trust",
+                "--encoding=UTF8",
+                "--locale=C",
+                "--no-sync",
+            ]))?;
+            tar("-cf")?;
+            // A concurrent test may have been first.
+            let _ = TEMPLATE.set(fs::read(&archive)?);
+        }
+        fs::remove_file(archive)
     }
 
     /// A program that runs as the owner of the server's files, and ends when its parent does.

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 from consortium import Consortium
@@ -12,6 +13,15 @@ from databases import Connect, connector
 from fake_node import CUSTOMERS, PLATFORM, Decisions, FakeNode
 
 from interlock_client import Client
+
+
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    """Records the skipped tests for the list at the end of scripts/test."""
+    if path := os.environ.get("INTERLOCK_SKIPPED"):
+        with Path(path).open("a") as file:
+            for report in terminalreporter.stats.get("skipped", []):
+                _, _, reason = report.longrepr
+                file.write(f"{report.nodeid}: {reason.removeprefix('Skipped: ')}\n")
 
 
 @pytest.fixture
@@ -47,9 +57,9 @@ def consortium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Consortium]
     nodes.stop()
 
 
-@pytest.fixture(params=["postgres", "mariadb", "mysql", "sqlite"])
+@pytest.fixture(params=["postgres", pytest.param("mariadb", marks=pytest.mark.long), "mysql", "sqlite"])
 def database(request: pytest.FixtureRequest) -> str:
-    """The kind of database: the test runs with each."""
+    """The kind of database: the test runs with each. MariaDB shares its driver and its queries with MySQL."""
     return str(request.param)
 
 

@@ -71,7 +71,8 @@ class Lender:
                 self.customers.append(name)
 
 
-def test_no_call_fails_and_nothing_is_doubled(cluster: Cluster, tmp_path: Path) -> None:
+@pytest.mark.parametrize("faults", ["one of each", pytest.param("all", marks=pytest.mark.long)])
+def test_no_call_fails_and_nothing_is_doubled(cluster: Cluster, tmp_path: Path, faults: str) -> None:
     lender, connect = Lender(cluster.targets), connector("sqlite", tmp_path)
     accounts, snapshots = Accounts(connect), []
 
@@ -95,11 +96,14 @@ def test_no_call_fails_and_nothing_is_doubled(cluster: Cluster, tmp_path: Path) 
 
         try:
             go_on()
-            for node in range(3):
-                survive(node, signal.SIGTERM)
-            for how in (signal.SIGKILL, signal.SIGSTOP):
-                survive(client._ranking.best(), how)
-                survive(cluster.leader(), how)
+            survive(client._ranking.best(), signal.SIGTERM)
+            survive(cluster.leader(), signal.SIGKILL)
+            survive(client._ranking.best(), signal.SIGSTOP)
+            if faults == "all":
+                for node in range(3):
+                    survive(node, signal.SIGTERM)
+                survive(client._ranking.best(), signal.SIGKILL)
+                survive(cluster.leader(), signal.SIGSTOP)
         finally:
             lender.stopping.set()
         calls.result()

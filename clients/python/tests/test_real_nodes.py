@@ -116,12 +116,9 @@ def follow_through_kills(consortium: Consortium, connect: Connect, database: str
     assert accounts.mirror()
 
 
-def test_the_mirror_is_right_after_kills(
-    consortium: Consortium, connect: Connect, database: str, request: pytest.FixtureRequest
-) -> None:
-    if database == "sqlite":
-        pytest.skip("PostgreSQL and MariaDB show it")
-    follow_through_kills(consortium, connect, database, request.node.name[-6:-1], 3)
+@pytest.mark.parametrize("database", ["postgres"])
+def test_the_mirror_is_right_after_kills(consortium: Consortium, connect: Connect, database: str) -> None:
+    follow_through_kills(consortium, connect, database, "short", 3)
 
 
 @pytest.mark.long

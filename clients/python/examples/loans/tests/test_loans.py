@@ -65,7 +65,7 @@ class Service:
         return bool(answer["may_borrow"])
 
 
-@pytest.fixture(params=["postgres", "mariadb"])
+@pytest.fixture(params=["postgres", pytest.param("mariadb", marks=pytest.mark.long)])
 def database(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
@@ -195,8 +195,6 @@ def live_through_kills(consortium: Consortium, service: Service, database: str, 
 
 
 def test_all_agree_after_kills(consortium: Consortium, service: Service, database: str, tmp_path: Path) -> None:
-    if database == "mariadb":
-        pytest.skip("the full run has it")
     live_through_kills(consortium, service, database, tmp_path, 4)
 
 

@@ -39,12 +39,15 @@ class ClusterTest {
         Eventually.holds("it follows", () -> follower.status().state() == State.FOLLOWING);
         calls = CompletableFuture.runAsync(() -> call(client));
         goOn();
-        for (int node = 0; node < 3; node++) {
-          survive(cluster, node, "TERM");
-        }
-        for (String signal : List.of("KILL", "STOP")) {
-          survive(cluster, client.node().links().indexOf(client.node().ranking().best()), signal);
-          survive(cluster, cluster.leader(), signal);
+        survive(cluster, preferredNode(client), "TERM");
+        survive(cluster, cluster.leader(), "KILL");
+        survive(cluster, preferredNode(client), "STOP");
+        if (Boolean.getBoolean("full")) {
+          for (int node = 0; node < 3; node++) {
+            survive(cluster, node, "TERM");
+          }
+          survive(cluster, preferredNode(client), "KILL");
+          survive(cluster, cluster.leader(), "STOP");
         }
         isStopping = true;
         calls.join();
@@ -71,6 +74,10 @@ class ClusterTest {
       client.addCustomers(List.of(Customer.of(name, List.of(device))));
       customers.incrementAndGet();
     }
+  }
+
+  private static int preferredNode(InterlockClient client) {
+    return client.node().links().indexOf(client.node().ranking().best());
   }
 
   private void survive(Cluster cluster, int node, String signal) throws Exception {

@@ -27,6 +27,11 @@ public enum Database {
     this.variable = variable;
   }
 
+  /** One server for each SQL dialect, or all servers in the full run. */
+  static Database[] dialects() {
+    return Boolean.getBoolean("full") ? values() : new Database[] {POSTGRES, MYSQL};
+  }
+
   DataSource source() throws SQLException {
     return source(null);
   }

@@ -29,7 +29,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Followers in real databases, at a node that breaks off when the test says so. */
 class FollowerTest {
@@ -118,7 +118,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void tellsEachChangeOnceWithWhatTheHandlerWrites(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
@@ -143,7 +143,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void rollsBackWhatAFailingHandlerWrote(Database database) throws Exception {
     use(database);
     AtomicInteger failures = new AtomicInteger(3);
@@ -164,7 +164,7 @@ class FollowerTest {
 
   /** Else nobody would see that it does not get on, and it would try without a pause. */
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void saysSoWhileAHandlerFails(Database database) throws Exception {
     use(database);
     Set<State> states = EnumSet.noneOf(State.class);
@@ -187,7 +187,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void tellsTheNodeItsCustomersBeforeItCompares(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
@@ -210,7 +210,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void refusesHandlersThatEndTheTransaction(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
@@ -228,7 +228,7 @@ class FollowerTest {
 
   /** A node with other data does not know what it has not told: the mirror does. */
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void tellsWhoseMeasureHasEndedWhileItWasAway(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
@@ -265,7 +265,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void opensNobodyWhenTheNodeHasLostItsCustomers(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
@@ -280,7 +280,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void opensNobodyAtANodeThatKnowsNoCustomers(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
@@ -303,7 +303,7 @@ class FollowerTest {
    * Two at a time, with streams and connections that break: what each change wrote is there once.
    */
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void twoOfOneNameDoTheWorkOfOne(Database database) throws Exception {
     use(database);
     Random random = new Random(7);
@@ -333,7 +333,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void aSecondOneTakesOver(Database database) throws Exception {
     use(database);
     Follower first = follow(this::write);
@@ -354,7 +354,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void theMirrorSaysHowOldItIs(Database database) throws Exception {
     use(database);
     assertThrows(NullPointerException.class, () -> mirror().lookup(null));
@@ -378,7 +378,7 @@ class FollowerTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("interlock.client.Database#dialects")
   void removedCustomersLeaveTheMirror(Database database) throws Exception {
     use(database);
     List<Change> changes = new CopyOnWriteArrayList<>();

@@ -153,8 +153,14 @@ class LoanServiceTest {
         });
   }
 
+  @Test
+  void enforcesALockAndOpensAgainOnPostgres() throws Exception {
+    enforcesALockAndOpensAgain(Database.POSTGRES);
+  }
+
+  @Tag("long")
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"MARIADB", "MYSQL"})
   void enforcesALockAndOpensAgain(Database database) throws Exception {
     serve(database);
     openAccounts();

@@ -129,7 +129,8 @@ test("a batch is recalled, and the flags that it replaced return", async (t) => 
   await open(page, "Recall a batch");
   const batch = { from: "2020-01-01T00:00", rule_version: "v8", cause: "SYSTEM_FAULT", replaced: "RESTORE" };
   assert.match(await preview(page, batch), /None of our flags match/);
-  assert.match(await preview(page, { rule_version: "v9" }), /Flags recalled: 2.*“No restriction” for 2.*back: 1/s);
+  assert.match(await preview(page, { rule_version: "v9", replaced: "LEAVE" }), /→\s*No restriction\s*2 borrowers/);
+  assert.match(await preview(page, { replaced: "RESTORE" }), /^[^→]*Flags recalled: 2.*back: 1/s);
   await checkAllWidths(page);
   await send(page);
   assert.match(await text(page, "#flash"), /raised again: 1/);

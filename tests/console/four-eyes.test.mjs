@@ -119,10 +119,42 @@ test("the approval of a moved loan previews both borrowers", async (t) => {
   await assert.rejects(acme.call("Loans/ReportLoans", report(7, true), li), /APPROVAL_PENDING/);
   const page = await signIn(t, site, wang);
   await openRequest(page);
-  assert.match(await text(page), /no longer named.*from “Reduced limit” to “No restriction”[^]*No restriction\s*→\s*Reduced limit/);
+  const effect = await page.locator("#effect").innerText();
+  assert.match(effect, /Reduced limit\s*→\s*No restriction/);
+  assert.match(effect, /No restriction\s*→\s*Reduced limit/);
   assert.doesNotMatch(await text(page), /no reason given/);
   await submitAction(page, "YES");
   await acme.waitForMeasure(idNumber(6), "NONE");
+});
+
+test("an approver is asked again when a request would now lock somebody", async (t) => {
+  const page = await signIn(t, site, wang);
+  const effect = () => page.locator("#effect").innerText();
+  const draft = { reason: "REASON_OVERDUE", severity: "SEVERITY_CRITICAL", confidence: 100, appliedMeasure: "MEASURE_LOCK" };
+  // Requests about one borrower and about several have different pages.
+  for (const people of [[8], [9, 10]]) {
+    const approve = () => (people.length === 1 ? submitAction(page, "YES", "Checked") : press(page, "Approve", "Checked"));
+    const flags = people.map((n) => ({ ...draft, subject: subject(idNumber(n)) }));
+    await assert.rejects(acme.call("Platform/RaiseFlags", { flags }, li), /APPROVAL_PENDING/);
+    await page.goto("/queues/approvals");
+    await follow(page.locator("table.queue tbody a").first());
+    assert.match(await effect(), new RegExp(`No restriction\\s*→\\s*Reduced limit\\s*${people.length} borrower`));
+
+    const first = idNumber(people[0]);
+    await bolt.flag(first, { severity: "CRITICAL" });
+    await acme.waitForMeasure(first, "REDUCE_LIMIT");
+    await approve();
+    assert.match(await page.locator("#error").innerText(), /The effect has changed/);
+    assert.match(await effect(), /Reduced limit\s*→\s*Locked\s*1 borrower/);
+    assert.equal(await page.locator("#why").inputValue(), "Checked");
+
+    await approve();
+    assert.match(await page.locator("#flash").innerText(), /Reduced limit → Locked for 1 borrower/);
+    await bolt.waitForMeasure(first, "LOCK");
+  }
+  await page.goto("/audit");
+  assert.match(await text(page), /Request #\d+, approved by 王磊[^]*Reduced limit\s*→\s*Locked/);
+  await checkAllWidths(page);
 });
 
 test("a backend's token does not sign in", async (t) => {

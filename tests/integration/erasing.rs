@@ -59,7 +59,7 @@ impl Member {
         let statement = Statement::Flag(flag);
         let bytes = statement.encode().expect("in range");
         let statements = vec![SaltedDraft::new(salt, statement)];
-        let input = Input::Publish { ticket: 1, statements, request: None };
+        let input = Input::publish(1, statements, None);
         let step = self.replica.step(&self.store, at(second), vec![input]).expect("it reads");
         self.store.commit(&step.changes).expect("it writes");
         bytes
@@ -167,7 +167,7 @@ fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_a
         SaltedDraft::new(salt(number), Statement::Activity(activity))
     };
     let statements = (0..512).map(application).collect();
-    step(&mut member, 1, Input::Publish { ticket: 1, statements, request: None });
+    step(&mut member, 1, Input::publish(1, statements, None));
     member.flag(2, SALT, CASE);
     member.store.compact().expect("it writes");
     step(&mut member, 92 * DAY, Input::Tick);

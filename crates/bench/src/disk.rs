@@ -50,7 +50,7 @@ impl Disk {
         Ok(Case::repeating(async move || {
             let flag = Statement::Flag(flag(SubjectTag(random()?), now()));
             let statements = vec![SaltedDraft::new(random()?, flag)];
-            let publish = Input::Publish { ticket: 1, statements, request: None };
+            let publish = Input::publish(1, statements, None);
             let begun = Instant::now();
             let step = replica.step(&store, now(), vec![publish])?;
             store.commit(&step.changes)?;

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use clap::Args;
 use interlock_engine::replica::{
-    Effect, Input, Replica, ReplicaConfig, SaltedDraft, SigningPrecondition,
+    Effect, Input, Replica, ReplicaConfig, SaltedDraft, SigningPrecondition, WriteResponse,
 };
 use interlock_node::config::{Config, LoadedConfig};
 use interlock_record::{ConsortiumId, Flag, IdType, Measure, Severity, Statement, normalise, tag};
@@ -85,12 +85,14 @@ pub(crate) fn fill(
             Ok(SaltedDraft::new(salt, Statement::Flag(flag)))
         });
         let statements = statements.collect::<anyhow::Result<_>>()?;
-        let input = Input::Publish { ticket: 1, statements, request: None };
+        let input = Input::publish(1, statements, None);
         let step = replica.step(&store, now, vec![input])?;
         store.commit(&step.changes)?;
         for effect in step.effects {
             match effect {
-                Effect::Published { result: Err(error), .. } => bail!("subject {done}: {error}"),
+                Effect::Written { response: WriteResponse { result: Err(error), .. }, .. } => {
+                    bail!("subject {done}: {error}")
+                }
                 Effect::Push(record) => records.push(record.to_vec()),
                 _ => {}
             }

@@ -9,7 +9,7 @@ use clap::Args;
 use clap::builder::ArgPredicate;
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger};
 use interlock_engine::replica::{
-    Effect, Input, Replica, ReplicaConfig, SaltedDraft, SigningPrecondition,
+    Effect, Input, Replica, ReplicaConfig, SaltedDraft, SigningPrecondition, WriteResponse,
 };
 use interlock_node::config::{Config, LoadedConfig};
 use interlock_node::system::clock::{now, random};
@@ -100,15 +100,11 @@ fn history(config: &Path, applications: u64) -> anyhow::Result<Vec<VerifiedRecor
             Statement::Activity(Activity { subject, id_type, kind, observed_at, case_ref, journey })
         };
         let statements = vec![SaltedDraft::new(random()?, statement)];
-        let step = replica.step(
-            &ledger,
-            at,
-            vec![Input::Publish { ticket: 1, statements, request: None }],
-        )?;
+        let step = replica.step(&ledger, at, vec![Input::publish(1, statements, None)])?;
         ledger.take(step.changes);
         for effect in step.effects {
             match effect {
-                Effect::Published { result: Err(error), .. } => {
+                Effect::Written { response: WriteResponse { result: Err(error), .. }, .. } => {
                     bail!("statement {number}: {error}")
                 }
                 Effect::Push(bytes) => {

@@ -20,7 +20,7 @@ pub(crate) struct Consent {
 impl Consent {
     /// Whether somebody is there to be asked: only then a preview is needed.
     pub(crate) fn is_asked(self) -> bool {
-        !self.yes && io::stdin().is_terminal() && io::stderr().is_terminal()
+        !self.yes && is_interactive()
     }
 
     /// Shows what will happen, and asks whether it may.
@@ -31,12 +31,21 @@ impl Consent {
         if !self.is_asked() {
             return Ok(());
         }
-        let question = format!("{preview}\nThis cannot be undone. Continue? [y/N] ");
-        if prompt(&question).await.is_some_and(|line| is_yes(&line)) {
-            return Ok(());
-        }
-        Err(Failure::new(Exit::Interrupted, "nothing was done"))
+        confirm(&format!("{preview}\nThis cannot be undone. Continue?")).await
     }
+}
+
+/// Whether a person at a terminal can answer a prompt.
+pub(crate) fn is_interactive() -> bool {
+    io::stdin().is_terminal() && io::stderr().is_terminal()
+}
+
+/// Asks a question, and fails unless the answer is yes.
+pub(crate) async fn confirm(question: &str) -> Result<(), Failure> {
+    if prompt(&format!("{question} [y/N] ")).await.is_some_and(|line| is_yes(&line)) {
+        return Ok(());
+    }
+    Err(Failure::new(Exit::Interrupted, "nothing was done"))
 }
 
 /// Shows a text on stderr, and reads a line from stdin; `None` at its end.

@@ -153,6 +153,12 @@ impl Error {
         self.refusal()?.approval.filter(|_| self.reason() == Some(&ErrorReason::ApprovalPending))
     }
 
+    /// Whether an approval failed because the request would now exceed the approved effect.
+    pub fn exceeds_approved_effect(&self) -> bool {
+        self.reason() == Some(&ErrorReason::ActionConflict)
+            && self.refusal().is_some_and(|it| it.approval.is_some())
+    }
+
     /// Whether the node was unreachable, too slow or temporarily unable to serve the request.
     pub const fn is_unavailable(&self) -> bool {
         matches!(

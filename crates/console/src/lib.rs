@@ -8,6 +8,7 @@
 
 mod assets;
 mod config;
+mod effect;
 mod filters;
 mod guard;
 mod layout;

@@ -111,6 +111,9 @@ pub(crate) fn describe(error: &Error) -> Message {
     if error.reason() == Some(&ErrorReason::CounterBudgetUsed) {
         return msg!(ui_error_counter_budget);
     }
+    if error.exceeds_approved_effect() {
+        return msg!(ui_approval_effect_changed);
+    }
     let counter = error.is_counter_failure().then(|| msg!(ui_error_counter));
     if let Some(text) =
         Message::list(counter.into_iter().chain(unconfirmed), Message::verbatim(" "))

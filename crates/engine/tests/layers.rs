@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 35] = [
+const LAYERS: [&str; 34] = [
     "clock",
     "interface",
     "not_signing",
@@ -39,8 +39,7 @@ const LAYERS: [&str; 35] = [
     "loans",
     "preview",
     "returned",
-    "changes",
-    "dry_run",
+    "writes",
     "trim",
     "start",
     "view",

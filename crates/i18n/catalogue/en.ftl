@@ -996,6 +996,8 @@ doctor_certificate_expiring = { $file } expires at { $time }
 doctor_certificate_expiring_why = backends on other machines will be unable to connect
 doctor_token_expired = the token { $name } expired at { $time }
 doctor_token_expired_why = callers that still use it are rejected. If there are none, run only the first command
+doctor_token_person = single sign-on is set up, and staff also have tokens: { $tokens }
+doctor_token_person_why = a token and a company account count as two people unless the names match, so one person could approve their own request. Revoke these tokens, or check that each is marked with its holder's account name
 doctor_token_expiring = the token { $name } expires at { $time }
 doctor_token_expiring_why = its callers will be rejected: give them a new token
 

@@ -976,6 +976,8 @@ doctor_certificate_expiring = 证书 { $file } 将于 { $time } 失效
 doctor_certificate_expiring_why = 届时其他机器上的后端将无法连接
 doctor_token_expired = 令牌 { $name } 已于 { $time } 失效
 doctor_token_expired_why = 仍在使用它的调用方会被拒绝；如已无人使用，只需执行第一条命令
+doctor_token_person = 已启用单点登录，但员工仍持有令牌：{ $tokens }
+doctor_token_person_why = 令牌持有人与公司账号的名称不一致时，会被视为两个人，同一人便可批准自己的申请。请吊销这些令牌，或确认每个令牌都标注了持有人的账号名
 doctor_token_expiring = 令牌 { $name } 将于 { $time } 失效
 doctor_token_expiring_why = 届时使用它的调用方会被拒绝：请换发新令牌
 

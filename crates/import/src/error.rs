@@ -2,6 +2,7 @@
 
 use std::io;
 
+use interlock_client::view::ChangeView;
 use interlock_engine::text::FileError;
 use interlock_tables::FileErrors;
 
@@ -44,6 +45,21 @@ pub enum Error {
         import: u64,
         /// The id of the request for approval.
         approval: u64,
+    },
+    /// The import would exceed its approved effect, and waits for another approval. Earlier batches
+    /// stay applied. To continue, make a new plan.
+    #[error(
+        "import {import} would exceed its approved effect, and waits for a second person to approve request {approval}"
+    )]
+    EffectExceeded {
+        /// The import's id.
+        import: u64,
+        /// The id of the new request for approval.
+        approval: u64,
+        /// How many items have changed something so far, in this run and in earlier ones.
+        applied: u64,
+        /// The effect that now needs approval; empty if the caller may not see it.
+        measures: Vec<ChangeView>,
     },
     /// A call failed. While applying, earlier calls have taken effect.
     #[error(transparent)]

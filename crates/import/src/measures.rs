@@ -48,7 +48,15 @@ impl Measures {
         }
     }
 
-    /// Adds the steps of one preview, in its order. A borrower with several steps counts once.
+    /// Adds the changes that one preview has counted.
+    pub(crate) fn add_all(&mut self, changes: &[v1::MeasureMove]) {
+        for change in changes {
+            self.add(change.from, change.to, change.people);
+        }
+    }
+
+    /// For nodes up to 0.3.0, which return no effect: adds the steps of one preview, in its order.
+    /// A borrower with several steps counts once.
     pub(crate) fn add_steps<B: Ord>(&mut self, steps: impl IntoIterator<Item = (B, i32, i32)>) {
         let mut borrowers = BTreeMap::new();
         for (borrower, before, after) in steps {

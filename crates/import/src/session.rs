@@ -3,6 +3,7 @@
 
 use std::io::{BufRead as _, BufReader};
 
+use interlock_client::view::ImportView;
 use interlock_client::{Client, Rpc};
 use interlock_engine::local::identifier_in;
 use interlock_tables::mask_identifiers;
@@ -155,7 +156,11 @@ impl Input {
             v1::StartImportRequest { file: Some(file), items_root: items.root().to_vec() };
         let Some(import) = if_supported(node.call(&request).await)? else { return Ok(()) };
         if import.state() == ImportState::Pending {
-            return Err(Error::ApprovalPending { import: import.id, approval: import.approval });
+            return Err(if import.answered.is_some() || import.applied > 0 {
+                effect_exceeded(import)
+            } else {
+                Error::ApprovalPending { import: import.id, approval: import.approval }
+            });
         }
         self.session = Some(Session { id: import.id, items: import.needs_proofs.then_some(items) });
         Ok(())
@@ -181,6 +186,18 @@ impl Input {
                 "the node answered another kind of batch".to_owned(),
             )
         })
+    }
+
+    /// Converts the failure of [`Self::send`]. Call it when no other batch is in flight.
+    pub(crate) async fn send_error(&self, node: &Client, error: interlock_client::Error) -> Error {
+        if let Some(id) = error.pending_approval().and(self.import_id())
+            && let Ok(mut listed) =
+                node.call(&v1::ListImportsRequest { id, ..Default::default() }).await
+            && let Some(import) = listed.imports.pop()
+        {
+            return effect_exceeded(import);
+        }
+        error.into()
     }
 
     pub(crate) async fn close(&self, node: &Client) -> Result<(), Error> {
@@ -209,6 +226,12 @@ impl Source {
             stream.consume(read);
         }
     }
+}
+
+fn effect_exceeded(import: v1::Import) -> Error {
+    let approval = import.approval;
+    let ImportView { id, applied, file, .. } = import.into();
+    Error::EffectExceeded { import: id, approval, applied, measures: file.measures }
 }
 
 /// A file's name without its directory, and without anything that the node would take for an identifier.

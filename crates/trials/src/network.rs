@@ -200,7 +200,7 @@ impl Network {
         self.tickets += 1;
         let ticket = self.tickets;
         let statements = self.salted(statements);
-        self.step(self.seat(member), [Input::Publish { ticket, statements, request }]);
+        self.step(self.seat(member), [Input::publish(ticket, statements, request)]);
         ticket
     }
 
@@ -278,7 +278,7 @@ impl Network {
             if !seen.is_empty() {
                 let statements = self.salted(seen);
                 // Nobody waits for the answer.
-                let publication = Input::Publish { ticket: 0, statements, request: None };
+                let publication = Input::publish(0, statements, None);
                 self.hosts[seat].take([publication]);
             }
         }
@@ -314,8 +314,8 @@ impl Network {
 
     fn perform(&mut self, seat: usize, effect: Effect) {
         match effect {
-            Effect::Published { ticket, result } => {
-                if ticket > 0 {
+            Effect::Written { ticket, response } => {
+                if let Some(result) = response.published().filter(|_| ticket > 0) {
                     self.answers.insert(ticket, result);
                 }
             }
@@ -365,12 +365,6 @@ impl Network {
             Effect::CharterChanged(_)
             | Effect::CharterUnreadable(_)
             | Effect::Destroy(_)
-            | Effect::ActionOutcome { .. }
-            | Effect::Previewed { .. }
-            | Effect::BrakeAnswered { .. }
-            | Effect::LoansReported { .. }
-            | Effect::Changed { .. }
-            | Effect::CustomersChanged { .. }
             | Effect::RatePeer { .. } => {}
         }
     }

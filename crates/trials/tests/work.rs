@@ -135,8 +135,7 @@ fn a_flag() {
         seed: Some(Seed::new([1; 32])),
         ..SaltedDraft::new((number as u128).to_be_bytes(), flag(number, OBSERVED_WHEN_SIGNED))
     };
-    let batch =
-        Input::Publish { ticket: 1, statements: (0..ITEMS).map(draft).collect(), request: None };
+    let batch = Input::publish(1, (0..ITEMS).map(draft).collect(), None);
     assert_work(batch, Work { reads: 8, writes: 5, decisions: 2, allocations: 119 });
 }
 
@@ -169,7 +168,7 @@ fn an_overdue_loan() {
     };
     let batch = LoanBatch::new((0..ITEMS).map(report).collect(), Seed::new([1; 32]), Actor::node());
     assert_work(
-        Input::Loans { ticket: 1, batch },
+        Input::write(1, batch),
         Work { reads: 9, writes: 6, decisions: 2, allocations: 202 },
     );
 }
@@ -191,7 +190,7 @@ fn a_customer_with_two_identifiers() {
     let change =
         CustomersChange::Add { customers, kind: RegistrationKind::Update, person: Actor::node() };
     assert_work(
-        Input::Customers { ticket: 1, change },
+        Input::write(1, change),
         Work { reads: 5, writes: 3, decisions: 0, allocations: 30 },
     );
 }

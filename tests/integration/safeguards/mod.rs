@@ -1,5 +1,6 @@
 //! The audit log and `strict_four_eyes`, for every write of the method table and for imports.
 
+mod effects;
 mod imports;
 mod methods;
 

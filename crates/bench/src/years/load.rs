@@ -9,7 +9,7 @@ use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
     Effect, IdempotencyKey, Input, LoanBatch, LoanReport, LoanResult, RetentionRound, SaltedDraft,
-    Seed,
+    Seed, WriteOutcome,
 };
 use interlock_record::{
     Activity, ActivityKind, Digest, Erase, EraseGround, FeedHead, FeedId, Flag, IdType,
@@ -191,11 +191,13 @@ impl<'a> Load<'a> {
         let calls = (0..).zip(&statements).map(|(ticket, statement)| {
             let request = Some(IdempotencyKey::new(hex(&self.bytes::<16>()), Digest(self.bytes())));
             let statements = vec![SaltedDraft::new(self.bytes(), statement.clone())];
-            Input::Publish { ticket, statements, request }
+            Input::publish(ticket, statements, request)
         });
         let calls = calls.collect();
         for effect in node.step(self.now(), calls)? {
-            if let Effect::Published { ticket, result } = effect {
+            if let Effect::Written { ticket, response } = effect
+                && let Some(result) = response.published()
+            {
                 self.follow_up(own(), &statements[usize::try_from(ticket)?], result?.statements[0]);
             }
         }
@@ -233,10 +235,11 @@ impl<'a> Load<'a> {
         }
         let seed = Seed::new(self.bytes());
         let batch = LoanBatch::new(reports, seed, interlock_engine::local::Actor::node());
-        for effect in node.step(now, vec![Input::Loans { ticket: 0, batch }])? {
-            if let Effect::LoansReported { result, .. } = effect
+        for effect in node.step(now, vec![Input::write(0, batch)])? {
+            if let Effect::Written { response, .. } = effect
+                && let WriteOutcome::Loans(reported) = response.result?
                 && let Some(outcome) =
-                    result?.outcomes.iter().find(|it| it.result != LoanResult::Stored)
+                    reported.outcomes.iter().find(|it| it.result != LoanResult::Stored)
             {
                 bail!("a loan report was not stored: {:?}", outcome.caveat);
             }
@@ -268,11 +271,9 @@ impl<'a> Load<'a> {
         }
         let statements =
             statements.into_iter().map(|it| SaltedDraft::new(self.bytes(), it)).collect();
-        for effect in
-            node.step(self.now(), vec![Input::Publish { ticket: 0, statements, request: None }])?
-        {
-            if let Effect::Published { result, .. } = effect {
-                result?;
+        for effect in node.step(self.now(), vec![Input::publish(0, statements, None)])? {
+            if let Effect::Written { response, .. } = effect {
+                response.result?;
             }
         }
         Ok(())

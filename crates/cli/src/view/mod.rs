@@ -6,6 +6,7 @@ mod attributes;
 mod clock;
 mod cluster;
 mod decision;
+mod effect;
 mod operator;
 mod peers;
 mod publish;

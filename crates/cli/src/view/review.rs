@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_client::view::{ActView, LocalActView, Notice, SubjectView};
+use interlock_client::view::{ActView, LocalActView, Notice, SubjectView, WithEffect};
 
 use super::{Render, time_or_dash};
 use crate::times::LocalTime;
@@ -23,6 +23,13 @@ impl Render for ActView {
             write!(f, " (done by an earlier call with this idempotency key)")?;
         }
         Ok(())
+    }
+}
+
+/// The effect is left to stderr, because scripts read this text.
+impl Render for WithEffect<ActView> {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.view.render(f)
     }
 }
 

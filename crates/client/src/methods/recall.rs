@@ -47,6 +47,29 @@ impl Client {
         &self,
         request: &v1::RecallRequest,
     ) -> Result<RecallPreview, Error> {
+        let (summary, replaced) = self.read_recall_preview(request).await?;
+        Ok(RecallPreview { summary: summary.into(), replaced })
+    }
+
+    /// Previews a recall whose replaced flags are to be restored. If it needs approval and one
+    /// request can cover both steps, this sets `request.restore`. Otherwise, call [`Self::restore`]
+    /// after the recall.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn prepare_restore(
+        &self,
+        request: &mut v1::RecallRequest,
+    ) -> Result<RecallPreview, Error> {
+        let (summary, replaced) = self.read_recall_preview(request).await?;
+        request.restore = summary.needs_approval && summary.can_restore;
+        Ok(RecallPreview { summary: summary.into(), replaced })
+    }
+
+    async fn read_recall_preview(
+        &self,
+        request: &v1::RecallRequest,
+    ) -> Result<(v1::RecallSummary, Vec<v1::FlagDraft>), Error> {
         let mut stream = self.call(&PreviewRecall(request.clone())).await?;
         let broken = |status| Error::IncompletePreview(Some(Box::new(status)));
         let mut replaced = Vec::new();
@@ -54,7 +77,7 @@ impl Client {
         while let Some(part) = stream.message().await.map_err(broken)? {
             replaced.extend(part.replaced);
             if let Some(summary) = part.summary {
-                return Ok(RecallPreview { summary: summary.into(), replaced });
+                return Ok((summary, replaced));
             }
         }
         Err(Error::IncompletePreview(None))

@@ -46,6 +46,15 @@ impl Client {
         self.call(&request).await.map(Into::into)
     }
 
+    /// The pending request with this id, with all of its items and its current effect.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn find_approval(&self, id: u64) -> Result<Option<v1::Approval>, Error> {
+        let found = self.call(&v1::ListApprovalsRequest { id, ..Default::default() }).await?;
+        Ok(found.approvals.into_iter().find(|it| it.id == id))
+    }
+
     /// Lists one page of the manual actions in force.
     ///
     /// # Errors

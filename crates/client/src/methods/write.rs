@@ -71,8 +71,12 @@ writes! {
 }
 
 impl Client {
-    /// Sends a request that carries `key`.
-    pub(super) async fn write<Q: Rpc, V: From<Q::Response>>(
+    /// Sends a request that carries the idempotency key `key`, and converts its response to any
+    /// view, such as [`WithEffect`](crate::view::WithEffect).
+    ///
+    /// # Errors
+    /// [`Error::Refused`], or [`Error::Unconfirmed`] when the outcome is unknown.
+    pub async fn write<Q: Rpc, V: From<Q::Response>>(
         &self,
         request: &Q,
         key: String,

@@ -4,6 +4,7 @@ use interlock_record::{Measure, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
+use super::effect::measures;
 use super::{ChangeView, ImportKind, ImportState, Term, time};
 
 /// An import.
@@ -134,13 +135,4 @@ impl From<v1::PreviewUndoResponse> for UndoPreviewView {
         let measures = (!preview.measures_hidden).then(|| measures(&preview.measures));
         Self { items, restored_flags, measures, partial, kept, over_quota }
     }
-}
-
-fn measures(changes: &[v1::MeasureChange]) -> Vec<ChangeView> {
-    let view = |it: &v1::MeasureChange| ChangeView {
-        from: Term::from_wire(it.from),
-        to: Term::from_wire(it.to),
-        subjects: it.subjects,
-    };
-    changes.iter().map(view).collect()
 }

@@ -11,6 +11,7 @@ mod cluster;
 mod counter;
 mod decision;
 mod diagnostic;
+mod effect;
 mod enums;
 mod hint;
 mod import;
@@ -50,6 +51,7 @@ pub use decision::{
     TransitionView, UnreadableCharterView,
 };
 pub use diagnostic::DiagnosticView;
+pub use effect::{ApprovedEffect, EffectView, EffectWarningView, InvalidEffect, WithEffect};
 pub use enums::{
     ActKind, AppliedBecause, ClockState, DecisionChange, DegradedReason, DerivedKind, DiskState,
     EndedBecause, ImportKind, ImportState, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope,

@@ -5,6 +5,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::Term;
+use super::effect::measures;
 
 /// What a recall would withdraw.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -35,15 +36,10 @@ pub struct ChangeView {
 
 impl From<v1::RecallSummary> for RecallView {
     fn from(summary: v1::RecallSummary) -> Self {
-        let change = |change: v1::MeasureChange| ChangeView {
-            from: Term::<Measure>::from_wire(change.from),
-            to: Term::<Measure>::from_wire(change.to),
-            subjects: change.subjects,
-        };
         Self {
             flags: summary.flags,
             subjects: summary.subjects,
-            changes: summary.changes.into_iter().map(change).collect(),
+            changes: measures(&summary.changes),
             replaced: summary.replaced,
             needs_approval: summary.needs_approval,
         }

@@ -21,6 +21,7 @@ use super::borrower::search::{own_purposes, translated_purpose};
 use super::borrower::subject::Subject;
 use super::log_filter::{Conditions, LogFilter};
 use super::reports::today;
+use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::{Page, Problem};
@@ -62,6 +63,9 @@ struct Entry {
     act: Message,
     measure: Option<Term<Measure>>,
     borrower: Option<(Message, String)>,
+    /// The request for approval, and who approved it.
+    request: Option<Message>,
+    effect: Option<EffectSummary>,
 }
 
 #[derive(Default, Deserialize)]
@@ -131,8 +135,7 @@ async fn audit_page(
     let name = |act: &str| {
         msg!(ui_log_act, act, other = msg!(ui_audit_act, act, other = msg!(report_act, act)))
     };
-    let entry =
-        |mut it: v1::AuditEntry| Entry::new(staff, &std::mem::take(&mut it.customers), it.into());
+    let entry = |it| Entry::new(staff, it);
     let page = AuditPage {
         staff,
         filter,
@@ -193,7 +196,12 @@ async fn lookups_page(
 }
 
 impl Entry {
-    fn new(staff: &Staff, customers: &[String], mut view: AuditView) -> Self {
+    fn new(staff: &Staff, mut entry: v1::AuditEntry) -> Self {
+        let customers = std::mem::take(&mut entry.customers);
+        let approver = Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty());
+        let effect = entry.effect.take().filter(|it| !it.measures_hidden).map(EffectSummary::new);
+        let mut view = AuditView::from(entry);
+        let request = view.approval.map(|id| msg!(ui_audit_request, id = id.to_string(), approver));
         if view.why == NO_REASON {
             view.why.clear();
         }
@@ -205,8 +213,8 @@ impl Entry {
         let measure = view.measure;
         let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
         let borrower =
-            view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag, customers));
-        Self { view, act, measure, borrower }
+            view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag, &customers));
+        Self { view, act, measure, borrower, request, effect }
     }
 }
 

@@ -4,8 +4,8 @@ use interlock_record::SubjectTag;
 
 use super::changes::PendingChanges;
 use super::layers::{merged, merged_values};
-use super::rows::{Encoding, StatementRow, StoredRow};
-use super::{Changes, Column, Ledger, LedgerError, Row};
+use super::rows::{AuditFacts, Encoding, StatementRow, StoredRow};
+use super::{Changes, Column, KEYS_END, Ledger, LedgerError, Row};
 
 /// What a step reads from and writes to: a ledger with the step's own changes on top.
 pub struct Draft<'a> {
@@ -14,6 +14,8 @@ pub struct Draft<'a> {
     /// Rows that were read ahead, and keys that were found to have none.
     prefetched: PendingChanges,
     pub(super) encoding: Encoding,
+    /// The effect and the approval that all audit entries of the current write share.
+    pub(crate) audit_context: AuditFacts,
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "callers build a key for each write")]
@@ -25,7 +27,19 @@ impl<'a> Draft<'a> {
             changes: PendingChanges::default(),
             prefetched: PendingChanges::default(),
             encoding: Encoding::Plain,
+            audit_context: AuditFacts::default(),
         }
+    }
+
+    /// A draft on top of this one.
+    pub(crate) fn fork(&self) -> Draft<'_> {
+        Draft { encoding: self.encoding, ..Draft::new(self) }
+    }
+
+    /// The keys of the rows that this draft has written to a column.
+    pub(crate) fn written_keys(&self, column: Column) -> Vec<Vec<u8>> {
+        let changed = self.changes.range(column, &[], &KEYS_END).into_iter();
+        changed.filter_map(|(key, value)| value.map(|_| key.to_vec())).collect()
     }
 
     /// The changes, to be committed.

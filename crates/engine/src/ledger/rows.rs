@@ -6,6 +6,7 @@ mod changes;
 mod compact;
 mod customers;
 mod decisions;
+mod effects;
 mod evidence;
 mod imports;
 mod journal;
@@ -27,6 +28,7 @@ pub use customers::{
     MembershipRow,
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
+pub use effects::{AuditLinkRow, EffectLimit, EffectRow};
 pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };
@@ -124,6 +126,7 @@ stored! {
     ApprovalRow => Meta,
     PendingChangeRow => Meta,
     ImportRow => Meta,
+    AuditLinkRow => Meta,
     OutboxRow => Meta,
     OutboxItem => Meta,
     QueueRow => Queue,

@@ -220,6 +220,11 @@ pub enum ActionError {
     /// The caller's view is too old to be checked for conflicts.
     #[error("too much has happened since audit entry {0}: review the case again")]
     Outdated(u64),
+    /// The request would exceed the effect that its approver saw.
+    #[error(
+        "request {0} would now move more people into or out of FREEZE or a more severe measure than you approved: review its effect again"
+    )]
+    EffectChanged(u64),
     /// Only a person can be the second person.
     #[error("request {0} must be approved by a person, and this token is not marked as a person's")]
     NotAPerson(u64),

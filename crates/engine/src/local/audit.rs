@@ -105,6 +105,14 @@ pub fn append_audit(
     let key = MetaKey::AuditHead.bytes();
     let head = AuditHead::of_row(draft.row::<AuditHeadRow>(key)?.as_ref());
     let AuditEntry { person, act, subject, detail } = entry;
+    let context = draft.audit_context.clone();
+    let facts = AuditFacts {
+        import: person.import.or(detail.facts.import),
+        approval: detail.facts.approval.or(context.approval),
+        approved_by: context.approved_by,
+        effect: detail.facts.effect.or(context.effect),
+        ..detail.facts
+    };
     let row = AuditRow {
         number: head.number + 1,
         at: now.micros(),
@@ -113,7 +121,7 @@ pub fn append_audit(
         act: act.to_owned(),
         subject: subject.map(|tag| tag.0.to_vec()).unwrap_or_default(),
         detail: detail.text,
-        facts: Some(AuditFacts { import: person.import.or(detail.facts.import), ..detail.facts }),
+        facts: Some(facts),
         person: person.person.clone(),
         why: person.why().to_owned(),
         previous: head.hash.0.to_vec(),

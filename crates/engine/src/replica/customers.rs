@@ -21,12 +21,6 @@ use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::known::{EvidenceReader, KnownFlag};
 use crate::replica::work::Work;
 
-/// A request to change the platform's customers.
-pub(crate) struct CustomersRequest {
-    pub ticket: u64,
-    pub change: CustomersChange,
-}
-
 /// Reads ahead the rows that registering these customers reads.
 fn prefetch(customers: &[CustomerDraft], draft: &mut Draft<'_>) -> Result<(), LedgerError> {
     let keys: Vec<_> = customers.iter().map(|it| customer_key(&it.reference)).collect();
@@ -65,7 +59,7 @@ pub(crate) fn change_customers(
                 for id in drop_outdated_requests(&mut pending, new, &person, work)? {
                     changed.warnings.push((index, RegistrationWarning::RequestDropped(id)));
                 }
-                add((customer, row), &mut changed, decisions, feeds, work)?;
+                add((index, customer, row), &mut changed, decisions, feeds, work)?;
                 for tag in moves.rows.keys() {
                     decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
                 }
@@ -171,7 +165,7 @@ fn store_moves(
 }
 
 fn add(
-    (customer, row): (CustomerDraft, CustomerRow),
+    (index, customer, row): (usize, CustomerDraft, CustomerRow),
     changed: &mut CustomersChanged,
     decisions: &mut Decisions,
     feeds: &Feeds,
@@ -188,13 +182,18 @@ fn add(
         ..row
     };
     if known.as_ref() == Some(&row) {
-        changed.unchanged += 1;
+        changed.unchanged.push(index);
         return Ok(());
     }
     if let Some(known) = &known {
         // Adding the types to a row of an older version changes nothing that the caller has sent.
         let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
-        *(if is_same { &mut changed.unchanged } else { &mut changed.changed }) += 1;
+        if is_same {
+            changed.unchanged.push(index);
+        } else {
+            changed.changed += 1;
+            work.note_affected(known.subjects().chain(row.subjects()));
+        }
         decisions.count_customer(known.epoch, false);
         decisions.touched_customers.insert(reference.clone());
     } else {
@@ -227,6 +226,7 @@ fn remove(
         append_audit(&mut work.draft, work.now, entry)?;
     }
     decisions.count_customer(known.epoch, false);
+    work.note_affected(known.subjects());
     work.draft.remove(Column::Local, key);
     if let Some((applied, subject)) = known.applied.zip(known.subjects().next()) {
         journal(subject, (reference, false, measure(applied)), work)?;

@@ -8,13 +8,11 @@
 mod accept;
 mod acts;
 mod backoff;
-mod changes;
 mod clock;
 mod content;
 mod customers;
 mod daily_limit;
 mod decide;
-mod dry_run;
 mod ending;
 mod erasure;
 mod forks;
@@ -39,10 +37,10 @@ mod trim;
 mod view;
 mod voided;
 mod work;
+mod writes;
 mod wrongful;
 
 pub use accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
-pub use changes::UndoPage;
 pub use clock::{
     CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
     JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
@@ -71,15 +69,15 @@ pub use index::{
 };
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
-    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, Change, ChangeRequest, Changed,
-    CharterClaim, ContentAnswer, CustomerDraft, CustomerIdentifier, CustomersChange,
-    CustomersChanged, Destruction, Effect, EndCause, Ending, FrontierCompleteness, HeadClaim,
+    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
+    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
+    EffectSummary, EffectWarning, EndCause, Ending, FrontierCompleteness, HeadClaim,
     IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
     LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent, MissingHead, NoEffect,
-    OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PreviewRequest, PreviewResult,
-    PublishOptions, PublishRefused, Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES,
-    Repeated, RequestedRange, RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step,
-    WrongfulMeasure,
+    OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused,
+    Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, RequestedRange,
+    RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step, Write, WriteMode,
+    WriteOutcome, WriteRequest, WriteResponse, WriteWarning, WrongfulMeasure,
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
@@ -91,13 +89,14 @@ pub use not_signing::NotSigning;
 pub use outbox::counter_disputes;
 pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
-    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, DisputeRole,
-    MAX_SIMULATED_FLAGS, OwnActivity, SigningPrecondition, WriteWarning, activities_of_case,
-    case_number, may_have_number, notice_ref, numbered_activities, own_case_number,
+    ActivityChange, ActivityState, DisputeRole, MAX_SIMULATED_FLAGS, OwnActivity,
+    SigningPrecondition, StoredActivity, activities_of_case, case_number, may_have_number,
+    notice_ref, numbered_activities, own_case_number,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
+pub use writes::UndoPage;
 pub use wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
 
 use std::collections::BTreeSet;
@@ -110,17 +109,15 @@ use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Changes, Column, Feature, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
-use acts::{ApprovalExpiry, BrakeAnswerRequest};
-use changes::{ChangeTimers, Changer};
 use clock::StepTime;
-use customers::CustomersRequest;
 use decide::{Decisions, MeasureCounts, RevisitCause};
 use loans::DefaultWatch;
 use loss::Loss;
-use publish::{PublishRequest, Publisher};
+use publish::Publisher;
 use returned::ReturnedRecords;
 use trim::Trimmer;
 use work::Work;
+use writes::{Executor, Phase, StepWrites, WriteTimers};
 
 /// How far a step may decide ahead of the clock. Its records are dated a microsecond apart.
 const MAX_LEAD: Span = Span::from_millis(1);
@@ -135,8 +132,7 @@ pub struct Replica {
     /// The last charter version that [`Self::check_charter`] has acted on.
     checked_charter: Arc<Charter>,
     returned: ReturnedRecords,
-    approval_expiry: ApprovalExpiry,
-    change_timers: ChangeTimers,
+    write_timers: WriteTimers,
     defaults: DefaultWatch,
     trimmer: Trimmer,
     counters: CountersRow,
@@ -149,13 +145,7 @@ pub struct Replica {
 /// Requests that a step handles after it has accepted all records.
 #[derive(Default)]
 struct Requests {
-    publish: Vec<PublishRequest>,
-    loans: Vec<(u64, LoanBatch)>,
-    changes: Vec<(u64, ChangeRequest)>,
-    acts: Vec<(u64, ActRequest)>,
-    previews: Vec<(u64, PreviewRequest)>,
-    brake_answers: Vec<BrakeAnswerRequest>,
-    customers: Vec<CustomersRequest>,
+    writes: StepWrites,
     looked_up: BTreeSet<SubjectTag>,
     ticks: bool,
 }
@@ -196,35 +186,23 @@ impl Replica {
         }
         self.check_charter(&mut work)?;
         self.feeds.recheck_clock(clock);
-        let Requests { publish, loans, mut acts, brake_answers, customers, ticks, .. } = requests;
-        let Self { feeds, decisions, publisher, returned, loss, approval_expiry, trimmer, .. } =
-            self;
+        let Requests { mut writes, looked_up, ticks } = requests;
+        let Self { feeds, publisher, returned, loss, .. } = self;
         returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
         if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
             loss.note_reinstallation(&mut work);
         }
-        // Before that, more of its own records may come back, and nothing is written anyway.
-        let publish = match publisher.not_signing(feeds, work.now) {
-            None => returned.answer(publish, feeds, &mut work)?,
-            Some(_) => publish,
-        };
-        let publish = publisher.keep_simulated(publish, feeds, &decisions.settings, &mut work)?;
         publisher.check_awaited(feeds, &mut work)?;
         publisher.key_use.check(feeds, &work.draft)?;
         publisher.copy_disputes(feeds, &mut work)?;
-        publisher.publish(publish, feeds, &mut work)?;
-        if !work.disputes.is_empty() {
-            publisher.copy_disputes(feeds, &mut work)?;
+        let mut executor = self.executor(&mut work);
+        executor.run(Phase::Packed, &mut writes)?;
+        executor.run(Phase::Loans, &mut writes)?;
+        if ticks {
+            executor.tick()?;
         }
-        for (ticket, batch) in loans {
-            let result =
-                loans::report_loans(&batch, publisher, feeds, &decisions.settings, &mut work)?;
-            work.effects.push(Effect::LoansReported { ticket, result });
-        }
-        let timers = &mut self.change_timers;
-        let mut changer =
-            Changer { feeds, decisions, publisher, returned, timers, work: &mut work };
-        changer.run(requests.changes, &mut acts, ticks)?;
+        executor.run(Phase::Isolated, &mut writes)?;
+        let Self { feeds, decisions, publisher, trimmer, .. } = self;
         if work.uses_counter {
             work.draft.add_feature(Feature::Counter)?;
             self.defaults.step(ticks, feeds, &mut work)?;
@@ -238,7 +216,6 @@ impl Replica {
             trimmer.tick(decisions.settings.retention, (feeds, publisher), &mut work)?;
         }
         decide::revisit(&feeds.charters, &mut work)?;
-        publisher.audit_attestations(&mut work)?;
         // Otherwise the step's later records would each need a timer and a second decision.
         if let Some(last) =
             work.signed.and(feeds.heads.get(feeds.own)).and_then(|it| it.time).filter(is_just_ahead)
@@ -246,19 +223,14 @@ impl Replica {
             (work.now, self.decided_ahead) = (last, Some(last));
         }
         decisions.decide_touched(&feeds.charters, &feeds.heads, &mut work)?;
-        for CustomersRequest { ticket, change } in customers {
-            let result = customers::change_customers(change, decisions, feeds, &mut work)?;
-            work.effects.push(Effect::CustomersChanged { ticket, result });
+        self.executor(&mut work).run(Phase::Customers, &mut writes)?;
+        for subject in looked_up {
+            customers::note_lookup(subject, &mut self.decisions, &self.feeds, &mut work)?;
         }
-        for subject in requests.looked_up {
-            customers::note_lookup(subject, decisions, feeds, &mut work)?;
-        }
-        acts::perform_all(acts, approval_expiry, decisions, feeds, &mut work)?;
-        for answer in brake_answers {
-            let ticket = answer.ticket;
-            let result = acts::answer_brake(answer, decisions, &mut work)?;
-            work.effects.push(Effect::BrakeAnswered { ticket, result });
-        }
+        self.write_timers.approvals.run(&mut work)?;
+        self.executor(&mut work).run(Phase::Actions, &mut writes)?;
+        self.executor(&mut work).run(Phase::Brake, &mut writes)?;
+        let Self { feeds, decisions, .. } = self;
         // Timers fire last: a record of this same step may withdraw what a timer would put in
         // force.
         if ticks {
@@ -268,7 +240,9 @@ impl Replica {
         feeds.pull_missing(&mut work)?;
         erasure::queue_destruction(&mut work)?;
         feeds.clock.save(now, work.counters.journal, &mut work.draft);
-        self.answer_previews(requests.previews, &mut work)?;
+        self.executor(&mut work).run(Phase::Previews, &mut writes)?;
+        // Callers are answered before the records are pushed: everything they were promised is on disk.
+        work.effects.splice(..0, writes.responses);
         let (changes, effects, signed) = self.finish(before, work);
         Ok(Step { changes, effects, journal: self.counters.journal, signed })
     }
@@ -284,8 +258,7 @@ impl Replica {
         self.feeds.clock.note_elapsed(elapsed);
     }
 
-    /// Handles one input. Requests to publish and people's acts go to `requests`: the step handles
-    /// them after all records.
+    /// Handles one input. Writes go to `requests`: the step handles them after all records.
     fn handle_input(
         &mut self,
         input: Input,
@@ -294,24 +267,7 @@ impl Replica {
     ) -> Result<(), LedgerError> {
         let Self { feeds, publisher, .. } = self;
         match input {
-            Input::Publish { ticket, statements, request } => {
-                requests.publish.push(PublishRequest { ticket, drafts: statements, request });
-            }
-            Input::Loans { ticket, batch } => requests.loans.push((ticket, batch)),
-            Input::Attested { ticket, statements, request, person } => {
-                publisher.note_attestation(ticket, &statements, &person, work)?;
-                requests.publish.push(PublishRequest { ticket, drafts: statements, request });
-            }
-            Input::Local { ticket, request } => requests.acts.push((ticket, request)),
-            Input::Change { ticket, request } => requests.changes.push((ticket, *request)),
-            Input::Preview { ticket, request } => requests.previews.push((ticket, request)),
-            Input::AnswerBrake { ticket, lets_through, person, request } => {
-                let answer = BrakeAnswerRequest { ticket, lets_through, person, request };
-                requests.brake_answers.push(answer);
-            }
-            Input::Customers { ticket, change } => {
-                requests.customers.push(CustomersRequest { ticket, change });
-            }
+            Input::Write { ticket, request } => requests.writes.push(ticket, *request, work)?,
             Input::LookedUp(subject) => {
                 requests.looked_up.insert(subject);
             }
@@ -360,7 +316,7 @@ impl Replica {
                 work.effects.push(Effect::CharterApplied { ticket, result });
             }
             Input::SentToCounter(last) => {
-                requests.ticks |= self.change_timers.note_sent(last, work)?;
+                requests.ticks |= self.write_timers.note_sent(last, work)?;
             }
             Input::CounterDisputes(rows) => outbox::replace_disputes(rows, feeds.own.member, work)?,
             Input::Destroyed(number) => erasure::destruction_done(number, work)?,
@@ -394,6 +350,11 @@ impl Replica {
             decide::revisit_all(RevisitCause::Charter, work)?;
         }
         self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
+    }
+
+    const fn executor<'a, 'w>(&'a mut self, work: &'a mut Work<'w>) -> Executor<'a, 'w> {
+        let Self { feeds, decisions, publisher, returned, write_timers: timers, .. } = self;
+        Executor { feeds, decisions, publisher, returned, timers, work, notes: None }
     }
 
     fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerError> {

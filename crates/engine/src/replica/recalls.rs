@@ -53,6 +53,16 @@ pub(crate) fn continue_recalls(
     }
 }
 
+/// Carries out the recall of one task as far as `limits` allow; returns whether there is more to do.
+pub(crate) fn run_recall(
+    task: &[u8],
+    limits: &mut SearchLimits,
+    charters: &Charters,
+    work: &mut Work<'_>,
+) -> Result<bool, LedgerError> {
+    Ok(carry_out(recall_of_task(task), &[], limits, charters, work)?.is_some())
+}
+
 /// Whether a ledger has recalls that are not carried out completely.
 pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(!ledger.range_from(Column::Revisits, RECALL_TASKS, 1)?.is_empty())

@@ -14,7 +14,7 @@ use crate::replica::accept::Feeds;
 use crate::replica::heads::record_at;
 use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
-    Effect, IdempotencyKey, Published, REQUEST_MARK_BYTES, Repeated, SaltedDraft,
+    IdempotencyKey, Published, REQUEST_MARK_BYTES, Repeated, SaltedDraft,
 };
 use crate::replica::known::is_case;
 use crate::replica::known::is_signed_case;
@@ -108,7 +108,7 @@ impl ReturnedRecords {
                 Some(published) => {
                     remember(asked.request, &published, &mut work.draft);
                     let result = Ok(published);
-                    work.effects.push(Effect::Published { ticket: asked.ticket, result });
+                    work.published.insert(asked.number, result);
                 }
             }
         }

@@ -8,7 +8,9 @@ use interlock_record::{Dispute, MemberId, Position, SALT_BYTES, StatementId, Sub
 use crate::ledger::rows::{CountersRow, ImportRow, PositionedStatement, StatementRow, WrongfulRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
-use crate::replica::interface::{BatchLimits, Destruction, Effect, SignedHead};
+use crate::replica::interface::{
+    BatchLimits, Destruction, Effect, PublishRefused, Published, SignedHead,
+};
 use crate::replica::journal::{self, JournalEvent};
 
 /// A statement whose content this step has destroyed.
@@ -63,6 +65,10 @@ pub(crate) struct Work<'a> {
     pub contested: BTreeSet<StatementId>,
     /// The import whose batch is being applied.
     pub import: Option<ImportRow>,
+    /// The subjects that the current write has decided or registered again, if someone needs to know.
+    pub affected: Option<BTreeSet<SubjectTag>>,
+    /// The results of requests to publish that are still to be collected, by their number.
+    pub published: BTreeMap<u64, Result<Published, PublishRefused>>,
     /// How many holes this step has closed and not counted yet.
     pub closed_holes: u64,
     pub counters: CountersRow,
@@ -104,12 +110,38 @@ impl<'a> Work<'a> {
             uses_counter: false,
             contested: BTreeSet::new(),
             import: None,
+            affected: None,
+            published: BTreeMap::new(),
             closed_holes: 0,
             counters,
             limits: BatchLimits::DEFAULT,
             mode,
             signed: None,
         }
+    }
+
+    /// Work under the same conditions, on top of this work's changes. Dropping it discards its own.
+    pub(crate) fn fork(&self) -> Work<'_> {
+        Work {
+            draft: self.draft.fork(),
+            member: self.member,
+            trusted: self.trusted,
+            uses_counter: self.uses_counter,
+            import: self.import.clone(),
+            limits: self.limits,
+            ..Work::new(&self.draft, self.now, self.counters, false, self.mode)
+        }
+    }
+
+    pub(crate) fn note_affected(&mut self, subjects: impl IntoIterator<Item = SubjectTag>) {
+        if let Some(affected) = &mut self.affected {
+            affected.extend(subjects);
+        }
+    }
+
+    /// Collects the result of a request to publish.
+    pub(crate) fn take_published(&mut self, number: u64) -> Result<Published, PublishRefused> {
+        self.published.remove(&number).expect("every request to publish gets a result")
     }
 
     /// Only data that had expired by this time may be destroyed.

@@ -45,8 +45,11 @@ ui_imports_irreversible =
        *[other] Rows that corrected or closed a record, or moved a loan to another borrower: { $count }. An undo does not restore what they replaced, so import the right rows for these.
     }
 ui_import_awaits_approval = Nothing has been imported yet: import #{ $id } needs a second person. Once it is approved, start the import again here, or upload the same file with the same options.
+ui_import_exceeds_approval = Import #{ $id } has stopped, because it would now do more than was approved. It needs a second person again.
+ui_import_resume = Rows applied so far: { $applied }. Continue the import once the new effect is approved.
 ui_change_several = Several borrowers
 ui_change_effect = If approved
+ui_change_outdated = This request can no longer be approved. Reject it, and make a new one if it is still needed.
 ui_change_approved = The request is approved.
 ui_change_takes_effect = If nobody decides by the deadline, this dispute takes effect by itself.
 ui_change_term =
@@ -92,6 +95,7 @@ ui_change_act =
         [CUSTOMER_REMOVED] Remove a customer
         [EXEMPTED] Set an exemption
         [OVERRIDDEN] Set an override
+        [CONFIRMED] Confirm a measure that was refused
         [REFUSED] Refuse a measure
         [LIFTED] End a manual action
         [BRAKE_KEPT_BACK] Refuse all measures that the brake holds
@@ -99,3 +103,24 @@ ui_change_act =
         [IMPORT_UNDONE] Undo an import
        *[other] { $act }
     }
+
+## What a write does to people
+
+ui_effect_no_changes = No borrower's measure changes.
+ui_effect_nothing = This no longer does anything.
+ui_effect_partial = This is too large to count in full, so more people may be affected.
+ui_effect_hidden = The effect on measures is hidden, because your role may not look borrowers up.
+ui_effect_people =
+    { $count ->
+        [one] { $count } borrower
+       *[other] { $count } borrowers
+    }
+ui_effect_change = { $from } → { $to } for { $people }
+ui_effect_changes = Effect: { $changes }.
+# $why may be the node's message in English.
+ui_effect_warning =
+    { KNOWN($count) ->
+        [yes] Warning for { $count } items: { $why }
+       *[no] Warning: { $why }
+    }
+ui_sentences = { $first } { $next }

@@ -45,8 +45,11 @@ ui_imports_irreversible =
        *[other] 有 { $count } 条更正或结束了原有记录，或变更了借款人。撤销不会恢复被替换的内容，请重新导入正确的数据。
     }
 ui_import_awaits_approval = 尚未导入任何数据：导入 #{ $id } 须经第二人批准。获批后，请在本页再次导入，或重新上传同一文件并填写相同的选项。
+ui_import_exceeds_approval = 导入 #{ $id } 将超出已批准的影响范围，因此已暂停，须再次经第二人批准。
+ui_import_resume = 目前已导入 { $applied } 条。新的影响获批后，请继续导入。
 ui_change_several = 多名借款人
 ui_change_effect = 批准后
+ui_change_outdated = 此申请已无法批准，请驳回。如仍有需要，请重新申请。
 ui_change_approved = 申请已批准。
 ui_change_takes_effect = 如截止时仍无人处理，该异议将自动生效。
 ui_change_term =
@@ -92,6 +95,7 @@ ui_change_act =
         [CUSTOMER_REMOVED] 移除客户
         [EXEMPTED] 本机构放宽
         [OVERRIDDEN] 人工调整
+        [CONFIRMED] 确认此前不予确认的措施
         [REFUSED] 不予确认
         [LIFTED] 撤销人工处理
         [BRAKE_KEPT_BACK] 批量不予确认
@@ -99,3 +103,20 @@ ui_change_act =
         [IMPORT_UNDONE] 撤销导入
        *[other] { $act }
     }
+
+## What a write does to people
+
+ui_effect_no_changes = 没有借款人的措施会因此改变。
+ui_effect_nothing = 此操作已不再产生任何效果。
+ui_effect_partial = 数据量过大，无法完整统计，实际受影响的人可能更多。
+ui_effect_hidden = 您没有查询借款人的权限，因此不显示对措施的影响。
+ui_effect_people = { $count } 人
+ui_effect_change = { $from } → { $to }（{ $people }）
+ui_effect_changes = 影响：{ $changes }。
+# $why may be the node's message in English.
+ui_effect_warning =
+    { KNOWN($count) ->
+        [yes] 注意（共 { $count } 项）：{ $why }
+       *[no] 注意：{ $why }
+    }
+ui_sentences = { $first }{ $next }

@@ -73,10 +73,9 @@ ui_recall_replaced =
         [RESTORE] Raise them again
        *[LEAVE] Do not raise them again
     }
-ui_recall_replaced_hint = If the recall has to wait for approval, repeat it afterwards to raise them.
+ui_recall_restore_later = This request cannot include the earlier flags. To raise them, repeat the recall after its approval.
 ui_recall_nothing = None of our flags match, or they have already been recalled.
 ui_recall_count = Flags recalled: { $flags }. Identifiers affected: { $subjects }.
-ui_recall_change = The consortium’s decision goes from “{ $from }” to “{ $to }” for { $count }.
 ui_recall_earlier =
     { $choice ->
         [RESTORE] Earlier flags that are then raised again, and may bring measures back: { $count }.

@@ -73,10 +73,9 @@ ui_recall_replaced =
         [RESTORE] 重新报送
        *[LEAVE] 不再报送
     }
-ui_recall_replaced_hint = 如召回须经第二人批准，请在批准后再操作一次，以重新报送。
+ui_recall_restore_later = 本次申请无法包含旧标记。请在召回获批后再操作一次，以重新报送。
 ui_recall_nothing = 没有符合条件的本机构标记，或已全部召回。
 ui_recall_count = 将召回 { $flags } 个标记，涉及 { $subjects } 个身份标识。
-ui_recall_change = 其中 { $count } 个的联盟决定由“{ $from }”变为“{ $to }”。
 ui_recall_earlier =
     { $choice ->
         [RESTORE] 随后将重新报送 { $count } 个旧标记，相关措施可能恢复。

@@ -216,7 +216,6 @@ ui_import_figure =
     }
 ui_import_counts = Rows: { $total }. { $applied } with changes, { $unchanged } unchanged, { $skipped } skipped or waiting, { $refused } refused.
 ui_import_effect = Effect on borrowers
-ui_import_effect_none = No borrower's measure changes.
 ui_import_effect_unknown = The effect on measures cannot be shown: your role may not look borrowers up, or the node is too old.
 ui_import_effect_summary = Borrowers with a stricter measure: { $rise }. With a milder one: { $fall }.
 ui_import_quota_label = Quota
@@ -239,11 +238,6 @@ ui_import_interrupted =
        *[other] { $count } entries remain to be sent. What was sent before is kept.
     }
 ui_import_interrupted_kept = What was sent before is kept.
-ui_import_borrowers =
-    { $count ->
-        [one] { $count } borrower
-       *[other] { $count } borrowers
-    }
 ui_import_option = Option
 ui_import_complete = Complete list
 ui_import_how_to_continue = Continue here, or upload the same file later with the same answers. Nothing is imported twice.

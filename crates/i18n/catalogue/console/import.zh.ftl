@@ -212,7 +212,6 @@ ui_import_figure =
     }
 ui_import_counts = 共 { $total } 行：有变化 { $applied } 行，无变化 { $unchanged } 行，跳过或等待 { $skipped } 行，退回 { $refused } 行。
 ui_import_effect = 对借款人的影响
-ui_import_effect_none = 没有借款人的措施会因此改变。
 ui_import_effect_unknown = 无法显示对措施的影响：您没有查询借款人的权限，或节点版本过旧。
 ui_import_effect_summary = { $rise } 人的措施加重，{ $fall } 人的措施减轻。
 ui_import_quota_label = 报送配额
@@ -223,7 +222,6 @@ ui_import_room = 预计 { $next } 起可以继续，{ $done } 可全部导入。
 ui_import_slow = 按当前配额，这份名单需要一天以上。可请管理员提议将配额调整为每小时 { $flags } 条。
 ui_import_interrupted = 还剩 { $count } 条未发送。已发送的部分不受影响。
 ui_import_interrupted_kept = 已发送的部分不受影响。
-ui_import_borrowers = { $count } 人
 ui_import_option = 选项
 ui_import_complete = 完整名单
 ui_import_how_to_continue = 可以在此继续，也可以稍后重新上传同一文件并填写相同的选项，不会重复导入。

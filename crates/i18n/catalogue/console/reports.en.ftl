@@ -50,6 +50,11 @@ ui_audit_title = Audit log
 ui_audit_lead = Manual actions, reports and exports, newest first.
 ui_audit_empty = No entries match.
 ui_audit_number = No. { $number }
+ui_audit_request =
+    { KNOWN($approver) ->
+        [yes] Request #{ $id }, approved by { $approver }
+       *[no] Request #{ $id }
+    }
 ui_audit_tag = Pseudonym
 ui_audit_who = Who
 ui_audit_what = What

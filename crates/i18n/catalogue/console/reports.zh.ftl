@@ -50,6 +50,11 @@ ui_audit_title = 审计日志
 ui_audit_lead = 人工操作、报告和导出的记录，最新的在前。
 ui_audit_empty = 没有符合条件的记录。
 ui_audit_number = 第 { $number } 条
+ui_audit_request =
+    { KNOWN($approver) ->
+        [yes] 申请 #{ $id }，批准人：{ $approver }
+       *[no] 申请 #{ $id }
+    }
 ui_audit_tag = 标识码
 ui_audit_who = 操作人
 ui_audit_what = 操作
@@ -149,6 +154,9 @@ export_column =
         [WHY] 理由
         [HASH] 校验值
         [PERSON] 员工
+        [REQUEST] 申请编号
+        [APPROVED_BY] 批准人
+        [IMPORT] 导入编号
         [CALLER] 查询账号
         [PURPOSE] 查询用途
         [CONSENT] 授权编号

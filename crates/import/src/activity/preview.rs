@@ -26,7 +26,7 @@ impl Plan {
         self.changes.known = self.repeats;
         for mut batch in self.items.batches_by_borrower(self.selected.iter().copied()) {
             batch.sort_by_key(|id| self.end(*id).is_some());
-            let Some(previews) = self.ask(node, &batch).await? else {
+            let Some((previews, effect)) = self.ask(node, &batch).await? else {
                 let closed = self.selected.iter().filter(|id| self.end(**id).is_some()).count();
                 self.changes.closed = closed as u64;
                 self.changes.recorded = (self.selected.len() - closed) as u64;
@@ -35,10 +35,12 @@ impl Plan {
                 return Ok(());
             };
             let moved = batch.iter().zip(&previews).filter(|(_, it)| it.before != it.after);
-            if let Some(measures) = &mut self.measures {
-                measures.add_steps(
+            match (&mut self.measures, effect) {
+                (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
+                (Some(measures), None) => measures.add_steps(
                     moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
-                );
+                ),
+                (None, _) => {}
             }
             for (id, preview) in batch.iter().zip(previews) {
                 self.note(*id, preview);
@@ -53,7 +55,7 @@ impl Plan {
         &mut self,
         node: &Client,
         batch: &[ItemId],
-    ) -> Result<Option<Vec<v1::ActivityPreview>>, Error> {
+    ) -> Result<Option<(Vec<v1::ActivityPreview>, Option<v1::EffectSummary>)>, Error> {
         let (running, ended) = batch.split_at(batch.partition_point(|id| self.end(*id).is_none()));
         let request = v1::PreviewActivityRequest {
             record: running.iter().map(|id| self.draft(*id)).collect(),
@@ -64,7 +66,7 @@ impl Plan {
         if answer.measures_hidden {
             self.measures = None;
         }
-        Ok(Some(one_each(answer.previews, batch.len())?))
+        Ok(Some((one_each(answer.previews, batch.len())?, answer.effect)))
     }
 
     fn note(&mut self, id: ItemId, preview: v1::ActivityPreview) {

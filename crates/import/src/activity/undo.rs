@@ -80,7 +80,7 @@ impl Plan {
         let (mut records, mut open, mut kept) =
             (BTreeMap::<Time, Recorded>::new(), Vec::new(), Vec::new());
         for batch in self.selected.clone().chunks(MAX_BATCH) {
-            let Some(previews) = self.ask(node, batch).await? else { return Ok(false) };
+            let Some((previews, _)) = self.ask(node, batch).await? else { return Ok(false) };
             for (&id, preview) in batch.iter().zip(previews) {
                 let at = preview.recorded_at.and_then(|at| time(&at).ok());
                 if let Some(at) = at {

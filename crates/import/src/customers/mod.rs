@@ -191,7 +191,7 @@ impl Plan {
     /// Adds and changes the customers, and then removes the others.
     ///
     /// # Errors
-    /// [`Error::ApprovalPending`] or [`Error::Node`].
+    /// [`Error::ApprovalPending`], [`Error::EffectExceeded`] or [`Error::Node`].
     pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
         if !self.is_empty() {
             let Changes { added, changed, removed, .. } = self.changes;
@@ -203,6 +203,17 @@ impl Plan {
             };
             self.input.start(node, items, plan, self.measures.as_ref()).await?;
         }
+        match self.send(node, progress).await {
+            Ok(()) => self.input.close(node).await,
+            Err(error) => Err(self.input.send_error(node, error).await),
+        }
+    }
+
+    async fn send(
+        &mut self,
+        node: &Client,
+        progress: OnProgress<'_>,
+    ) -> Result<(), interlock_client::Error> {
         self.changes = Changes { not_removed: self.changes.not_removed, ..Changes::default() };
         let (customers, removals) =
             (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
@@ -232,7 +243,7 @@ impl Plan {
                 self.changes.removed += self.input.send(node, request).await?.removed;
             }
         }
-        self.input.close(node).await
+        Ok(())
     }
 
     /// Whether an import of exactly these rows waits for approval. It shows an approver that
@@ -311,7 +322,13 @@ impl Plan {
 
     fn note_measures(&mut self, preview: &v1::PreviewCustomersResponse) {
         if let Some(measures) = &mut self.measures {
-            preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects));
+            let effect = preview.effect.as_ref().filter(|it| !it.measures_hidden);
+            match effect {
+                Some(effect) => measures.add_all(&effect.measures),
+                None => {
+                    preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects))
+                }
+            }
         }
     }
 

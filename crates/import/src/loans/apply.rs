@@ -27,7 +27,7 @@ impl Plan {
     /// [`Self::remaining`] is set, call this again later, or import the same file again.
     ///
     /// # Errors
-    /// [`Error::ApprovalPending`] or [`Error::Node`].
+    /// [`Error::ApprovalPending`], [`Error::EffectExceeded`] or [`Error::Node`].
     pub async fn apply(
         &mut self,
         node: &Client,
@@ -134,7 +134,10 @@ impl Plan {
             ..self.request(ids)
         };
         let count = request.loans.len() + request.backfill.len();
-        let answer = self.input.send(node, request).await?;
+        let answer = match self.input.send(node, request).await {
+            Ok(answer) => answer,
+            Err(error) => return Err(self.input.send_error(node, error).await),
+        };
         self.update_quota(&answer);
         Ok(one_each(answer.outcomes, count)?)
     }

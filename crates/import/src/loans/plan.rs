@@ -13,6 +13,7 @@ use super::standing::StandingFlags;
 use super::{Changes, Class, LoanList, Options, Plan, Queued, Turn};
 use crate::items::ItemId;
 use crate::node::{one_each, refused_cell};
+use crate::pipeline::{MAX_IN_FLIGHT, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
@@ -93,41 +94,33 @@ impl Plan {
             .ids()
             .filter(|id| self.input.rows.fate(self.items.get(*id).row) == RowOutcome::Applied);
         let batches = self.items.batches_by_borrower(ids);
-        let mut meter = Meter::start(Stage::Planning, batches.iter().map(Vec::len).sum(), progress);
-        let (mut listed, mut superseded) = (0, 0);
-        for batch in batches {
-            let mut answer = self.preview_batch(node, &batch).await?;
-            if self.drop_refused_details(&batch, &answer.outcomes) {
-                answer = self.preview_batch(node, &batch).await?;
+        let batches: Vec<_> = batches.iter().map(Vec::as_slice).collect();
+        let listed: usize = batches.iter().map(|it| it.len()).sum();
+        let (mut meter, mut superseded) = (Meter::start(Stage::Planning, listed, progress), 0);
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), listed));
+        for batches in batches.chunks(MAX_IN_FLIGHT) {
+            let this = &*self;
+            let (answers, failure) =
+                send_together(batches, |batch| this.preview_batch(patient, batch)).await;
+            if let Some(error) = failure {
+                return Err(match error.code() {
+                    // An older node sees a request without loans.
+                    Some(Code::InvalidArgument) if self.options.backfill => {
+                        Error::BackfillUnsupported
+                    }
+                    _ => error.into(),
+                });
             }
-            let outcomes = one_each(answer.outcomes, batch.len())?;
-            listed += outcomes.len();
-            superseded +=
-                outcomes.iter().filter(|it| it.result() == LoanResult::Superseded).count();
-            let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
-            if let Some(problem) =
-                problems.find(|it| it.arg("field").is_some_and(|field| field.ends_with("].as_of")))
-            {
-                return Err(Error::InvalidDate(
-                    problem.arg("description").unwrap_or_default().to_owned(),
-                ));
-            }
-            if answer.measures_hidden {
-                self.measures = None;
-            }
-            if let Some(measures) = &mut self.measures {
-                let moved = batch.iter().zip(&outcomes).filter(|(_, it)| it.before != it.after);
-                measures.add_steps(
-                    moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
-                );
-                for outcome in &outcomes {
-                    measures.add(outcome.former_before, outcome.former_after, 1);
+            for (batch, mut answer) in answers {
+                self.update_quota(&answer);
+                if self.drop_refused_details(batch, &answer.outcomes) {
+                    answer = self.preview_batch(node, batch).await?;
                 }
+                let results = answer.outcomes.iter().map(v1::LoanOutcome::result);
+                superseded += results.filter(|it| *it == LoanResult::Superseded).count();
+                self.add_preview(batch, answer)?;
+                meter.advance(batch.len());
             }
-            for (&id, outcome) in batch.iter().zip(outcomes) {
-                self.enqueue(id, &outcome);
-            }
-            meter.advance(batch.len());
         }
         if self.input.repeats_others && is_imported(node, &self.item_tree()).await? {
             self.input.repeats_others = false;
@@ -148,20 +141,49 @@ impl Plan {
     }
 
     async fn preview_batch(
-        &mut self,
+        &self,
         node: &Client,
         batch: &[ItemId],
-    ) -> Result<v1::ReportLoansResponse, Error> {
+    ) -> Result<v1::ReportLoansResponse, interlock_client::Error> {
         let request =
             v1::ReportLoansRequest { ignore_quota: true, ..self.request(batch.iter().copied()) };
-        let answer =
-            node.call(&PreviewLoans(request)).await.map_err(|error| match error.code() {
-                // An older node sees a request without loans.
-                Some(Code::InvalidArgument) if self.options.backfill => Error::BackfillUnsupported,
-                _ => error.into(),
-            })?;
-        self.update_quota(&answer);
-        Ok(answer)
+        node.call(&PreviewLoans(request)).await
+    }
+
+    fn add_preview(
+        &mut self,
+        batch: &[ItemId],
+        answer: v1::ReportLoansResponse,
+    ) -> Result<(), Error> {
+        let outcomes = one_each(answer.outcomes, batch.len())?;
+        let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
+        if let Some(problem) =
+            problems.find(|it| it.arg("field").is_some_and(|field| field.ends_with("].as_of")))
+        {
+            return Err(Error::InvalidDate(
+                problem.arg("description").unwrap_or_default().to_owned(),
+            ));
+        }
+        if answer.measures_hidden {
+            self.measures = None;
+        }
+        match (&mut self.measures, answer.effect) {
+            (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
+            (Some(measures), None) => {
+                let moved = batch.iter().zip(&outcomes).filter(|(_, it)| it.before != it.after);
+                measures.add_steps(
+                    moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
+                );
+                for outcome in &outcomes {
+                    measures.add(outcome.former_before, outcome.former_after, 1);
+                }
+            }
+            (None, _) => {}
+        }
+        for (&id, outcome) in batch.iter().zip(outcomes) {
+            self.enqueue(id, &outcome);
+        }
+        Ok(())
     }
 
     /// Leaves out the amounts and buyers for which reports may have been refused, since they are

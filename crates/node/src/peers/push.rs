@@ -310,15 +310,7 @@ impl PeerEffects {
                 "{charter}; look-ups go on with what this node has"
             ),
             // The writer replies to callers, and the destroyer destroys.
-            Effect::Published { .. }
-            | Effect::CharterApplied { .. }
-            | Effect::ActionOutcome { .. }
-            | Effect::Previewed { .. }
-            | Effect::BrakeAnswered { .. }
-            | Effect::LoansReported { .. }
-            | Effect::Changed { .. }
-            | Effect::CustomersChanged { .. }
-            | Effect::Destroy(_) => {}
+            Effect::Written { .. } | Effect::CharterApplied { .. } | Effect::Destroy(_) => {}
         }
     }
 

@@ -1,13 +1,14 @@
 //! The service for manual actions that wait for a second person. The engine decides which ones do.
 
 mod changes;
+mod effect;
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::{ApprovalRow, PendingChangeRow};
+use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
-use interlock_engine::replica::{ActRequest, Action};
+use interlock_engine::replica::{Action, Write};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::methods::Method;
 use interlock_wire::v1::approvals_server::Approvals;
@@ -17,6 +18,7 @@ use tonic::{Request as Call, Response, Status};
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
+use super::write::Submission;
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
     responses,
@@ -88,10 +90,13 @@ impl Approvals for ApprovalsService {
             })
         });
         let mut listed = listed.await?;
-        if let Some(change) =
-            listed.approvals.iter_mut().find(|it| it.id == id).and_then(|it| it.change.as_mut())
-        {
-            change.recall = self.pending_recall(id).await?;
+        if let Some(approval) = listed.approvals.iter_mut().find(|it| it.id == id) {
+            let recall = self.pending_recall(id).await?;
+            let effect = self.write.effect_of_approval(id, recall.as_ref()).await?;
+            approval.effect = effect.map(|it| self.effect(&it, false));
+            if let Some(change) = &mut approval.change {
+                change.recall = recall;
+            }
         }
         Ok(Response::new(listed))
     }
@@ -104,7 +109,7 @@ impl Approvals for ApprovalsService {
     async fn reject(&self, call: Call<v1::RejectRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let v1::RejectRequest { id, by, why, idempotency_key } = call.into_inner();
-        let request = v1::ApproveRequest { id, by, why, idempotency_key };
+        let request = v1::ApproveRequest { id, by, why, idempotency_key, approved_effect: None };
         self.answer_approval(Action::Reject, request, &origin).await
     }
 }
@@ -124,15 +129,24 @@ impl ApprovalsService {
             self.write.check_can_sign()?;
         }
         let borrower = self.borrower_of_approval(request.id).await?;
-        let (action, key) = (action(request.id), std::mem::take(&mut request.idempotency_key));
-        let request = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
-        self.write
-            .take_action(
-                origin,
-                borrower,
-                ActRequest { action, person, token: origin.token_name(), request },
-            )
-            .await
+        // A retry is the same call, even if its sender can no longer find the effect.
+        let limit = request
+            .approved_effect
+            .take()
+            .map(|it| EffectLimit::of(&super::effect::from_wire(&it)));
+        let scanned = match &limit {
+            Some(limit) => self.write.check_large_effect(request.id, limit).await?,
+            None => None,
+        };
+        let write = Write::Action { action: action(request.id), token: origin.token_name() };
+        let key = std::mem::take(&mut request.idempotency_key);
+        let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
+        let submission = Submission { write, person: Some(person), key, limit };
+        let mut response = self.write.take_action(origin, borrower, submission).await?;
+        if let Some(effect) = scanned {
+            response.get_mut().effect = Some(self.effect(&effect, false));
+        }
+        Ok(response)
     }
 }
 
@@ -231,6 +245,7 @@ impl ReadContext {
             requested_by: if entry.person.is_empty() { entry.by } else { entry.person },
             why: entry.why,
             requested_at: entry.at,
+            requested_effect: entry.effect,
             ..approval
         })
     }

@@ -10,14 +10,15 @@ use interlock_engine::ledger::rows::{CustomerRow, StoredRow as _};
 use interlock_engine::ledger::{
     CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key,
 };
-use interlock_engine::local::RegistrationKind;
-use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged};
+use interlock_engine::local::{Actor, RegistrationKind};
+use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged, Write};
 use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
 use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
 use tonic::{Request as Call, Response, Status};
 
-use self::preview::NewCustomer;
+use self::preview::CustomersPreview;
+pub(super) use self::warnings::Described;
 use self::warnings::warning;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
 use super::diagnostics::InvalidItem;
@@ -59,28 +60,15 @@ impl Customers for CustomersService {
             let why = "a correction can lift manual actions, so it also needs the role review";
             return Err(refusal(ErrorReason::MissingRole, why));
         }
-        let (indexes, customers): (Vec<_>, Vec<_>) =
-            customers.into_iter().map(|it| (it.index, it.draft)).unzip();
+        let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
         let changed = if customers.is_empty() {
             CustomersChanged::default()
         } else {
             let (kind, person) = (kind(request.correction), origin.account());
-            self.write
-                .submit(
-                    &origin.without(&answer.refused),
-                    CustomersChange::Add { customers, kind, person },
-                )
-                .await?
+            let write = Write::Customers(CustomersChange::Add { customers, kind, person });
+            self.write.commit(&origin.without(&answer.refused), write).await?.0
         };
-        let CustomersChanged { added, changed, unchanged, warnings, .. } = changed;
-        let warnings = warnings.into_iter().map(|(at, it)| warning(indexes[at], it)).collect();
-        Ok(Response::new(v1::AddCustomersResponse {
-            added,
-            changed,
-            unchanged,
-            warnings,
-            ..answer
-        }))
+        Ok(Response::new(with_counts(answer, &changed, &indexes)))
     }
 
     async fn preview_customers(
@@ -92,11 +80,18 @@ impl Customers for CustomersService {
         let count = request.customers.len();
         let (customers, answer) =
             run_batch(count, pin!(self.read_customers(&mut request, remove.len()))).await?;
-        let this = self.clone();
-        let preview = read_store(move || {
-            this.preview_customer_changes(answer, (&customers, kind(correction)), &remove)
-        });
-        Ok(Response::new(preview.await?))
+        let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
+        let (kind, mut preview) = (kind(correction), CustomersPreview::new());
+        let added = preview
+            .add(self, CustomersChange::Add { customers, kind, person: Actor::node() })
+            .await?;
+        preview.add(self, CustomersChange::Remove(remove, Actor::node())).await?;
+        Ok(Response::new(v1::PreviewCustomersResponse {
+            add: Some(with_counts(answer, &added, &indexes)),
+            unchanged: added.unchanged.iter().map(|at| indexes[*at]).collect(),
+            effect: Some(self.effect(&preview.effect, false)),
+            changes: preview.changes(),
+        }))
     }
 
     async fn remove_customers(
@@ -113,7 +108,8 @@ impl Customers for CustomersService {
         }
         violations.finish(Some(()))?;
         let change = CustomersChange::Remove(references, origin.account());
-        let changed = self.write.submit(&origin, change).await?;
+        let (changed, _) =
+            self.write.commit::<CustomersChanged>(&origin, Write::Customers(change)).await?;
         Ok(Response::new(v1::RemoveCustomersResponse { removed: changed.removed }))
     }
 
@@ -143,6 +139,21 @@ impl Customers for CustomersService {
     }
 }
 
+/// Completes an answer that has the refusals. `indexes` are the places of the other customers in the request.
+fn with_counts(
+    answer: v1::AddCustomersResponse,
+    done: &CustomersChanged,
+    indexes: &[u32],
+) -> v1::AddCustomersResponse {
+    v1::AddCustomersResponse {
+        added: done.added,
+        changed: done.changed,
+        unchanged: u32::try_from(done.unchanged.len()).unwrap_or(u32::MAX),
+        warnings: done.warnings.iter().map(|(at, it)| warning(indexes[*at], *it)).collect(),
+        ..answer
+    }
+}
+
 const fn kind(correction: bool) -> RegistrationKind {
     if correction { RegistrationKind::Correction } else { RegistrationKind::Update }
 }
@@ -153,7 +164,7 @@ fn customer_draft(
     field: &str,
     customer: &mut v1::Customer,
     violations: &mut Violations,
-) -> Option<(CustomerDraft, Borrower)> {
+) -> Option<CustomerDraft> {
     if customer.reference.is_empty() {
         violations.add(format!("{field}.reference"), "required, but not given");
     }
@@ -174,11 +185,11 @@ fn customer_draft(
         );
         violations.add(format!("{field}.group"), expected);
     }
-    let (borrower, identifiers) = read?;
+    let (_, identifiers) = read?;
     let epoch =
         identifiers.iter().filter_map(|it| it.tags.last()).map(|(epoch, _)| *epoch).min()?;
     let (reference, group) = (customer.reference.clone(), customer.group.clone());
-    Some((CustomerDraft { reference, group, identifiers, epoch }, borrower))
+    Some(CustomerDraft { reference, group, identifiers, epoch })
 }
 
 fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
@@ -191,7 +202,7 @@ impl CustomersService {
         &self,
         request: &mut v1::AddCustomersRequest,
         others: usize,
-    ) -> Result<(Vec<NewCustomer>, v1::AddCustomersResponse), Status> {
+    ) -> Result<(Vec<(u32, CustomerDraft)>, v1::AddCustomersResponse), Status> {
         let mut violations = Violations::default();
         let count = request.customers.len() + others;
         if count == 0 || count > MAX_CUSTOMERS {
@@ -210,7 +221,7 @@ impl CustomersService {
             let field = format!("customers[{index}]");
             let draft = customer_draft(&resolver, &field, customer, &mut of_customer);
             match of_customer.finish(draft) {
-                Ok((draft, borrower)) => customers.push(NewCustomer { index, draft, borrower }),
+                Ok(draft) => customers.push((index, draft)),
                 Err(status) if request.partial => {
                     let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
                     refused.push(v1::RefusedCustomer { index, why, why_diagnostic });
@@ -222,7 +233,7 @@ impl CustomersService {
                 }
             }
         }
-        let groups = customers.iter().map(|it| &it.draft.group).filter(|group| !group.is_empty());
+        let groups = customers.iter().map(|(_, it)| &it.group).filter(|group| !group.is_empty());
         let unknown = groups.filter(|group| !self.settings.groups.contains_key(*group));
         let groups_without_limit = unknown.cloned().collect::<BTreeSet<_>>().into_iter().collect();
         Ok((

@@ -1,7 +1,7 @@
 //! Problems with statements and request fields, each with its sentence and its code.
 
 use interlock_engine::local::InvalidActor;
-use interlock_engine::replica::{NoEffect, WriteWarning};
+use interlock_engine::replica::{NoEffect, StatementOutcome, WriteWarning};
 use interlock_record::{IdType, IdentifierError};
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Unspecified, first_violation};
@@ -30,6 +30,19 @@ pub(super) enum NotCounted {
     NoAppliedMeasure,
     #[error("it supports no measure: the policy gives flags like this one no weight")]
     NoWeight,
+}
+
+impl NotCounted {
+    /// `groups` must accept the record `sequence` if it is held.
+    pub(super) const fn of(outcome: StatementOutcome, groups: u32, sequence: u64) -> Option<Self> {
+        match outcome {
+            StatementOutcome::InEffect => None,
+            StatementOutcome::Held => Some(Self::Held { groups, sequence }),
+            StatementOutcome::OverDailyLimit => Some(Self::OverDailyLimit),
+            StatementOutcome::NoEffect { why, .. } => Some(Self::NoEffect(why)),
+            StatementOutcome::OverQuota { .. } => Some(Self::OverQuota),
+        }
+    }
 }
 
 impl Diagnose for NotCounted {

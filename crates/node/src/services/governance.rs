@@ -196,9 +196,9 @@ fn wire_signature(signed: &CharterSignature) -> v1::CharterSignature {
     }
 }
 
-impl GovernanceService {
+impl ReadContext {
     /// Refuses an erasure that would make flags count again, or for more.
-    async fn check_revives_nothing(&self, erase: &Erase) -> Result<(), Status> {
+    pub(super) async fn check_revives_nothing(&self, erase: &Erase) -> Result<(), Status> {
         let (this, erase) = (self.clone(), erase.clone());
         let read = move || {
             flags_revived_by(&this.store, &this.charters.now(), &erase, this.me, this.now())
@@ -220,7 +220,9 @@ impl GovernanceService {
         );
         Err(refusal(ErrorReason::RevivesFlags, message))
     }
+}
 
+impl GovernanceService {
     fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerError> {
         let charters = self.charters.now();
         let first = charters.chain()[0].clone();

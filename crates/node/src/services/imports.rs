@@ -1,13 +1,13 @@
 //! The service for imports. Their batches go to the usual handlers, marked with the import's id.
 
-mod undo;
+pub(super) mod undo;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{
     ImportFile, ImportKind, ImportRow, MeasureChangeRow, PendingChangeRow,
 };
 use interlock_engine::local::{ActionError, Actor, identifier_in};
-use interlock_engine::replica::Change;
+use interlock_engine::replica::Write;
 use interlock_record::{Measure, Time, hex};
 use interlock_wire::imports::proven_root;
 use interlock_wire::methods::Method;
@@ -23,6 +23,7 @@ use tonic::{Request as Call, Response, Status};
 use super::person::{self, ImportId, Origin};
 use super::responses::act_refused;
 use super::review::pages::ANY_PAGE;
+use super::write::Submission;
 use super::{
     ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store, requests,
 };
@@ -41,7 +42,7 @@ impl Imports for ImportsService {
         let file = self.0.read_file(call.into_inner())?;
         require_role(file.kind())?;
         require_reason(&origin)?;
-        self.submit(&origin, Change::StartImport(file)).await
+        self.submit(&origin, Write::StartImport(file)).await
     }
 
     async fn send_import_batch(
@@ -82,7 +83,7 @@ impl Imports for ImportsService {
 
     async fn finish_import(&self, call: Call<v1::FinishImportRequest>) -> Reply<v1::Import> {
         let (origin, import) = (person::origin(&call)?, self.permitted(call.get_ref().id).await?);
-        self.submit(&origin, Change::FinishImport(import.id)).await
+        self.submit(&origin, Write::FinishImport(import.id)).await
     }
 
     async fn list_imports(
@@ -153,13 +154,14 @@ impl Imports for ImportsService {
         let (origin, import) = (person::origin(&call)?, self.permitted(call.get_ref().id).await?);
         require_reason(&origin)?;
         self.0.write.check_can_sign()?;
-        self.submit(&origin, Change::UndoImport(import.id)).await
+        self.submit(&origin, Write::UndoImport(import.id)).await
     }
 }
 
 impl ImportsService {
-    async fn submit(&self, origin: &Origin, change: Change) -> Reply<v1::Import> {
-        let id = self.0.write.submit(origin, change).await?;
+    async fn submit(&self, origin: &Origin, write: Write) -> Reply<v1::Import> {
+        let person = (!matches!(write, Write::FinishImport(_))).then(|| origin.account());
+        let (id, _) = self.0.write.commit(origin, Submission::new(write, person, None)).await?;
         let (mut row, this) = (self.find(id).await?, self.0.read.clone());
         if !Caller::require()?.may_look_up() {
             row.file.measures.clear();

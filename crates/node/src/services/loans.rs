@@ -8,15 +8,17 @@ use std::pin::pin;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, LoanState, measure};
 use interlock_engine::local::Actor;
-use interlock_engine::replica::{Change, LoanBatch, LoansReported, StoredLoan};
+use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan, Write, WriteMode};
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
+pub(super) use self::outcome::describe;
 use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
 use super::person::{self, Origin};
+use super::write::Previewed;
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store, responses,
 };
@@ -124,22 +126,23 @@ impl LoansService {
         let batch = LoanBatch {
             is_backfill,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
-            ignores_quota: request.ignore_quota,
             ..LoanBatch::new(reports, random_seed()?, author)
         };
-        // The check plans the reports again, which would slow down the preview of an import.
-        let needs_approval = match (action, batch.reports.len()) {
-            (Action::Preview, 1) => {
-                Some(self.write.needs_approval(Change::Loans(batch.clone())).await?)
+        let (is_single, write, mut needs_approval) =
+            (batch.reports.len() == 1, Write::Loans(batch), None);
+        let (LoansReported { outcomes, sequence }, effect) = match action {
+            Action::Report(origin) => self.write.commit(&origin.without(&invalid), write).await?,
+            Action::Preview => {
+                let mode = if request.ignore_quota {
+                    WriteMode::PreviewWithoutQuota
+                } else {
+                    WriteMode::Preview
+                };
+                let Previewed { result, effect, state } = self.write.preview(write, mode).await?;
+                needs_approval = is_single.then_some(state.needs_approval);
+                (self.outcome(result)?, Some(effect))
             }
-            _ => None,
         };
-        let answer = match action {
-            Action::Report(origin) => self.write.submit(&origin.without(&invalid), batch).await?,
-            Action::Preview => self.write.preview_loans(batch).await?,
-        };
-        let LoansReported { outcomes, sequence } =
-            answer.map_err(|refused| responses::publish_refused(&refused, self.now()))?;
         let groups = self.charters.now().newest().release_k;
         let outcomes = outcomes.into_iter().zip(gaps);
         let mut outcomes: Vec<_> =
@@ -164,6 +167,7 @@ impl LoansService {
             quota,
             reads_details: true,
             needs_approval,
+            effect: effect.map(|it| self.effect(&it, measures_hidden)),
         })
     }
 

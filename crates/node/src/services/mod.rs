@@ -14,6 +14,7 @@ mod casework;
 mod customers;
 mod diagnostics;
 mod disputes;
+mod effect;
 mod governance;
 mod imports;
 mod journal_stream;

@@ -85,14 +85,7 @@ impl ReadContext {
         }
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
-        let mut shortfall = reader.shortfall(&draft.statement, &tags)?;
-        if shortfall.is_none() {
-            shortfall = reader.left_on_shared(&draft.statement, &draft.borrower)?;
-        }
-        if shortfall.is_none() {
-            shortfall = reader.cured_on_shared(&draft.statement, &draft.borrower, written_at)?;
-        }
-        Ok((tags, shortfall))
+        Ok((tags, reader.warning(&draft.statement, &draft.borrower, written_at)?))
     }
 }
 
@@ -159,22 +152,14 @@ fn outcome_of(
     published: &Published,
     charters: &Charters,
 ) -> v1::StatementOutcome {
-    let (effect, why) = match outcome {
-        StatementOutcome::InEffect => (v1::StatementEffect::InEffect, None),
-        StatementOutcome::Held => {
-            let (groups, sequence) = (charters.newest().release_k, published.sequence);
-            (v1::StatementEffect::Held, Some(NotCounted::Held { groups, sequence }))
-        }
-        StatementOutcome::OverDailyLimit => {
-            (v1::StatementEffect::Inert, Some(NotCounted::OverDailyLimit))
-        }
-        StatementOutcome::NoEffect { why, .. } => {
-            (v1::StatementEffect::NoEffect, Some(NotCounted::NoEffect(why)))
-        }
-        StatementOutcome::OverQuota { .. } => {
-            (v1::StatementEffect::Refused, Some(NotCounted::OverQuota))
-        }
+    let effect = match outcome {
+        StatementOutcome::InEffect => v1::StatementEffect::InEffect,
+        StatementOutcome::Held => v1::StatementEffect::Held,
+        StatementOutcome::OverDailyLimit => v1::StatementEffect::Inert,
+        StatementOutcome::NoEffect { .. } => v1::StatementEffect::NoEffect,
+        StatementOutcome::OverQuota { .. } => v1::StatementEffect::Refused,
     };
+    let why = NotCounted::of(outcome, charters.newest().release_k, published.sequence);
     let (why, why_diagnostic) = sentence_and_code(why.as_ref());
     let mut told = v1::StatementOutcome {
         effect: effect.into(),

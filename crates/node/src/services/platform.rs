@@ -16,7 +16,7 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
-use interlock_engine::replica::{Change, recall_statements};
+use interlock_engine::replica::recall_statements;
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, sentence_and_code, time, v1};
@@ -76,12 +76,21 @@ impl Platform for PlatformService {
         let recall = requests::recall(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        let this = self.clone();
+        let (this, asked) = (self.clone(), recall.clone());
         let statements = read_store(move || {
-            recall_statements(&this.store, &this.charters.now(), (this.me, &recall), this.now())
-        })
-        .await?;
-        self.write.publish(&origin, key, &request, statements, person).await
+            recall_statements(&this.store, &this.charters.now(), (this.me, &asked), this.now())
+        });
+        let statements = statements.await?.into_iter().enumerate();
+        let mut drafts: Vec<_> =
+            statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
+        // After the approval, a retry may find nothing left to restore. It is still the same call.
+        if std::mem::take(&mut request.restore) {
+            for flag in preview_recall::restored(self, recall).await? {
+                drafts.push(Draft { index: drafts.len(), ..flag });
+            }
+        }
+        let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
+        self.write.publish_drafts(&origin, key, drafts, person).await
     }
 
     type PreviewRecallStream =
@@ -93,9 +102,8 @@ impl Platform for PlatformService {
     ) -> Reply<Self::PreviewRecallStream> {
         let recall = requests::recall(call.get_ref())?;
         let draft = Draft::new(0, Statement::Recall(recall.clone()), Vec::new());
-        let change =
-            Change::Statements { drafts: self.write.salted(None, &[draft])?, is_audited: false };
-        let needs_approval = self.write.needs_approval(change).await?;
+        let needs_approval =
+            self.write.needs_approval(self.write.statements(None, &[draft])?).await?;
         let parts = preview_recall::preview(self, &Caller::require()?, recall);
         Ok(Response::new(Box::pin(parts.map(move |mut part| {
             if let Ok(v1::PreviewRecallResponse { summary: Some(summary), .. }) = &mut part {

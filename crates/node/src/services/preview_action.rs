@@ -2,9 +2,7 @@
 //! and the usual read paths answer from the store with those changes on top.
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
-use interlock_engine::replica::{
-    ActRequest, Action, Change, Preview, PreviewRequest, PreviewResult, Published, subject_of,
-};
+use interlock_engine::replica::{Action, Published, Write, WriteMode, WriteOutcome, subject_of};
 use interlock_engine::timeline::{DisputeState, EvaluationContext, dispute_state, explain};
 use interlock_record::{Statement, StatementId, SubjectTag, Time};
 use interlock_wire::methods::Method;
@@ -18,13 +16,14 @@ use super::person::{self, Origin};
 use super::platform::protect::no_marker;
 use super::requests::{self, Draft, FlagRules};
 use super::review::actions::ActionRequest;
-use super::{CaseworkService, ReadContext, Reply, read_store, responses};
+use super::write::Previewed;
+use super::{CaseworkService, ReadContext, Reply, read_store};
 use crate::access::{Caller, require_role_of};
 
 /// A validated action.
-struct Write {
-    request: PreviewRequest,
-    /// The statements in `request`, if it publishes any.
+struct Validated {
+    write: Write,
+    /// The statements in `write`, if it publishes any.
     drafts: Vec<Draft>,
     /// The person that it names; `None` if it names an unknown statement.
     borrower: Option<Borrower>,
@@ -37,7 +36,8 @@ impl CaseworkService {
         call: Call<v1::PreviewActionRequest>,
     ) -> Reply<v1::PreviewActionResponse> {
         let (caller, origin) = (Caller::require()?, person::origin(&call)?);
-        let v1::PreviewActionRequest { mut borrower, action, purpose, consent } = call.into_inner();
+        let v1::PreviewActionRequest { mut borrower, action, purpose, consent, erase } =
+            call.into_inner();
         let texts = (purpose, consent);
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
         let mut violations = Violations::default();
@@ -45,31 +45,49 @@ impl CaseworkService {
             None => None,
             named => self.resolve((None, named), Usage::Read, &mut violations).await?,
         };
-        let action = violations.check("action", action.ok_or("required, but not given"));
-        let action = violations.finish(action)?;
-        require_role_of(method(&action), &caller)?;
-        let Write { request, drafts, borrower } =
-            Box::pin(self.read_write(action, &origin)).await?;
-        let Preview { result, changes, is_guarded } = self.write.preview(request).await?;
-        let after = self.with_store(self.store.with_changes(changes));
+        let approved =
+            if let Some(Asked::Approve(request)) = &action { Some(request.id) } else { None };
+        let Validated { write, drafts, borrower } = match (action, erase) {
+            (Some(action), None) => {
+                violations.finish(Some(()))?;
+                require_role_of(method(&action), &caller)?;
+                Box::pin(self.read_write(action, &origin)).await?
+            }
+            (None, Some(erase)) => {
+                violations.finish(Some(()))?;
+                require_role_of(Method::Erase, &caller)?;
+                self.erase_write(erase).await?
+            }
+            (action, _) => {
+                violations.add(
+                    "action",
+                    action.map_or(
+                        "required, but not given",
+                        |_| "expected an action or erase, got both",
+                    ),
+                );
+                return violations.finish(None);
+            }
+        };
+        // There may be no activity left to dispute, which is not an error.
+        let is_empty = matches!(&write, Write::Statements { drafts, .. } if drafts.is_empty());
+        let Previewed { result, mut effect, state } =
+            self.write.preview(write, WriteMode::Preview).await?;
+        if let Some(id) = approved.filter(|_| effect.people.is_partial) {
+            let recall = self.pending_recall(id).await?;
+            self.write.complete_effect(id, &mut effect.people, recall.as_ref()).await?;
+        }
+        let after = self.with_store(self.store.with_changes(state.changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
-        response.needs_approval = is_guarded && caller.person().is_some();
-        let mut then = now;
+        response.needs_approval = state.needs_approval;
+        response.effect = Some(self.effect(&effect, !caller.may_look_up()));
+        let then = state.at.map_or(now, |at| at.max(now));
         let disputed = drafts.iter().find_map(|draft| match &draft.statement {
             Statement::Dispute(dispute) => Some(dispute.flag),
             _ => None,
         });
-        match result {
-            PreviewResult::NotTried => {}
-            PreviewResult::NeedsApproval => response.needs_approval = true,
-            PreviewResult::Act(done) => _ = done.map_err(|it| responses::act_refused(&it, now))?,
-            // There is no activity left to dispute, which is not an error.
-            PreviewResult::Publish(_) if drafts.is_empty() => {}
-            PreviewResult::Publish(published) => {
-                let published = published.map_err(|it| responses::publish_refused(&it, now))?;
-                then = now.max(published.time);
-                response.outcomes = after.previewed_outcomes(drafts, published).await?;
-            }
+        if !is_empty && let WriteOutcome::Statements(published) = self.outcome(result)? {
+            response.outcomes = after.previewed_outcomes(drafts, published).await?;
         }
         if let Some(borrower) = shown.or(borrower).filter(|_| caller.may_look_up()) {
             let before = self.decision_on(borrower.clone(), now).await?;
@@ -95,7 +113,7 @@ impl CaseworkService {
         Ok(Response::new(response))
     }
 
-    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<Write, Status> {
+    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<Validated, Status> {
         let (statement, borrower) = match action {
             Asked::Confirm(request) => return self.manual_write(request, origin).await,
             Asked::Refuse(request) => return self.manual_write(request, origin).await,
@@ -105,7 +123,7 @@ impl CaseworkService {
             Asked::Approve(v1::ApproveRequest { id, .. }) => {
                 let borrower = self.borrower_of_approval(id).await?;
                 // Without the token, so that the requester can see the effect too.
-                return Ok(Write::manual(Action::Approve(id), borrower, origin, None));
+                return Ok(Validated::manual(Action::Approve(id), borrower, None));
             }
             Asked::Protect(mut request) => {
                 request.idempotency_key.clear();
@@ -150,11 +168,8 @@ impl CaseworkService {
         };
         if let Some(write) = self.write.counter_write(&statement, None).await? {
             let subject = write.items.first().and_then(|it| SubjectTag::from_slice(&it.subject));
-            let (request, borrower) = (
-                PreviewRequest::Guard(Change::Counter(write).into()),
-                borrower.or(subject.map(Borrower::of_tag)),
-            );
-            return Ok(Write { request, drafts: Vec::new(), borrower });
+            let borrower = borrower.or(subject.map(Borrower::of_tag));
+            return Ok(Validated { write: Write::Counter(write), drafts: Vec::new(), borrower });
         }
         let identifiers = borrower.as_ref().map(|it| it.identifiers.clone()).unwrap_or_default();
         let borrower = match borrower {
@@ -164,43 +179,49 @@ impl CaseworkService {
         self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
     }
 
-    async fn flag_write(&self, mut request: v1::RaiseFlagsRequest) -> Result<Write, Status> {
+    async fn flag_write(&self, mut request: v1::RaiseFlagsRequest) -> Result<Validated, Status> {
         request.idempotency_key.clear();
+        // Leaving out a malformed flag would shift the outcomes of the others.
+        request.partial = false;
         let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
         let names = Names::default().subjects(subjects);
         let resolver = self.resolver(names).await?;
         let rules =
             FlagRules { latest: self.latest_observation(), needs_notice: self.needs_notice };
         let drafts = requests::flags(&resolver, &mut request, rules)?.statements;
-        let mut violations = Violations::default();
-        let only = drafts.first().filter(|_| request.flags.len() == 1);
-        let only = violations.check("flags", only.ok_or("expected one flag in a preview"));
-        let identifiers = violations.finish(only)?.borrower.clone();
-        self.signed_write(drafts, Some(Borrower { identifiers, ..Borrower::default() }))
+        let first = drafts
+            .first()
+            .map(|it| Borrower { identifiers: it.borrower.clone(), ..Borrower::default() });
+        self.signed_write(drafts, first)
+    }
+
+    async fn erase_write(&self, mut request: v1::EraseRequest) -> Result<Validated, Status> {
+        request.idempotency_key.clear();
+        let erase = requests::erase(&request)?;
+        self.check_revives_nothing(&erase).await?;
+        let statement = Statement::Erase(erase);
+        let borrower = self.subject_of_target(&statement).await?.map(Borrower::of_tag);
+        self.signed_write(vec![Draft::new(0, statement, Vec::new())], borrower)
     }
 
     async fn manual_write(
         &self,
         mut request: impl ActionRequest,
         origin: &Origin,
-    ) -> Result<Write, Status> {
+    ) -> Result<Validated, Status> {
         let mut violations = Violations::default();
         let (_, read) = self.read_action(&mut request, &mut violations).await?;
         let (borrower, action) = violations.finish(read)?;
-        Ok(Write::manual(action, Some(borrower), origin, origin.token_name()))
+        Ok(Validated::manual(action, Some(borrower), origin.token_name()))
     }
 
     fn signed_write(
         &self,
         drafts: Vec<Draft>,
         borrower: Option<Borrower>,
-    ) -> Result<Write, Status> {
+    ) -> Result<Validated, Status> {
         self.write.check_can_sign()?;
-        Ok(Write {
-            request: PreviewRequest::Publish(self.write.salted(None, &drafts)?),
-            drafts,
-            borrower,
-        })
+        Ok(Validated { write: self.write.statements(None, &drafts)?, drafts, borrower })
     }
 
     /// The subject of the real or simulated flag that a statement names.
@@ -273,15 +294,9 @@ impl ReadContext {
     }
 }
 
-impl Write {
-    fn manual(
-        action: Action,
-        borrower: Option<Borrower>,
-        origin: &Origin,
-        token: Option<String>,
-    ) -> Self {
-        let request = ActRequest { action, person: origin.account(), token, request: None };
-        Self { request: PreviewRequest::Act(Box::new(request)), drafts: Vec::new(), borrower }
+impl Validated {
+    const fn manual(action: Action, borrower: Option<Borrower>, token: Option<String>) -> Self {
+        Self { write: Write::Action { action, token }, drafts: Vec::new(), borrower }
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use interlock_engine::ledger::Changes;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome,
+    EffectSummary, IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome, Write,
 };
 use interlock_record::{Statement, StatementId};
 use interlock_wire::{sentence_and_code, timestamp, v1};
@@ -15,10 +15,9 @@ use tonic::{Response, Status};
 use super::diagnostics::InvalidItem;
 use super::person::Origin;
 use super::requests::Draft;
-use super::write::CounterRequest;
+use super::write::Submission;
 use super::{ReadContext, Reply, WriteContext, random_seed, requests, responses, shutting_down};
 use crate::access::Caller;
-use crate::writer::PublishRequest;
 
 impl WriteContext {
     /// Publishes statements through the writer, once for each idempotency key.
@@ -49,8 +48,12 @@ impl WriteContext {
         statements: Vec<Draft>,
         person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
-        let published = self.write_drafts(origin, request, &statements, person).await?;
-        self.publish_response(statements, published, self.writer.last_commit()).await
+        let (published, effect) = self.write_drafts(origin, request, &statements, person).await?;
+        let mut response =
+            self.publish_response(statements, published, self.writer.last_commit()).await?;
+        let answer = response.get_mut();
+        answer.effect = effect.map(|it| self.effect(&it, answer.measures_hidden));
+        Ok(response)
     }
 
     /// Writes statements with their places in a request, and returns once they are on disk.
@@ -60,7 +63,7 @@ impl WriteContext {
         request: Option<IdempotencyKey>,
         statements: &[Draft],
         person: Option<Actor>,
-    ) -> Result<Published, Status> {
+    ) -> Result<(Published, Option<EffectSummary>), Status> {
         if let [only] = statements
             && only.statement.target().is_some_and(StatementId::is_of_counter)
             && let Some(write) =
@@ -68,23 +71,23 @@ impl WriteContext {
         {
             // A request for approval rests on the dispute being in the queue.
             self.refresh_disputes().await;
-            let published =
-                Box::pin(self.submit(origin, CounterRequest { write, request, person })).await?;
+            let published = Box::pin(
+                self.commit(origin, Submission::new(Write::Counter(write), person, request)),
+            )
+            .await?;
             self.refresh_disputes().await;
             return Ok(published);
         }
-        let statements = self.salted(request.as_ref(), statements)?;
-        let request = PublishRequest { statements, request, person };
-        let published = self.submit(origin, request).await?;
-        published.map_err(|refused| responses::publish_refused(&refused, self.now()))
+        let write = self.statements(request.as_ref(), statements)?;
+        self.commit(origin, Submission::new(write, person, request)).await
     }
 
-    /// Adds salts to statements.
-    pub(super) fn salted(
+    /// The write that publishes these statements, with fresh salts.
+    pub(super) fn statements(
         &self,
         request: Option<&IdempotencyKey>,
         statements: &[Draft],
-    ) -> Result<Vec<SaltedDraft>, Status> {
+    ) -> Result<Write, Status> {
         let mut seed = random_seed()?;
         let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
@@ -93,7 +96,10 @@ impl WriteContext {
             let (terms, seed) = (*terms, Some(seed.split()));
             SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed }
         };
-        Ok(statements.iter().map(drafted).collect())
+        Ok(Write::Statements {
+            drafts: statements.iter().map(drafted).collect(),
+            is_audited: false,
+        })
     }
 
     /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
@@ -108,7 +114,9 @@ impl WriteContext {
         if statements.is_empty() && request.is_none() {
             return Ok(None);
         }
-        self.write_drafts(origin, request, &statements, person).await.map(Some)
+        self.write_drafts(origin, request, &statements, person)
+            .await
+            .map(|(published, _)| Some(published))
     }
 }
 
@@ -153,6 +161,7 @@ impl ReadContext {
             outcomes,
             quota,
             measures_hidden,
+            effect: None,
         }))
     }
 

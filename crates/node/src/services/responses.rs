@@ -444,6 +444,9 @@ pub(super) fn act_refused(refused: &ActionError, now: Time) -> Status {
         ActionError::Expired(id) => {
             return refusal_for_approval(ErrorReason::ApprovalExpired, refused, *id);
         }
+        ActionError::EffectChanged(id) => {
+            return refusal_for_approval(ErrorReason::ActionConflict, refused, *id);
+        }
         ActionError::NotPending(_) => ErrorReason::NotPending,
         ActionError::OwnRequest(_) => ErrorReason::OwnRequest,
         ActionError::TooManyPending => ErrorReason::TooManyApprovals,

@@ -14,7 +14,7 @@ use interlock_engine::ledger::{
     CUSTOMERS, Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key,
 };
 use interlock_engine::local::AuditHead;
-use interlock_engine::replica::Repeated;
+use interlock_engine::replica::{BrakeAnswered, Repeated, Write};
 use interlock_record::Time;
 use interlock_wire::v1::review_server::Review;
 use interlock_wire::{Violations, timestamp, v1};
@@ -27,7 +27,7 @@ use super::{
     ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
     requests, responses,
 };
-use crate::writer::BrakeAnswerRequest;
+use crate::services::write::Submission;
 use pages::{ANY_PAGE, MAX_SCANNED, acts_page, page};
 
 /// The `Review` service.
@@ -122,13 +122,12 @@ impl Review for ReviewService {
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
         let person = violations.finish(person)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        let answer = BrakeAnswerRequest {
-            lets_through: request.let_through,
-            person,
-            request: requests::idempotency(&self.peppers, origin.method.name(), key, &request),
-        };
-        let done = self.write.submit(&origin, answer).await?;
-        let done = done.map_err(|refused| responses::act_refused(&refused, self.now()))?;
+        let write = if request.let_through { Write::ReleaseBrake } else { Write::KeepBraked };
+        let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
+        let (done, _) = self
+            .write
+            .commit::<BrakeAnswered>(&origin, Submission::new(write, Some(person), key))
+            .await?;
         Ok(Response::new(v1::AnswerBrakeResponse {
             audit: done.audit,
             subjects: done.subjects,
@@ -215,6 +214,8 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         }),
         group: facts.group,
         requested: facts.requested,
+        effect: facts.effect.as_ref().map(super::effect::to_wire),
+        approved_by: facts.approved_by.unwrap_or_default(),
         number: number_of_key(key).unwrap_or_default(),
         at: (row.number > 0).then(|| Time::from_micros(row.at)).flatten().map(timestamp),
         by: row.by,

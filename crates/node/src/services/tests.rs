@@ -37,7 +37,7 @@ use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::StoreDisk;
-use crate::writer::{self, PublishRequest, WriterParts, WriterQueue, WriterSide, WriterView};
+use crate::writer::{self, WriterParts, WriterQueue, WriterSide, WriterView};
 
 const MAX_QUEUED: usize = interlock_engine::replica::BatchLimits::DEFAULT.queued_commands;
 
@@ -286,7 +286,10 @@ async fn a_write_that_contradicts_the_method_table_is_refused() {
         let export = origin(&empty::<v1::ExportFlagsRequest>()).expect("a caller");
         let unaudited = origin(&empty::<v1::RaiseFlagsRequest>()).expect("a caller");
         let audited = origin(&empty::<v1::WithdrawRequest>()).expect("a caller");
-        let publish = |person| PublishRequest { statements: Vec::new(), request: None, person };
+        let publish = |person| {
+            let nothing = write.statements(None, &[]).expect("no salts are needed");
+            Box::new(super::write::Submission::new(nothing, person, None))
+        };
         [
             write.submit(&read, publish(None)).await.err(),
             write.submit(&export, publish(Some(export.account()))).await.err(),

@@ -1,29 +1,29 @@
 //! The one function through which the API writes: [`WriteContext::submit`]. A safeguard that belongs to
 //! every write goes there. Handlers have no other way to the writer, because only this module holds its handle.
 
-mod changes;
+mod engine;
 
 use std::sync::Arc;
 
 use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::{Actor, AuditDetail};
-use interlock_engine::replica::{Change, Input, LoanBatch, Oversight, Preview, PreviewRequest};
+use interlock_engine::replica::{Input, Oversight};
 use interlock_record::{Digest, SubjectTag, Time};
 use interlock_wire::methods::{Audit, Effect};
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;
 
-pub(super) use self::changes::CounterRequest;
+pub(super) use self::engine::{Previewed, Submission};
 use super::person::Origin;
 use super::{ReadContext, deref_to_read_context, shutting_down};
-use crate::access::{Caller, TokenError};
+use crate::access::TokenError;
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::check_charter;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::threads::run_blocking;
-use crate::writer::{CharterResult, LoansResult, NotQueued, WriterHandle};
+use crate::writer::{CharterResult, NotQueued, WriterHandle};
 
 /// Write access to the node. Cheap to clone.
 #[derive(Clone)]
@@ -35,7 +35,7 @@ pub(crate) struct WriteContext {
 
 deref_to_read_context!(WriteContext);
 
-/// What only a [`Write`] may use.
+/// What only a [`Submit`] may use.
 struct WriteHandles {
     writer: WriterHandle,
     links: Arc<Links>,
@@ -43,7 +43,7 @@ struct WriteHandles {
 }
 
 /// Something that a call makes the node store.
-pub(super) trait Write {
+pub(super) trait Submit {
     type Output;
 
     /// Whether it changes the member's data, and whether the audit log records it.
@@ -106,7 +106,7 @@ impl WriteContext {
     /// # Errors
     /// When the node cannot take the write, or it contradicts the method table, which is a bug in
     /// the handler. A rejection by the engine is part of the output.
-    pub(super) async fn submit<W: Write>(
+    pub(super) async fn submit<W: Submit>(
         &self,
         origin: &Origin,
         write: W,
@@ -145,25 +145,6 @@ impl WriteContext {
         matches!(tokio::time::timeout(counter.config.timeout(), copy).await, Ok(Ok(())))
     }
 
-    /// What a write would do. Nothing is committed.
-    pub(super) async fn preview(&self, request: PreviewRequest) -> Result<Preview, Status> {
-        self.handles.writer.preview(request).await.map_err(not_queued)
-    }
-
-    /// Whether the caller would have to wait for a second person to approve a change.
-    pub(super) async fn needs_approval(&self, change: Change) -> Result<bool, Status> {
-        if !self.settings.strict_four_eyes || Caller::require()?.person().is_none() {
-            return Ok(false);
-        }
-        Ok(self.preview(PreviewRequest::Guard(Box::new(change))).await?.is_guarded)
-    }
-
-    /// What loan reports would do. Nothing is committed.
-    pub(super) async fn preview_loans(&self, batch: LoanBatch) -> Result<LoansResult, Status> {
-        let batch = LoanBatch { is_preview: true, ..batch };
-        self.handles.writer.report_loans(batch).await.map_err(not_queued)
-    }
-
     /// Fails as a write of statements would if the disk is full or the charter file is outdated.
     pub(super) fn check_can_sign(&self) -> Result<(), Status> {
         self.handles.check_can_sign()
@@ -177,10 +158,10 @@ impl WriteHandles {
     }
 }
 
-/// Implements [`Write`] for types whose class is fixed.
+/// Implements [`Submit`] for types whose class is fixed.
 macro_rules! writes {
     ($($type:ty: $effect:ident, $audit:ident, |$write:ident, $node:ident| -> $output:ty $body:block)+) => {$(
-        impl Write for $type {
+        impl Submit for $type {
             type Output = $output;
 
             fn class(&self) -> (Effect, Audit) {
@@ -217,7 +198,7 @@ writes! {
     }
 }
 
-impl<T, F> Write for TokenChange<F>
+impl<T, F> Submit for TokenChange<F>
 where
     T: Send + 'static,
     F: FnOnce() -> Result<T, TokenError> + Send + 'static,

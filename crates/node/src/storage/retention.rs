@@ -11,8 +11,8 @@ use interlock_store::Store;
 use crate::system::clock::{Clock, random};
 use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
+use crate::writer::WriterHandle;
 use crate::writer::charter_watch::CharterWatch;
-use crate::writer::{PublishRequest, WriterHandle};
 
 /// The default interval between rounds.
 pub const RETENTION_EVERY: Duration = Duration::from_secs(3_600);
@@ -90,8 +90,7 @@ impl Retention {
         };
         let drafts = over.into_iter().map(erase).collect::<anyhow::Result<Vec<_>>>()?;
         let statements = drafts.len();
-        let publishing = PublishRequest { statements: drafts, request: None, person: None };
-        self.writer.publish_own(publishing).await??;
+        self.writer.write_own(drafts.into()).await?.result?;
         tracing::info!(statements, "asked for the erasure of what is past its retention");
         Ok(())
     }

@@ -4,14 +4,11 @@
 use std::sync::Arc;
 
 use interlock_engine::ledger::Changes;
-use interlock_engine::replica::{CustomersChanged, Effect, Preview};
+use interlock_engine::replica::{Effect, WriteResponse};
 use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
-use super::{
-    ActResult, BrakeResult, ChangeResult, CharterResult, Freshness, LoansResult, PublishResult,
-    Report,
-};
+use super::{CharterResult, Freshness, Report};
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::peers::PeerEffects;
 use crate::storage::destroyer::PurgeHandle;
@@ -44,14 +41,8 @@ impl AfterCommit {
 
 /// An effect of the replica. One that is a result has its caller, unless nobody waits for it.
 pub(super) enum Action {
-    ReplyToPublish(Option<oneshot::Sender<PublishResult>>, PublishResult),
+    ReplyToWrite(Option<oneshot::Sender<WriteResponse>>, WriteResponse),
     ReplyToCharter(Option<oneshot::Sender<CharterResult>>, CharterResult),
-    ReplyToAct(Option<oneshot::Sender<ActResult>>, ActResult),
-    ReplyToPreview(Option<oneshot::Sender<Preview>>, Preview),
-    ReplyToBrakeAnswer(Option<oneshot::Sender<BrakeResult>>, BrakeResult),
-    ReplyToCustomers(Option<oneshot::Sender<CustomersChanged>>, CustomersChanged),
-    ReplyToLoans(Option<oneshot::Sender<LoansResult>>, LoansResult),
-    ReplyToChange(Option<oneshot::Sender<ChangeResult>>, ChangeResult),
     Run(Effect),
 }
 
@@ -74,14 +65,8 @@ impl EffectRunner {
         let _previous = self.last_commit.send_replace(after.changes);
         for action in after.actions {
             match action {
-                Action::ReplyToPublish(caller, result) => reply(caller, result),
+                Action::ReplyToWrite(caller, result) => reply(caller, result),
                 Action::ReplyToCharter(caller, result) => reply(caller, result),
-                Action::ReplyToAct(caller, result) => reply(caller, result),
-                Action::ReplyToPreview(caller, preview) => reply(caller, preview),
-                Action::ReplyToBrakeAnswer(caller, result) => reply(caller, result),
-                Action::ReplyToCustomers(caller, result) => reply(caller, result),
-                Action::ReplyToLoans(caller, result) => reply(caller, result),
-                Action::ReplyToChange(caller, result) => reply(caller, result),
                 Action::Run(Effect::Destroy(_)) => {
                     if let Some(destructions) = &self.destructions {
                         destructions.wake();

@@ -24,8 +24,7 @@ use anyhow::Context as _;
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Changes, Column, timer_due};
 use interlock_engine::replica::{
-    BrakeState, CustomersChanged, Effect, Input, MissingHead, Preview, Replica, SaltedDraft, Seed,
-    Step,
+    BrakeState, Effect, Input, MissingHead, Replica, SaltedDraft, Seed, Step, WriteResponse,
 };
 use interlock_record::{Span, Time};
 use interlock_store::Store;
@@ -48,10 +47,7 @@ pub use backlog::{MAX_WAIT, Overloaded};
 use charter_watch::CharterWatch;
 use commit::{CommitPipeline, Disk};
 use handle::Command;
-pub use handle::{
-    ActResult, BrakeAnswerRequest, BrakeResult, ChangeResult, CharterResult, LoansResult,
-    NotQueued, PendingCommit, PublishRequest, PublishResult, WriterGone, WriterHandle,
-};
+pub use handle::{CharterResult, NotQueued, PendingCommit, WriterGone, WriterHandle};
 pub(crate) use mirror::{Delegated, Mirror, MirrorQueue, mirror};
 pub use progress::Progress;
 pub use queue::MAX_BATCH_STATEMENTS;
@@ -156,14 +152,8 @@ pub fn spawn(
         let writer = Writer {
             queue,
             backlog,
-            publish_callers: HashMap::new(),
+            write_callers: HashMap::new(),
             charter_callers: HashMap::new(),
-            act_callers: HashMap::new(),
-            preview_callers: HashMap::new(),
-            brake_callers: HashMap::new(),
-            customers_callers: HashMap::new(),
-            loans_callers: HashMap::new(),
-            change_callers: HashMap::new(),
             last_ticket: 0,
             unconfirmed,
             seen_every,
@@ -190,14 +180,8 @@ struct Writer {
     queue: Queue,
     backlog: Arc<Backlog>,
     /// Callers that wait for a result, by the ticket that the replica returns with it.
-    publish_callers: HashMap<u64, oneshot::Sender<PublishResult>>,
+    write_callers: HashMap<u64, oneshot::Sender<WriteResponse>>,
     charter_callers: HashMap<u64, oneshot::Sender<CharterResult>>,
-    act_callers: HashMap<u64, oneshot::Sender<ActResult>>,
-    preview_callers: HashMap<u64, oneshot::Sender<Preview>>,
-    brake_callers: HashMap<u64, oneshot::Sender<BrakeResult>>,
-    customers_callers: HashMap<u64, oneshot::Sender<CustomersChanged>>,
-    loans_callers: HashMap<u64, oneshot::Sender<LoansResult>>,
-    change_callers: HashMap<u64, oneshot::Sender<ChangeResult>>,
     last_ticket: u64,
     unconfirmed: Option<UnconfirmedMarker>,
     seen_every: Span,
@@ -265,44 +249,10 @@ impl Writer {
                 batch.inputs.push(input);
                 batch.committed.push(caller);
             }
-            Command::Publish(PublishRequest { statements, request, person }, caller) => {
+            Command::Write(request, caller) => {
                 let ticket = self.next_ticket();
-                self.publish_callers.insert(ticket, caller);
-                batch.inputs.push(match person {
-                    None => Input::Publish { ticket, statements, request },
-                    Some(person) => Input::Attested { ticket, statements, request, person },
-                });
-            }
-            Command::Act(request, caller) => {
-                let ticket = self.next_ticket();
-                self.act_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Local { ticket, request });
-            }
-            Command::Preview(request, caller) => {
-                let ticket = self.next_ticket();
-                self.preview_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Preview { ticket, request });
-            }
-            Command::AnswerBrake(answer, caller) => {
-                let ticket = self.next_ticket();
-                self.brake_callers.insert(ticket, caller);
-                let BrakeAnswerRequest { lets_through, person, request } = answer;
-                batch.inputs.push(Input::AnswerBrake { ticket, lets_through, person, request });
-            }
-            Command::Customers(change, caller) => {
-                let ticket = self.next_ticket();
-                self.customers_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Customers { ticket, change });
-            }
-            Command::Loans(loans, caller) => {
-                let ticket = self.next_ticket();
-                self.loans_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Loans { ticket, batch: loans });
-            }
-            Command::Change(request, caller) => {
-                let ticket = self.next_ticket();
-                self.change_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Change { ticket, request });
+                self.write_callers.insert(ticket, caller);
+                batch.inputs.push(Input::Write { ticket, request });
             }
             Command::ApplyCharter(charter, caller) => {
                 let ticket = self.next_ticket();
@@ -397,29 +347,11 @@ impl Writer {
     /// Finds the caller that waits for an effect.
     fn with_caller(&mut self, effect: Effect) -> Action {
         match effect {
-            Effect::Published { ticket, result } => {
-                Action::ReplyToPublish(self.publish_callers.remove(&ticket), result)
+            Effect::Written { ticket, response } => {
+                Action::ReplyToWrite(self.write_callers.remove(&ticket), response)
             }
             Effect::CharterApplied { ticket, result } => {
                 Action::ReplyToCharter(self.charter_callers.remove(&ticket), result)
-            }
-            Effect::ActionOutcome { ticket, result } => {
-                Action::ReplyToAct(self.act_callers.remove(&ticket), result)
-            }
-            Effect::Previewed { ticket, preview } => {
-                Action::ReplyToPreview(self.preview_callers.remove(&ticket), preview)
-            }
-            Effect::BrakeAnswered { ticket, result } => {
-                Action::ReplyToBrakeAnswer(self.brake_callers.remove(&ticket), result)
-            }
-            Effect::CustomersChanged { ticket, result } => {
-                Action::ReplyToCustomers(self.customers_callers.remove(&ticket), result)
-            }
-            Effect::LoansReported { ticket, result } => {
-                Action::ReplyToLoans(self.loans_callers.remove(&ticket), result)
-            }
-            Effect::Changed { ticket, result } => {
-                Action::ReplyToChange(self.change_callers.remove(&ticket), result)
             }
             effect => Action::Run(effect),
         }
@@ -436,7 +368,7 @@ impl Writer {
             .map(|statement| Ok(SaltedDraft::new(random()?, statement)))
             .collect::<anyhow::Result<Vec<_>>>()?;
         // Ticket 0 has no caller.
-        Ok(Some(Input::Publish { ticket: 0, statements, request: None }))
+        Ok(Some(Input::publish(0, statements, None)))
     }
 }
 

@@ -3,6 +3,9 @@
 //! The platform's writes have a lane of their own. The other one has records of other members and
 //! the node's own work. Steps take as much from one as from the other, so that neither makes the
 //! other wait. Calls for a report wait behind neither.
+//!
+//! Bulk previews wait in a third lane, and each takes a step of its own. Whatever one has delayed goes
+//! before the next, so no command waits for more than one.
 
 use std::sync::Arc;
 
@@ -31,18 +34,24 @@ pub(super) struct QueueSender {
     pub(super) node: mpsc::Sender<Queued>,
     /// The platform's writes.
     pub(super) platform: mpsc::Sender<Queued>,
+    pub(super) previews: mpsc::Sender<Queued>,
 }
 
 /// Where the writer takes them from.
 pub(super) struct Queue {
     report_calls: mpsc::Receiver<ReportCaller>,
     lanes: [Lane; 2],
+    previews: mpsc::Receiver<Queued>,
+    /// Whether the last step was a bulk preview.
+    has_previewed: bool,
 }
 
 struct Lane {
     commands: mpsc::Receiver<Queued>,
     /// How many statements steps have taken from it.
     taken: usize,
+    /// How many of its commands have waited for a bulk preview.
+    delayed: usize,
 }
 
 /// `capacity` is how many commands each lane holds.
@@ -50,14 +59,28 @@ pub(super) fn channel(capacity: usize) -> (QueueSender, Queue) {
     let (report_sender, report_calls) = mpsc::channel(MAX_REPORT_CALLS);
     let (node, node_commands) = mpsc::channel(capacity);
     let (platform, platform_commands) = mpsc::channel(capacity);
-    let lanes = [node_commands, platform_commands].map(|commands| Lane { commands, taken: 0 });
-    let sender = QueueSender { report_calls: report_sender, node, platform };
-    (sender, Queue { report_calls, lanes })
+    let lanes =
+        [node_commands, platform_commands].map(|commands| Lane { commands, taken: 0, delayed: 0 });
+    let (preview_sender, previews) = mpsc::channel(capacity);
+    let sender =
+        QueueSender { report_calls: report_sender, node, platform, previews: preview_sender };
+    (sender, Queue { report_calls, lanes, previews, has_previewed: false })
 }
 
 impl Queue {
-    /// The next command; waits for one. `None` once there is nobody left to send any.
+    /// The first command of a step; waits for one. `None` once there is nobody left to send any.
     pub(super) async fn recv(&mut self) -> Option<Command> {
+        if std::mem::take(&mut self.has_previewed) {
+            for lane in &mut self.lanes {
+                lane.delayed = lane.commands.len();
+            }
+        }
+        if self.lanes.iter().all(|lane| lane.delayed == 0)
+            && let Ok((preview, _)) = self.previews.try_recv()
+        {
+            self.has_previewed = true;
+            return Some(preview);
+        }
         if let Some(command) = self.try_recv() {
             return Some(command);
         }
@@ -67,14 +90,21 @@ impl Queue {
             Some(caller) = self.report_calls.recv() => Some(Command::Report(caller)),
             Some((command, _)) = node.commands.recv() => Some(command),
             Some((command, _)) = platform.commands.recv() => Some(command),
+            Some((preview, _)) = self.previews.recv() => {
+                self.has_previewed = true;
+                Some(preview)
+            }
             else => None,
         }
     }
 
-    /// The next command, if there is one.
+    /// A further command for the same step, if there is one.
     pub(super) fn try_recv(&mut self) -> Option<Command> {
         if let Ok(caller) = self.report_calls.try_recv() {
             return Some(Command::Report(caller));
+        }
+        if self.has_previewed {
+            return None;
         }
         let [node, platform] = &mut self.lanes;
         let (first, second) =
@@ -92,6 +122,7 @@ impl Lane {
     fn try_recv(&mut self) -> Option<Command> {
         let (command, _) = self.commands.try_recv().ok()?;
         self.taken += command.statements().max(1);
+        self.delayed = self.delayed.saturating_sub(1);
         Some(command)
     }
 }
@@ -128,7 +159,6 @@ mod tests {
     use interlock_engine::replica::{PullEnd, SaltedDraft};
     use interlock_record::{Dispute, SALT_BYTES, Statement, StatementId};
 
-    use super::super::PublishRequest;
     use super::*;
 
     fn heard() -> Command {
@@ -139,14 +169,13 @@ mod tests {
     fn write(statements: usize) -> Command {
         let statement = Statement::Dispute(Dispute { flag: StatementId([1; 32]), ground: None });
         let statements = vec![SaltedDraft::new([0; SALT_BYTES], statement); statements];
-        let request = PublishRequest { statements, request: None, person: None };
-        Command::Publish(request, oneshot::channel().0)
+        Command::Write(Box::new(statements.into()), oneshot::channel().0)
     }
 
     /// Takes all that is queued: for each command whether it is the platform's.
     fn order(queue: &mut Queue) -> Vec<bool> {
         let taken = std::iter::from_fn(|| queue.try_recv());
-        taken.map(|command| matches!(command, Command::Publish(..))).collect()
+        taken.map(|command| matches!(command, Command::Write(..))).collect()
     }
 
     #[test]
@@ -166,6 +195,23 @@ mod tests {
         assert_eq!(writes.len(), 3);
         assert!(writes[0] <= 1 && (45..=55).contains(&writes[1]), "{writes:?}");
         assert!((95..=105).contains(&writes[2]), "{writes:?}");
+    }
+
+    #[tokio::test]
+    async fn a_write_waits_for_one_bulk_preview_at_most_and_previews_do_not_starve() {
+        let (sender, mut queue) = channel(256);
+        for _ in 0..3 {
+            sender.previews.try_send((write(1_000), None)).expect("there is room");
+        }
+        let mut steps = Vec::new();
+        for number in 1..=7 {
+            steps.push(queue.recv().await.expect("a command").statements());
+            sender.platform.try_send((write(number), None)).expect("there is room");
+            if steps.last() == Some(&1_000) {
+                assert!(queue.try_recv().is_none(), "a preview shares its step with no write");
+            }
+        }
+        assert_eq!(steps, [1_000, 1, 1_000, 2, 3, 1_000, 4]);
     }
 
     #[tokio::test]

@@ -42,6 +42,7 @@ pub(super) struct FlagRow {
 
 pub(super) struct AuditRow {
     entry: AuditView,
+    approved_by: Option<String>,
     customers: Vec<String>,
 }
 
@@ -101,7 +102,12 @@ pub(super) const FLAGS: &[Column<FlagRow>] = &[
     ("statement", |it| text(&it.history.flag.statement)),
 ];
 
-/// The node fills the last column only for a request with a filter.
+/// An audit export without a filter keeps the columns that it had in 0.2.0.
+pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
+/// In CSV, the columns from this one on follow `time_zone`, which thus keeps its released position.
+pub(super) const FIRST_AFTER_TIME_ZONE: &str = "request";
+
+/// The node fills `customers` only for a request with a filter.
 pub(super) const AUDIT: &[Column<AuditRow>] = &[
     ("number", |it| Value::Number(it.entry.number)),
     ("at", |it| time(it.entry.at)),
@@ -114,6 +120,9 @@ pub(super) const AUDIT: &[Column<AuditRow>] = &[
     ("hash", |it| text(&it.entry.hash)),
     ("person", |it| it.entry.person.as_ref().map_or(Value::Absent, text)),
     ("customers", |it| Value::List(it.customers.clone())),
+    ("request", |it| it.entry.approval.map_or(Value::Absent, Value::Number)),
+    ("approved_by", |it| it.approved_by.as_ref().map_or(Value::Absent, text)),
+    ("import", |it| it.entry.import.map_or(Value::Absent, Value::Number)),
 ];
 
 pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
@@ -128,7 +137,8 @@ pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
 
 impl From<v1::AuditEntry> for AuditRow {
     fn from(mut entry: v1::AuditEntry) -> Self {
-        Self { customers: std::mem::take(&mut entry.customers), entry: entry.into() }
+        let approved_by = Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty());
+        Self { approved_by, customers: std::mem::take(&mut entry.customers), entry: entry.into() }
     }
 }
 

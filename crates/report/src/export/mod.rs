@@ -10,7 +10,9 @@ use std::io::{self, Write};
 use interlock_client::{Client, Error, Language, v1};
 use serde::{Serialize, Serializer};
 
-use self::columns::{AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS};
+use self::columns::{
+    AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS, UNFILTERED_AUDIT_COLUMNS,
+};
 use self::spreadsheet::Spreadsheet;
 use crate::Source;
 use crate::source::Parts;
@@ -100,9 +102,11 @@ impl Export {
                 self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags).await
             }
             Request::Audit(request) => {
-                // The unfiltered export keeps the columns that it had in 0.2.0.
-                let columns =
-                    if request.filter.is_some() { AUDIT } else { &AUDIT[..AUDIT.len() - 2] };
+                let columns = if request.filter.is_some() {
+                    AUDIT
+                } else {
+                    &AUDIT[..UNFILTERED_AUDIT_COLUMNS]
+                };
                 self.write_rows(format, out, columns, |part| part.audit).await
             }
             Request::Lookups(_) => self.write_rows(format, out, LOOKUPS, |part| part.lookups).await,

@@ -8,7 +8,7 @@ use csv::{QuoteStyle, Terminator, Writer, WriterBuilder};
 use interlock_i18n::{Language, msg};
 use interlock_tables::{MONTH_NAMES, starts_formula};
 
-use super::columns::Value;
+use super::columns::{FIRST_AFTER_TIME_ZONE, Value};
 use crate::Source;
 
 /// Without it, Excel reads the system's code page, which is GBK in China.
@@ -16,11 +16,12 @@ const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// Letters that can follow a digit in a number or a time.
 const NUMBER_SUFFIXES: [&str; 6] = ["e", "t", "a", "p", "am", "pm"];
 
-/// A CSV file whose last column names the time zone of its times.
+/// A CSV file with a column that names the time zone of its times.
 pub(super) struct Spreadsheet<'a, W: Write> {
     writer: Writer<W>,
     source: &'a Source,
     translation: Option<Language>,
+    zone_column: usize,
 }
 
 impl<'a, W: Write> Spreadsheet<'a, W> {
@@ -36,12 +37,15 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
             .quote_style(QuoteStyle::Always)
             .terminator(Terminator::CRLF)
             .from_writer(out);
-        let titles = titles.chain(["time_zone"]).map(|name| match translation {
+        let mut titles: Vec<_> = titles.collect();
+        let zone_column = titles.iter().take_while(|it| **it != FIRST_AFTER_TIME_ZONE).count();
+        titles.insert(zone_column, "time_zone");
+        let titles = titles.into_iter().map(|name| match translation {
             Some(language) => msg!(export_column, column = name.to_uppercase()).text(language),
             None => name.to_owned(),
         });
         writer.write_record(titles).map_err(io_error)?;
-        Ok(Self { writer, source, translation })
+        Ok(Self { writer, source, translation, zone_column })
     }
 
     pub(super) fn write(&mut self, values: impl Iterator<Item = Value>) -> io::Result<()> {
@@ -61,7 +65,9 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
             },
             Value::Time(at) => self.source.local(at, "%Y-%m-%d %H:%M:%S"),
         });
-        self.writer.write_record(cells.chain([self.source.time_zone.clone()])).map_err(io_error)
+        let mut cells: Vec<_> = cells.collect();
+        cells.insert(self.zone_column, self.source.time_zone.clone());
+        self.writer.write_record(cells).map_err(io_error)
     }
 
     pub(super) fn flush(&mut self) -> io::Result<()> {

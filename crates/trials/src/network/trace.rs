@@ -64,8 +64,8 @@ impl Trace {
                 Input::Frontier { from, heads, extent, .. } => {
                     write!(words, " {} heads of {from} ({extent:?})", heads.len())
                 }
-                Input::Publish { statements, .. } => {
-                    write!(words, " {} to publish", statements.len())
+                Input::Write { request, .. } => {
+                    write!(words, " {} to publish", request.write.items())
                 }
                 Input::Forks { from, forks } => write!(words, " {} forks of {from}", forks.len()),
                 Input::ApplyCharter { .. } | Input::Charters { .. } => write!(words, " charters"),

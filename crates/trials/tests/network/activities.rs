@@ -118,7 +118,7 @@ fn an_objection_is_open_where_it_must_be_answered_and_nowhere_else() {
 }
 
 fn publish(lone: &mut Lone, ms: i64, drafts: Vec<SaltedDraft>) -> Published {
-    let ask = Input::Publish { ticket: 1, statements: drafts, request: None };
+    let ask = Input::publish(1, drafts, None);
     done(&lone.step(at(ms), vec![ask]), 1).clone()
 }
 
@@ -134,11 +134,7 @@ fn with_its_case_number_an_application_is_one_however_often_it_is_recorded() {
     assert_eq!(other.statements[0], other.statements[1]);
     assert_eq!(other.outcomes[1], StatementOutcome::InEffect);
     // Twice at the same moment, from two callers.
-    let ask = |ticket| Input::Publish {
-        ticket,
-        statements: drafts(vec![applied(2, "B-1", at(30))]),
-        request: None,
-    };
+    let ask = |ticket| Input::publish(ticket, drafts(vec![applied(2, "B-1", at(30))]), None);
     let step = lone.step(at(30), vec![ask(1), ask(2)]);
     let told: Vec<StatementId> = [1, 2].map(|it| done(&step, it).statements[0]).to_vec();
     assert_eq!(told[0], told[1]);
@@ -199,13 +195,15 @@ fn a_case_number_that_was_lost_comes_back_when_the_activity_is_recorded_again() 
 #[test]
 fn a_repeated_request_gets_the_same_answer_where_there_was_nothing_to_write() {
     let mut lone = lone();
-    let ask = |statements: Vec<SaltedDraft>, unknown: Vec<u32>| Input::Publish {
-        ticket: 1,
-        statements,
-        request: Some(IdempotencyKey {
-            unknown,
-            ..IdempotencyKey::new("k".to_owned(), Digest([1; 32]))
-        }),
+    let ask = |statements: Vec<SaltedDraft>, unknown: Vec<u32>| {
+        Input::publish(
+            1,
+            statements,
+            Some(IdempotencyKey {
+                unknown,
+                ..IdempotencyKey::new("k".to_owned(), Digest([1; 32]))
+            }),
+        )
     };
     let first = done(&lone.step(at(0), vec![ask(Vec::new(), vec![0, 2])]), 1).clone();
     assert_eq!((&first.unknown[..], first.repeated), (&[0, 2][..], Repeated::No));
@@ -218,14 +216,10 @@ fn a_repeated_request_gets_the_same_answer_where_there_was_nothing_to_write() {
 fn under_rules_1_nobody_records_one() {
     let shape = Shape { members: 2, ..Shape::default() };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
-    let ask = Input::Publish {
-        ticket: 1,
-        statements: drafts(vec![applied(1, "A-1", at(0))]),
-        request: None,
-    };
+    let ask = Input::publish(1, drafts(vec![applied(1, "A-1", at(0))]), None);
     let step = lone.step(at(0), vec![ask]);
     let refused = step.effects.iter().find_map(|effect| match effect {
-        Effect::Published { result: Err(refused), .. } => Some(refused.clone()),
+        Effect::Written { response, .. } => response.published()?.err(),
         _ => None,
     });
     assert_eq!(refused, Some(PublishRefused::NeedsRules { index: 0, needs: 2, has: 1 }));
@@ -237,11 +231,11 @@ fn what_is_too_old_to_count_is_destroyed_and_that_is_no_news() {
     let mixed = vec![applied(1, "A-1", at(0)), flag(1, at(0)), applied(2, "A-2", at(0))];
     let ids = publish(&mut lone, 0, drafts(mixed)).statements;
     let erase = Statement::Erase(Erase { statement: ids[0], ground: EraseGround::Law });
-    let ask = Input::Publish { ticket: 1, statements: drafts(vec![erase]), request: None };
+    let ask = Input::publish(1, drafts(vec![erase]), None);
     let step = lone.step(at(10), vec![ask]);
     assert!(matches!(
         &step.effects[..],
-        [Effect::Published { result: Err(PublishRefused::NotEntitled { .. }), .. }, ..]
+        [Effect::Written { response, .. }, ..] if matches!(response.published(), Some(Err(PublishRefused::NotEntitled { .. })))
     ));
     let kept = |lone: &Lone, number| {
         evidence_of(&lone.ledger, subject(number))
@@ -350,11 +344,9 @@ fn applications_leave_a_tenth_of_the_day_to_flags() {
     let many: Vec<Statement> = (0..18).map(|n| applied(n, "A-1", at(0))).collect();
     publish(&mut lone, 0, drafts(many));
     let one_more = drafts(vec![applied(30, "A-1", at(1_000))]);
-    let ask = Input::Publish { ticket: 1, statements: one_more, request: None };
+    let ask = Input::publish(1, one_more, None);
     let step = lone.step(at(1_000), vec![ask]);
-    let is_refused = |it: &Effect| {
-        matches!(it, Effect::Published { result: Err(PublishRefused::TooManyActivities), .. })
-    };
+    let is_refused = |it: &Effect| matches!(it, Effect::Written { response, .. } if response.published() == Some(Err(PublishRefused::TooManyActivities)));
     assert!(step.effects.iter().any(is_refused), "{:?}", step.effects);
     let flagged = publish(&mut lone, 2_000, drafts(vec![flag(30, at(2_000))]));
     assert!(flagged.outcomes.iter().all(|it| *it == StatementOutcome::InEffect));

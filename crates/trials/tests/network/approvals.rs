@@ -43,10 +43,12 @@ fn send(
     now: Time,
     requests: Vec<ActRequest>,
 ) -> Vec<Result<ActionOutcome, ActionError>> {
-    let inputs = requests.into_iter().map(|request| Input::Local { ticket: 1, request });
+    let inputs = requests.into_iter().map(|request| Input::write(1, request));
     let effects = lone.step(now, inputs.collect()).effects.into_iter();
     let results = effects.filter_map(|effect| match effect {
-        Effect::ActionOutcome { result, .. } => Some(result),
+        Effect::Written { response, .. } => {
+            Some(response.result.map(|it| it.try_into().expect("an action")))
+        }
         _ => None,
     });
     results.collect()

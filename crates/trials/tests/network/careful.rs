@@ -99,7 +99,7 @@ fn without_last_signed_a_feed_with_records_waits_for_every_member() {
 fn until_then_a_write_is_refused_and_changes_nothing() {
     let mut lone = opened(4, 1, careful(None));
     let statements = || drafts(vec![flag(1, at(0))]);
-    let ask = |ticket| Input::Publish { ticket, statements: statements(), request: None };
+    let ask = |ticket| Input::publish(ticket, statements(), None);
     let step = lone.step(at(0), vec![ask(1)]);
     assert!(step.changes.is_empty() && step.signed.is_none(), "{step:?}");
     let told = format!("{:?}", step.effects);

@@ -54,7 +54,7 @@ fn the_later_observation_of_a_case_wins_however_the_flags_arrive() {
         (1..).zip(flags.clone()).map(|(ticket, it)| one_step.request(ticket, it)).collect();
     assert_eq!(skipped(done(&one_step.step(requests), 2)), Some(NoEffect::Older));
     let statements = drafts(flags.to_vec());
-    one_request.step(vec![Input::Publish { ticket: 1, statements, request: None }]);
+    one_request.step(vec![Input::publish(1, statements, None)]);
     assert_eq!([apart, one_step, one_request].map(|it| it.flags(1)), [[Low]; 3]);
 }
 
@@ -183,7 +183,7 @@ fn a_cure_without_a_case_spares_a_phone_flagged_with_another_document() {
     let borrower = vec![identifier(IdType::IdNumber, &[3]), identifier(IdType::Phone, &[2])];
     let draft =
         SaltedDraft { borrower, seed: Some(Seed::new([4; 32])), ..SaltedDraft::new([9; 16], cure) };
-    lender.step(vec![Input::Publish { ticket: 1, statements: vec![draft.clone()], request: None }]);
+    lender.step(vec![Input::publish(1, vec![draft.clone()], None)]);
     assert_eq!(lender.flags(2), [High]);
     assert_eq!(
         lender.reader().left_on_shared(&draft.statement, &draft.borrower).expect("memory"),
@@ -199,7 +199,7 @@ fn a_separate_flag_is_adopted_once_a_report_names_its_identifier() {
     let mut lender = Lender::new(3);
     let Statement::Flag(flag) = case_flag(2, "L-1", High, day(1)) else { unreachable!() };
     let statements = drafts(vec![Statement::Flag(Flag { id_type: IdType::Phone, ..flag })]);
-    lender.step(vec![Input::Publish { ticket: 1, statements, request: None }]);
+    lender.step(vec![Input::publish(1, statements, None)]);
     let mut settled = report(LoanStatus::Settled, 2);
     lender.report(settled.clone());
     assert_eq!(lender.flags(2), [High]);

@@ -8,15 +8,17 @@ use interlock_engine::local::{
     APPROVAL_LIFETIME, ActionError, Actor, AuditChain, DISPUTE_TIMEOUT, LocalSettings,
 };
 use interlock_engine::replica::{
-    ActRequest, Action, Change, ChangeRequest, Changed, Effect, IdempotencyKey, Input, LoanReport,
-    Oversight, Repeated, Seed, SigningPrecondition,
+    ActRequest, Action, IdempotencyKey, Input, LoanReport, Oversight, Repeated, Seed,
+    SigningPrecondition, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::{
-    Digest, Dispute, Flag, IdType, Measure, Recall, Severity, Span, Statement, WithdrawCause,
+    Digest, Dispute, Flag, IdType, Measure, Recall, Severity, Span, Statement, Withdraw,
+    WithdrawCause,
 };
 use interlock_trials::random_statements::subject;
 
 use crate::network::lender::{self, Lender, batch, case_flag, day, overdue, repaid, report};
+use crate::network::publishing::response;
 use crate::network::simulating::set;
 use crate::network::world::withdraw;
 
@@ -43,14 +45,15 @@ fn flag(case: &str, edit: impl FnOnce(&mut Flag)) -> Statement {
 
 impl Lender {
     pub(crate) fn restart(&mut self, is_strict: bool) {
-        set(
-            &mut self.lone,
-            LocalSettings {
-                four_eyes: is_strict,
-                strict_four_eyes: is_strict,
-                ..LocalSettings::default()
-            },
-        );
+        self.restart_with(LocalSettings {
+            four_eyes: is_strict,
+            strict_four_eyes: is_strict,
+            ..LocalSettings::default()
+        });
+    }
+
+    pub(crate) fn restart_with(&mut self, settings: LocalSettings) {
+        set(&mut self.lone, settings);
         let spare = Self::new(3).lone.replica;
         self.lone.replica = std::mem::replace(&mut self.lone.replica, spare).without_clock_check();
         self.lone.replica.set_seed(Seed::new([5; 32]));
@@ -59,26 +62,22 @@ impl Lender {
     /// Sends a change in one step with other inputs.
     pub(crate) fn change(
         &mut self,
-        request: ChangeRequest,
+        request: WriteRequest,
         mut inputs: Vec<Input>,
-    ) -> Result<Changed, ActionError> {
-        inputs.insert(0, Input::Change { ticket: 9, request: Box::new(request) });
-        let mut effects = self.step(inputs).effects.into_iter();
-        effects
-            .find_map(
-                |it| if let Effect::Changed { result, .. } = it { Some(result) } else { None },
-            )
-            .expect("an answer")
+    ) -> Result<WriteOutcome, ActionError> {
+        inputs.insert(0, Input::write(9, request));
+        response(&self.step(inputs), 9).result.clone()
     }
 
-    pub(crate) fn by_li(&self, statement: Statement) -> ChangeRequest {
-        let Input::Publish { statements, .. } = self.request(1, statement) else { unreachable!() };
-        let change = Change::Statements { drafts: statements, is_audited: true };
-        ChangeRequest { change, author: named("li"), oversight: Oversight::Approval, request: None }
+    pub(crate) fn by_li(&self, statement: Statement) -> WriteRequest {
+        let Input::Write { mut request, .. } = self.request(1, statement) else { unreachable!() };
+        let Write::Statements { is_audited, .. } = &mut request.write else { unreachable!() };
+        *is_audited = true;
+        WriteRequest { author: named("li"), oversight: Oversight::Approval, ..*request }
     }
 
     /// The id of the request, if the change has to wait.
-    pub(crate) fn waits(&mut self, request: ChangeRequest) -> Option<u64> {
+    pub(crate) fn waits(&mut self, request: WriteRequest) -> Option<u64> {
         match self.change(request, Vec::new()) {
             Ok(_) => None,
             Err(ActionError::Pending(id)) => Some(id),
@@ -88,16 +87,7 @@ impl Lender {
 
     pub(crate) fn answer(&mut self, action: Action, person: Actor) -> Result<(), ActionError> {
         let request = ActRequest { action, person, token: Some("any".to_owned()), request: None };
-        let mut effects = self.step(vec![Input::Local { ticket: 9, request }]).effects.into_iter();
-        effects
-            .find_map(|it| {
-                if let Effect::ActionOutcome { result, .. } = it {
-                    Some(result.map(drop))
-                } else {
-                    None
-                }
-            })
-            .expect("an answer")
+        self.change(request.into(), Vec::new()).map(drop)
     }
 
     pub(crate) fn audited(&self) -> Vec<String> {
@@ -138,6 +128,13 @@ fn a_write_waits_if_it_touches_a_severe_flag_although_no_measure_changes() {
         (flag("L-4", mild), true),
         (repaid(1, "L-4"), true),
         (flag("", |it| (it.applied_measure, it.case_ref) = (Measure::Review, None)), false),
+        (
+            Statement::Withdraw(Withdraw {
+                statement: harmless,
+                cause: WithdrawCause::DisputeUpheld,
+            }),
+            true,
+        ),
         (withdraw(harmless), false),
     ] {
         let before = lender.evidence(1);
@@ -164,8 +161,8 @@ fn a_flag_of_the_same_step_and_one_under_an_older_tag_are_seen() {
 #[test]
 fn a_loan_report_waits_although_it_derives_no_statement() {
     let mut lender = strict();
-    let change = Change::Loans(batch(vec![report(LoanStatus::Current, 19)]));
-    assert!(lender.waits(ChangeRequest { change, ..lender.by_li(repaid(1, "L-1")) }).is_some());
+    let write = Write::Loans(batch(vec![report(LoanStatus::Current, 19)]));
+    assert!(lender.waits(WriteRequest { write, ..lender.by_li(repaid(1, "L-1")) }).is_some());
     lender.report(overdue(70, 15));
     assert_eq!(lender.flags(1), [Severity::High]);
 }
@@ -196,7 +193,7 @@ fn an_approval_overwrites_no_later_repayment_or_correction() {
         lender.report(overdue(70, 5));
         let mut request = lender.by_li(flag("L-1", |_| ()));
         if let Some(report) = requested {
-            request.change = Change::Loans(batch(vec![report]));
+            request.write = Write::Loans(batch(vec![report]));
         }
         let id = lender.waits(request).expect("it waits");
         lender.report(meanwhile.clone());
@@ -223,8 +220,8 @@ fn a_dispute_that_cannot_open_yet_is_kept() {
 #[test]
 fn only_another_person_approves_and_a_retry_learns_the_answer() {
     let mut lender = strict();
-    let keyed = |lender: &Lender, key: &str| ChangeRequest {
-        request: Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32]))),
+    let keyed = |lender: &Lender, key: &str| WriteRequest {
+        key: Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32]))),
         ..lender.by_li(flag(key, |_| ()))
     };
     let [approved, rejected, expired] =
@@ -249,7 +246,10 @@ fn only_another_person_approves_and_a_retry_learns_the_answer() {
     lender.step(vec![Input::Tick]);
 
     let [a, b, c] = ["a", "b", "c"].map(|key| lender.change(keyed(&lender, key), Vec::new()));
-    assert!(matches!(&a, Ok(Changed::Statements(it)) if it.repeated == Repeated::Yes), "{a:?}");
+    assert!(
+        matches!(&a, Ok(WriteOutcome::Statements(it)) if it.repeated == Repeated::Yes),
+        "{a:?}"
+    );
     assert_eq!(
         (b.err(), c.err()),
         (Some(ActionError::Rejected(rejected)), Some(ActionError::Expired(expired)))
@@ -310,8 +310,8 @@ fn an_approved_recall_spares_the_flags_raised_since_its_request() {
 fn a_report_that_can_no_longer_be_stored_stays_pending() {
     let mut lender = strict();
     lender.report(overdue(70, 5));
-    let change = Change::Loans(batch(vec![report(LoanStatus::Settled, 10)]));
-    let request = ChangeRequest { change, ..lender.by_li(repaid(1, "L-1")) };
+    let write = Write::Loans(batch(vec![report(LoanStatus::Settled, 10)]));
+    let request = WriteRequest { write, ..lender.by_li(repaid(1, "L-1")) };
     let id = lender.waits(request.clone()).expect("it waits");
     assert_eq!(lender.waits(request), Some(id), "a retry has no key, and is the same request");
     lender.report(overdue(75, 10));

@@ -32,10 +32,7 @@ fn restart(lone: &mut Lone, to: i64) {
 
 fn act(lone: &mut Lone, act: ManualAction) {
     let target = subject(1).into();
-    lone.step(
-        lone.now,
-        vec![Input::Local { ticket: 1, request: ActRequest::new(target, act, person()) }],
-    );
+    lone.step(lone.now, vec![Input::write(1, ActRequest::new(target, act, person()))]);
 }
 
 fn lock_until(lone: &mut Lone, until: i64) {
@@ -47,7 +44,7 @@ fn replica(members: u32) -> Lone {
     let shape = Shape { members, policy: &policy(), ..Shape::default() };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
     let statements = drafts(vec![applied(2, "A-1", at(0))]);
-    lone.step(at(0), vec![Input::Publish { ticket: 1, statements, request: None }]);
+    lone.step(at(0), vec![Input::publish(1, statements, None)]);
     lock_until(&mut lone, 4 * HOUR);
     assert_eq!(stored(&lone), [true; 2]);
     lone

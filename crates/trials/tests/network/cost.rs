@@ -34,7 +34,7 @@ pub(super) fn flags(count: u8) -> Vec<Statement> {
 pub(super) fn publish(statements: Vec<Statement>) -> Input {
     let draft = |(salt, statement)| SaltedDraft::new([salt; 16], statement);
     let statements = (0..=u8::MAX).zip(statements).map(draft).collect();
-    Input::Publish { ticket: 1, statements, request: None }
+    Input::publish(1, statements, None)
 }
 
 /// Counts calls. A batch is one.

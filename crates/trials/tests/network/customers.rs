@@ -10,7 +10,9 @@ use interlock_engine::ledger::{
     BRAKED, CUSTOMERS, Column, Ledger as _, MetaKey, reference_of_key, timer_of_key,
 };
 use interlock_engine::local::{BrakeSettings, LocalSettings};
-use interlock_engine::replica::{CustomerDraft, CustomerIdentifier, CustomersChange, Input};
+use interlock_engine::replica::{
+    CustomerDraft, CustomerIdentifier, CustomersChange, Input, Write, WriteRequest,
+};
 use interlock_record::{Measure, Span, SubjectTag};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
@@ -170,14 +172,14 @@ fn play(policy: &str, ops: Vec<Op>) {
                     epoch: 1 + u32::from(good),
                 };
                 let change = adding(vec![customer]);
-                lone.step(now, vec![Input::Customers { ticket: 1, change }]);
+                lone.step(now, vec![Input::write(1, change)]);
             }
             Op::Remove(customer) => {
                 let change = CustomersChange::Remove(
                     vec![format!("C-{customer}")],
                     interlock_engine::local::Actor::node(),
                 );
-                lone.step(now, vec![Input::Customers { ticket: 1, change }]);
+                lone.step(now, vec![Input::write(1, change)]);
             }
             Op::LookUp(number) => {
                 lone.step(now, vec![Input::LookedUp(subject(number))]);
@@ -186,7 +188,16 @@ fn play(policy: &str, ops: Vec<Op>) {
                 let (person, request) = (person(), None);
                 lone.step(
                     now,
-                    vec![Input::AnswerBrake { ticket: 1, lets_through, person, request }],
+                    vec![Input::write(
+                        1,
+                        WriteRequest {
+                            key: request,
+                            ..WriteRequest::new(
+                                if lets_through { Write::ReleaseBrake } else { Write::KeepBraked },
+                                person,
+                            )
+                        },
+                    )],
                 );
             }
             Op::Restart => set(&mut lone, settings()),

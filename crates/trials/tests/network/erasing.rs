@@ -390,10 +390,7 @@ fn what_people_did_about_a_subject_outlives_what_was_said_of_it() {
     lone.take(at(0), &[&record]);
     let act = ManualAction::Override { measure: Measure::Freeze, until: at(20_000) };
     let subject = SubjectTag([1; 32]);
-    lone.step(
-        at(1_000),
-        vec![Input::Local { ticket: 1, request: ActRequest::new(subject.into(), act, person()) }],
-    );
+    lone.step(at(1_000), vec![Input::write(1, ActRequest::new(subject.into(), act, person()))]);
     let erased = signers[0].sign(at(11_000), &[erase(id(&record, 0))]);
     lone.take(at(11_000), &[&erased]);
     let head = SeenHead { feed: feed(0, 1), sequence: 2, id: erased.id() };

@@ -104,9 +104,9 @@ impl World {
         };
         let request =
             Some(IdempotencyKey::new(format!("key-{}", self.requests), Digest([0xaa; 32])));
-        let step = self.step(Input::Publish { ticket: 1, statements: vec![draft], request });
+        let step = self.step(Input::publish(1, vec![draft], request));
         let published = step.effects.into_iter().filter_map(|effect| match effect {
-            Effect::Published { result, .. } => result.ok(),
+            Effect::Written { response, .. } => response.published()?.ok(),
             _ => None,
         });
         published.flat_map(|it| it.statements).collect()
@@ -161,7 +161,7 @@ impl World {
 
     fn act(&mut self, number: u8, act: ManualAction) {
         let request = ActRequest::new(subject(number).into(), act, person());
-        self.step(Input::Local { ticket: 1, request });
+        self.step(Input::write(1, request));
     }
 
     fn register(&mut self, tags: [u8; 2]) {
@@ -170,13 +170,13 @@ impl World {
             .map(|it| CustomerIdentifier { id_type: None, tags: vec![(1, subject(it))] });
         let (reference, identifiers) = ("C-1".to_owned(), identifiers.collect());
         let customer = CustomerDraft { reference, group: String::new(), identifiers, epoch: 1 };
-        self.step(Input::Customers { ticket: 1, change: super::customers::adding(vec![customer]) });
+        self.step(Input::write(1, super::customers::adding(vec![customer])));
     }
 
     fn unregister(&mut self) {
         let change =
             CustomersChange::Remove(vec!["C-1".to_owned()], interlock_engine::local::Actor::node());
-        self.step(Input::Customers { ticket: 1, change });
+        self.step(Input::write(1, change));
     }
 
     fn do_anything(&mut self, dice: &mut Dice, rules: u32, known: &mut Vec<StatementId>) {
@@ -201,7 +201,7 @@ impl World {
             15 => {
                 let mut report = overdue(95, 0);
                 report.state.as_of = now.micros();
-                self.step(Input::Loans { ticket: 1, batch: batch(vec![report]) });
+                self.step(Input::write(1, batch(vec![report])));
             }
             16 => self.act(one, ManualAction::Override { measure: Measure::Freeze, until }),
             17 => self.act(one, ManualAction::Exempt { greatest: Measure::Review, until }),

@@ -2,9 +2,7 @@
 
 use interlock_engine::ledger::rows::{ImportFile, ImportRow, ImportState, LoanStatus};
 use interlock_engine::local::Actor;
-use interlock_engine::replica::{
-    Change, ChangeRequest, Changed, Input, LoanBatch, LoanReport, Oversight,
-};
+use interlock_engine::replica::{Input, LoanBatch, LoanReport, Write, WriteOutcome, WriteRequest};
 use interlock_record::{IdType, Outcome, Severity, Span, Statement, Withdraw, WithdrawCause};
 use proptest::prelude::*;
 
@@ -20,32 +18,28 @@ fn lender() -> Lender {
 }
 
 impl Lender {
-    pub(crate) fn unsupervised(&mut self, change: Change, author: Actor) -> Changed {
-        self.change(
-            ChangeRequest { change, author, oversight: Oversight::None, request: None },
-            Vec::new(),
-        )
-        .expect("it is applied")
+    pub(crate) fn unsupervised(&mut self, change: Write, author: Actor) -> WriteOutcome {
+        self.change(WriteRequest::new(change, author), Vec::new()).expect("it is applied")
     }
 
     fn import(&mut self, reports: Vec<LoanReport>) -> u64 {
         let mut author = Actor::node();
-        let Changed::Import(id) =
-            self.unsupervised(Change::StartImport(ImportFile::default()), author.clone())
+        let WriteOutcome::Import(id) =
+            self.unsupervised(Write::StartImport(ImportFile::default()), author.clone())
         else {
             unreachable!()
         };
         author.import = Some(id);
         self.unsupervised(
-            Change::Loans(LoanBatch { author: author.clone(), ..batch(reports) }),
+            Write::Loans(LoanBatch { author: author.clone(), ..batch(reports) }),
             author,
         );
-        self.unsupervised(Change::FinishImport(id), Actor::node());
+        self.unsupervised(Write::FinishImport(id), Actor::node());
         id
     }
 
     pub(crate) fn undo(&mut self, id: u64) -> ImportState {
-        self.unsupervised(Change::UndoImport(id), Actor::node());
+        self.unsupervised(Write::UndoImport(id), Actor::node());
         for _page in 0..2 {
             self.step(vec![Input::Tick]);
         }

@@ -22,7 +22,7 @@ fn lone() -> Lone {
 fn lone_with_own_flag() -> (Lone, RecordId) {
     let mut lone = lone();
     let own_flag = flag_of(|flag| flag.reason = Reason::PolicyChange, 1, at(0));
-    let raise = Input::Publish { ticket: 1, statements: drafts(vec![own_flag]), request: None };
+    let raise = Input::publish(1, drafts(vec![own_flag]), None);
     lone.step(at(0), vec![raise]);
     let raised = lone.replica.heads()[&feed(3, 1)].id.expect("a record");
     lone.tick(at(2_500));
@@ -250,7 +250,7 @@ fn a_revision_names_the_first_entry_that_is_no_longer_so() {
 fn a_member_s_own_decision_parts_from_the_consortium_s() {
     let (mut lone, raised) = lone_with_own_flag();
     let back = withdraw(interlock_record::statement_id(&raised, 0));
-    let back = Input::Publish { ticket: 2, statements: drafts(vec![back]), request: None };
+    let back = Input::publish(2, drafts(vec![back]), None);
     lone.step(at(3_000), vec![back]);
     // Both are NONE now, but with another past: each is told by itself.
     let consortium = lone.consortium.clone();
@@ -266,7 +266,7 @@ fn a_member_s_own_decision_parts_from_the_consortium_s() {
         1,
         at(7_000),
     );
-    let raise = Input::Publish { ticket: 3, statements: drafts(vec![own_flag]), request: None };
+    let raise = Input::publish(3, drafts(vec![own_flag]), None);
     lone.step(at(7_000), vec![raise]);
     lone.tick(at(9_000));
     assert_eq!(

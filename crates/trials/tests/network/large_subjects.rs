@@ -186,7 +186,7 @@ impl Talk {
             // It counts at its issuer only.
             let own = flag_of(|flag| flag.reason = Reason::PolicyChange, 0, at(0));
             let statements = drafts(vec![own]);
-            self.lone.step(now, vec![Input::Publish { ticket: round, statements, request: None }]);
+            self.lone.step(now, vec![Input::publish(round, statements, None)]);
         }
         if self.dice.permille(4) {
             self.amend(round, now);

@@ -2,10 +2,11 @@
 
 use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
-use interlock_engine::local::{Actor, IdentifierTags};
+use interlock_engine::local::{ActionError, Actor, IdentifierTags};
 use interlock_engine::replica::{
     Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
-    PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, subject_evidence,
+    PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, WriteMode, WriteOutcome,
+    WriteRequest, subject_evidence,
 };
 use interlock_engine::timeline::{
     Attributes, Coverage, EvaluationContext, Perspective, attributes, explain,
@@ -97,7 +98,11 @@ pub(crate) fn batch(reports: Vec<LoanReport>) -> LoanBatch {
 
 pub(crate) fn reported(step: Step) -> Result<LoansReported, PublishRefused> {
     let answer = step.effects.into_iter().find_map(|effect| match effect {
-        Effect::LoansReported { result, .. } => Some(result),
+        Effect::Written { response, .. } => match response.result {
+            Ok(WriteOutcome::Loans(reported)) => Some(Ok(reported)),
+            Err(ActionError::Publish(refused)) => Some(Err(refused)),
+            _ => None,
+        },
         _ => None,
     });
     answer.expect("every batch is answered")
@@ -140,11 +145,11 @@ impl Lender {
     /// Reports a batch, and checks that its preview says the same and writes nothing.
     pub(crate) fn submit(&mut self, batch: LoanBatch) -> Vec<LoanOutcome> {
         let preview =
-            Input::Loans { ticket: 1, batch: LoanBatch { is_preview: true, ..batch.clone() } };
+            Input::write(1, WriteRequest { mode: WriteMode::Preview, ..batch.clone().into() });
         let step = self.lone.step(self.now, vec![preview]);
         assert!(step.changes.is_empty(), "{step:?}");
         let previewed = reported(step).expect("it signs").outcomes;
-        let step = self.step(vec![Input::Loans { ticket: 1, batch }]);
+        let step = self.step(vec![Input::write(1, batch)]);
         let outcomes = reported(step).expect("it signs").outcomes;
         for (one, other) in previewed.iter().zip(&outcomes) {
             assert_eq!((one.result, &one.statements), (other.result, &other.statements));
@@ -163,7 +168,7 @@ impl Lender {
         let borrower = Vec::from_iter(names.then(|| identifier(IdType::IdNumber, &self.tags)));
         let seed = Some(Seed::new([4; 32]));
         let draft = SaltedDraft { borrower, seed, ..SaltedDraft::new([9; 16], statement) };
-        Input::Publish { ticket, statements: vec![draft], request: None }
+        Input::publish(ticket, vec![draft], None)
     }
 
     pub(crate) fn publish(&mut self, statement: Statement) -> Published {
@@ -178,8 +183,7 @@ impl Lender {
         let phone = Flag { subject: subject(2), id_type: IdType::Phone, ..flag.clone() };
         let statements =
             [flag, phone].map(|it| SaltedDraft::new([8; 16], Statement::Flag(it))).into();
-        done(&self.step(vec![Input::Publish { ticket: 1, statements, request: None }]), 1)
-            .statements[0]
+        done(&self.step(vec![Input::publish(1, statements, None)]), 1).statements[0]
     }
 
     pub(crate) fn dispute(&mut self, flag: StatementId, outcome: Option<Outcome>) {

@@ -41,7 +41,7 @@ fn each_status_derives_its_statements() {
         assert_eq!((kinds(&outcome).as_str(), outcome.after), (derived, after), "{report:?}");
         let caveat = (report.state.status() == Sold).then_some(LoanCaveat::SoldWithoutBuyer);
         assert_eq!((outcome.result, outcome.caveat), (LoanResult::Stored, caveat));
-        let repeated = lender.step(vec![Input::Loans { ticket: 1, batch: batch(vec![report]) }]);
+        let repeated = lender.step(vec![Input::write(1, batch(vec![report]))]);
         assert!(repeated.changes.is_empty(), "{repeated:?}");
     }
     assert!(lender.loan("L-1").expect("it is kept").identifier.is_none());

@@ -21,6 +21,7 @@ mod cost;
 mod customers;
 mod disputes;
 mod documents;
+mod effects;
 mod erased_repayments;
 mod erasing;
 mod forgetting;

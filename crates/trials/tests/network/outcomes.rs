@@ -20,7 +20,7 @@ fn lone(quota: Option<(u64, &str)>) -> Lone {
 }
 
 fn publish(lone: &mut Lone, ms: i64, drafts: Vec<SaltedDraft>) -> Published {
-    let ask = Input::Publish { ticket: 1, statements: drafts, request: None };
+    let ask = Input::publish(1, drafts, None);
     done(&lone.step(at(ms), vec![ask]), 1).clone()
 }
 
@@ -127,11 +127,7 @@ fn of_one_flag_twice_in_a_request_the_last_counts() {
     let confident = |confidence| flag_of(|flag| flag.confidence = confidence, 1, at(0));
     let asked = vec![confident(10), flag(2, at(0)), confident(90)];
     let request = Some(IdempotencyKey::new("k".to_owned(), Digest([1; 32])));
-    let ask = |ticket| Input::Publish {
-        ticket,
-        statements: drafts(asked.clone()),
-        request: request.clone(),
-    };
+    let ask = |ticket| Input::publish(ticket, drafts(asked.clone()), request.clone());
     let first = done(&lone.step(at(0), vec![ask(1)]), 1).clone();
     let [other, _, last] = first.statements[..] else { panic!("{first:?}") };
     assert_eq!(other, last);
@@ -147,11 +143,7 @@ fn of_one_flag_twice_in_a_request_the_last_counts() {
 fn flags_over_the_quota_are_held_and_hold_no_others() {
     let mut lone = lone(Some((3, "10s")));
     let flags = |subjects: std::ops::Range<u8>| subjects.map(|it| flag(it, at(0))).collect();
-    let ask = |ticket, statements| Input::Publish {
-        ticket,
-        statements: drafts(statements),
-        request: None,
-    };
+    let ask = |ticket, statements| Input::publish(ticket, drafts(statements), None);
     let step =
         lone.step(at(0), vec![ask(1, flags(0..2)), ask(2, flags(2..5)), ask(3, flags(5..6))]);
     let outcomes = |ticket| done(&step, ticket).outcomes.clone();
@@ -170,7 +162,7 @@ fn who_wants_no_held_flags_is_told_when_there_is_room() {
         for draft in &mut drafts {
             draft.terms.within_quota = true;
         }
-        Input::Publish { ticket: 1, statements: drafts, request: None }
+        Input::publish(1, drafts, None)
     };
     let step = lone.step(at(0), vec![ask(0..4)]);
     let room_at = Some(at(10_000));
@@ -178,7 +170,7 @@ fn who_wants_no_held_flags_is_told_when_there_is_room() {
     let fits = StatementOutcome::InEffect;
     assert_eq!(done(&step, 1).outcomes, [fits, fits, fits, refused]);
     let step = lone.step(at(5_000), vec![ask(4..6)]);
-    let [(_, Err(error))] = answers(&step)[..] else { panic!("{step:?}") };
+    let [(_, Err(error))] = &answers(&step)[..] else { panic!("{step:?}") };
     assert_eq!(*error, PublishRefused::OverQuota { room_at });
     let step = lone.step(at(10_000).plus(Span::from_millis(1)), vec![ask(4..6)]);
     assert_eq!(done(&step, 1).outcomes, [fits, fits]);

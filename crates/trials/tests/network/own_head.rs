@@ -195,7 +195,7 @@ fn a_replica_stops_when_another_process_signs_with_its_key() {
     let mut lone = lone();
     let publish = |lone: &mut Lone, ms: i64| {
         let statements = drafts(vec![flag(1, at(ms))]);
-        lone.step(at(ms), vec![Input::Publish { ticket: 1, statements, request: None }]).signed
+        lone.step(at(ms), vec![Input::publish(1, statements, None)]).signed
     };
     let first = publish(&mut lone, 1).expect("it signs");
     // A copy of the node goes on after that record, and others pass it on.

@@ -37,12 +37,14 @@ pub(crate) fn person() -> Actor {
 
 fn ask(number: u8, act: ManualAction, request: Option<IdempotencyKey>) -> Input {
     let request = ActRequest { request, ..ActRequest::new(subject(number).into(), act, person()) };
-    Input::Local { ticket: 9, request }
+    Input::write(9, request)
 }
 
 fn answer(step: &Step) -> Result<ActionOutcome, ActionError> {
     let done = step.effects.iter().find_map(|effect| match effect {
-        Effect::ActionOutcome { ticket: 9, result } => Some(result.clone()),
+        Effect::Written { ticket: 9, response } => {
+            Some(response.result.clone().map(|it| it.try_into().expect("an action")))
+        }
         _ => None,
     });
     done.expect("it was answered")
@@ -295,7 +297,7 @@ fn a_lift_after_a_pepper_rotation_is_logged_under_the_document() {
             (vec![document(&[earlier, 4]), phone(&[2, 5])], ManualAction::Lift(ActKind::Override)),
         ] {
             let request = ActRequest::new(ActTarget { identifiers, customer: None }, act, person());
-            answer(&lone.step(at(0), vec![Input::Local { ticket: 9, request }])).expect("done");
+            answer(&lone.step(at(0), vec![Input::write(9, request)])).expect("done");
         }
         let logged = journal(&lone.ledger).into_iter().filter_map(|entry| match entry.event {
             JournalEvent::Local(LocalEvent::Acted { subject, .. }) => Some(subject),
@@ -361,16 +363,17 @@ fn an_act_tried_again_is_one_act() {
 #[test]
 fn a_signed_statement_of_a_person_is_in_the_log_once_and_only_if_it_was_done() {
     let mut lone = lone(POLICY);
-    let raise =
-        Input::Publish { ticket: 1, statements: drafts(vec![flag(1, at(0))]), request: None };
+    let raise = Input::publish(1, drafts(vec![flag(1, at(0))]), None);
     lone.step(at(0), vec![raise]);
     let own = lone.replica.heads()[&feed(3, 1)].id.expect("a record");
     let own = interlock_record::statement_id(&own, 0);
-    let attested = |statement, key: &str| Input::Attested {
-        ticket: 2,
-        statements: drafts(vec![statement]),
-        request: Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32]))),
-        person: person(),
+    let attested = |statement, key: &str| {
+        crate::network::publishing::audited(
+            2,
+            drafts(vec![statement]),
+            Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32]))),
+            person(),
+        )
     };
     lone.step(at(1), vec![attested(withdraw(own), "k")]);
     lone.step(at(2), vec![attested(withdraw(own), "k")]);

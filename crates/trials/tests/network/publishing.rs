@@ -1,9 +1,11 @@
 //! What a platform publishes is packed, signed, and written once.
 
 use interlock_engine::ledger::Column;
+use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
     Effect, IdempotencyKey, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED,
-    PublishRefused, Published, Repeated, Step,
+    PublishRefused, Published, Repeated, SaltedDraft, Step, Write, WriteOutcome, WriteRequest,
+    WriteResponse,
 };
 use interlock_record::{
     Digest, Dispute, MAX_BODY_BYTES, MAX_STATEMENTS, NEWEST_RULES, SALT_BYTES, Span, Statement,
@@ -20,34 +22,54 @@ fn lone() -> Lone {
 }
 
 fn ask(ticket: u64, statements: Vec<Statement>) -> Input {
-    Input::Publish { ticket, statements: drafts(statements), request: None }
+    Input::publish(ticket, drafts(statements), None)
 }
 
 fn ask_as(ticket: u64, key: &str, digest: u8, statements: Vec<Statement>) -> Input {
     let request = Some(IdempotencyKey::new(key.to_owned(), Digest([digest; 32])));
-    Input::Publish { ticket, statements: drafts(statements), request }
+    Input::publish(ticket, drafts(statements), request)
 }
 
-pub(crate) fn answers(step: &Step) -> Vec<(u64, &Result<Published, PublishRefused>)> {
+pub(crate) fn answers(step: &Step) -> Vec<(u64, Result<Published, PublishRefused>)> {
     step.effects
         .iter()
         .filter_map(|effect| match effect {
-            Effect::Published { ticket, result } => Some((*ticket, result)),
+            Effect::Written { ticket, response } => Some((*ticket, response.published()?)),
             _ => None,
         })
         .collect()
 }
 
+pub(crate) fn audited(
+    ticket: u64,
+    drafts: Vec<SaltedDraft>,
+    key: Option<IdempotencyKey>,
+    author: Actor,
+) -> Input {
+    let write = Write::Statements { drafts, is_audited: true };
+    Input::write(ticket, WriteRequest { key, ..WriteRequest::new(write, author) })
+}
+
+pub(crate) fn response(step: &Step, ticket: u64) -> &WriteResponse {
+    let response = step.effects.iter().find_map(|effect| match effect {
+        Effect::Written { ticket: of, response } if *of == ticket => Some(response),
+        _ => None,
+    });
+    response.expect("it was answered")
+}
+
 pub(crate) fn done(step: &Step, ticket: u64) -> &Published {
-    let answers = answers(step);
-    let (_, answer) = answers.iter().find(|(other, _)| *other == ticket).expect("it was answered");
-    answer.as_ref().expect("it was published")
+    match &response(step, ticket).result {
+        Ok(WriteOutcome::Statements(published)) => published,
+        other => panic!("it was not published: {other:?}"),
+    }
 }
 
 fn refused(step: &Step, ticket: u64) -> &PublishRefused {
-    let answers = answers(step);
-    let (_, answer) = answers.iter().find(|(other, _)| *other == ticket).expect("it was answered");
-    answer.as_ref().expect_err("it was refused")
+    match &response(step, ticket).result {
+        Err(ActionError::Publish(refused)) => refused,
+        other => panic!("it was not refused: {other:?}"),
+    }
 }
 
 fn flags(count: usize) -> Vec<Statement> {
@@ -246,7 +268,7 @@ fn raise(lone: &mut Lone, now: Time, requests: Vec<Vec<Statement>>) -> Vec<bool>
     let step = lone.step(now, inputs.collect());
     let mut answers = answers(&step);
     answers.sort_by_key(|(ticket, _)| *ticket);
-    let is_done = |(_, result): (u64, &Result<Published, PublishRefused>)| match result {
+    let is_done = |(_, result): (u64, Result<Published, PublishRefused>)| match result {
         Ok(_) => true,
         Err(PublishRefused::TooManyFlags { .. }) => false,
         Err(other) => panic!("{other}"),

@@ -43,9 +43,9 @@ fn publish(
     now: Time,
     statements: Vec<Statement>,
 ) -> Result<Published, PublishRefused> {
-    let input = Input::Publish { ticket: 1, statements: drafts(statements), request: None };
+    let input = Input::publish(1, drafts(statements), None);
     let answer = lone.step(now, vec![input]).effects.into_iter().find_map(|effect| match effect {
-        Effect::Published { result, .. } => Some(result),
+        Effect::Written { response, .. } => response.published(),
         _ => None,
     });
     answer.expect("every request is answered")
@@ -211,7 +211,7 @@ impl Lender {
     }
 
     fn change(&mut self, change: CustomersChange) {
-        self.lone.step(self.lone.now, vec![Input::Customers { ticket: 1, change }]);
+        self.lone.step(self.lone.now, vec![Input::write(1, change)]);
     }
 
     /// Two members flag a customer at a time in seconds, and withdraw their flags again. Returns

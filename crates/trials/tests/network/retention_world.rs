@@ -134,7 +134,7 @@ impl World {
     }
 
     pub(super) fn publish(&mut self, ms: i64, statements: Vec<Statement>) -> u64 {
-        let publish = Input::Publish { ticket: 1, statements: drafts(statements), request: None };
+        let publish = Input::publish(1, drafts(statements), None);
         self.lone.step(at(ms), vec![publish]);
         self.lone.replica.heads()[&self.own()].sequence
     }

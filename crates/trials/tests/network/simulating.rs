@@ -38,13 +38,13 @@ fn simulating(mode: Mode, reasons: &[Reason]) -> (Lone, LocalSettings) {
 }
 
 fn publish(lone: &mut Lone, ms: i64, statements: Vec<Statement>) -> Step {
-    let ask = Input::Publish { ticket: 1, statements: drafts(statements), request: None };
+    let ask = Input::publish(1, drafts(statements), None);
     lone.step(at(ms), vec![ask])
 }
 
 fn published(step: &Step) -> Result<Published, PublishRefused> {
     let done = step.effects.iter().find_map(|effect| match effect {
-        Effect::Published { result, .. } => Some(result.clone()),
+        Effect::Written { response, .. } => response.published(),
         _ => None,
     });
     done.expect("it was answered")
@@ -104,7 +104,7 @@ fn a_simulated_flag_tried_again_is_one_and_they_are_bounded() {
     let once = |lone: &mut Lone, ms, statement, key: &str, digest: u8| {
         let request = Some(IdempotencyKey::new(key.to_owned(), Digest([digest; 32])));
         let statements = drafts(vec![statement]);
-        published(&lone.step(at(ms), vec![Input::Publish { ticket: 1, statements, request }]))
+        published(&lone.step(at(ms), vec![Input::publish(1, statements, request)]))
     };
     let first = once(&mut lone, 0, flag(1, at(0)), "k", 1).expect("a good flag");
     let again = once(&mut lone, 1, flag(1, at(0)), "k", 1).expect("the same");

@@ -72,7 +72,7 @@ fn purges(steps: &[Step]) -> usize {
 
 fn publish(lone: &mut Lone, now: Time, key: &str, statement: Statement) -> Repeated {
     let request = Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32])));
-    let input = Input::Publish { ticket: 1, statements: drafts(vec![statement]), request };
+    let input = Input::publish(1, drafts(vec![statement]), request);
     done(&lone.step(now, vec![input]), 1).repeated
 }
 
@@ -113,7 +113,7 @@ fn a_reader_below_the_floor_is_told_also_if_nothing_is_left() {
     let mut lone = replica(keeping(400));
     // One row covers these three statements.
     let flags = drafts((0..3).map(|number| flag_on(number, day(0))).collect());
-    lone.step(day(0), vec![Input::Publish { ticket: 1, statements: flags, request: None }]);
+    lone.step(day(0), vec![Input::publish(1, flags, None)]);
     trim(&mut lone, day(1));
     let old = lone.replica.counters().journal;
     add_entries(&mut lone, day(300), 2);
@@ -259,10 +259,8 @@ fn the_key_of_a_pending_approval_stays() {
             request: Some(IdempotencyKey::new("key".to_owned(), Digest([1; 32]))),
             ..ActRequest::new(subject(1).into(), act, person())
         };
-        let effects = lone.step(now, vec![Input::Local { ticket: 1, request }]).effects;
-        let is_pending = |it: &Effect| {
-            matches!(it, Effect::ActionOutcome { result: Err(ActionError::Pending(1)), .. })
-        };
+        let effects = lone.step(now, vec![Input::write(1, request)]).effects;
+        let is_pending = |it: &Effect| matches!(it, Effect::Written { response, .. } if matches!(response.result, Err(ActionError::Pending(1))));
         assert!(effects.iter().any(is_pending), "{effects:?}");
     };
     trim(&mut lone, day(0));

@@ -127,12 +127,12 @@ fn comes(strict: &Strict, ways: &[Way]) {
 fn asks(ticket: u64, statements: Vec<Statement>) -> Input {
     let key = format!("key {ticket}");
     let request = Some(IdempotencyKey::new(key, Digest([1; 32])));
-    Input::Publish { ticket, statements: drafts(statements), request }
+    Input::publish(ticket, drafts(statements), request)
 }
 
 fn answer(step: &Step, ticket: u64) -> Result<Published, PublishRefused> {
     let mut answers = step.effects.iter().filter_map(|effect| match effect {
-        Effect::Published { ticket: of, result } if *of == ticket => Some(result.clone()),
+        Effect::Written { ticket: of, response } if *of == ticket => response.published(),
         _ => None,
     });
     answers.next_back().expect("it was answered")
@@ -232,11 +232,13 @@ fn a_record_that_came_back_from_others_is_not_asked_for_again() {
 fn what_a_person_asked_for_is_in_the_audit_log_once_it_is_done() {
     let (mut lone, strict) = lone();
     let person = Actor::new("li.na", "C-1", Some(1_000)).expect("a person");
-    let attested = |ticket| Input::Attested {
-        ticket,
-        statements: drafts(flags(1)),
-        request: Some(IdempotencyKey::new("k".into(), Digest([1; 32]))),
-        person: person.clone(),
+    let attested = |ticket| {
+        crate::network::publishing::audited(
+            ticket,
+            drafts(flags(1)),
+            Some(IdempotencyKey::new("k".into(), Digest([1; 32]))),
+            person.clone(),
+        )
     };
     comes(&strict, &[Way::Lost, Way::Lost]);
     let entries = |lone: &Lone| {
@@ -293,7 +295,7 @@ fn a_signature_that_came_and_was_not_committed_is_asked_for_again() {
     let (mut lone, strict) = lone();
     let person = Actor::new("li.na", "C-1", Some(1_000)).expect("a person");
     let request = Some(IdempotencyKey::new("k".into(), Digest([1; 32])));
-    let asked = Input::Attested { ticket: 1, statements: drafts(flags(3)), request, person };
+    let asked = crate::network::publishing::audited(1, drafts(flags(3)), request, person);
     lone.replica.step(&lone.ledger, at(1), vec![asked]).expect("memory does not fail");
     start(&mut lone, &strict);
     let step = lone.step(at(2), vec![asks(2, flags(1))]);
@@ -325,8 +327,7 @@ fn a_repayment_waits_for_the_flag_whose_signature_was_lost() {
     let settled = report(LoanStatus::Settled, 2);
     for (report, is_stored) in [(overdue(95, 1), false), (settled.clone(), false), (settled, true)]
     {
-        let answer =
-            reported(lender.step(vec![Input::Loans { ticket: 1, batch: batch(vec![report]) }]));
+        let answer = reported(lender.step(vec![Input::write(1, batch(vec![report]))]));
         assert_eq!((answer.is_ok(), lender.loan("L-1").is_some()), (is_stored, is_stored));
     }
     assert_eq!((records(&lender.lone.ledger).len(), lender.flags(1)), (2, vec![]));

@@ -77,7 +77,8 @@ struct Holder {
     /// Mark the token as a backend's.
     #[arg(long, conflicts_with = "person")]
     backend: bool,
-    /// Mark the token as this person's. Use the same name for all of a person's tokens.
+    /// Mark the token as this person's. Use the same name for all of a person's tokens, and with
+    /// single sign-on their account name.
     #[arg(long, value_name = "NAME", value_parser = NonEmptyStringValueParser::new())]
     person: Option<String>,
 }
@@ -189,11 +190,27 @@ impl Create {
             let why = "this node is too old to mark tokens, so the new token was revoked: upgrade the node, or omit --backend and --person";
             return Err(Failure::new(Exit::Failed, why).into());
         }
+        warn_of_second_identity(&node, &token).await;
         output.result(&NewToken { text, token: token.into() })?;
         let ends = expires_at.map(|at| format!("; it ends at {}", LocalTime(at)));
         let ends = ends.unwrap_or_default();
         say(&format!("this token is shown once: the node keeps only its hash{ends}"));
         Ok(Exit::Done)
+    }
+}
+
+/// Whether a person could request or approve a change with this token.
+pub(super) fn is_for_staff(token: &v1::Token) -> bool {
+    !token.backend && (!token.person.is_empty() || token.roles().any(|it| it == v1::Role::Review))
+}
+
+/// The node does not know the provider's accounts, so it cannot check the name itself.
+async fn warn_of_second_identity(node: &Client, token: &v1::Token) {
+    if is_for_staff(token) && node.call(&v1::GetCallerRequest {}).await.is_ok_and(|it| it.four_eyes)
+    {
+        say(
+            "warning: if this token's holder also uses single sign-on, --person must be exactly their account name. Otherwise they count as two people, and can approve their own requests",
+        );
     }
 }
 
@@ -215,7 +232,11 @@ impl Mark {
         let Holder { backend, person } = self.holder;
         let request =
             v1::MarkTokenRequest { name: self.name, backend, person: person.unwrap_or_default() };
-        let marked = self.node.connect().await?.call(&request).await?;
+        let node = self.node.connect().await?;
+        let marked = node.call(&request).await?;
+        if let Some(token) = &marked.token {
+            warn_of_second_identity(&node, token).await;
+        }
         output.result(&Tokens { tokens: marked.token.into_iter().map(Into::into).collect() })?;
         Ok(Exit::Done)
     }

@@ -6,12 +6,14 @@ mod recompute;
 use std::fmt;
 
 use clap::{Args, Subcommand};
-use interlock_client::view::{AuditPage, AuditVerdict};
+use interlock_client::view::{AuditVerdict, AuditView, EffectView};
+use interlock_record::hex;
 use interlock_wire::v1;
+use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
-use crate::output::{Output, tallied};
+use crate::output::{Output, printable, tallied};
 use crate::screen;
 use crate::screen::worded;
 use crate::table::Table;
@@ -54,6 +56,23 @@ enum AuditCommand {
     Recompute(recompute::AuditReplay),
 }
 
+#[derive(Serialize)]
+struct Listed {
+    entries: Vec<Entry>,
+    head_number: u64,
+    head_hash: String,
+}
+
+#[derive(Serialize)]
+struct Entry {
+    #[serde(flatten)]
+    view: AuditView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    approved_by: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    effect: Option<EffectView>,
+}
+
 impl Audit {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         match self.command {
@@ -68,8 +87,32 @@ impl Audit {
             return Ok(if verdict.verified { Exit::Done } else { Exit::No });
         }
         let request = v1::ListAuditRequest { from: self.from, limit: self.limit };
-        output.result(&node.list_audit(request).await?.shown())?;
+        let v1::ListAuditResponse { entries, head_number, head_hash } = node.call(&request).await?;
+        let entries = entries.into_iter().map(Entry::new).collect();
+        output.result(&Listed { entries, head_number, head_hash: hex(&head_hash) })?;
         Ok(Exit::Done)
+    }
+}
+
+impl Entry {
+    fn new(mut entry: v1::AuditEntry) -> Self {
+        Self {
+            approved_by: Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty()),
+            effect: entry.effect.take().map(Into::into),
+            view: entry.into(),
+        }
+    }
+
+    /// The request, approver, import and effect, for which the table has no room.
+    fn footnote(&self) -> Option<String> {
+        let parts = [
+            self.view.approval.map(|id| format!("request {id}")),
+            self.approved_by.as_ref().map(|name| format!("approved by {}", printable(name))),
+            self.view.import.map(|id| format!("import {id}")),
+            self.effect.as_ref().map(|effect| format!("effect: {}", effect.shown())),
+        ];
+        let parts: Vec<_> = parts.into_iter().flatten().collect();
+        (!parts.is_empty()).then(|| format!("{}: {}", self.view.number, parts.join("; ")))
     }
 }
 
@@ -84,11 +127,11 @@ fn with_short_ids(text: &str) -> String {
     }
 }
 
-impl Render for AuditPage {
-    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl fmt::Display for Listed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let titles = ["#", "AT", "BY", "UID", "ACT", "SUBJECT", "WHAT", "WHY"];
         let mut table = Table::new(&titles).right(&["#", "UID"]).prose(&["WHY"]).spare(&["UID"]);
-        for entry in &self.entries {
+        for Entry { view: entry, .. } in &self.entries {
             table.row([
                 entry.number.to_string(),
                 time_or_dash(entry.at),
@@ -105,7 +148,14 @@ impl Render for AuditPage {
         } else {
             write!(f, "{table}")?;
         }
-        if screen::is_for_people() && self.entries.iter().any(|entry| entry.subject.is_some()) {
+        if screen::is_for_people() {
+            self.entries
+                .iter()
+                .filter_map(Entry::footnote)
+                .try_for_each(|it| write!(f, "\n{it}"))?;
+        }
+        if screen::is_for_people() && self.entries.iter().any(|entry| entry.view.subject.is_some())
+        {
             write!(f, "\n(ids are shortened: -o json shows them in full)")?;
         }
         write!(f, "\nthe log ends at entry {}, hash {}", self.head_number, self.head_hash)

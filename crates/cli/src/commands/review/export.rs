@@ -47,6 +47,9 @@ Example:
 Example:
   interlock export audit --out audit.csv --by li.na --why \"annual audit\"")]
     Audit {
+        /// Add the person, the customers, the request, its approver and the import to each row.
+        #[arg(long)]
+        all_columns: bool,
         #[command(flatten)]
         period: PeriodArgs,
         #[command(flatten)]
@@ -108,9 +111,10 @@ impl ExportCommand {
                 let (from, to) = period.bounds()?;
                 Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
             }
-            Self::Audit { period, .. } => {
+            Self::Audit { period, all_columns, .. } => {
+                let filter = all_columns.then(v1::AuditFilter::default);
                 let (from, to) = period.bounds()?;
-                Request::Audit(v1::ExportAuditRequest { from, to, by, why, filter: None })
+                Request::Audit(v1::ExportAuditRequest { from, to, by, why, filter })
             }
         };
         common.export(request, output).await

@@ -1,35 +1,39 @@
 //! Describes a change that waits for a second person. One that is about no single borrower, such as
 //! an import, is answered on a page of its own.
 
-use std::collections::BTreeSet;
-
 use askama::Template;
 use axum::Form;
 use axum::extract::Path;
-use interlock_client::v1::preview_action_request::Action;
-use interlock_client::view::{PendingChangeView, PendingItemView, RecallView, SubjectView};
-use interlock_client::{Error, v1};
+use axum::http::StatusCode;
+use axum::response::IntoResponse as _;
+use interlock_client::v1;
+use interlock_client::view::{ApprovedEffect, PendingChangeView, PendingItemView, RecallView};
 use interlock_i18n::{Message, msg};
 use serde::Deserialize;
 
 use super::item::{self, Facts};
 use super::reason;
+use super::send::with_effect;
 use super::task::YES;
+use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::{Section, Tone};
-use crate::pages::borrower::subject::{Subject, masked};
+use crate::pages::borrower::subject::masked;
 use crate::pages::import::history::ImportDetails;
-use crate::problem::{self, Page};
+use crate::problem::{self, Page, Problem};
+use crate::session::secret;
 use crate::staff::Staff;
 
 const QUEUE: &str = "/queues/approvals";
-/// Each preview of a former borrower runs the whole change.
-const MAX_FORMER_PREVIEWS: usize = 10;
 
 #[derive(Deserialize)]
 pub(super) struct Answer {
     choice: String,
     why: String,
+    effect: Option<String>,
+    /// Approving an import changes no measure yet.
+    #[serde(default)]
+    admits_import: bool,
 }
 
 #[derive(Template)]
@@ -37,97 +41,104 @@ pub(super) struct Answer {
 struct ChangePage {
     facts: Facts,
     import: Option<ImportDetails>,
+    effect: Option<RequestEffect>,
+    admits_import: bool,
     is_own: bool,
+    typed_reason: String,
+    error: Option<Message>,
+}
+
+/// The effect of a request, and the form field that ties an approval to it.
+#[derive(Template)]
+#[template(path = "action/approval.html")]
+pub(super) struct RequestEffect {
+    /// `None` if the request can no longer be approved.
+    summary: Option<EffectSummary>,
+    approved: Option<ApprovedEffect>,
+}
+
+impl RequestEffect {
+    pub(super) fn of(approval: &v1::Approval) -> Option<Self> {
+        let Some(approved) = approval.effect.as_ref().or(approval.requested_effect.as_ref()) else {
+            // Nodes up to 0.3.0 count only the effect of a recall.
+            let recall = RecallView::from(approval.change.as_ref()?.recall.clone()?);
+            return Some(Self {
+                summary: Some(EffectSummary::new(&recall.changes[..])),
+                approved: None,
+            });
+        };
+        let summary = approval.effect.clone().map(EffectSummary::new);
+        Some(Self { summary, approved: Some(approved.clone().into()) })
+    }
+
+    /// Reads the form field.
+    pub(super) fn parse(field: Option<&str>) -> Result<Option<v1::EffectSummary>, Problem> {
+        let parsed = field.map(|it| it.parse::<ApprovedEffect>().map(Into::into)).transpose();
+        parsed.map_err(|_| Problem::Other(StatusCode::BAD_REQUEST, msg!(ui_problem_bad_request)))
+    }
 }
 
 pub(crate) fn path(id: u64) -> String {
     format!("/approvals/{id}")
 }
 
-/// A pending request with all of its items.
-pub(super) async fn find(staff: &Staff, id: u64) -> Result<Option<v1::Approval>, Error> {
-    let found = staff.client.call(&v1::ListApprovalsRequest { id, ..Default::default() }).await?;
-    Ok(found.approvals.into_iter().find(|it| it.id == id))
+pub(super) async fn show(staff: Staff, Path(id): Path<u64>) -> Page {
+    form(&staff, id, String::new(), None).await
 }
 
-pub(super) async fn show(staff: Staff, Path(id): Path<u64>) -> Page {
-    let Some(approval) = find(&staff, id).await? else {
+async fn form(staff: &Staff, id: u64, typed_reason: String, error: Option<Message>) -> Page {
+    let Some(approval) = staff.client.find_approval(id).await? else {
         return Ok(staff.redirect(QUEUE, Tone::Warning, msg!(ui_action_closed)));
     };
-    let facts = previewed_facts(&staff, &approval).await?;
-    let import = match approval.change.and_then(|it| it.imported) {
-        Some(import) => Some(ImportDetails::read(&staff, import.into(), true).await?),
-        None => None,
-    };
-    let page = ChangePage { facts, import, is_own: approval.own };
-    Ok(staff.page(Section::Queues, &msg!(ui_task, task = "APPROVAL"), &page))
+    let (facts, effect) = (item::approval(staff, &approval), RequestEffect::of(&approval));
+    let change = approval.change.unwrap_or_default();
+    let (admits_import, mut import) = (change.act == "IMPORT", None);
+    if let Some(imported) = change.imported {
+        let details = ImportDetails::read(staff, imported.into(), !admits_import).await?;
+        import = Some(if effect.is_some() { details.without_effects() } else { details });
+    }
+    let status = if error.is_some() { StatusCode::CONFLICT } else { StatusCode::OK };
+    let is_own = approval.own;
+    let page = ChangePage { facts, import, effect, admits_import, is_own, typed_reason, error };
+    Ok((status, staff.page(Section::Queues, &msg!(ui_task, task = "APPROVAL"), &page))
+        .into_response())
 }
 
 pub(super) async fn submit(staff: Staff, Path(id): Path<u64>, Form(answer): Form<Answer>) -> Page {
-    let refuse = |problem| Ok(staff.redirect(&path(id), Tone::Warning, problem));
     let done = match reason(&answer.why) {
-        Err(problem) => return refuse(problem),
-        Ok(why) if answer.choice == YES => staff
-            .client
-            .approve(v1::ApproveRequest { id, why, ..Default::default() })
-            .await
-            .map(|_| msg!(ui_change_approved)),
+        Err(problem) => return Ok(staff.redirect(&path(id), Tone::Warning, problem)),
+        Ok(why) if answer.choice == YES => {
+            let request = v1::ApproveRequest {
+                id,
+                why,
+                approved_effect: RequestEffect::parse(answer.effect.as_deref())?,
+                idempotency_key: secret(),
+                ..Default::default()
+            };
+            let done = staff.client.write(&request, request.idempotency_key.clone()).await;
+            done.map(|it: v1::ActResponse| {
+                let effect = it.effect.filter(|_| !answer.admits_import);
+                with_effect((Tone::Done, msg!(ui_change_approved)), effect)
+            })
+        }
         Ok(why) => staff
             .client
             .reject(v1::RejectRequest { id, why, ..Default::default() })
             .await
-            .map(|_| msg!(ui_done_rejected)),
+            .map(|_| (Tone::Done, msg!(ui_done_rejected))),
     };
     match done {
-        Ok(notice) => Ok(staff.redirect(QUEUE, Tone::Done, notice)),
-        Err(error) => refuse(problem::describe(&error)),
-    }
-}
-
-/// A request's facts, and its effect on the borrowers whom its loans no longer name.
-pub(super) async fn previewed_facts(
-    staff: &Staff,
-    approval: &v1::Approval,
-) -> Result<Facts, Error> {
-    let loans = approval.change.iter().flat_map(|it| &it.items).filter(|it| it.loan.is_some());
-    let former: BTreeSet<_> =
-        loans.map(|it| &it.former_subject).filter(|it| !it.is_empty()).collect();
-    let mut notes = Vec::new();
-    for tag in former.iter().take(MAX_FORMER_PREVIEWS) {
-        notes.extend(former_effect(staff, approval.id, tag).await?);
-    }
-    let count = former.len() - notes.len();
-    notes.extend((count > 0).then(|| msg!(ui_approval_former_more, count)));
-    let mut facts = item::approval(staff, approval);
-    facts.extend(notes.into_iter().map(|it| (msg!(ui_change_effect), it)));
-    Ok(facts)
-}
-
-/// `None` if the node would refuse the approval. The request can then still be rejected.
-async fn former_effect(staff: &Staff, id: u64, tag: &[u8]) -> Result<Option<Message>, Error> {
-    let Subject { borrower, label: subject, purpose, consent } =
-        Subject::of_tag(staff, tag, &[], &msg!(ui_task, task = "APPROVAL"));
-    let action = Some(Action::Approve(v1::ApproveRequest { id, ..Default::default() }));
-    let request = v1::PreviewActionRequest { borrower: Some(borrower), purpose, consent, action };
-    let preview = match staff.client.call(&request).await {
-        Err(error) if error.is_unavailable() => return Err(error),
-        preview => preview.unwrap_or_default(),
-    };
-    Ok(preview.before.zip(preview.after).map(|(before, after)| {
-        let [from, to] = [before, after]
-            .map(|it| SubjectView::from(it).consortium.announced)
-            .map(|measure| msg!(ui_measure, measure));
-        if from == to {
-            msg!(ui_approval_former_same, subject, to)
-        } else {
-            msg!(ui_approval_former, subject, from, to)
+        Ok((tone, notice)) => Ok(staff.redirect(QUEUE, tone, notice)),
+        Err(error) if error.exceeds_approved_effect() => {
+            form(&staff, id, answer.why, Some(problem::describe(&error))).await
         }
-    }))
+        Err(error) => Ok(staff.redirect(&path(id), Tone::Warning, problem::describe(&error))),
+    }
 }
 
-/// One line for each item, and a note on when a dispute or an import takes effect.
+/// One line for each item, after any notes on the change as a whole.
 pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
-    let PendingChangeView { act, items, takes_effect, recall, .. } = change;
+    let PendingChangeView { act, items, takes_effect, recall, import, .. } = change;
     let label = |it: &PendingItemView| match (&it.customers[..], it.subject.as_str()) {
         ([], "") => msg!(ui_audit_details),
         ([], tag) => unregistered(tag),
@@ -135,24 +146,31 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
             Message::verbatim(customers.iter().map(|it| masked(it)).collect::<Vec<_>>().join(", "))
         }
     };
-    let lines = items.iter().map(|it| (label(it), describe(staff, &act, it)));
-    let note = match act.as_str() {
-        "IMPORT" => Some(msg!(ui_approval_import)),
-        _ => takes_effect.then(|| msg!(ui_change_takes_effect)),
-    };
-    let note = note.map(|it| (msg!(ui_dispute_note), it));
-    let effect = recall.and_then(|it| Message::list(recall_notes(&it), Message::verbatim(" ")));
-    note.into_iter().chain(lines).chain(effect.map(|it| (msg!(ui_change_effect), it))).collect()
-}
-
-/// How many flags a recall covers, and which measures change.
-pub(super) fn recall_notes(summary: &RecallView) -> Vec<Message> {
-    let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
-    notes.extend(summary.changes.iter().filter(|it| it.from != it.to).map(|change| {
-        let [from, to] = [change.from, change.to].map(|measure| msg!(ui_measure, measure));
-        msg!(ui_recall_change, from, to, count = change.subjects)
-    }));
-    notes
+    // The items that follow a recall are the flags that it restores.
+    let restored = if act == "RECALL" { items.len().saturating_sub(1) } else { 0 };
+    let lines = items.iter().enumerate().map(|(index, it)| {
+        let text = if restored > 0 && index > 0 {
+            msg!(ui_approval_restored, flag = describe(staff, "FLAG_RAISED", it))
+        } else {
+            describe(staff, &act, it)
+        };
+        (label(it), text)
+    });
+    let import = import.filter(|_| act == "IMPORT");
+    let notes = [
+        import.map(|it| {
+            if it.answered.is_some() || it.applied > 0 {
+                msg!(ui_approval_import_again)
+            } else {
+                msg!(ui_approval_import)
+            }
+        }),
+        takes_effect.then(|| msg!(ui_change_takes_effect)),
+        recall.map(|it| msg!(ui_recall_count, flags = it.flags, subjects = it.subjects)),
+        (restored > 0).then(|| msg!(ui_approval_restores, count = restored)),
+    ];
+    let note = notes.into_iter().flatten().reduce(|first, next| msg!(ui_sentences, first, next));
+    note.map(|it| (msg!(ui_dispute_note), it)).into_iter().chain(lines).collect()
 }
 
 fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
@@ -180,7 +198,7 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
             .map(|it| field("BUYER", staff.member_name(it).to_owned())),
         loan.and_then(|it| it.as_of).map(|at| field("AS_OF", staff.locale.date(at))),
         it.measure.map(|measure| match act {
-            "REFUSED" => {
+            "CONFIRMED" | "REFUSED" => {
                 msg!(ui_change_field, field = "MEASURE", value = msg!(ui_measure, measure))
             }
             _ => msg!(ui_approval_applied, measure = msg!(ui_measure, measure)),

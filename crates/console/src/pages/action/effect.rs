@@ -8,6 +8,7 @@ use interlock_client::{Error, Measure, diagnostic, v1};
 use interlock_i18n::{Message, msg};
 
 use super::request::Request;
+use crate::effect::EffectSummary;
 use crate::pages::borrower::subject::Subject;
 use crate::staff::Staff;
 
@@ -18,8 +19,29 @@ pub(super) struct Effect {
     pub here: Option<(Term<Measure>, Term<Measure>)>,
     /// The consortium's decision before and after, if it changes or `here` is unknown.
     pub everywhere: Option<(Term<Measure>, Term<Measure>)>,
+    /// The effect on everyone, unless the lines above say it all.
+    pub summary: Option<EffectSummary>,
     pub notes: Vec<Message>,
     pub needs_approval: bool,
+}
+
+impl Effect {
+    /// Adds the node's summary. A `caveat` about the write's outcome takes the place of its warnings.
+    pub(super) fn summarised(
+        mut self,
+        effect: Option<v1::EffectSummary>,
+        caveat: Option<Message>,
+    ) -> Self {
+        let mut summary = effect.map(EffectSummary::new);
+        if let Some(caveat) = caveat {
+            self.notes.insert(0, caveat);
+            summary = summary.map(EffectSummary::without_warnings);
+        }
+        let shown = [self.here, self.everywhere];
+        self.summary =
+            summary.and_then(|all| all.beyond(|it| shown.contains(&Some((it.from, it.to)))));
+        self
+    }
 }
 
 impl Request {
@@ -28,20 +50,22 @@ impl Request {
         if staff.uses_counter && matches!(*action, Action::DisputeActivity(_)) {
             return Ok(Effect { notes: vec![msg!(ui_dispute_no_preview)], ..Effect::default() });
         }
+        let is_approval = matches!(*action, Action::Approve(_));
         let request = v1::PreviewActionRequest {
             borrower: Some(subject.borrower.clone()),
             purpose: subject.purpose.clone(),
             consent: subject.consent.clone(),
             action: Some(*action),
+            ..Default::default()
         };
         let preview = staff.client.call(&request).await?;
-        let outcomes = preview.outcomes.into_iter().map(OutcomeView::from);
-        let mut effect = Effect {
-            notes: outcomes.filter_map(|outcome| caveat(&outcome)).take(1).collect(),
-            needs_approval: preview.needs_approval,
-            ..Effect::default()
+        let caveat = preview.outcomes.into_iter().find_map(|it| caveat(&it.into()));
+        // An approval's page shows the summary above its choices.
+        let summary = preview.effect.filter(|_| !is_approval);
+        let mut effect = Effect { needs_approval: preview.needs_approval, ..Effect::default() };
+        let Some((before, after)) = preview.before.zip(preview.after) else {
+            return Ok(effect.summarised(summary, caveat));
         };
-        let Some((before, after)) = preview.before.zip(preview.after) else { return Ok(effect) };
         let (before, after) = (SubjectView::from(before), SubjectView::from(after));
         let later = preview.after_notice.map(SubjectView::from).filter(|it| it.apply > after.apply);
         effect.here = Some((before.apply, later.as_ref().map_or(after.apply, |it| it.apply)));
@@ -58,7 +82,7 @@ impl Request {
             let state = if after.verify_identity { "ON" } else { "OFF" };
             effect.notes.push(msg!(ui_effect_verify_identity, state));
         }
-        Ok(effect)
+        Ok(effect.summarised(summary, caveat))
     }
 }
 

@@ -19,25 +19,16 @@ use crate::words;
 /// Labels and values that describe an item.
 pub(super) type Facts = Vec<(Message, Message)>;
 
-/// `None` if the item is no longer open.
+/// `None` if the item is no longer open. `pending` is the request of an approval task.
 pub(super) async fn facts(
     staff: &Staff,
     task: &Task,
     case: Option<&Case>,
+    pending: Option<&v1::Approval>,
 ) -> Result<Option<Facts>, Error> {
     Ok(match task {
         Task::Review(_) => case.and_then(|case| case.queued(task)).map(|it| review(staff, it)),
-        Task::Approval(id) => {
-            let mut approvals = case.iter().flat_map(|case| &case.approvals);
-            match approvals.find(|it| it.id == *id) {
-                // A case omits the items of a change.
-                Some(it) if it.change.is_some() => match super::change::find(staff, *id).await? {
-                    Some(it) => Some(super::change::previewed_facts(staff, &it).await?),
-                    None => None,
-                },
-                found => found.map(|it| approval(staff, it)),
-            }
-        }
+        Task::Approval(_) => pending.map(|it| approval(staff, it)),
         Task::Dispute(id) | Task::Withdraw(id) => case.and_then(|case| flag(staff, case, id)),
         Task::DisputeActivity(only) if staff.uses_counter => {
             let kinds = ActivityKind::ALL.iter().filter(|it| only.is_none_or(|kind| kind == **it));

@@ -24,6 +24,7 @@ use interlock_tables::mask_identifiers;
 use jiff::civil::Date;
 use serde::Deserialize;
 
+use self::change::RequestEffect;
 use self::effect::Effect;
 use self::item::Facts;
 pub(crate) use self::item::{awaiting, disputed, requested};
@@ -81,6 +82,8 @@ struct Entries {
     questioned: String,
     /// The latest audit entry when the form was opened.
     seen: Option<u64>,
+    /// The effect that an approver saw.
+    effect: Option<String>,
     /// The idempotency key, so that a form that is sent twice acts once.
     key: String,
     /// Set by "submit and next".
@@ -98,6 +101,7 @@ struct Work {
     case: Option<Case>,
     /// `None` if the item is no longer open.
     facts: Option<Facts>,
+    effect: Option<RequestEffect>,
     position: Position,
 }
 
@@ -157,6 +161,7 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
     let terms = Terms {
         borrower: &borrower,
         seen: entries.seen,
+        effect: RequestEffect::parse(entries.effect.as_deref())?,
         why: &why,
         key: &entries.key,
         ..work.terms(until)
@@ -164,7 +169,7 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
     let (tone, result) =
         match Request::new(&work.task, choice, &terms).send(&work.staff, &why).await {
             Ok(done) => done,
-            // The new form shows the colleague's action, and needs a new choice to overrule it.
+            // The new form shows the colleague's action or the new effect, and needs a new choice.
             Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
                 let entries = Entries { why: entries.why.clone(), ..work.blank() };
                 let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
@@ -209,7 +214,16 @@ impl Work {
         } else {
             None
         };
-        let facts = item::facts(&staff, &task, case.as_ref()).await?;
+        // A case omits a request's items and its current effect.
+        let pending = match task {
+            Task::Approval(id)
+                if case.iter().flat_map(|it| &it.approvals).any(|it| it.id == id) =>
+            {
+                staff.client.find_approval(id).await?
+            }
+            _ => None,
+        };
+        let facts = item::facts(&staff, &task, case.as_ref(), pending.as_ref()).await?;
         Ok(Self {
             staff,
             task,
@@ -217,6 +231,7 @@ impl Work {
             page: subject::path(&handle),
             case,
             facts,
+            effect: pending.as_ref().and_then(RequestEffect::of),
             position: position.0,
         })
     }
@@ -230,6 +245,7 @@ impl Work {
             identifier: String::new(),
             questioned: String::new(),
             seen: self.case.as_ref().map(|case| case.audit_head),
+            effect: None,
             key: secret(),
             next: None,
         }
@@ -337,7 +353,8 @@ impl Work {
 
     fn terms(&self, until: Option<Time>) -> Terms<'_> {
         let queued = self.case.as_ref().and_then(|case| case.queued(&self.task));
-        Terms { borrower: &self.subject.borrower, queued, until, seen: None, why: "", key: "" }
+        let borrower = &self.subject.borrower;
+        Terms { borrower, queued, until, seen: None, effect: None, why: "", key: "" }
     }
 
     /// The member's calendar day after this period, as a date field has it.

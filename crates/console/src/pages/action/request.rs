@@ -37,6 +37,8 @@ pub(super) struct Terms<'a> {
     pub until: Option<Time>,
     /// The latest audit entry when the form was opened.
     pub seen: Option<u64>,
+    /// The effect that an approver saw.
+    pub effect: Option<v1::EffectSummary>,
     pub why: &'a str,
     pub key: &'a str,
 }
@@ -77,7 +79,10 @@ impl Request {
                 since,
                 if_unchanged_since
             })),
-            Task::Approval(id) if is_yes => Action::Approve(request!(ApproveRequest { id })),
+            Task::Approval(id) if is_yes => Action::Approve(request!(ApproveRequest {
+                id,
+                approved_effect: terms.effect.clone()
+            })),
             Task::Approval(id) => return Self::Reject(request!(RejectRequest { id })),
             Task::Remedy(id) => return Self::Remedy(id),
             Task::Told(id) => return Self::Told(id),

@@ -1,18 +1,26 @@
 //! The one function through which forms write, [`Request::send`], and the wording of its results.
 
 use interlock_client::v1::preview_action_request::Action;
-use interlock_client::view::{ActView, PublishView};
+use interlock_client::view::{ActView, EffectView, LoanOutcomeView, PublishView, WithEffect};
 use interlock_client::{Client, Error, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::StatementId;
 
 use super::effect::{caveat, loan_caveat};
 use super::request::{Replaced, Request};
+use crate::effect::EffectSummary;
 use crate::layout::Tone;
 use crate::staff::Staff;
 
 /// What holds after a write.
 type Notice = (Tone, Message);
+
+/// Sends a request that has its form's idempotency key.
+macro_rules! send {
+    ($client:ident, $request:ident) => {
+        $client.write(&$request, $request.idempotency_key.clone()).await?
+    };
+}
 
 impl Request {
     /// Performs the request for the reason `why`. Having to wait for a second person is not an error.
@@ -33,10 +41,13 @@ impl Request {
                 return recall(client, v1::RecallRequest { why, ..request }, replaced).await;
             }
             Self::Loan(request) => {
-                match client.report_loans(request).await?.iter().find_map(loan_caveat) {
-                    Some(caveat) => return Ok((Tone::Warning, caveat)),
-                    None => msg!(ui_done_loan),
-                }
+                let mut response = client.call(&request).await?;
+                let effect = response.effect.take();
+                let notice = match LoanOutcomeView::all(response).iter().find_map(loan_caveat) {
+                    Some(caveat) => (Tone::Warning, caveat),
+                    None => (Tone::Done, msg!(ui_done_loan)),
+                };
+                return Ok(with_effect(notice, effect));
             }
             Self::Reject(request) => client.call(&request).await.map(|_| msg!(ui_done_rejected))?,
             Self::Remedy(id) => {
@@ -59,25 +70,25 @@ impl Request {
 
 async fn act(client: &Client, action: Action) -> Result<Notice, Error> {
     Ok(match action {
-        Action::Confirm(request) => acted(&client.confirm(request).await?),
-        Action::Refuse(request) => acted(&client.refuse(request).await?),
-        Action::Exempt(request) => acted(&client.exempt(request).await?),
-        Action::Override(request) => acted(&client.override_measure(request).await?),
-        Action::Lift(request) => acted(&client.lift(request).await?),
-        Action::OpenDispute(request) => published(&client.open_dispute(request).await?),
+        Action::Confirm(request) => acted(send!(client, request)),
+        Action::Refuse(request) => acted(send!(client, request)),
+        Action::Exempt(request) => acted(send!(client, request)),
+        Action::Override(request) => acted(send!(client, request)),
+        Action::Lift(request) => acted(send!(client, request)),
+        Action::OpenDispute(request) => published(send!(client, request)),
         Action::ResolveDispute(request) => {
             let is_at_counter =
                 StatementId::from_slice(&request.flag).is_some_and(StatementId::is_of_counter);
-            match published(&client.resolve_dispute(request).await?) {
+            match published(send!(client, request)) {
                 (Tone::Done, _) if is_at_counter => (Tone::Done, msg!(ui_done_answered)),
                 notice => notice,
             }
         }
-        Action::RaiseFlags(request) => published(&client.raise_flags(request).await?),
-        Action::RaiseCure(request) => published(&client.raise_cure(request).await?),
-        Action::Protect(request) => published(&client.protect(request).await?),
-        Action::Withdraw(request) => published(&client.withdraw(request).await?),
-        Action::Approve(request) => acted(&client.call(&request).await?.into()),
+        Action::RaiseFlags(request) => published(send!(client, request)),
+        Action::RaiseCure(request) => published(send!(client, request)),
+        Action::Protect(request) => published(send!(client, request)),
+        Action::Withdraw(request) => published(send!(client, request)),
+        Action::Approve(request) => acted(send!(client, request)),
         Action::DisputeActivity(request) if request.identifiers_of.is_some() => {
             match client.dispute_activity(request).await?.over_limit {
                 0 => (Tone::Done, msg!(ui_done_identifier)),
@@ -99,14 +110,15 @@ async fn recall(
     request: v1::RecallRequest,
     replaced: Replaced,
 ) -> Result<Notice, Error> {
-    if replaced == Replaced::Leave {
-        return Ok(published(&client.recall(request).await?));
+    if replaced == Replaced::Leave || request.restore {
+        return Ok(published(send!(client, request)));
     }
     let (preview, key) = (client.preview_recall(&request).await?, request.idempotency_key.clone());
     // After an approval only the restore is left, and another recall would have to wait again.
+    // The recall's effect is not shown, because the restore changes it.
     let (tone, result) = match preview.summary.flags {
         0 => (Tone::Done, msg!(ui_done_published)),
-        _ => published(&client.recall(request).await?),
+        _ => outcome(&client.recall(request).await?),
     };
     let mut restore = client.restore(&preview, &key);
     while restore.next().await?.is_some() {}
@@ -116,11 +128,33 @@ async fn recall(
     Ok((tone, msg!(ui_done_restored, result, count = restored.raised, refused)))
 }
 
-fn acted(act: &ActView) -> Notice {
-    (Tone::Done, msg!(ui_done_acted, measure = msg!(ui_measure, measure = act.decision.apply)))
+/// Adds a write's effect to its confirmation. One that is already a warning gets no further ones.
+pub(super) fn with_effect((tone, text): Notice, effect: Option<impl Into<EffectView>>) -> Notice {
+    let Some(mut summary) = effect.map(EffectSummary::new) else { return (tone, text) };
+    if matches!(tone, Tone::Warning) {
+        summary = summary.without_warnings();
+    }
+    (if summary.has_warnings() { Tone::Warning } else { tone }, summary.appended_to(text))
 }
 
-fn published(view: &PublishView) -> Notice {
+fn acted(done: WithEffect<ActView>) -> Notice {
+    let decision = done.view.decision;
+    let is_delayed = decision.own.announced > decision.own.effective;
+    let (tone, first) = with_effect((Tone::Done, msg!(ui_done_acted)), done.effect);
+    let measure = msg!(ui_measure, measure = decision.apply);
+    let next = if is_delayed {
+        msg!(ui_done_measure_for_now, measure)
+    } else {
+        msg!(ui_done_measure, measure)
+    };
+    (tone, msg!(ui_sentences, first, next))
+}
+
+fn published(done: WithEffect<PublishView>) -> Notice {
+    with_effect(outcome(&done.view), done.effect)
+}
+
+fn outcome(view: &PublishView) -> Notice {
     match view.outcomes.iter().find_map(caveat) {
         Some(caveat) => (Tone::Warning, caveat),
         None if view.simulated => (Tone::Warning, msg!(ui_done_simulated)),

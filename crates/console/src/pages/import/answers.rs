@@ -14,6 +14,7 @@ use serde::Deserialize;
 
 use super::causes;
 use super::plan::Request;
+use crate::effect::EffectSummary;
 use crate::problem::describe;
 
 /// The choice for a column that is deliberately not read.
@@ -151,6 +152,11 @@ impl From<Error> for Trouble {
         match error {
             Error::ApprovalPending { import, .. } => {
                 Self::Other(msg!(ui_import_awaits_approval, id = import.to_string()))
+            }
+            Error::EffectExceeded { import, applied, measures, .. } => {
+                let first = msg!(ui_import_exceeds_approval, id = import.to_string());
+                let first = EffectSummary::new(&measures[..]).appended_to(first);
+                Self::Other(msg!(ui_sentences, first, next = msg!(ui_import_resume, applied)))
             }
             Error::KindNeeded(_) => Self::Answer("KIND"),
             Error::MeasureNeeded => Self::Answer("MEASURE"),

@@ -14,6 +14,7 @@ use serde::Deserialize;
 
 use super::upload::KINDS;
 use super::{hidden_effect, kind_code};
+use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::pages::action::{change, reason};
@@ -52,6 +53,8 @@ struct ImportPage {
 pub(crate) struct ImportDetails {
     import: ImportView,
     undo: Option<UndoPreviewView>,
+    planned_effect: Option<EffectSummary>,
+    undo_effect: Option<EffectSummary>,
     hidden_effect: Message,
     as_of: Option<String>,
 }
@@ -107,16 +110,27 @@ impl ImportDetails {
         import: ImportView,
         previews_undo: bool,
     ) -> Result<Self, Problem> {
-        let mut undo = None;
+        let mut undo: Option<UndoPreviewView> = None;
         if previews_undo && import.can_undo {
             undo = Some(staff.client.call(&v1::PreviewUndoRequest { id: import.id }).await?.into());
         }
+        let planned = Some(&import.file.measures[..]).filter(|it| !it.is_empty());
         Ok(Self {
+            planned_effect: planned.map(EffectSummary::new),
+            undo_effect: undo
+                .as_ref()
+                .and_then(|it| it.measures.as_deref())
+                .map(EffectSummary::new),
             hidden_effect: hidden_effect(staff, import.file.kind.name()),
             as_of: import.file.as_of.map(|at| staff.locale.date(at)),
             import,
             undo,
         })
+    }
+
+    /// For a page that shows a request's effect itself.
+    pub(crate) fn without_effects(self) -> Self {
+        Self { planned_effect: None, undo_effect: None, ..self }
     }
 
     fn options(&self) -> Option<Message> {

@@ -204,7 +204,11 @@ impl Upload {
     async fn apply(&self, plan: &mut Plan, caller: &Caller, why: &str) -> Stage {
         let result =
             plan.apply(&caller.client.with_reason(why), caller.now(), &|it| self.report(it)).await;
-        if let Err(error @ Error::ApprovalPending { .. }) = result {
+        // Once batches have been sent, continuing needs a new plan.
+        if plan.input().import_id().is_none()
+            && let Err(error @ (Error::ApprovalPending { .. } | Error::EffectExceeded { .. })) =
+                result
+        {
             return Stage::Planned(Arc::new(Summary::pending(plan, &error.into())), Instant::now());
         }
         let (done, total) = match self.state.borrow().stage {

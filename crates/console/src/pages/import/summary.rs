@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
-use interlock_client::Measure;
 use interlock_client::explanation::duration;
-use interlock_client::view::Term;
+use interlock_client::view::ChangeView;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
 use interlock_import::{Counts, Input, Kind, Measures, RowOutcome, activity, customers};
@@ -16,6 +15,7 @@ use super::check::shown;
 use super::field;
 use super::job::{State, Upload};
 use super::plan::Plan;
+use crate::effect::EffectSummary;
 use crate::staff::Staff;
 use crate::{filters, words};
 
@@ -66,7 +66,7 @@ struct SummaryPage<'a> {
     effect: Message,
     /// What has to wait for the quota, and until when.
     waiting: Vec<Message>,
-    moves: Vec<(Term<Measure>, Term<Measure>, u64)>,
+    moves: Option<EffectSummary>,
     settings: Vec<(Message, Message)>,
 }
 
@@ -80,6 +80,9 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         };
         [left, msg!(ui_import_room, next, done)]
     });
+    let moves = summary.measures.iter().flat_map(Measures::moves);
+    let moves: Vec<_> =
+        moves.map(|(from, to, subjects)| ChangeView { from, to, subjects }).collect();
     staff.locale.render(&SummaryPage {
         path: upload.path(),
         version: state.version,
@@ -87,7 +90,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         effect: summary.effect(&super::hidden_effect(staff, super::kind_code(upload.kind))),
         summary,
         waiting: waiting.collect(),
-        moves: summary.measures.iter().flat_map(Measures::moves).collect(),
+        moves: (!moves.is_empty()).then(|| EffectSummary::new(&moves[..])),
         settings: settings(upload.kind, state),
     })
 }
@@ -235,7 +238,7 @@ impl Summary {
     fn effect(&self, hidden: &Message) -> Message {
         match self.measures.as_ref().map(|it| (it.rise(), it.fall())) {
             None => hidden.clone(),
-            Some((0, 0)) => msg!(ui_import_effect_none),
+            Some((0, 0)) => msg!(ui_effect_no_changes),
             Some((rise, fall)) => msg!(ui_import_effect_summary, rise, fall),
         }
     }
@@ -286,7 +289,7 @@ fn settings(kind: Kind, State { answers, inspection, map, .. }: &State) -> Vec<(
     match kind {
         Kind::Loans => {
             settings.push((msg!(ui_import_as_of), text("as_of")));
-            let measure = match answers.get("measure").parse::<Measure>() {
+            let measure = match answers.get("measure").parse::<interlock_record::Measure>() {
                 Ok(measure) => words::measure(measure),
                 Err(_) => msg!(ui_import_measure_in_file),
             };

@@ -41,7 +41,7 @@ pub struct PendingChangeRow {
     pub granted: Option<u64>,
 }
 
-/// A stored [`Change`](crate::replica::Change). Exactly one kind of content is present.
+/// A stored [`Write`](crate::replica::Write). Exactly one kind of content is present.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct ChangeRow {
     /// Statements to publish.
@@ -77,6 +77,9 @@ pub struct ChangeRow {
     /// A change of entries at the counter.
     #[prost(message, optional, tag = "11")]
     pub counter: Option<super::CounterWrite>,
+    /// A confirmation. In `answer`, 0.3.0 would take it for a refusal.
+    #[prost(message, optional, tag = "12")]
+    pub confirmation: Option<AnswerRow>,
 }
 
 /// A statement to publish. It gets its salt when it is signed.
@@ -145,9 +148,9 @@ pub struct AnswerRow {
     /// The customer reference, if the requester named that.
     #[prost(string, optional, tag = "2")]
     pub customer: Option<String>,
-    /// The number of the measure to refuse. Without it, an earlier answer is lifted.
+    /// The number of the measure to refuse or confirm. Without it, an earlier answer is lifted.
     #[prost(uint32, optional, tag = "3")]
-    pub refused: Option<u32>,
+    pub measure: Option<u32>,
     /// Since when that measure was announced, as the requester saw it, µs.
     #[prost(sint64, optional, tag = "4")]
     pub seen_since: Option<i64>,

@@ -134,6 +134,12 @@ pub struct ImportRow {
     /// Whether it has sent activity to a counter.
     #[prost(bool, tag = "13")]
     pub is_at_counter: bool,
+    /// What its approvers have approved, if the last one named an effect.
+    #[prost(message, optional, tag = "14")]
+    pub limit: Option<super::EffectLimit>,
+    /// The effect of its batches so far. It is counted only while there is a limit.
+    #[prost(message, repeated, tag = "15")]
+    pub measures: Vec<MeasureChangeRow>,
 }
 
 /// A record of this member.
@@ -204,6 +210,11 @@ impl ImportRow {
     /// Whether an undo can start.
     pub fn can_undo(&self) -> bool {
         self.file.kind() != ImportKind::Customers
-            && matches!(self.state(), ImportState::Open | ImportState::Finished)
+            && match self.state() {
+                ImportState::Open | ImportState::Finished => true,
+                // It may have stopped at its approved effect.
+                ImportState::Pending | ImportState::NotApproved => self.applied > 0,
+                ImportState::Undoing | ImportState::Undone => false,
+            }
     }
 }

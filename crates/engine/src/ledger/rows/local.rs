@@ -338,6 +338,12 @@ pub struct AuditFacts {
     /// The name of the action that an entry about an approval refers to.
     #[prost(string, tag = "9")]
     pub requested: String,
+    /// The effect of the whole write that the entry belongs to.
+    #[prost(message, optional, tag = "10")]
+    pub effect: Option<super::EffectRow>,
+    /// Who approved that write.
+    #[prost(string, optional, tag = "11")]
+    pub approved_by: Option<String>,
 }
 
 impl AuditRow {

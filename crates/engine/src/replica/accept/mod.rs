@@ -20,7 +20,7 @@ use crate::replica::erasure::Erasures;
 use crate::replica::forks::Forks;
 use crate::replica::gossip::Gossip;
 use crate::replica::heads::Heads;
-use crate::replica::interface::{ContentAnswer, QuotaUse};
+use crate::replica::interface::{ContentAnswer, QuotaUse, WriteMode};
 use crate::replica::work::Work;
 
 mod branches;
@@ -94,7 +94,11 @@ impl Feeds {
     }
 
     /// A throwaway copy with enough state to accept this node's next records.
-    pub(crate) fn for_preview(&self, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn for_preview(
+        &self,
+        ledger: &dyn Ledger,
+        mode: WriteMode,
+    ) -> Result<Self, LedgerError> {
         let mut clock = ClockCheck::read(ledger)?;
         clock.switch_off();
         clock.is_start_forced = true;
@@ -104,7 +108,7 @@ impl Feeds {
             unsaved: Vec::new(),
             unreadable: None,
             heads: self.heads.clone(),
-            volumes: self.volumes.of_feed(self.own),
+            volumes: self.volumes.of_feed(self.own, mode),
             deferred: BTreeMap::new(),
             early: EarlyRecords::default(),
             forks: Forks::default(),

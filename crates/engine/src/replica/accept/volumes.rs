@@ -10,7 +10,7 @@ use crate::charter::{Charters, day_of};
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, index_key, number_key, row};
 use crate::replica::heads::{Heads, record_at};
-use crate::replica::interface::QuotaUse;
+use crate::replica::interface::{QuotaUse, WriteMode};
 
 /// How many rows of the index are read at once.
 const INDEX_PAGE_ROWS: u64 = 256;
@@ -22,6 +22,8 @@ pub(super) struct Volumes {
     windows: BTreeMap<FeedId, Window>,
     /// The day of each feed's last record, and the feed's number of statements on that day.
     days: BTreeMap<FeedId, (i64, u64)>,
+    /// Set only in a preview that assumes room for every flag.
+    ignores_quota: bool,
 }
 
 impl Volumes {
@@ -38,8 +40,9 @@ impl Volumes {
     }
 
     /// A copy of one feed's volumes.
-    pub(super) fn of_feed(&self, feed: FeedId) -> Self {
+    pub(super) fn of_feed(&self, feed: FeedId, mode: WriteMode) -> Self {
         Self {
+            ignores_quota: mode == WriteMode::PreviewWithoutQuota,
             windows: self.windows.get(&feed).map(|it| (feed, it.clone())).into_iter().collect(),
             days: self.days.get(&feed).map(|it| (feed, *it)).into_iter().collect(),
         }
@@ -90,7 +93,7 @@ impl Volumes {
         feed: FeedId,
         now: Time,
     ) -> Option<QuotaUse> {
-        let (quota, allowance) = charters.quota_at(feed, now)?;
+        let (quota, allowance) = charters.quota_at(feed, now).filter(|_| !self.ignores_quota)?;
         let nothing = Window::new();
         let window = self.windows.get(&feed).unwrap_or(&nothing);
         let used = crate::breaker::used((quota, allowance), window, now);
@@ -116,7 +119,7 @@ impl Volumes {
         let header = record.header();
         let feed = header.feed;
         let Some(keep) = charters.longest_reach(feed) else { return false };
-        let quota = charters.quota_at(feed, header.time);
+        let quota = charters.quota_at(feed, header.time).filter(|_| !self.ignores_quota);
         let window = self.windows.entry(feed).or_default();
         let flags = u64::from(header.flags);
         let Some(quota) = quota else {

@@ -28,7 +28,7 @@ pub(crate) struct ApprovalExpiry {
 }
 
 impl ApprovalExpiry {
-    pub(super) fn run(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn run(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let horizon = work.horizon();
         if self.next.is_some_and(|next| horizon.micros() < next) {
             return Ok(());
@@ -326,7 +326,7 @@ pub(crate) fn audit_answer(
     let requested = read_audit(&work.draft, id)?.unwrap_or_default();
     let detail = AuditDetail {
         text: format!("request {id}, {}", requested.detail),
-        facts: AuditFacts { approval: Some(id), ..requested.facts() },
+        facts: AuditFacts { approval: Some(id), effect: None, ..requested.facts() },
     };
     let entry = AuditEntry { person, act, subject: requested.subject(), detail };
     append_audit(&mut work.draft, work.now, entry)

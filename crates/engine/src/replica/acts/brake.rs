@@ -11,21 +11,12 @@ use crate::replica::idempotency::PriorRequest;
 use crate::replica::interface::{BrakeAnswered, IdempotencyKey, Repeated};
 use crate::replica::work::Work;
 
-/// A person's answer to the brake.
-pub(crate) struct BrakeAnswerRequest {
-    pub ticket: u64,
-    pub lets_through: bool,
-    pub person: Actor,
-    pub request: Option<IdempotencyKey>,
-}
-
 /// Notes the answer. Those who wait are decided again in the next steps.
 pub(crate) fn answer_brake(
-    asked: BrakeAnswerRequest,
+    (lets_through, person, request): (bool, &Actor, Option<IdempotencyKey>),
     decisions: &mut Decisions,
     work: &mut Work<'_>,
 ) -> Result<Result<BrakeAnswered, ActionError>, LedgerError> {
-    let BrakeAnswerRequest { lets_through, person, request, .. } = asked;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
         PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
@@ -62,7 +53,7 @@ pub(crate) fn answer_brake(
     append_audit(
         &mut work.draft,
         work.now,
-        AuditEntry { person: &person, act, subject: None, detail: detail.into() },
+        AuditEntry { person, act, subject: None, detail: detail.into() },
     )?;
     remember_audited(request, audit, work);
     Ok(Ok(BrakeAnswered { audit, subjects, repeated: Repeated::No }))

@@ -18,7 +18,7 @@ use crate::replica::work::Work;
 const MICROS_PER_SECOND: i64 = 1_000_000;
 
 /// New local rows by tag.
-pub(super) type Changes = BTreeMap<SubjectTag, LocalRow>;
+pub(super) type LocalUpdates = BTreeMap<SubjectTag, LocalRow>;
 
 /// The person that a manual action is about.
 pub(super) struct Coverage {
@@ -64,7 +64,7 @@ impl Coverage {
         kind: ActKind,
         mut act: ActRow,
         work: &Work<'_>,
-    ) -> Result<Changes, LedgerError> {
+    ) -> Result<LocalUpdates, LedgerError> {
         let (mut covers, mut holder) = (self.profile.subjects(), self.holder());
         for (source, earlier) in self.live(kind, work.now) {
             let may_identify = holder.contains(&source.tag)
@@ -81,7 +81,7 @@ impl Coverage {
         if self.profile.documents().next().is_none() {
             act.customer = self.profile.customers.keys().next().cloned();
         }
-        let mut changes = Changes::new();
+        let mut changes = LocalUpdates::new();
         for tag in covers {
             let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
             let stored = local.slot(kind).0;
@@ -106,7 +106,7 @@ impl Coverage {
         kind: ActKind,
         audit: u64,
         work: &Work<'_>,
-    ) -> Result<Result<(Measure, Changes), ActionError>, LedgerError> {
+    ) -> Result<Result<(Measure, LocalUpdates), ActionError>, LedgerError> {
         let is_direct = |(source, _): &(&TagRows, &ActRow)| {
             self.is_named(source.tag) || self.profile.identifiers[source.identifier].is_document()
         };
@@ -124,7 +124,7 @@ impl Coverage {
             }));
         };
         let copies = lifted.iter().flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));
-        let mut changes = Changes::new();
+        let mut changes = LocalUpdates::new();
         for tag in copies.collect::<BTreeSet<_>>() {
             let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
             let is_lifted = |it: &ActRow| lifted.iter().any(|(_, act)| act.audit == it.audit);

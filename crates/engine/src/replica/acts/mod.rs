@@ -10,7 +10,7 @@ pub(crate) use approvals::{
     ApprovalExpiry, audit_answer, audit_bypass, check_approver, drop_outdated_requests, is_guarded,
     remember_unapproved, state,
 };
-pub(crate) use brake::{BrakeAnswerRequest, answer_brake};
+pub(crate) use brake::answer_brake;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 use interlock_record::{Measure, SubjectTag, Time};
 use prost::Message as _;
 
-use self::coverage::{Changes, Coverage};
+use self::coverage::{Coverage, LocalUpdates};
 use crate::ledger::rows::{
     ActRow, AuditFacts, AuditRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow,
 };
@@ -31,30 +31,11 @@ use crate::policy::Schedule;
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::{PriorRequest, remember};
-use crate::replica::interface::{ActRequest, Action, Effect, IdempotencyKey, Published, Repeated};
+use crate::replica::interface::{ActRequest, Action, IdempotencyKey, Published, Repeated};
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
 type Performed = Result<ActionOutcome, ActionError>;
-
-/// Expires requests for approval, then performs the requested acts in order.
-pub(crate) fn perform_all(
-    acts: Vec<(u64, ActRequest)>,
-    expiry: &mut ApprovalExpiry,
-    decisions: &mut Decisions,
-    feeds: &Feeds,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
-    expiry.run(work)?;
-    for (ticket, act) in acts {
-        let result = perform(act, decisions, feeds, work)?;
-        if matches!(result, Err(ActionError::Pending(_))) {
-            *expiry = ApprovalExpiry::default();
-        }
-        work.effects.push(Effect::ActionOutcome { ticket, result });
-    }
-    Ok(())
-}
 
 /// Performs one request, once for each idempotency key.
 pub(crate) fn perform(
@@ -133,7 +114,7 @@ struct Checked {
     person: Actor,
     coverage: Coverage,
     terms: ActTerms,
-    changes: Changes,
+    changes: LocalUpdates,
 }
 
 impl Checked {
@@ -216,7 +197,7 @@ fn authored(person: &Actor, work: &Work<'_>) -> Result<ActRow, LedgerError> {
 }
 
 /// An action's terms and the rows that it changes, or why it is refused.
-type Planned = Result<(ActTerms, Changes), ActionError>;
+type Planned = Result<(ActTerms, LocalUpdates), ActionError>;
 
 /// Checks an action. `row` has its author, time and audit number.
 fn plan(
@@ -275,7 +256,7 @@ fn on_each_tag(
     coverage: &Coverage,
     check: impl Fn(&ScopeRow, &LocalRow) -> Result<ActTerms, ActionError>,
 ) -> Planned {
-    let mut changes = Changes::new();
+    let mut changes = LocalUpdates::new();
     let results = coverage.profile.tags.iter().map(|rows| {
         let mut local = rows.local.as_deref().cloned().unwrap_or_default();
         let terms = check(rows.scope(), &local)?;

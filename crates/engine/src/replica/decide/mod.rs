@@ -268,6 +268,7 @@ impl Decisions {
         let Evaluated { mut consortium, mut own, local, protection, settled_before, mistakes } =
             evaluated;
         let key = subject.as_bytes().to_vec();
+        work.note_affected([subject]);
         let known = stored.decision.is_some();
         let mut old = stored.decision.unwrap_or_default();
         history::align(subject, &mut old, (&mut consortium, &mut own), work)?;

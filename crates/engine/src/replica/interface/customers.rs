@@ -86,8 +86,8 @@ pub struct CustomersChanged {
     pub added: u32,
     /// How many were known, and have changed.
     pub changed: u32,
-    /// How many were known just so.
-    pub unchanged: u32,
+    /// The indexes of those who were already registered in the same way.
+    pub unchanged: Vec<usize>,
     /// How many were removed.
     pub removed: u32,
     /// The warnings, each with the index of its customer.

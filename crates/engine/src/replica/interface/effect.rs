@@ -7,68 +7,21 @@ use interlock_record::{FeedId, MemberId, SignedHeader};
 
 use crate::charter::{BadCharter, Charters, UnreadableCharter};
 use crate::ledger::Changes;
-use crate::local::{ActionError, ActionOutcome};
-use crate::replica::interface::actions::Preview;
-use crate::replica::interface::changes::Changed;
 use crate::replica::interface::claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, PullRange, SignedHead,
 };
-use crate::replica::interface::customers::{BrakeAnswered, CustomersChanged};
-use crate::replica::interface::loans::LoansReported;
-use crate::replica::interface::publishing::{PublishRefused, Published};
 use crate::replica::interface::upkeep::Destruction;
+use crate::replica::interface::writes::WriteResponse;
 
 /// An effect: the node runs it after the step's changes are committed.
 #[derive(Debug)]
 pub enum Effect {
-    /// Answer a request to publish.
-    Published {
+    /// Answer a write or its preview.
+    Written {
         /// The caller.
         ticket: u64,
-        /// The result.
-        result: Result<Published, PublishRefused>,
-    },
-    /// Answer a person's act.
-    ActionOutcome {
-        /// The caller.
-        ticket: u64,
-        /// The result.
-        result: Result<ActionOutcome, ActionError>,
-    },
-    /// Answer a request for a change.
-    Changed {
-        /// The caller.
-        ticket: u64,
-        /// The result.
-        result: Result<Changed, ActionError>,
-    },
-    /// Answer a request for a preview.
-    Previewed {
-        /// The caller.
-        ticket: u64,
-        /// What the write would do.
-        preview: Preview,
-    },
-    /// Answer a person who answered the brake.
-    BrakeAnswered {
-        /// The caller.
-        ticket: u64,
-        /// The result.
-        result: Result<BrakeAnswered, ActionError>,
-    },
-    /// Answer a change of the platform's customers.
-    CustomersChanged {
-        /// The caller.
-        ticket: u64,
-        /// What has changed.
-        result: CustomersChanged,
-    },
-    /// Answer a batch of loan reports.
-    LoansReported {
-        /// The caller.
-        ticket: u64,
-        /// The result.
-        result: Result<LoansReported, PublishRefused>,
+        /// The answer.
+        response: WriteResponse,
     },
     /// Push a record of this node's own feed to every connected peer.
     Push(Arc<Vec<u8>>),

@@ -7,32 +7,20 @@ use interlock_record::{
 use crate::charter::SignedCharter;
 use crate::local::{Actor, AuditDetail};
 use crate::replica::clock::ClockSample;
-use crate::replica::interface::actions::{ActRequest, PreviewRequest};
-use crate::replica::interface::changes::ChangeRequest;
 use crate::replica::interface::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
-use crate::replica::interface::customers::CustomersChange;
-use crate::replica::interface::loans::LoanBatch;
 use crate::replica::interface::publishing::{IdempotencyKey, SaltedDraft};
 use crate::replica::interface::upkeep::RetentionMark;
+use crate::replica::interface::writes::WriteRequest;
 
 /// An input of the replica.
 #[derive(Debug)]
 pub enum Input {
-    /// The platform wants statements published.
-    Publish {
-        /// Names the caller; comes back in [`Effect::Published`](crate::replica::Effect::Published).
+    /// A write of this member, to commit or to preview.
+    Write {
+        /// Names the caller; comes back in [`Effect::Written`](crate::replica::Effect::Written).
         ticket: u64,
-        /// The statements, with fresh salts.
-        statements: Vec<SaltedDraft>,
-        /// What makes a second try the same write.
-        request: Option<IdempotencyKey>,
-    },
-    /// The platform reports the state of loans.
-    Loans {
-        /// Names the caller; comes back in [`Effect::LoansReported`](crate::replica::Effect::LoansReported).
-        ticket: u64,
-        /// The reports.
-        batch: LoanBatch,
+        /// The write.
+        request: Box<WriteRequest>,
     },
     /// A peer has connected to this node and identified itself.
     Heard(MemberId),
@@ -93,56 +81,6 @@ pub enum Input {
         /// What it said beside the records, which came before this.
         answer: ContentAnswer,
     },
-    /// As [`Input::Publish`], on behalf of a person: the request goes into the audit log.
-    Attested {
-        /// Names the caller; comes back in [`Effect::Published`](crate::replica::Effect::Published).
-        ticket: u64,
-        /// The statements, with fresh salts.
-        statements: Vec<SaltedDraft>,
-        /// What makes a second try the same write.
-        request: Option<IdempotencyKey>,
-        /// Who and why.
-        person: Actor,
-    },
-    /// A person acts on a subject at this node: an exemption, an override, a confirmation.
-    Local {
-        /// Names the caller; comes back in [`Effect::ActionOutcome`](crate::replica::Effect::ActionOutcome).
-        ticket: u64,
-        /// The action and its author.
-        request: ActRequest,
-    },
-    /// A write that may need a second person, or that belongs to an import.
-    Change {
-        /// Names the caller; comes back in [`Effect::Changed`](crate::replica::Effect::Changed).
-        ticket: u64,
-        /// The write and its author.
-        request: Box<ChangeRequest>,
-    },
-    /// Asks what a write would do.
-    Preview {
-        /// Names the caller; comes back in [`Effect::Previewed`](crate::replica::Effect::Previewed).
-        ticket: u64,
-        /// The write.
-        request: PreviewRequest,
-    },
-    /// A person answers the brake: for all measures that wait because of it.
-    AnswerBrake {
-        /// Names the caller; comes back in [`Effect::BrakeAnswered`](crate::replica::Effect::BrakeAnswered).
-        ticket: u64,
-        /// Whether they are applied. Else they are refused.
-        lets_through: bool,
-        /// Who and why.
-        person: Actor,
-        /// What makes a second try the same answer.
-        request: Option<IdempotencyKey>,
-    },
-    /// The platform names its customers, or takes some back.
-    Customers {
-        /// Names the caller; comes back in [`Effect::CustomersChanged`](crate::replica::Effect::CustomersChanged).
-        ticket: u64,
-        /// Which.
-        change: CustomersChange,
-    },
     /// The platform looked somebody up for whom a measure waits, and who is not in the queue.
     LookedUp(SubjectTag),
     /// Proofs of equivocation have arrived, verified.
@@ -201,6 +139,18 @@ pub enum Input {
     ClockUntimed(MemberId),
     /// Time has passed: the node sends this several times a second.
     Tick,
+}
+
+impl Input {
+    /// Short for [`Self::Write`].
+    pub fn write(ticket: u64, request: impl Into<WriteRequest>) -> Self {
+        Self::Write { ticket, request: Box::new(request.into()) }
+    }
+
+    /// A write of statements that needs no audit entry.
+    pub fn publish(ticket: u64, drafts: Vec<SaltedDraft>, key: Option<IdempotencyKey>) -> Self {
+        Self::write(ticket, WriteRequest { key, ..drafts.into() })
+    }
 }
 
 /// The end of a pull of missing content.

@@ -8,7 +8,6 @@ use crate::replica::interface::publishing::Seed;
 
 /// A batch of loan reports.
 #[derive(Debug, Clone)]
-#[expect(clippy::struct_excessive_bools, reason = "independent options of a request")]
 pub struct LoanBatch {
     /// The reports, in any order.
     pub reports: Vec<LoanReport>,
@@ -16,10 +15,6 @@ pub struct LoanBatch {
     pub is_backfill: bool,
     /// Whether to refuse a report whose flag the breaker would hold.
     pub within_quota: bool,
-    /// Whether to return the outcomes without writing.
-    pub is_preview: bool,
-    /// Whether a preview assumes that the quota has room for every flag.
-    pub ignores_quota: bool,
     /// The source of salts and content ids.
     pub seed: Seed,
     /// Who reports, for the audit log.
@@ -31,16 +26,7 @@ pub struct LoanBatch {
 impl LoanBatch {
     /// A batch without any of the options.
     pub const fn new(reports: Vec<LoanReport>, seed: Seed, author: Actor) -> Self {
-        Self {
-            reports,
-            is_backfill: false,
-            within_quota: false,
-            is_preview: false,
-            ignores_quota: false,
-            seed,
-            author,
-            undo: None,
-        }
+        Self { reports, is_backfill: false, within_quota: false, seed, author, undo: None }
     }
 }
 

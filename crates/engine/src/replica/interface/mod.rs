@@ -1,7 +1,6 @@
 //! The replica's interface: inputs, outputs, and the values in them. No logic.
 
 mod actions;
-mod changes;
 mod claims;
 mod customers;
 mod effect;
@@ -12,9 +11,9 @@ mod loans;
 mod outcome;
 mod publishing;
 mod upkeep;
+mod writes;
 
-pub use actions::{ActRequest, Action, Preview, PreviewRequest, PreviewResult};
-pub use changes::{Change, ChangeRequest, Changed, Oversight};
+pub use actions::{ActRequest, Action};
 pub use claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
     RequestedRange, SignedHead,
@@ -28,9 +27,13 @@ pub use input::{ContentAnswer, Input, PullEnd};
 pub(crate) use limits::CONTENT_PULL_INTERVAL;
 pub use limits::{BatchLimits, PULLS_PER_SECOND};
 pub use loans::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported};
-pub use outcome::{NoEffect, StatementOutcome};
+pub use outcome::{NoEffect, StatementOutcome, WriteWarning};
 pub use publishing::{
     IdempotencyKey, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishOptions,
     PublishRefused, Published, QuotaUse, REQUEST_MARK_BYTES, Repeated, SaltedDraft, Seed,
 };
 pub use upkeep::{Destruction, RetentionMark};
+pub use writes::{
+    EffectSummary, EffectWarning, Oversight, Preview, Write, WriteMode, WriteOutcome, WriteRequest,
+    WriteResponse,
+};

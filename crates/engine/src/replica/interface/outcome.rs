@@ -111,3 +111,26 @@ impl StatementOutcome {
         }
     }
 }
+
+/// What a written statement left in place.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum WriteWarning {
+    /// The policy gives this kind of cure no effect.
+    NoCureRule,
+    /// The cure matched no flag. These cases of this member are open; an empty one is a flag without a case.
+    NothingMatched(Vec<String>),
+    /// The cure has no case, and left flags on an identifier that someone else also uses.
+    SharedIdentifier {
+        /// This member's open cases on that identifier.
+        cases: Vec<String>,
+        /// Whether the cure matched no flag elsewhere either.
+        nothing_matched: bool,
+    },
+    /// The cure has no case, and lowered flags on a phone, card or device that may be another person's.
+    /// These are this member's case numbers among them.
+    CuredOnShared(Vec<String>),
+    /// The withdrawn flag had been replaced by this one, which is still live.
+    StillFlagged(StatementId),
+    /// The flag's dispute is open until this deadline, although nothing in its scope counts.
+    MootDispute(Time),
+}

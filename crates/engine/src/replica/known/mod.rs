@@ -312,6 +312,17 @@ impl<'a> KnownFlag<'a> {
         flag.withdrawn_at.filter(|_| flag.retracted_at.is_none())
     }
 
+    /// Whether a later recall by its issuer names it.
+    pub(crate) fn is_recalled_by(&self, recall: &interlock_record::Recall) -> bool {
+        let Flag { reason, rule_version, .. } = self.flag;
+        crate::evidence::recalls(
+            recall,
+            self.placed.position.time,
+            *reason,
+            rule_version.as_deref(),
+        )
+    }
+
     /// Whether a cure has lowered the flag's points.
     pub(crate) fn is_cured(&self) -> bool {
         self.account().factors.cured < 100

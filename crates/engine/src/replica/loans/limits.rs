@@ -28,8 +28,7 @@ pub(super) struct Budget<'a> {
 
 impl<'a> Budget<'a> {
     pub(super) fn new(batch: &LoanBatch, feeds: &'a Feeds, reader: EvidenceReader<'a>) -> Self {
-        let quota =
-            feeds.quota_use(reader.now).filter(|_| !(batch.is_preview && batch.ignores_quota));
+        let quota = feeds.quota_use(reader.now);
         Self {
             feeds,
             reader,

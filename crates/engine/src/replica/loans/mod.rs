@@ -28,7 +28,7 @@ use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::accept::Feeds;
 use crate::replica::erasure::destroy_loan;
 use crate::replica::interface::{
-    LoanBatch, LoanCaveat, LoanOutcome, LoansReported, PublishRefused, SaltedDraft, Seed,
+    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::known::EvidenceReader;
 use crate::replica::loans::activity::{grants, is_disproved};
@@ -107,17 +107,7 @@ impl EvidenceReader<'_> {
     }
 }
 
-/// The outcomes that a batch would have.
-pub(crate) fn planned_outcomes(
-    batch: &LoanBatch,
-    feeds: &Feeds,
-    settings: &LocalSettings,
-    work: &Work<'_>,
-) -> Result<Vec<LoanOutcome>, LedgerError> {
-    Ok(plan(batch, feeds, settings, reader(feeds, work))?.outcomes)
-}
-
-/// Applies or previews a batch. After a refusal, the batch can be sent again as it is.
+/// Applies a batch. After a refusal, the batch can be sent again as it is.
 pub(crate) fn report_loans(
     batch: &LoanBatch,
     publisher: &mut Publisher,
@@ -132,9 +122,6 @@ pub(crate) fn report_loans(
     prefetch(batch, work)?;
     let Plan { outcomes, writes, grants } = plan(batch, feeds, settings, reader(feeds, work))?;
     let mut answer = LoansReported { outcomes, sequence: 0 };
-    if batch.is_preview {
-        return Ok(Ok(answer));
-    }
     for (id, report) in grants {
         keep_known_case(id, &batch.reports[report].loan, work)?;
     }

@@ -1,4 +1,4 @@
-//! Plans a batch of loan reports without writing. A preview returns the plan; a report carries it out.
+//! Plans a batch of loan reports without writing.
 
 use std::collections::BTreeMap;
 

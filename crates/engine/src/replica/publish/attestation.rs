@@ -8,7 +8,7 @@ use crate::ledger::LedgerError;
 use crate::ledger::rows::AuditFacts;
 use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::index::subject_of;
-use crate::replica::interface::{Effect, Repeated, SaltedDraft};
+use crate::replica::interface::{Repeated, SaltedDraft};
 use crate::replica::publish::Publisher;
 use crate::replica::publish::pack::Caller;
 use crate::replica::work::Work;
@@ -17,7 +17,7 @@ use crate::replica::work::Work;
 /// signed.
 #[derive(Debug)]
 pub(crate) struct Attestation {
-    pub(crate) ticket: u64,
+    pub(crate) number: u64,
     /// The statement's place in the request.
     pub(crate) index: u32,
     pub(crate) person: Actor,
@@ -30,7 +30,7 @@ impl Publisher {
     /// Keeps who requests these statements, and why, until they are signed.
     pub(crate) fn note_attestation(
         &mut self,
-        ticket: u64,
+        number: u64,
         statements: &[SaltedDraft],
         person: &Actor,
         work: &Work<'_>,
@@ -46,7 +46,7 @@ impl Publisher {
             if subjects.insert(subject) {
                 let (act, detail) = (audit_name(statement), detail(statement));
                 let person = person.clone();
-                self.attestations.push(Attestation { ticket, index, person, act, subject, detail });
+                self.attestations.push(Attestation { number, index, person, act, subject, detail });
             }
         }
         Ok(())
@@ -55,16 +55,12 @@ impl Publisher {
     /// Writes an audit entry for every person's request that was published in this step.
     pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         for attestation in std::mem::take(&mut self.attestations) {
-            let Attestation { ticket, index, person, act, subject, detail } = attestation;
-            let done = work.effects.iter().find_map(|effect| match effect {
-                Effect::Published { ticket: of, result: Ok(published) }
-                    if *of == ticket && published.repeated == Repeated::No =>
-                {
-                    published.statements.get(index as usize).copied()
-                }
-                _ => None,
-            });
-            let Some(id) = done else { continue };
+            let Attestation { number, index, person, act, subject, detail } = attestation;
+            let published = work.published.get(&number).and_then(|it| it.as_ref().ok());
+            let written = published.filter(|it| it.repeated == Repeated::No);
+            let Some(&id) = written.and_then(|it| it.statements.get(index as usize)) else {
+                continue;
+            };
             let facts = AuditFacts { statement: id.0.to_vec(), ..AuditFacts::default() };
             let detail = AuditDetail { text: format!("{detail}, statement {id}"), facts };
             let entry = AuditEntry { person: &person, act: &act, subject, detail };
@@ -75,10 +71,10 @@ impl Publisher {
 
     /// Removes and returns the attestations of these callers.
     pub(super) fn take_attestations_of(&mut self, callers: &[Caller]) -> Vec<Attestation> {
-        let is_of_caller = |ticket: u64| callers.iter().any(|caller| caller.ticket == ticket);
+        let is_of_caller = |number: u64| callers.iter().any(|caller| caller.number == number);
         let all = std::mem::take(&mut self.attestations);
         let (theirs, others) =
-            all.into_iter().partition(|attestation| is_of_caller(attestation.ticket));
+            all.into_iter().partition(|attestation| is_of_caller(attestation.number));
         self.attestations = others;
         theirs
     }

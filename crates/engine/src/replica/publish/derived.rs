@@ -5,16 +5,13 @@ use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 use crate::ledger::rows::{DisputeRow, StoredRow as _};
 use crate::ledger::{Column, DisputeOf, LedgerError};
 use crate::replica::accept::Feeds;
-use crate::replica::interface::{Effect, PublishRefused, SaltedDraft};
+use crate::replica::interface::{PublishRefused, SaltedDraft};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::fan_out::copies_of_dispute;
 use crate::replica::publish::pack::{Pack, split_into_bodies};
 use crate::replica::publish::skip::WrittenPart;
 use crate::replica::publish::{EvidenceReader, Publisher, reader};
 use crate::replica::work::Work;
-
-/// A ticket for which no caller waits.
-const NO_CALLER: u64 = 0;
 
 /// The back-off for copies of disputes. Retrying in every step would stall the writer while a signer is down.
 const COPY_BACK_OFF: Span = Span::from_secs(60);
@@ -99,13 +96,10 @@ impl Publisher {
             (feeds.heads.sequence(feeds.own) + 1..).zip(split_into_bodies(statements.clone()));
         let sequences =
             records.flat_map(|(sequence, body)| std::iter::repeat_n(sequence, body.len()));
-        pack.push(NO_CALLER, WrittenPart { statements, flags: 0, skipped: Vec::new() }, None);
+        let number = self.next_number();
+        pack.push(number, WrittenPart { statements, flags: 0, skipped: Vec::new() }, None);
         self.sign_pack(pack, feeds, work)?;
-        let answer = work.effects.iter().rev().find_map(|effect| match effect {
-            Effect::Published { ticket: NO_CALLER, result } => Some(result.clone()),
-            _ => None,
-        });
-        let answer = answer.expect("signing a pack answers each of its callers");
+        let answer = work.take_published(number);
         Ok(answer.map(|published| published.statements.into_iter().zip(sequences).collect()))
     }
 }

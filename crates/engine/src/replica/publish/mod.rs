@@ -2,14 +2,14 @@
 //! signs the records and accepts them like those of any member.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
-use interlock_record::{Dispute, SALT_BYTES, Signer, Statement, StatementId, Time};
+use interlock_record::{Dispute, SALT_BYTES, Signer, SigningKey, Statement, StatementId, Time};
 
 use crate::ledger::{Column, LedgerError};
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
-use crate::replica::interface::{Effect, IdempotencyKey, SaltedDraft, Seed};
+use crate::replica::interface::{IdempotencyKey, SaltedDraft, Seed};
 use crate::replica::known::EvidenceReader;
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::activity_cases::keep_known_cases;
@@ -24,7 +24,7 @@ use crate::replica::work::Work;
 
 mod activities;
 mod activity_cases;
-mod activity_preview;
+mod activity_state;
 mod attestation;
 mod cases;
 mod check;
@@ -47,13 +47,12 @@ mod skip;
 pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
 pub use activity_cases::{may_have_number, numbered_activities, own_case_number};
-pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
+pub use activity_state::{ActivityChange, ActivityState, StoredActivity};
 pub(crate) use attestation::audit_name;
 pub(crate) use cases::remove_sealed_under;
 pub use cases::{case_number, notice_ref};
 pub use dispute_copies::DisputeRole;
 pub(crate) use fan_out::{FanOut, withdrawal};
-pub use shortfall::WriteWarning;
 pub(crate) use signing_gate::SigningGate;
 pub use signing_gate::SigningPrecondition;
 pub use simulated::MAX_SIMULATED_FLAGS;
@@ -69,6 +68,8 @@ pub(crate) struct Publisher {
     pending: Option<PendingSignature>,
     /// People's requests of this step, for the audit log.
     attestations: Vec<Attestation>,
+    /// The number of the last request to publish.
+    last_number: u64,
     pub seed: Option<Seed>,
     /// Disputes to repeat on other tags once this node may sign, by the flag that they name.
     disputes: BTreeMap<StatementId, Dispute>,
@@ -83,8 +84,8 @@ pub(crate) type SaltedStatement = ([u8; SALT_BYTES], Vec<u8>);
 
 /// A request to publish statements in one step.
 pub(crate) struct PublishRequest {
-    /// Names the caller.
-    pub ticket: u64,
+    /// From [`Publisher::next_number`].
+    pub number: u64,
     pub drafts: Vec<SaltedDraft>,
     /// The idempotency key.
     pub request: Option<IdempotencyKey>,
@@ -99,11 +100,29 @@ impl Publisher {
             key_use,
             pending: None,
             attestations: Vec::new(),
+            last_number: 0,
             seed: None,
             disputes: BTreeMap::new(),
             disputes_restored: false,
             disputes_failed_at: None,
         }
+    }
+
+    /// A throwaway publisher that is ready to sign.
+    pub(crate) fn for_preview(&self, feeds: &Feeds, work: &Work<'_>) -> Result<Self, LedgerError> {
+        // Never the node's own key: a second record with this sequence number would prove a fork.
+        static KEY: LazyLock<Arc<SigningKey>> =
+            LazyLock::new(|| Arc::new(SigningKey::from_seed([0; 32])));
+        let start = SigningPrecondition::Forced { reason: String::new(), last_signed: None };
+        let gate = SigningGate::new(feeds.charters.newest(), feeds, start, &work.draft)?;
+        let seed = self.seed.as_ref().map(|_| Seed::new([0; 32]));
+        Ok(Self { seed, disputes_restored: true, ..Self::new(KEY.clone(), gate) })
+    }
+
+    /// Numbers a request to publish. Requests share records, so each finds its result by its number.
+    pub(crate) const fn next_number(&mut self) -> u64 {
+        self.last_number += 1;
+        self.last_number
     }
 
     /// Whether a record waits for its signature.
@@ -159,7 +178,7 @@ impl Publisher {
         let mut pack = Pack::default();
         // The window of a quota may be long: it is looked at once.
         let mut quota_left = None;
-        for PublishRequest { ticket, mut drafts, request } in requests {
+        for PublishRequest { number, mut drafts, request } in requests {
             // A retry may follow its first attempt in the same step: write that one first, so that
             // the retry finds its result.
             if request.as_ref().is_some_and(|request| pack.has_key_of(request)) {
@@ -180,14 +199,14 @@ impl Publisher {
                     let mut part = match WrittenPart::of(&drafts, statements, room, feeds, work)? {
                         Ok(part) => part,
                         Err(refused) => {
-                            work.effects.push(Effect::Published { ticket, result: Err(refused) });
+                            work.published.insert(number, Err(refused));
                             continue;
                         }
                     };
                     keep_known_cases(&drafts, &part.skipped, feeds, work)?;
                     if part.statements.is_empty() {
                         let result = Ok(skip::answer(&part.skipped, request, work)?);
-                        work.effects.push(Effect::Published { ticket, result });
+                        work.published.insert(number, result);
                         continue;
                     }
                     part.fan_out(&drafts, feeds, work)?;
@@ -207,18 +226,18 @@ impl Publisher {
                             pack.activities.extend(activities);
                             pack.add_tags(&tags);
                             pack.cases.extend(cases);
-                            pack.push(ticket, part, request);
+                            pack.push(number, part, request);
                         }
                         Err(refused) => {
-                            work.effects.push(Effect::Published { ticket, result: Err(refused) });
+                            work.published.insert(number, Err(refused));
                         }
                     }
                 }
                 Ok(CheckedRequest::Repeated(published)) => {
-                    work.effects.push(Effect::Published { ticket, result: Ok(published) });
+                    work.published.insert(number, Ok(published));
                 }
                 Err(refused) => {
-                    work.effects.push(Effect::Published { ticket, result: Err(refused) });
+                    work.published.insert(number, Err(refused));
                 }
             }
         }

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use interlock_record::{Flag, Outcome, Reason, Statement, StatementId, SubjectTag, Withdraw};
+use interlock_record::{
+    Flag, Outcome, Reason, Recall, Statement, StatementId, SubjectTag, Withdraw,
+};
 
 use crate::evidence::retracts;
 use crate::ledger::LedgerError;
@@ -23,6 +25,12 @@ pub(crate) fn without_effect(
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<SkippedStatement>, LedgerError> {
     let mut skipped = Vec::new();
+    // A recall may be followed by the flags that it restores.
+    let recalls = drafts.iter().map_while(|it| match &it.statement {
+        Statement::Recall(recall) => Some(recall),
+        _ => None,
+    });
+    let recalls: Vec<_> = recalls.collect();
     let has_cases = reader.policy().has_cases();
     // Of flags with one identity, the last one counts; where cases are told apart, of each case the one
     // that was observed last.
@@ -42,7 +50,7 @@ pub(crate) fn without_effect(
                 if let Some(other) = last.get(&identity) {
                     Some((AnswerTarget::Other(*other), NoEffect::Repeated, None))
                 } else {
-                    let found = flag_in_vain(flag, draft, reader)?;
+                    let found = flag_in_vain(flag, draft, &recalls, reader)?;
                     if found.is_none() {
                         last.insert(identity, index);
                     }
@@ -85,6 +93,7 @@ type InVain = Option<(AnswerTarget, NoEffect, Option<StatementId>)>;
 fn flag_in_vain(
     flag: &Flag,
     draft: &SaltedDraft,
+    recalls: &[&Recall],
     reader: EvidenceReader<'_>,
 ) -> Result<InVain, LedgerError> {
     let has_expired = flag.expires_at.is_some_and(|end| end <= reader.now);
@@ -93,7 +102,9 @@ fn flag_in_vain(
     }
     let (mut history, is_new) = (reader.history(draft.tags())?, draft.terms.is_new);
     let case = flag.case_ref.as_deref();
-    if let Some(live) = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live()).last() {
+    let replaced = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live());
+    if let Some(live) = replaced.iter().rfind(|it| !recalls.iter().any(|by| it.is_recalled_by(by)))
+    {
         let is_over =
             has_expired || reader.policy().outlived(flag.reason, flag.observed_at, reader.now);
         // Without a case number, a more severe observation may be about another loan.

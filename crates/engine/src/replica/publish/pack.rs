@@ -38,7 +38,7 @@ pub(crate) struct Pack {
 /// One caller, and how many of the statements are its own.
 #[derive(Debug)]
 pub(crate) struct Caller {
-    pub ticket: u64,
+    pub number: u64,
     pub statements: usize,
     pub request: Option<IdempotencyKey>,
     /// Those of its statements that are not written.
@@ -104,11 +104,11 @@ impl Pack {
 
     pub(super) fn push(
         &mut self,
-        ticket: u64,
+        number: u64,
         WrittenPart { statements, skipped, flags }: WrittenPart,
         request: Option<IdempotencyKey>,
     ) {
-        self.callers.push(Caller { ticket, statements: statements.len(), request, skipped });
+        self.callers.push(Caller { number, statements: statements.len(), request, skipped });
         self.bytes += statements.iter().map(size).sum::<usize>();
         self.statements.extend(statements);
         self.flag_count += flags;

@@ -6,36 +6,36 @@ use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
 use crate::replica::index::subject_of;
+use crate::replica::interface::WriteWarning;
 use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
 
 /// The most open cases that an answer names.
 pub(super) const MAX_OPEN_CASES: usize = 16;
 
-/// What a written statement left in place.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum WriteWarning {
-    /// The policy gives this kind of cure no effect.
-    NoCureRule,
-    /// The cure matched no flag. These cases of this member are open; an empty one is a flag without a case.
-    NothingMatched(Vec<String>),
-    /// The cure has no case, and left flags on an identifier that someone else also uses.
-    SharedIdentifier {
-        /// This member's open cases on that identifier.
-        cases: Vec<String>,
-        /// Whether the cure matched no flag elsewhere either.
-        nothing_matched: bool,
-    },
-    /// The cure has no case, and lowered flags on a phone, card or device that may be another person's.
-    /// These are this member's case numbers among them.
-    CuredOnShared(Vec<String>),
-    /// The withdrawn flag had been replaced by this one, which is still live.
-    StillFlagged(StatementId),
-    /// The flag's dispute is open until this deadline, although nothing in its scope counts.
-    MootDispute(Time),
-}
-
 impl EvidenceReader<'_> {
+    /// What a statement that was written at `at` has failed to achieve for a borrower.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn warning(
+        self,
+        statement: &Statement,
+        borrower: &[IdentifierTags],
+        at: Time,
+    ) -> Result<Option<WriteWarning>, LedgerError> {
+        let named = borrower.iter().flat_map(|it| it.all.iter().copied());
+        let tags: Vec<_> = statement.subject().into_iter().chain(named).collect();
+        let mut warning = self.shortfall(statement, &tags)?;
+        if warning.is_none() {
+            warning = self.left_on_shared(statement, borrower)?;
+        }
+        if warning.is_none() {
+            warning = self.cured_on_shared(statement, borrower, at)?;
+        }
+        Ok(warning)
+    }
+
     /// The shortfall of a statement about the borrower with these tags, if it has one.
     ///
     /// # Errors

@@ -102,8 +102,13 @@ impl Publisher {
             return Ok(());
         };
         let PendingSignature { record, batch, attestations, .. } = pending;
-        self.attestations.extend(attestations);
-        self.sign_batch(batch, Some(record), feeds, work)
+        // The batch is audited on its own, because it is no part of the write that resumes it.
+        let current = std::mem::replace(&mut self.attestations, attestations);
+        let context = std::mem::take(&mut work.draft.audit_context);
+        self.sign_batch(batch, Some(record), feeds, work)?;
+        self.audit_attestations(work)?;
+        (self.attestations, work.draft.audit_context) = (current, context);
+        Ok(())
     }
 
     /// Signs the batch record by record, starting with `pending`, for which the signer was asked
@@ -211,7 +216,6 @@ fn accept_signed(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let mut places = Vec::new();
-    let mut pushes = Vec::new();
     for record in &batch.sealed {
         let head = feeds.heads.state(feeds.own);
         let next = head.next(record).expect("it was sealed on this very head");
@@ -234,7 +238,7 @@ fn accept_signed(
             };
             places.push(((statement_id(&record.id(), index), outcome), record.header()));
         }
-        pushes.push(Effect::Push(Arc::new(record.signed().encode())));
+        work.effects.push(Effect::Push(Arc::new(record.signed().encode())));
     }
     let mut places = places.into_iter();
     for caller in batch.callers {
@@ -248,10 +252,8 @@ fn accept_signed(
         let published = Published { statements, outcomes, unknown, time, sequence, repeated };
         let request = caller.request.filter(|_| !mutated(Mutant::RequestForgotten));
         remember(request, &published, &mut work.draft);
-        work.effects.push(Effect::Published { ticket: caller.ticket, result: Ok(published) });
+        work.published.insert(caller.number, Ok(published));
     }
-    // Callers are answered before the records are pushed: everything they were promised is on disk.
-    work.effects.append(&mut pushes);
     Ok(())
 }
 
@@ -265,6 +267,6 @@ fn content(record: &VerifiedRecord, index: u32) -> &[u8] {
 fn refuse_callers(callers: &[Caller], why: &PublishRefused, work: &mut Work<'_>) {
     for caller in callers {
         let result = Err(why.clone());
-        work.effects.push(Effect::Published { ticket: caller.ticket, result });
+        work.published.insert(caller.number, result);
     }
 }

@@ -9,7 +9,7 @@ use crate::local::LocalSettings;
 use crate::replica::accept::Feeds;
 use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
-    Effect, IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
+    IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
 };
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::publish::check::CheckedRequest;
@@ -30,10 +30,10 @@ impl Publisher {
         work: &mut Work<'_>,
     ) -> Result<Vec<PublishRequest>, LedgerError> {
         let mut to_publish = Vec::with_capacity(requests.len());
-        for PublishRequest { ticket, mut drafts, request } in requests {
+        for PublishRequest { number, mut drafts, request } in requests {
             if let Some(flag) = withdrawn_flag(&drafts, work)? {
                 let result = withdraw_simulated(flag, &drafts[0], request, work)?;
-                work.effects.push(Effect::Published { ticket, result });
+                work.published.insert(number, result);
                 continue;
             }
             let simulated = |draft: &SaltedDraft| match &draft.statement {
@@ -44,13 +44,13 @@ impl Publisher {
                 None if !drafts.is_empty() => {
                     route(&mut drafts, reader(feeds, work))?;
                     let result = self.raise_simulated(&drafts, request, feeds, work)?;
-                    work.effects.push(Effect::Published { ticket, result });
+                    work.published.insert(number, result);
                 }
                 Some(index) if drafts.iter().any(simulated) => {
                     let result = Err(PublishRefused::SimulatedApart { index });
-                    work.effects.push(Effect::Published { ticket, result });
+                    work.published.insert(number, result);
                 }
-                _ => to_publish.push(PublishRequest { ticket, drafts, request }),
+                _ => to_publish.push(PublishRequest { number, drafts, request }),
             }
         }
         Ok(to_publish)

@@ -11,8 +11,6 @@ use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::accept::{Feeds, corrupt_charter, signed_charters};
-use crate::replica::acts::ApprovalExpiry;
-use crate::replica::changes::ChangeTimers;
 use crate::replica::decide::Decisions;
 use crate::replica::interface::BatchLimits;
 use crate::replica::loans::DefaultWatch;
@@ -20,6 +18,7 @@ use crate::replica::loss::Loss;
 use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};
 use crate::replica::returned::ReturnedRecords;
 use crate::replica::trim::Trimmer;
+use crate::replica::writes::WriteTimers;
 
 mod rebuild;
 
@@ -136,8 +135,7 @@ impl Replica {
             checked_charter,
             returned,
             defaults: DefaultWatch::default(),
-            change_timers: ChangeTimers::default(),
-            approval_expiry: ApprovalExpiry::default(),
+            write_timers: WriteTimers::default(),
             trimmer: Trimmer::default(),
             decided_ahead: None,
             counters,

@@ -4,12 +4,11 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::ImportRow;
 use interlock_engine::local::{Actor, Mode};
 use interlock_engine::replica::{
-    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, IdempotencyKey, Repeated,
-    StatementOutcome, subject_evidence,
+    ActivityChange, IdempotencyKey, Repeated, StatementOutcome, subject_evidence,
 };
 use interlock_engine::timeline::may_dispute_activity;
 use interlock_record::{
-    ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, Withdraw, WithdrawCause,
+    ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_wire::{timestamp, v1};
 use tonic::{Code, Status};
@@ -18,7 +17,6 @@ use tonic_types::StatusExt as _;
 use super::super::borrower::Borrower;
 use super::super::person::Origin;
 use super::super::requests::Draft;
-use super::super::responses::measure_number;
 use super::super::{ReadContext, Reply, WriteContext, read_store};
 use super::check::Application;
 use super::in_effect;
@@ -44,7 +42,7 @@ impl Sharing for FeedSharing<'_> {
                 application.recorded.clone(),
             );
             match node.write_drafts(origin, None, &[draft], None).await {
-                Ok(published) => (at, written) = (at.max(published.time), Some(published)),
+                Ok((published, _)) => (at, written) = (at.max(published.time), Some(published)),
                 Err(error)
                     if application.allows_unrecorded && error.code() != Code::InvalidArgument =>
                 {
@@ -95,22 +93,16 @@ impl Sharing for FeedSharing<'_> {
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
         let node = self.0.clone();
-        let found: Vec<(Vec<StatementId>, Borrower)> = read_store(move || {
-            cases.into_iter().map(|case| node.own_activities(case, cause)).collect()
+        let (withdrawn, unknown) = read_store(move || {
+            let (mut withdrawn, mut unknown) = (Vec::new(), Vec::new());
+            for (index, case) in (0..).zip(cases) {
+                let before = withdrawn.len();
+                node.add_withdrawals(case, cause, &mut withdrawn)?;
+                unknown.extend((withdrawn.len() == before).then_some(index));
+            }
+            Ok((withdrawn, unknown))
         })
         .await?;
-        let (mut withdrawn, mut unknown) = (Vec::new(), Vec::new());
-        for (index, (ids, borrower)) in (0..).zip(found) {
-            unknown.extend(ids.is_empty().then_some(index));
-            for statement in ids {
-                let statement = Statement::Withdraw(Withdraw { statement, cause });
-                withdrawn.push(Draft::new(
-                    withdrawn.len(),
-                    statement,
-                    borrower.identifiers.clone(),
-                ));
-            }
-        }
         if let Some(request) = &mut request {
             request.unknown.clone_from(&unknown);
         }
@@ -156,17 +148,7 @@ impl Sharing for FeedSharing<'_> {
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<ImportRow>,
     ) -> Result<v1::PreviewActivityResponse, Status> {
-        let node = self.0.clone();
-        let previews = read_store(move || {
-            let charters = node.charters.now();
-            let mut previewer =
-                ActivityPreviewer::new(node.evidence_reader(&charters), undo.as_ref());
-            let preview = |(borrower, change)| {
-                previewer.preview(node.expand(borrower)?.tags(), change).map(to_wire)
-            };
-            changes.into_iter().map(preview).collect()
-        });
-        Ok(v1::PreviewActivityResponse { previews: previews.await?, measures_hidden: false })
+        self.0.preview_in_feeds(changes, undo).await
     }
 
     async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
@@ -214,23 +196,5 @@ impl ReadContext {
                 && may_dispute_activity(charters.policies(), self.me, activity, at)
         });
         Ok(open.map(|(_, id)| *id).collect())
-    }
-}
-
-fn to_wire(preview: ActivityPreview) -> v1::ActivityPreview {
-    let state = match preview.state {
-        ActivityState::Unknown => v1::ActivityState::Unknown,
-        ActivityState::Open => v1::ActivityState::Open,
-        ActivityState::Ended => v1::ActivityState::Ended,
-        ActivityState::Withdrawn => v1::ActivityState::Withdrawn,
-    };
-    v1::ActivityPreview {
-        state: state.into(),
-        history: preview.is_history,
-        kept: preview.is_kept,
-        recorded_at: preview.recorded_at.map(timestamp),
-        before: measure_number(preview.before),
-        after: measure_number(preview.after),
-        ..Default::default()
     }
 }

@@ -2,11 +2,12 @@
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_record::{ActivityKind, StatementId, WithdrawCause};
+use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
 use interlock_wire::{Violations, v1};
 
 use super::super::ReadContext;
 use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
+use super::super::requests::Draft;
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
 
 /// Which of this member's applications and loans is meant.
@@ -56,23 +57,26 @@ impl OwnCase {
 }
 
 impl ReadContext {
-    /// The applications and loans with this number that `cause` would close, and whose they are.
-    pub(super) fn own_activities(
+    /// Appends the withdrawals of the applications and loans with this number that `cause` would close.
+    pub(super) fn add_withdrawals(
         &self,
         case: OwnCase,
         cause: WithdrawCause,
-    ) -> Result<(Vec<StatementId>, Borrower), LedgerError> {
+        drafts: &mut Vec<Draft>,
+    ) -> Result<(), LedgerError> {
         let borrower = self.expand(case.borrower)?;
         let charters = self.charters.now();
-        let mut found = Vec::new();
         for tag in borrower.tags() {
             let known = subject_evidence(&self.store, &charters, tag)?;
             let own = activities_of_case(&known, self.me, (tag, &case.case_ref)).into_iter();
             let open = own.filter(|it| {
                 it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind)
             });
-            found.extend(open.map(|it| it.id));
+            for it in open {
+                let statement = Statement::Withdraw(Withdraw { statement: it.id, cause });
+                drafts.push(Draft::new(drafts.len(), statement, borrower.identifiers.clone()));
+            }
         }
-        Ok((found, borrower))
+        Ok(())
     }
 }

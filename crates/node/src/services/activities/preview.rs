@@ -1,14 +1,23 @@
 //! Previews changes to this member's applications and loans.
 
-use interlock_engine::ledger::rows::ImportRow;
-use interlock_engine::replica::ActivityChange;
-use interlock_record::Statement;
-use interlock_wire::{Violations, sentence_and_code, v1};
+use std::collections::BTreeSet;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::{DecisionRow, ImportRow};
+use interlock_engine::local::Mode;
+use interlock_engine::replica::{
+    ActivityChange, ActivityState, StoredActivity, UndoScope, WriteMode,
+};
+use interlock_record::{Measure, Statement, SubjectTag, Time, WithdrawCause};
+use interlock_wire::{Violations, sentence_and_code, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Names, wipe_borrowers, wipe_identifiers};
 use super::super::diagnostics::InvalidItem;
-use super::super::{ActivitiesService, read_store};
+use super::super::requests::Draft;
+use super::super::responses::measure_number;
+use super::super::write::Previewed;
+use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
 use super::need_rules;
 use super::own::OwnCase;
@@ -76,5 +85,130 @@ impl ActivitiesService {
             (preview.before, preview.after) = Default::default();
         }
         Ok(response)
+    }
+}
+
+/// What a change names, and the tags of its borrower.
+struct Item {
+    stored: StoredActivity,
+    tags: Vec<SubjectTag>,
+    is_change: bool,
+}
+
+impl WriteContext {
+    /// Previews the statements that recording and closing would publish.
+    pub(super) async fn preview_in_feeds(
+        &self,
+        changes: Vec<(Borrower, ActivityChange)>,
+        undo: Option<ImportRow>,
+    ) -> Result<v1::PreviewActivityResponse, Status> {
+        let (node, hidden) = (self.clone(), !Caller::require()?.may_look_up());
+        let (items, drafts) =
+            read_store(move || node.activity_drafts(changes, undo.as_ref())).await?;
+        let Previewed { result, effect, state } =
+            self.preview(self.statements(None, &drafts)?, WriteMode::Preview).await?;
+        let mut effect = self.effect(&effect, hidden);
+        effect.no_effect |= drafts.is_empty();
+        // The states are of use even while the node would refuse the write.
+        if let Some(refused) = result.err().filter(|_| !drafts.is_empty()) {
+            effect.warnings.push(v1::EffectWarning {
+                why: refused.to_string(),
+                why_diagnostic: None,
+                count: 1,
+            });
+        }
+        let (before, after, at) = (
+            self.clone(),
+            self.with_store(self.store.with_changes(state.changes)),
+            state.at.unwrap_or(self.now()),
+        );
+        let previews = read_store(move || {
+            let mut changed = BTreeSet::new();
+            let preview = |Item { stored, tags, is_change }| {
+                let (old, new) = (before.announced(&tags, at)?, after.announced(&tags, at)?);
+                let measures = if is_change {
+                    changed.extend(tags);
+                    (old, new)
+                } else if tags.iter().any(|it| changed.contains(it)) {
+                    (new, new)
+                } else {
+                    (old, old)
+                };
+                Ok(to_wire(stored, measures))
+            };
+            items.into_iter().map(preview).collect()
+        });
+        Ok(v1::PreviewActivityResponse {
+            previews: previews.await?,
+            measures_hidden: hidden,
+            effect: Some(effect),
+        })
+    }
+}
+
+impl ReadContext {
+    fn activity_drafts(
+        &self,
+        changes: Vec<(Borrower, ActivityChange)>,
+        undo: Option<&ImportRow>,
+    ) -> Result<(Vec<Item>, Vec<Draft>), LedgerError> {
+        let (charters, mut undo) =
+            (self.charters.now(), undo.map(|it| UndoScope::new(&self.store, it)));
+        let (reader, mut items, mut drafts) =
+            (self.evidence_reader(&charters), Vec::new(), Vec::new());
+        for (borrower, change) in changes {
+            let tags: Vec<_> = self.expand(borrower.clone())?.tags().collect();
+            let stored = reader.stored_activity(tags.iter().copied(), &change, undo.as_mut())?;
+            let is_change = match change {
+                ActivityChange::Record(_) if self.settings.mode == Mode::Simulated => false,
+                ActivityChange::Record(activity) => {
+                    drafts.push(Draft::new(
+                        drafts.len(),
+                        Statement::Activity(activity),
+                        borrower.identifiers,
+                    ));
+                    matches!(stored.state, ActivityState::Unknown | ActivityState::Withdrawn)
+                }
+                ActivityChange::Close(kind, case_ref) => {
+                    self.add_withdrawals(
+                        OwnCase { borrower, kind, case_ref },
+                        WithdrawCause::Repaid,
+                        &mut drafts,
+                    )?;
+                    stored.state == ActivityState::Open
+                }
+            };
+            items.push(Item { stored, tags, is_change });
+        }
+        Ok((items, drafts))
+    }
+
+    /// The consortium's most severe measure on these tags.
+    fn announced(&self, tags: &[SubjectTag], at: Time) -> Result<Measure, LedgerError> {
+        tags.iter().filter(|tag| !self.store.lacks_tag(**tag)).try_fold(
+            Measure::None,
+            |most, tag| {
+                let scope = self.row::<DecisionRow>(*tag)?.and_then(|it| it.consortium);
+                Ok(scope.map_or(most, |it| it.announced(at).max(most)))
+            },
+        )
+    }
+}
+
+fn to_wire(stored: StoredActivity, (before, after): (Measure, Measure)) -> v1::ActivityPreview {
+    let state = match stored.state {
+        ActivityState::Unknown => v1::ActivityState::Unknown,
+        ActivityState::Open => v1::ActivityState::Open,
+        ActivityState::Ended => v1::ActivityState::Ended,
+        ActivityState::Withdrawn => v1::ActivityState::Withdrawn,
+    };
+    v1::ActivityPreview {
+        state: state.into(),
+        history: stored.is_history,
+        kept: stored.is_kept,
+        recorded_at: stored.recorded_at.map(timestamp),
+        before: measure_number(before),
+        after: measure_number(after),
+        ..Default::default()
     }
 }

@@ -7,7 +7,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{ImportRow, PendingChangeRow, measure};
 use interlock_engine::local::{Actor, IdentifierTags, ManualAction, RegistrationKind};
 use interlock_engine::replica::{
-    Change, CustomerDraft, CustomersChange, LoanReport, SaltedDraft, Seed, own_case_number,
+    Action, CustomerDraft, CustomersChange, LoanReport, SaltedDraft, Seed, Write, own_case_number,
     subject_evidence, subject_of,
 };
 use interlock_record::{Flag, Outcome, Statement, SubjectTag, Time};
@@ -37,13 +37,10 @@ impl ReadContext {
         row: &PendingChangeRow,
         limit: usize,
     ) -> Result<v1::Approval, LedgerError> {
-        let stored = &row.change;
-        let count = stored.drafts.len()
-            + stored.reports.len()
-            + stored.customers.len()
-            + stored.removed.len()
+        let (stored, write) = (&row.change, change_of(row));
+        let count = write.as_ref().map_or(0, Write::items)
             + stored.counter.as_ref().map_or(0, |it| it.items.len())
-            + usize::from(stored.answer.is_some());
+            + usize::from(stored.answer.is_some() || stored.confirmation.is_some());
         let import =
             stored.import.or(stored.undo).map(|id| ImportRow::find(&self.store, id)).transpose()?;
         let mut items = Vec::new();
@@ -57,7 +54,7 @@ impl ReadContext {
             items.push(item);
         }
         let change = v1::PendingChange {
-            act: change_of(row).map(|it| it.name()).unwrap_or_default(),
+            act: write.map(|it| it.name()).unwrap_or_default(),
             items,
             item_count: u32::try_from(count).unwrap_or(u32::MAX),
             imported: import.flatten().map(|it| self.import(it)).transpose()?,
@@ -73,14 +70,16 @@ impl ReadContext {
     }
 
     /// The effect of request `id` if it is a recall, unless counting takes too long.
-    pub(super) async fn pending_recall(
+    pub(in crate::services) async fn pending_recall(
         &self,
         id: u64,
     ) -> Result<Option<v1::RecallSummary>, Status> {
         let this = self.clone();
         let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
-        let first = row.and_then(|it| Statement::reread(&it.change.drafts.first()?.statement));
-        let Some(Statement::Recall(recall)) = first else { return Ok(None) };
+        let Some(Write::Statements { mut drafts, .. }) = row.as_ref().and_then(change_of) else {
+            return Ok(None);
+        };
+        let Statement::Recall(recall) = drafts.swap_remove(0).statement else { return Ok(None) };
         let parts = preview_recall::preview(self, &Caller::require()?, recall);
         let mut summary = pin!(parts.filter_map(|part| part.map(|it| it.summary).transpose()));
         timeout(MAX_COUNTING, summary.next()).await.ok().flatten().transpose()
@@ -99,21 +98,21 @@ impl ReadContext {
         limit: usize,
     ) -> Result<Vec<Item>, LedgerError> {
         match change_of(row) {
-            Some(Change::Statements { drafts, .. }) => {
+            Some(Write::Statements { drafts, .. }) => {
                 drafts.into_iter().take(limit).map(|it| self.pending_statement(it)).collect()
             }
-            Some(Change::Loans(batch)) => batch
+            Some(Write::Loans(batch)) => batch
                 .reports
                 .into_iter()
                 .take(limit)
                 .map(|it| self.pending_report(it, batch.is_backfill))
                 .collect(),
-            Some(Change::Customers(CustomersChange::Add { customers, kind, .. })) => customers
+            Some(Write::Customers(CustomersChange::Add { customers, kind, .. })) => customers
                 .into_iter()
                 .take(limit)
                 .map(|it| self.pending_customer(it, kind))
                 .collect(),
-            Some(Change::Customers(CustomersChange::Remove(references, _))) => {
+            Some(Write::Customers(CustomersChange::Remove(references, _))) => {
                 let removal = |reference: String| {
                     let identifiers = self.registered_identifiers(&reference)?;
                     Ok((
@@ -123,7 +122,7 @@ impl ReadContext {
                 };
                 references.into_iter().take(limit).map(removal).collect()
             }
-            Some(Change::Counter(write)) => {
+            Some(Write::Counter(write)) => {
                 let items = write.items.into_iter().take(limit).map(|it| {
                     let (term, reference) =
                         (Outcome::Upheld.to_string(), it.loan.unwrap_or_default());
@@ -141,10 +140,11 @@ impl ReadContext {
                 });
                 Ok(items.collect())
             }
-            Some(Change::Answer(target, act, _)) if limit > 0 => {
+            Some(Write::Action { action: Action::Take { target, act, .. }, .. }) if limit > 0 => {
                 let mut item = v1::PendingItem::default();
                 match act {
-                    ManualAction::Refuse { measure, .. } => {
+                    ManualAction::Refuse { measure, .. }
+                    | ManualAction::Confirm { measure, .. } => {
                         item.measure = Some(measure_number(measure));
                     }
                     ManualAction::Lift(kind) => item.term = kind.name().into(),
@@ -271,8 +271,19 @@ impl ReadContext {
 }
 
 /// The change, only to read it: its salts are not random.
-fn change_of(row: &PendingChangeRow) -> Option<Change> {
-    row.change.change(row.id, Actor::node(), Seed::new([0; 32]))
+fn change_of(row: &PendingChangeRow) -> Option<Write> {
+    let mut write = row.change.change(row.id, Actor::node(), Seed::new([0; 32]))?;
+    // To spare victim markers, a recall without a reason is stored as one recall for each other reason.
+    if let Write::Statements { drafts, .. } = &mut write {
+        drafts.dedup_by(|next, first| match (&mut first.statement, &next.statement) {
+            (Statement::Recall(recall), Statement::Recall(_)) => {
+                recall.reason = None;
+                true
+            }
+            _ => false,
+        });
+    }
+    Some(write)
 }
 
 fn borrower(identifiers: Vec<IdentifierTags>) -> Option<Borrower> {

@@ -12,7 +12,7 @@ pub(super) fn warning(index: u32, warning: RegistrationWarning) -> v1::CustomerW
     v1::CustomerWarning { index, why, why_diagnostic }
 }
 
-struct Described(RegistrationWarning);
+pub(in crate::services) struct Described(pub RegistrationWarning);
 
 impl fmt::Display for Described {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

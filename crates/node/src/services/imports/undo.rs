@@ -5,19 +5,19 @@ use std::time::Duration;
 
 use interlock_engine::ledger::rows::ImportRow;
 use interlock_engine::local::Actor;
-use interlock_engine::replica::{LoanBatch, UndoPage};
+use interlock_engine::replica::{LoanBatch, LoansReported, UndoPage, Write, WriteMode};
 use interlock_record::Statement;
 use interlock_wire::v1;
 use tokio::time::Instant;
 use tonic::Status;
 
-use crate::services::responses::{measure_number, publish_refused};
+use crate::services::responses::measure_number;
 use crate::services::{WriteContext, random_seed, read_store};
 
 /// How long a preview collects statements. Evaluating them takes about as long, and clients wait 10 s.
 const MAX_COLLECTING: Duration = Duration::from_secs(3);
 
-pub(super) async fn preview(
+pub(in crate::services) async fn preview(
     node: &WriteContext,
     import: ImportRow,
     measures_hidden: bool,
@@ -34,13 +34,9 @@ pub(super) async fn preview(
         (place, items) = (next, items + (loans.len() + withdrawals.len()) as u64);
         statements.extend(withdrawals);
         if !loans.is_empty() {
-            let batch = LoanBatch {
-                undo,
-                ignores_quota: true,
-                ..LoanBatch::new(loans, random_seed()?, Actor::node())
-            };
-            let planned =
-                node.preview_loans(batch).await?.map_err(|it| publish_refused(&it, node.now()))?;
+            let batch = LoanBatch { undo, ..LoanBatch::new(loans, random_seed()?, Actor::node()) };
+            let preview = node.preview(Write::Loans(batch), WriteMode::PreviewWithoutQuota).await?;
+            let planned: LoansReported = node.outcome(preview.result)?;
             statements.extend(planned.outcomes.into_iter().flat_map(|it| it.statements));
         }
     }

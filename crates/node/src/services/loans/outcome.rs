@@ -80,7 +80,10 @@ fn derived(statement: &Statement) -> v1::DerivedStatement {
 }
 
 #[expect(clippy::too_many_lines, reason = "one sentence for each caveat")]
-fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>) {
+pub(in crate::services) fn describe(
+    caveat: LoanCaveat,
+    groups: u32,
+) -> (String, Option<v1::Diagnostic>) {
     let shared = |why: NotCounted| sentence_and_code(Some(&why));
     let (code, sentence) = match caveat {
         LoanCaveat::Held(0) => (

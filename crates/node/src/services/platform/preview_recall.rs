@@ -1,19 +1,57 @@
 //! `PreviewRecall`: what a recall would come to, some subjects at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{RecallPreview, own_case_number, preview_recall};
 use interlock_record::{Flag, Measure, Recall, StatementId};
-use interlock_wire::{timestamp, v1};
-use tokio_stream::Stream;
+use interlock_wire::{Violations, timestamp, v1};
+use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
+use super::super::borrower::Names;
 use super::super::journal_stream::{MAX_WAITING, MessageSender, stream};
+use super::super::requests::{self, Draft, FlagRules};
 use super::super::{ReadContext, read_for_stream, responses};
 use crate::access::Caller;
 
 type Message = v1::PreviewRecallResponse;
+
+/// The most flags that a recall restores in its own write.
+const MAX_RESTORED: usize = 1_000;
+
+/// The flags to raise again with a recall.
+pub(super) async fn restored(context: &ReadContext, recall: Recall) -> Result<Vec<Draft>, Status> {
+    let (mut parts, mut flags) = (pin!(preview(context, &Caller::require()?, recall)), Vec::new());
+    while let Some(part) = parts.next().await {
+        flags.extend(part?.replaced);
+        if flags.len() > MAX_RESTORED {
+            let mut violations = Violations::default();
+            violations.add(
+                "restore",
+                format!(
+                    "expected at most {MAX_RESTORED} flags to restore: recall a shorter period"
+                ),
+            );
+            return violations.finish(None);
+        }
+    }
+    if flags.is_empty() {
+        return Ok(Vec::new());
+    }
+    let resolver = context
+        .resolver(Names::default().subjects(flags.iter().filter_map(|it| it.subject.as_ref())))
+        .await?;
+    // Held flags would count for nothing. The borrowers had their notices when the flags were first raised.
+    let mut request = v1::RaiseFlagsRequest {
+        flags,
+        over_quota: v1::OverQuota::Refuse.into(),
+        ..Default::default()
+    };
+    let rules = FlagRules { latest: context.latest_observation(), needs_notice: false };
+    Ok(requests::flags(&resolver, &mut request, rules)?.statements)
+}
 
 /// The messages for a client.
 pub(in crate::services) fn preview(
@@ -66,6 +104,7 @@ async fn send(
         to: responses::measure_number(to),
         subjects,
     };
+    summary.can_restore = summary.replaced <= MAX_RESTORED as u64;
     if shows_measures {
         summary.changes = changes.into_iter().map(change).collect();
     }

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use interlock_engine::ledger::rows::AuditLinkRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, Row, number_key};
-use interlock_record::SubjectTag;
+use interlock_engine::replica::subject_evidence;
+use interlock_record::{Statement, SubjectTag};
 use interlock_wire::{Violations, time, v1};
 use tonic::Status;
 
@@ -23,8 +25,44 @@ pub(super) struct AuditSearch {
     /// In lower case.
     by: String,
     act: String,
-    tags: Option<BTreeSet<SubjectTag>>,
+    borrower: Option<AuditedBorrower>,
     with_customers: bool,
+}
+
+/// Everything by which an entry can concern a borrower.
+struct AuditedBorrower {
+    tags: BTreeSet<SubjectTag>,
+    /// The ids of the recalls that have reached the borrower.
+    recalls: Vec<[u8; 32]>,
+    /// The ids of the imports and requests that have affected the borrower.
+    links: BTreeSet<u64>,
+}
+
+impl AuditedBorrower {
+    fn read(context: &ReadContext, tags: BTreeSet<SubjectTag>) -> Result<Self, LedgerError> {
+        let mut recalls = Vec::new();
+        for tag in &tags {
+            let known = subject_evidence(&context.store, &context.charters.now(), *tag)?.statements;
+            recalls.extend(
+                known
+                    .iter()
+                    .filter(|it| matches!(it.statement, Statement::Recall(_)))
+                    .map(|it| it.id.0),
+            );
+        }
+        let names = tags.iter().map(|it| it.0).chain(recalls.iter().copied());
+        Ok(Self { links: AuditLinkRow::find(&context.store, names)?, tags, recalls })
+    }
+
+    fn is_affected_by(&self, entry: &v1::AuditEntry) -> bool {
+        let subject = SubjectTag::from_slice(&entry.subject);
+        // A request's own entries name only its first borrower. Those of its items are about one each.
+        let is_shared = subject.is_none() || !entry.requested.is_empty();
+        subject.is_some_and(|it| self.tags.contains(&it))
+            || (is_shared
+                && [entry.approval, entry.import_id].iter().any(|it| self.links.contains(it)))
+            || self.recalls.iter().any(|it| entry.statement == it)
+    }
 }
 
 impl AuditSearch {
@@ -35,14 +73,16 @@ impl AuditSearch {
     ) -> Result<Self, Status> {
         let with_customers = filter.is_some();
         let v1::AuditFilter { by, act, mut borrower } = filter.unwrap_or_default();
-        let mut tags = None;
+        let mut audited = None;
         if borrower.is_some() {
             let mut violations = Violations::default();
             let named =
                 context.resolve((None, borrower.as_mut()), Usage::Read, &mut violations).await?;
-            tags = Some(context.with_customer(violations.finish(named)?).await?.tags().collect());
+            let tags = context.with_customer(violations.finish(named)?).await?.tags().collect();
+            let context = context.clone();
+            audited = Some(read_store(move || AuditedBorrower::read(&context, tags)).await?);
         }
-        Ok(Self { period, by: by.to_lowercase(), act, tags, with_customers })
+        Ok(Self { period, by: by.to_lowercase(), act, borrower: audited, with_customers })
     }
 
     /// The entry in a row, if it matches. A damaged one has no time, and no filter hides it. Blocks.
@@ -56,7 +96,7 @@ impl AuditSearch {
         let subject = SubjectTag::from_slice(&entry.subject);
         let matches = self.period.contains(at)
             && (self.act.is_empty() || self.act == entry.act)
-            && self.tags.as_ref().is_none_or(|tags| subject.is_some_and(|it| tags.contains(&it)))
+            && self.borrower.as_ref().is_none_or(|it| it.is_affected_by(&entry))
             && [&entry.by, &entry.person].iter().any(|it| it.to_lowercase().contains(&self.by));
         if let Some(subject) = subject.filter(|_| matches && self.with_customers) {
             entry.customers = context.references(subject)?;

@@ -1,7 +1,7 @@
 //! What all manual actions have in common: whom they are about, who takes them, and the answer.
 
-use interlock_engine::local::{ActKind, ActTarget, IdentifierTags, ManualAction};
-use interlock_engine::replica::{ActRequest, Action, Repeated};
+use interlock_engine::local::{ActKind, ActTarget, ActionOutcome, IdentifierTags, ManualAction};
+use interlock_engine::replica::{Action, Repeated, Write};
 use interlock_record::{Measure, Time};
 use interlock_wire::methods::MethodRequest;
 use interlock_wire::{Violations, time, v1};
@@ -10,9 +10,8 @@ use prost_types::Timestamp;
 use tonic::{Request as Call, Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Timing};
-use super::super::{
-    ReadContext, Reply, ReviewService, WriteContext, person, read_store, requests, responses,
-};
+use super::super::write::Submission;
+use super::super::{ReadContext, Reply, ReviewService, WriteContext, person, read_store, requests};
 
 /// The fields that the request of every manual action has.
 pub(in crate::services) struct Common<'a> {
@@ -66,12 +65,9 @@ impl ReviewService {
         let person = person::required(by, why, &origin, &mut violations);
         let ((borrower, action), person) = violations.finish(read.zip(person))?;
         let request = resolver.idempotency(origin.method.name(), key.to_owned(), &request);
+        let write = Write::Action { action, token: origin.token_name() };
         self.write
-            .take_action(
-                &origin,
-                Some(borrower),
-                ActRequest { action, person, token: origin.token_name(), request },
-            )
+            .take_action(&origin, Some(borrower), Submission::new(write, Some(person), request))
             .await
     }
 }
@@ -135,12 +131,12 @@ impl WriteContext {
         &self,
         origin: &person::Origin,
         borrower: Option<Borrower>,
-        request: ActRequest,
+        request: Submission,
     ) -> Reply<v1::ActResponse> {
-        let done = self.submit(origin, request).await?;
-        let done = done.map_err(|refused| responses::act_refused(&refused, self.now()))?;
+        let (done, effect) = self.commit::<ActionOutcome>(origin, request).await?;
         Ok(Response::new(v1::ActResponse {
             audit: done.audit,
+            effect: effect.map(|it| self.effect(&it, false)),
             decision: match borrower {
                 Some(borrower) => Some(self.decision_on(borrower, self.now()).await?),
                 None => None,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use interlock_engine::ledger::rows::{ImportFile, ImportKind, ImportState};
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
-    Action, Change, ChangeRequest, Changed, Input, LoanBatch, Oversight, Seed,
+    Action, Input, LoanBatch, Seed, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::{Activity, ActivityKind, IdType, Severity, Statement};
 use interlock_trials::random_statements::subject;
@@ -42,8 +42,8 @@ fn an_approval_whose_signature_is_lost_stands_and_is_written_once() {
 fn an_undo_finds_a_batch_whose_signature_was_lost() {
     for kind in [ImportKind::Loans, ImportKind::Activity] {
         let ((mut lender, signer), mut author) = (lender(), Actor::node());
-        let start = Change::StartImport(ImportFile { kind: kind.into(), ..ImportFile::default() });
-        let Changed::Import(id) = lender.unsupervised(start, author.clone()) else {
+        let start = Write::StartImport(ImportFile { kind: kind.into(), ..ImportFile::default() });
+        let WriteOutcome::Import(id) = lender.unsupervised(start, author.clone()) else {
             unreachable!()
         };
         author.import = Some(id);
@@ -57,14 +57,14 @@ fn an_undo_finds_a_batch_whose_signature_was_lost() {
         };
         let change = match kind {
             ImportKind::Loans => {
-                Change::Loans(LoanBatch { author: author.clone(), ..batch(vec![overdue(90, 5)]) })
+                Write::Loans(LoanBatch { author: author.clone(), ..batch(vec![overdue(90, 5)]) })
             }
-            _ => Change::Statements {
+            _ => Write::Statements {
                 drafts: drafts(vec![Statement::Activity(grant)]),
                 is_audited: false,
             },
         };
-        let request = ChangeRequest { change, author, oversight: Oversight::None, request: None };
+        let request = WriteRequest::new(change, author);
         comes(&signer, &[Way::Lost]);
         assert!(lender.change(request.clone(), Vec::new()).is_err());
         lender.change(request, Vec::new()).expect("the retry succeeds");

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use interlock_client::Client;
 use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
 use interlock_record::{Span, Time};
@@ -48,12 +47,10 @@ pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
     });
 }
 
-/// Only the node's own user may list them: for others this is left out.
-pub(super) async fn check_tokens(node: &Client, site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let Ok(answer) = node.call(&v1::ListTokensRequest {}).await else { return };
-    let names: BTreeSet<&str> = answer.tokens.iter().map(|token| token.name.as_str()).collect();
+pub(super) fn check_tokens(site: &Site<'_>, tokens: &[v1::Token], findings: &mut Vec<Finding>) {
+    let names: BTreeSet<&str> = tokens.iter().map(|token| token.name.as_str()).collect();
     let now = now();
-    for token in &answer.tokens {
+    for token in tokens {
         let Some(end) = time(token.expires_at) else { continue };
         let name = &token.name;
         let revoke = site.ask(&format!("token revoke {}", word(name)));

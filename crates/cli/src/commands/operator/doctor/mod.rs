@@ -12,6 +12,7 @@ mod finding;
 mod lookups;
 mod machine;
 mod peers;
+mod people;
 mod ports;
 mod running;
 mod site;
@@ -142,7 +143,11 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     }
     running::check(&site, &status, &mut findings);
     peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
-    expiry::check_tokens(&node, &site, &mut findings).await;
+    // Only the node's own user may list the tokens.
+    if let Ok(listed) = node.call(&v1::ListTokensRequest {}).await {
+        expiry::check_tokens(&site, &listed.tokens, &mut findings);
+        people::check(&site, &listed.tokens, &mut findings);
+    }
     counter::check_running(&node, &site, &status, &mut findings).await?;
     contact::check(&node, &site, &mut findings).await?;
     if !status.stepped_clock {

@@ -47,7 +47,8 @@ pub(crate) struct Recall {
     /// between measures.
     #[arg(long)]
     dry_run: bool,
-    /// Afterwards, raise again the flags that the recalled flags had replaced.
+    /// Afterwards, raise again the flags that the recalled flags had replaced. If the recall
+    /// needs approval, one request covers both steps, for up to 1,000 restored flags.
     #[arg(long, conflicts_with = "dry_run")]
     restore: bool,
     #[command(flatten)]
@@ -62,23 +63,27 @@ impl Recall {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (by, why) = self.person.into_fields();
         let key = self.write.key()?;
-        let request = |idempotency_key: String| v1::RecallRequest {
+        let mut request = v1::RecallRequest {
             from: self.from.map(|from| timestamp(from.told("--since"))),
             to: self.to.map(|to| timestamp(to.told("--until"))),
             rule_version: self.rule_version.unwrap_or_default(),
             reason: self.reason.map_or(0, wire),
             cause: wire(self.cause),
-            idempotency_key,
+            idempotency_key: key.clone(),
+            restore: false,
             by,
             why,
         };
-        let request = request(key.clone());
         if !self.dry_run && !self.restore && !self.consent.is_asked() {
             // A preview of very many flags takes its time, and a recall may be urgent.
             return self.write.publish_as(output, request, Client::recall).await;
         }
         let node = self.write.connect().await?;
-        let preview = node.preview_recall(&request).await?;
+        let preview = if self.restore {
+            node.prepare_restore(&mut request).await?
+        } else {
+            node.preview_recall(&request).await?
+        };
         let summary = &preview.summary;
         let (flags, borrowers) =
             (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
@@ -88,8 +93,15 @@ impl Recall {
             return Ok(Exit::Done);
         }
         self.consent.ask(summary).await?;
+        let restores_separately = self.restore && !request.restore;
+        if request.restore {
+            say(&format!(
+                "the request also restores {}",
+                counted(preview.summary.replaced, "earlier flag")
+            ));
+        }
         let recalled = self.write.publish_as(output, request, Client::recall).await;
-        if !self.restore {
+        if !restores_separately {
             return recalled;
         }
         let exit = recalled.context("nothing is restored until you repeat the command")?;

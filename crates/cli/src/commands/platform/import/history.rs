@@ -258,6 +258,9 @@ impl Render for ImportView {
         f.write_str(if file.correction { "correction, " } else { "" })?;
         f.write_str(if file.backfill { "back-fill, " } else { "" })?;
         write!(f, "{} accepted, {} to change, {} refused", file.items, file.changes, file.refused)?;
+        if self.applied > 0 {
+            write!(f, ", {} already applied", self.applied)?;
+        }
         write_measures(f, &file.measures)
     }
 }

@@ -14,6 +14,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use interlock_client::view::EffectView;
 use interlock_import::{
     Error, Input, Kind, Map, Measures, PendingImport, Progress, Questions, Source, Stage,
 };
@@ -26,9 +27,10 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::file::{GZIP_MAGIC, read_bytes, read_text};
 use crate::manual;
-use crate::output::Output;
+use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
 use crate::screen;
+use crate::view::Render as _;
 
 const MAP_ADVICE: &str =
     "run the command in a terminal to be asked, or draft a map with --write-map FILE";
@@ -257,11 +259,14 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
         Error::Write(error) => return error.into(),
         Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
         Error::BackfillUnsupported => return Failure::new(Exit::Refused, error.to_string()).into(),
-        Error::ApprovalPending { approval, .. } => {
-            let text = format!(
-                "{error}. After `interlock review approve {approval}`, run this command again [APPROVAL_PENDING]"
-            );
-            return Failure::new(Exit::Pending, text).into();
+        Error::ApprovalPending { approval, .. } => return pending(&error.to_string(), approval),
+        Error::EffectExceeded { approval, applied, ref measures, .. } => {
+            let effect = match &measures[..] {
+                [] => String::new(),
+                measures => format!(". New effect: {}", EffectView::from(measures).shown()),
+            };
+            let applied = counted(applied, "row");
+            return pending(&format!("{error}{effect}. Applied so far: {applied}"), approval);
         }
         Error::KindNeeded(_) => ": add --kind APPLIED or --kind GRANTED".to_owned(),
         Error::MeasureNeeded => {
@@ -272,6 +277,13 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
         }
     };
     Failure::bad_input(format!("{error}{advice}")).into()
+}
+
+fn pending(state: &str, approval: u64) -> anyhow::Error {
+    let text = format!(
+        "{state}. After `interlock review approve {approval}`, run this command again [APPROVAL_PENDING]"
+    );
+    Failure::new(Exit::Pending, text).into()
 }
 
 impl Bar {

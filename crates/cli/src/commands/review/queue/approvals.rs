@@ -3,11 +3,17 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{ApprovalPage, PendingItemView};
+use interlock_client::random_key;
+use interlock_client::view::{
+    ActView, ApprovalView, ApprovedEffect, EffectView, PendingChangeView, PendingItemView,
+    WithEffect,
+};
 use interlock_wire::v1;
+use serde::Serialize;
 
 use crate::client::{NodeArgs, PersonArgs};
-use crate::exit::Exit;
+use crate::consent;
+use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted, printable};
 use crate::table::Table;
 use crate::times::LocalTime;
@@ -19,7 +25,7 @@ use crate::view::{Render, time_or_dash};
 Example:
   interlock review approvals")]
 pub(crate) struct Approvals {
-    /// Only this request, with all of its items.
+    /// Only this request, with all of its items and the effect that it would have now.
     id: Option<u64>,
     /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
@@ -32,11 +38,19 @@ pub(crate) struct Approvals {
 }
 
 /// Approve another person's request, which puts it in force.
+///
+/// The approval covers the effect that the request had when it was made. If more people would now
+/// enter or leave FREEZE or a more severe measure, the command shows the new effect and asks again.
+/// Without a terminal, it exits with code 5 and prints the --effect that approves it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock review approve 17 --by wang.fang --why 'C-2041: checked the police report'")]
 pub(crate) struct Approve {
+    /// Approve this effect instead: the number of people for each change of measure, such as
+    /// NONE:LOCK=40,LOCK:REVIEW=1, or none.
+    #[arg(long, value_name = "CHANGES")]
+    effect: Option<ApprovedEffect>,
     #[command(flatten)]
     answer: ApprovalAnswer,
 }
@@ -61,6 +75,23 @@ struct ApprovalAnswer {
     node: NodeArgs,
 }
 
+#[derive(Serialize)]
+struct Listed {
+    approvals: Vec<Pending>,
+    next_page: String,
+    total: u64,
+}
+
+#[derive(Serialize)]
+struct Pending {
+    #[serde(flatten)]
+    request: ApprovalView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    requested_effect: Option<EffectView>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    effect: Option<EffectView>,
+}
+
 impl Approvals {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let request = v1::ListApprovalsRequest {
@@ -70,25 +101,108 @@ impl Approvals {
             borrower: None,
         };
         let node = self.node.connect().await?;
-        let mut page = node.list_approvals(request).await?;
-        for change in page.approvals.iter_mut().filter_map(|it| it.change.as_mut()) {
+        let v1::ListApprovalsResponse { approvals, next_page, total } = node.call(&request).await?;
+        let approvals = approvals.into_iter().map(Pending::new).collect();
+        let mut page = Listed { approvals, next_page, total };
+        for change in page.approvals.iter_mut().filter_map(|it| it.request.change.as_mut()) {
             if let Some(import) = change.import.as_ref().filter(|_| change.act == "IMPORT_UNDONE") {
                 change.undo =
                     Some(node.call(&v1::PreviewUndoRequest { id: import.id }).await?.into());
             }
         }
-        output.result(&page.shown())?;
+        output.result(&page)?;
+        if !output.is_json() {
+            output.flush()?;
+            for it in &page.approvals {
+                if request.id != 0 && it.requested_effect.is_some() && it.effect.is_none() {
+                    say(&format!(
+                        "{}: this request can no longer be approved: reject it",
+                        request.id
+                    ));
+                } else {
+                    it.say_effects();
+                }
+            }
+        }
         Ok(Exit::Done)
+    }
+}
+
+impl Pending {
+    fn new(mut approval: v1::Approval) -> Self {
+        Self {
+            requested_effect: approval.requested_effect.take().map(Into::into),
+            effect: approval.effect.take().map(Into::into),
+            request: approval.into(),
+        }
+    }
+
+    fn say_effects(&self) {
+        for (when, effect) in [("when requested", &self.requested_effect), ("now", &self.effect)] {
+            if let Some(effect) = effect {
+                say(&format!("{}: effect {when}: {}", self.request.id, effect.shown()));
+            }
+        }
     }
 }
 
 impl Approve {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let ApprovalAnswer { id, person: PersonArgs { by, why }, node } = self.answer;
-        let request = v1::ApproveRequest { id, by, why, ..Default::default() };
-        output.result(&node.connect().await?.approve(request).await?.shown())?;
+        let node = node.connect().await?;
+        // If the request is not pending, the node's refusal says why.
+        let v1::Approval { requested_effect, effect, change, .. } =
+            node.find_approval(id).await?.unwrap_or_default();
+        let is_import = change.is_some_and(|it| it.act == "IMPORT");
+        let approved_effect = match (self.effect, requested_effect, effect) {
+            (Some(given), ..) => Some(given.into()),
+            // The request for a large undo or recall stores only a part of its effect.
+            (None, Some(requested), Some(current)) if requested.partial => {
+                say(&format!(
+                    "approving the current effect: {}",
+                    EffectView::from(current.clone()).shown()
+                ));
+                Some(current)
+            }
+            (None, requested, _) => requested,
+        };
+        let mut request = v1::ApproveRequest { id, by, why, approved_effect, ..Default::default() };
+        let done: WithEffect<ActView> = loop {
+            request.idempotency_key = random_key()?;
+            match node.write(&request, request.idempotency_key.clone()).await {
+                Err(error) if error.exceeds_approved_effect() => {
+                    let effect =
+                        node.find_approval(id).await?.and_then(|it| it.effect).ok_or(error)?;
+                    ask_again(id, &effect).await?;
+                    request.approved_effect = Some(effect);
+                }
+                result => break result?,
+            }
+        };
+        output.result(&done.shown())?;
+        if let Some(effect) = done.effect.filter(|_| !output.is_json()) {
+            output.flush()?;
+            let when = if is_import { " once the requester runs the import again" } else { "" };
+            say(&format!("effect{when}: {}", effect.shown()));
+        }
         Ok(Exit::Done)
     }
+}
+
+/// Shows a request's new effect, and fails unless a person at a terminal approves it.
+async fn ask_again(id: u64, effect: &v1::EffectSummary) -> Result<(), Failure> {
+    say(&format!(
+        "the effect of request {id} is now: {}",
+        EffectView::from(effect.clone()).shown()
+    ));
+    if consent::is_interactive() {
+        return consent::confirm("This is more than you approved. Approve the new effect?").await;
+    }
+    let option = ApprovedEffect::from(effect.clone());
+    let text = format!(
+        "request {id} is still pending: to approve its new effect, add --effect {option} [ACTION_CONFLICT]"
+    );
+    Err(Failure::new(Exit::Refused, text))
 }
 
 impl Reject {
@@ -100,15 +214,15 @@ impl Reject {
     }
 }
 
-impl Render for ApprovalPage {
-    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl fmt::Display for Listed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.approvals.is_empty() {
             return write!(f, "no requests are pending");
         }
         let mut table = Table::new(&["ID", "ACTION", "UNTIL", "BORROWER", "BY", "EXPIRES", "WHY"])
             .right(&["ID"])
             .prose(&["WHY"]);
-        for it in &self.approvals {
+        for Pending { request: it, .. } in &self.approvals {
             let borrower = match &it.customers[..] {
                 [] => it.subjects.first().cloned().unwrap_or_default(),
                 customers => customers.join(", "),
@@ -129,44 +243,8 @@ impl Render for ApprovalPage {
             ]);
         }
         write!(f, "{table}")?;
-        for (id, change) in
-            self.approvals.iter().filter_map(|it| Some((it.id, it.change.as_ref()?)))
-        {
-            match (&change.import, &change.undo) {
-                (Some(import), Some(undo)) => {
-                    let (name, at_least) =
-                        (printable(&import.file.name), if undo.partial { "at least " } else { "" });
-                    write!(f, "\n{id}: undoes import {} ({name}) by removing ", import.id)?;
-                    write!(f, "{at_least}{}{}", counted(undo.items, "loan state"), undo.shown())?;
-                }
-                (Some(import), None) => write!(f, "\n{id}: {}", import.shown())?,
-                _ => {}
-            }
-            change
-                .items
-                .iter()
-                .try_for_each(|it| write!(f, "\n{id}: {}", printable(&describe(it))))?;
-            if change.items.len() < change.item_count as usize {
-                write!(
-                    f,
-                    "\n{id}: `interlock review approvals {id}` shows all {} items",
-                    change.item_count
-                )?;
-            }
-            if let Some(recall) = &change.recall {
-                write!(f, "\n{id}: {}", recall.shown())?;
-            } else if change.act == "RECALL" {
-                write!(
-                    f,
-                    "\n{id}: `interlock review approvals {id}` shows its effect, unless it is very large"
-                )?;
-            }
-            if change.takes_effect {
-                write!(
-                    f,
-                    "\n{id}: unless it is answered, this dispute takes effect when the request expires"
-                )?;
-            }
+        for Pending { request, .. } in &self.approvals {
+            request.change.iter().try_for_each(|it| write_change(f, request.id, it))?;
         }
         if self.next_page.is_empty() {
             Ok(())
@@ -174,6 +252,53 @@ impl Render for ApprovalPage {
             write!(f, "\nand more: --page {}", self.next_page)
         }
     }
+}
+
+fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView) -> fmt::Result {
+    match (&change.import, &change.undo) {
+        (Some(import), Some(undo)) => {
+            let (name, at_least) =
+                (printable(&import.file.name), if undo.partial { "at least " } else { "" });
+            write!(f, "\n{id}: undoes import {} ({name}) by removing ", import.id)?;
+            write!(f, "{at_least}{}{}", counted(undo.items, "loan state"), undo.shown())?;
+        }
+        (Some(import), None) => write!(f, "\n{id}: {}", import.shown())?,
+        _ => {}
+    }
+    // The items that follow a recall are the flags that it restores.
+    let restored = if change.act == "RECALL" { change.item_count.saturating_sub(1) } else { 0 };
+    for (index, item) in change.items.iter().enumerate() {
+        let label = if restored > 0 && index > 0 { "restores " } else { "" };
+        write!(f, "\n{id}: {label}{}", printable(&describe(item)))?;
+    }
+    if change.items.len() < change.item_count as usize {
+        write!(
+            f,
+            "\n{id}: `interlock review approvals {id}` shows all {} items",
+            change.item_count
+        )?;
+    }
+    if restored > 0 {
+        let recalled = change
+            .recall
+            .as_ref()
+            .map_or_else(|| "flags".to_owned(), |it| counted(it.flags, "flag"));
+        write!(f, "\n{id}: recalls {recalled} and restores {}", counted(restored, "earlier flag"))?;
+    } else if let Some(recall) = &change.recall {
+        write!(f, "\n{id}: {}", recall.shown())?;
+    } else if change.act == "RECALL" {
+        write!(
+            f,
+            "\n{id}: `interlock review approvals {id}` shows its effect, unless it is very large"
+        )?;
+    }
+    if change.takes_effect {
+        write!(
+            f,
+            "\n{id}: unless it is answered, this dispute takes effect when the request expires"
+        )?;
+    }
+    Ok(())
 }
 
 /// The fields that an item has, each after its label.

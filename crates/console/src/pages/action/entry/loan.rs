@@ -125,8 +125,8 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         ..Default::default()
     };
     let request = v1::ReportLoansRequest { loans: vec![report], ..Default::default() };
-    let preview = staff.client.call(&PreviewLoans(request.clone())).await?;
-    let needs_approval = preview.needs_approval();
+    let mut preview = staff.client.call(&PreviewLoans(request.clone())).await?;
+    let (needs_approval, summary) = (preview.needs_approval(), preview.effect.take());
     let outcome = LoanOutcomeView::all(preview).pop().ok_or_else(|| invalid("loan"))?;
     if outcome.borrower_corrected {
         return Err(msg!(ui_loan_of_another).into());
@@ -139,7 +139,8 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         let error = field.map(|it| invalid(it.name)).or_else(|| loan_caveat(&outcome));
         return Err(error.unwrap_or_else(|| invalid("loan")).into());
     }
-    let mut effect = Effect { needs_approval, ..effect(&outcome) };
+    let mut effect =
+        Effect { needs_approval, ..effect(&outcome) }.summarised(summary, loan_caveat(&outcome));
     effect.notes.extend(stored.is_none().then(|| msg!(ui_loan_new)));
     Ok(Plan { request: Request::Loan(request), effect, size: 1 })
 }
@@ -199,7 +200,7 @@ fn effect(outcome: &LoanOutcomeView) -> Effect {
     let statements = outcome.statements.iter().map(|it| {
         msg!(ui_loan_statement, kind = if it.history { "HISTORY" } else { it.kind.name() })
     });
-    let mut notes: Vec<_> = statements.chain(loan_caveat(outcome)).collect();
+    let mut notes: Vec<_> = statements.collect();
     // A loan has one statement under each identity document.
     notes.dedup();
     Effect { everywhere: outcome.before.zip(outcome.after), notes, ..Effect::default() }

@@ -7,10 +7,10 @@ use interlock_client::{Reason, timestamp};
 use interlock_i18n::msg;
 use interlock_record::WithdrawCause;
 
-use super::super::change::recall_notes;
 use super::super::request::Replaced;
 use super::fields::{Field, Input, TEXT, Values, invalid};
 use super::{Effect, EntryForm, Plan, Refusal, Request};
+use crate::effect::EffectSummary;
 use crate::pages::reports::instant;
 use crate::problem::Page;
 use crate::staff::Staff;
@@ -38,8 +38,7 @@ fn form(staff: &Staff) -> EntryForm<'_> {
         Field::optional("reason", Input::Select(reasons.collect())).hint(msg!(ui_recall_any_hint)),
         Field::optional("rule_version", TEXT).hint(msg!(ui_recall_any_hint)),
         Field::required("cause", Input::Select(causes.into())),
-        Field::required("replaced", Input::Select(replaced.into()))
-            .hint(msg!(ui_recall_replaced_hint)),
+        Field::required("replaced", Input::Select(replaced.into())),
     ];
     EntryForm { staff, task: "RECALL", fields, person: None }
 }
@@ -58,7 +57,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         "LEAVE" => Replaced::Leave,
         _ => return Err(invalid("replaced").into()),
     };
-    let request = v1::RecallRequest {
+    let mut request = v1::RecallRequest {
         from: Some(timestamp(from)),
         to: Some(timestamp(to)),
         rule_version: values.get("rule_version").to_owned(),
@@ -67,18 +66,32 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         idempotency_key: values.get("key").to_owned(),
         ..Default::default()
     };
-    let summary = staff.client.preview_recall(&request).await?.summary;
+    let summary = match replaced {
+        Replaced::Restore => staff.client.prepare_restore(&mut request).await?.summary,
+        Replaced::Leave => staff.client.preview_recall(&request).await?.summary,
+    };
     if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
         return Err(msg!(ui_recall_nothing).into());
     }
-    let mut notes = recall_notes(&summary);
+    let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
     if summary.replaced > 0 {
         notes.push(msg!(
             ui_recall_earlier,
             choice = values.get("replaced"),
             count = summary.replaced
         ));
+        if replaced == Replaced::Restore && summary.needs_approval && !request.restore {
+            notes.push(msg!(ui_recall_restore_later));
+        }
     }
-    let effect = Effect { notes, needs_approval: summary.needs_approval, ..Effect::default() };
+    // The node counts the recall without its restore, and only for those who may look borrowers up.
+    let is_counted =
+        !summary.changes.is_empty() && (replaced == Replaced::Leave || summary.replaced == 0);
+    let effect = Effect {
+        summary: is_counted.then(|| EffectSummary::new(&summary.changes[..])),
+        notes,
+        needs_approval: summary.needs_approval,
+        ..Effect::default()
+    };
     Ok(Plan { request: Request::Recall(request, replaced), effect, size: summary.flags })
 }

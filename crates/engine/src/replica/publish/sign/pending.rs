@@ -136,7 +136,7 @@ impl SigningBatch {
 }
 
 fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
-    let attestations = attestations.iter().filter(|it| it.ticket == caller.ticket);
+    let attestations = attestations.iter().filter(|it| it.number == caller.number);
     StoredCaller {
         statements: caller.statements as u64,
         request: caller.request.as_ref().map(|request| StoredRequest {
@@ -218,12 +218,12 @@ impl Publisher {
         }
         let rest = rest.into_iter().map(read_body).collect::<Option<_>>()?;
         let (mut callers_of_batch, mut attestations) = (Vec::new(), Vec::new());
-        // These callers are gone: use tickets that no caller has.
-        for (ticket, caller) in (0..u64::MAX).rev().zip(callers) {
+        // These callers are gone: use numbers that no new request gets.
+        for (number, caller) in (0..u64::MAX).rev().zip(callers) {
             attestations
-                .extend(caller.attestations.into_iter().map(|it| read_attestation(ticket, it)));
+                .extend(caller.attestations.into_iter().map(|it| read_attestation(number, it)));
             callers_of_batch.push(Caller {
-                ticket,
+                number,
                 statements: usize::try_from(caller.statements).ok()?,
                 request: caller.request.and_then(|request| {
                     Some(IdempotencyKey::new(request.key, Digest::from_slice(&request.digest)?))
@@ -245,11 +245,11 @@ fn read_body(body: StoredBody) -> Option<Vec<SaltedStatement>> {
     body.statements.into_iter().map(salted).collect()
 }
 
-fn read_attestation(ticket: u64, kept: StoredAttestation) -> Attestation {
+fn read_attestation(number: u64, kept: StoredAttestation) -> Attestation {
     let mut person = Actor::from_stored(kept.by, kept.why, kept.uid);
     person.person = kept.person;
     Attestation {
-        ticket,
+        number,
         index: kept.index,
         person,
         act: kept.act,

@@ -2,6 +2,7 @@
 
 use interlock_engine::ledger::rows::ActRow;
 use interlock_engine::local::Profile;
+use interlock_engine::replica::{Published, Write};
 use interlock_record::{Measure, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Answer, CallResponse, Check};
@@ -14,7 +15,6 @@ use super::{CounterSharing, entries};
 use crate::counter::{Counter, unavailable};
 use crate::services::borrower::{Applicant, is_counted};
 use crate::services::person::Origin;
-use crate::services::write::CounterRequest;
 
 impl CounterSharing<'_> {
     pub(super) async fn answer(
@@ -110,8 +110,7 @@ impl CounterSharing<'_> {
                 activity.subject,
                 "check at the counter".to_owned(),
             );
-            Box::pin(node.submit(origin, CounterRequest { write, request: None, person: None }))
-                .await?;
+            Box::pin(node.commit::<Published>(origin, Write::Counter(write))).await?;
         }
         let (mut person, mut shared) = (counter.key.person(&profile.identifiers), Vec::new());
         for ((index, sent), known) in (0..).zip(&mut person.identifiers).zip(&profile.identifiers) {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::local::{Actor, Mode};
-use interlock_engine::replica::{ActivityChange, IdempotencyKey, Repeated};
+use interlock_engine::replica::{ActivityChange, IdempotencyKey, Published, Repeated, Write};
 use interlock_record::{ActivityKind, IdType, Statement, StatementId, WithdrawCause, hex, unhex};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
@@ -31,7 +31,7 @@ use crate::counter::{Counter, UnsealedEntry, sender_of};
 use crate::services::borrower::Borrower;
 use crate::services::person::Origin;
 use crate::services::requests::Draft;
-use crate::services::write::CounterRequest;
+use crate::services::write::Submission;
 use crate::services::{Reply, WriteContext, no_randomness, read_store};
 use crate::system::clock::random;
 
@@ -102,8 +102,9 @@ impl Sharing for CounterSharing<'_> {
             });
         }
         let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
-        let published =
-            node.submit(origin, CounterRequest { write, request, person: None }).await?;
+        let (published, _) = node
+            .commit::<Published>(origin, Submission::new(Write::Counter(write), None, request))
+            .await?;
         node.publish_response(drafts, published, std::sync::Arc::default()).await
     }
 
@@ -147,8 +148,10 @@ impl Sharing for CounterSharing<'_> {
             closes: true,
             upholds_until: None,
         };
-        let done =
-            self.node.submit(origin, CounterRequest { write, request, person: None }).await?;
+        let (done, _) = self
+            .node
+            .commit::<Published>(origin, Submission::new(Write::Counter(write), None, request))
+            .await?;
         Ok(v1::CloseActivityResponse {
             closed: in_effect(&done),
             unknown: if done.repeated == Repeated::Yes { done.unknown } else { unknown },
@@ -170,8 +173,11 @@ impl Sharing for CounterSharing<'_> {
         let detail =
             if is_shared { "of a phone, card or device" } else { "of applications and loans" };
         let write = entries::only_audited("DISPUTE", subject, format!("{detail}, at the counter"));
-        node.submit(origin, CounterRequest { write, request, person: Some(person.clone()) })
-            .await?;
+        node.commit::<Published>(
+            origin,
+            Submission::new(Write::Counter(write), Some(person.clone()), request),
+        )
+        .await?;
         let operation = Operation::Dispute(counter::Dispute {
             person: Some(counter.key.person(&dispute.borrower.identifiers)),
             kind: dispute.kind.map(v1::ActivityKind::from).unwrap_or_default().into(),
@@ -229,7 +235,11 @@ impl Sharing for CounterSharing<'_> {
                 }
             });
         // Measures would make a preview a question that is neither logged nor charged.
-        Ok(v1::PreviewActivityResponse { previews: previews.collect(), measures_hidden: true })
+        Ok(v1::PreviewActivityResponse {
+            previews: previews.collect(),
+            measures_hidden: true,
+            effect: None,
+        })
     }
 
     async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {

@@ -7,20 +7,20 @@ use crate::ledger::rows::{
 };
 use crate::local::{ActKind, ActTarget, Actor, IdentifierTags, ManualAction, RegistrationKind};
 use crate::replica::interface::{
-    Change, CustomerDraft, CustomerIdentifier, CustomersChange, LoanBatch, LoanReport,
-    PublishOptions, PublishRefused, SaltedDraft, Seed,
+    Action, CustomerDraft, CustomerIdentifier, CustomersChange, LoanBatch, LoanReport,
+    PublishOptions, PublishRefused, SaltedDraft, Seed, Write,
 };
 
 impl ChangeRow {
     /// Fixes the change's meaning as of `now`. `signed_until` follows all of this member's records.
     pub(super) fn of(
-        change: &Change,
+        change: &Write,
         now: Time,
         signed_until: Time,
     ) -> Result<Self, PublishRefused> {
         let mut row = Self::default();
         match change {
-            Change::Statements { drafts, .. } => {
+            Write::Statements { drafts, .. } => {
                 for (index, draft) in drafts.iter().enumerate() {
                     let mut statement = draft.statement.clone();
                     match &mut statement {
@@ -41,7 +41,7 @@ impl ChangeRow {
                     });
                 }
             }
-            Change::Loans(batch) => {
+            Write::Loans(batch) => {
                 (row.is_backfill, row.within_quota) = (batch.is_backfill, batch.within_quota);
                 for LoanReport { loan, borrower, epochs, state, correction, new_facts } in
                     batch.reports.clone()
@@ -56,39 +56,46 @@ impl ChangeRow {
                     });
                 }
             }
-            Change::Customers(CustomersChange::Add { customers, kind, .. }) => {
+            Write::Customers(CustomersChange::Add { customers, kind, .. }) => {
                 row.customers.extend(customers.iter().map(|it| RegistrationRow {
                     reference: it.reference.clone(),
                     customer: it.row(),
                     is_correction: *kind == RegistrationKind::Correction,
                 }));
             }
-            Change::Customers(CustomersChange::Remove(references, _)) => {
+            Write::Customers(CustomersChange::Remove(references, _)) => {
                 row.removed.clone_from(references);
             }
-            Change::Answer(target, act, _) => {
-                let answer = row.answer.insert(AnswerRow {
+            Write::Action { action: Action::Take { target, act, .. }, .. } => {
+                let confirms = matches!(act, ManualAction::Confirm { .. });
+                let slot = if confirms { &mut row.confirmation } else { &mut row.answer };
+                let answer = slot.insert(AnswerRow {
                     identifiers: rows(&target.identifiers),
                     customer: target.customer.clone(),
                     lifts_refusal: *act == ManualAction::Lift(ActKind::Refusal),
                     ..AnswerRow::default()
                 });
-                if let ManualAction::Refuse { measure, seen_since } = act {
-                    answer.refused = Some(measure.number().into());
+                if let ManualAction::Refuse { measure, seen_since }
+                | ManualAction::Confirm { measure, seen_since } = act
+                {
+                    answer.measure = Some(measure.number().into());
                     answer.seen_since = seen_since.map(Time::micros);
                 }
             }
-            Change::Counter(write) => row.counter = Some(write.clone()),
-            Change::KeepBraked => row.keeps_braked = true,
-            Change::AdmitImport(id) => row.import = Some(*id),
-            Change::UndoImport(id) => row.undo = Some(*id),
-            Change::StartImport(_) | Change::FinishImport(_) => unreachable!("these never wait"),
+            Write::Counter(write) => row.counter = Some(write.clone()),
+            Write::KeepBraked => row.keeps_braked = true,
+            Write::AdmitImport(id) => row.import = Some(*id),
+            Write::UndoImport(id) => row.undo = Some(*id),
+            Write::Action { action: Action::Approve(_) | Action::Reject(_), .. }
+            | Write::ReleaseBrake
+            | Write::StartImport(_)
+            | Write::FinishImport(_) => unreachable!("these never wait"),
         }
         Ok(row)
     }
 
     /// The change that request `id` stands for; `None` if a later release has stored a new kind.
-    pub fn change(&self, id: u64, author: Actor, mut seed: Seed) -> Option<Change> {
+    pub fn change(&self, id: u64, author: Actor, mut seed: Seed) -> Option<Write> {
         Some(if !self.drafts.is_empty() {
             let drafts = self.drafts.iter().map(|it| {
                 Some(SaltedDraft {
@@ -100,7 +107,7 @@ impl ChangeRow {
                     seed: Some(seed.split()),
                 })
             });
-            Change::Statements { drafts: drafts.collect::<Option<_>>()?, is_audited: true }
+            Write::Statements { drafts: drafts.collect::<Option<_>>()?, is_audited: true }
         } else if !self.reports.is_empty() {
             let reports = self.reports.iter().cloned().map(|it| {
                 let ReportRow { loan, borrower, epochs, state, correction, new_facts } = it;
@@ -114,7 +121,7 @@ impl ChangeRow {
                 }
             });
             let batch = LoanBatch::new(reports.collect(), seed, author);
-            Change::Loans(LoanBatch {
+            Write::Loans(LoanBatch {
                 is_backfill: self.is_backfill,
                 within_quota: self.within_quota,
                 ..batch
@@ -126,13 +133,16 @@ impl ChangeRow {
                 RegistrationKind::Update
             };
             let customers = self.customers.iter().map(customer).collect();
-            Change::Customers(CustomersChange::Add { customers, kind, person: author })
+            Write::Customers(CustomersChange::Add { customers, kind, person: author })
         } else if !self.removed.is_empty() {
-            Change::Customers(CustomersChange::Remove(self.removed.clone(), author))
-        } else if let Some(answer) = &self.answer {
+            Write::Customers(CustomersChange::Remove(self.removed.clone(), author))
+        } else if let Some(answer) = self.answer.as_ref().or(self.confirmation.as_ref()) {
             let seen_since = answer.seen_since.and_then(Time::from_micros);
-            let act = match answer.refused {
-                Some(refused) => ManualAction::Refuse { measure: measure(refused), seen_since },
+            let act = match answer.measure.map(measure) {
+                Some(measure) if self.confirmation.is_some() => {
+                    ManualAction::Confirm { measure, seen_since }
+                }
+                Some(measure) => ManualAction::Refuse { measure, seen_since },
                 None if answer.lifts_refusal => ManualAction::Lift(ActKind::Refusal),
                 None => ManualAction::Lift(ActKind::Confirmation),
             };
@@ -140,13 +150,16 @@ impl ChangeRow {
                 identifiers: identifiers(&answer.identifiers),
                 customer: answer.customer.clone(),
             };
-            Change::Answer(target, act, Some(id))
+            Write::Action {
+                action: Action::Take { target, act, unchanged_since: Some(id) },
+                token: None,
+            }
         } else if let Some(write) = &self.counter {
-            Change::Counter(write.clone())
+            Write::Counter(write.clone())
         } else if self.keeps_braked {
-            Change::KeepBraked
+            Write::KeepBraked
         } else {
-            self.import.map(Change::AdmitImport).or(self.undo.map(Change::UndoImport))?
+            self.import.map(Write::AdmitImport).or(self.undo.map(Write::UndoImport))?
         })
     }
 }

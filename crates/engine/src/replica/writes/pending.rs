@@ -2,8 +2,9 @@
 
 use interlock_record::{Digest, Measure, Statement, Time};
 
-use super::{BACK_OFF, Changer, Outcome};
-use crate::ledger::rows::{ChangeRow, PendingChangeRow, RequestRow};
+use super::trial::Trial;
+use super::{BACK_OFF, Executor, Outcome};
+use crate::ledger::rows::{AuditFacts, ChangeRow, EffectRow, PendingChangeRow, RequestRow};
 use crate::ledger::{Column, LedgerError};
 use crate::local::{
     APPROVAL_LIFETIME, ActionError, ActionOutcome, Actor, AuditEntry, DISPUTE_TIMEOUT,
@@ -13,29 +14,67 @@ use crate::replica::acts::{self, audit_answer, read_audit, remember_unapproved};
 use crate::replica::erasure::purge;
 use crate::replica::idempotency::PriorRequest;
 use crate::replica::interface::{
-    ActRequest, Action, Change, IdempotencyKey, PublishRefused, Repeated,
+    ActRequest, Action, IdempotencyKey, PublishRefused, Repeated, Write, WriteMode, WriteOutcome,
 };
+use crate::replica::work::Work;
 
 const GRANTED: &str = "APPROVAL_GRANTED";
 
-impl Changer<'_, '_> {
+/// The pending change that a write approves or rejects.
+pub(super) fn answered_by(
+    write: &Write,
+    work: &Work<'_>,
+) -> Result<Option<PendingChangeRow>, LedgerError> {
+    let Write::Action { action: Action::Approve(id) | Action::Reject(id), .. } = write else {
+        return Ok(None);
+    };
+    PendingChangeRow::find(&work.draft, *id, work.now)
+}
+
+impl Executor<'_, '_> {
+    /// Holds a write for approval, unless its trial shows that it would not be applied whole.
+    pub(super) fn request_approval(
+        &mut self,
+        write: &Write,
+        author: &Actor,
+        key: Option<IdempotencyKey>,
+        trial: &Trial,
+    ) -> Result<ActionError, LedgerError> {
+        // A node that cannot sign may lack the records that statements refer to.
+        let behind =
+            self.signing_refusal(trial).filter(|_| matches!(write, Write::Statements { .. }));
+        if let Some(refused) = behind.or_else(|| trial.refusal()) {
+            return Ok(refused);
+        }
+        let answer = self.hold(write, author, key, trial.effect.people.clone())?;
+        if let ActionError::Pending(id) = answer {
+            self.link_request(id, write, trial)?;
+        }
+        Ok(answer)
+    }
+
+    /// Links a request to everyone whom it names or affects, except a borrower who is to be erased.
+    fn link_request(&mut self, id: u64, write: &Write, trial: &Trial) -> Result<(), LedgerError> {
+        let mut tags = trial.affected.clone();
+        tags.extend(self.subjects(write)?);
+        if write.name() == "ERASE" { Ok(()) } else { self.link(id, tags.iter().map(|it| it.0)) }
+    }
+
     /// Stores a request for approval in place of applying a change.
     pub(super) fn hold(
         &mut self,
-        change: &Change,
+        change: &Write,
         author: &Actor,
         request: Option<IdempotencyKey>,
+        effect: EffectRow,
     ) -> Result<ActionError, LedgerError> {
         let now = self.work.now;
         // Records can be dated slightly ahead of the clock.
         let last = self.feeds.heads.state(self.feeds.own).time.map_or(now, |it| it.max(now));
         let signed_until = Time::from_micros(last.micros() + 1).unwrap_or(last);
-        let stored = match self
-            .check(change, author)?
-            .and_then(|()| Ok(ChangeRow::of(change, now, signed_until)?))
-        {
+        let stored = match ChangeRow::of(change, now, signed_until) {
             Ok(stored) => stored,
-            Err(refused) => return Ok(refused),
+            Err(refused) => return Ok(refused.into()),
         };
         let (pending, basis) =
             (PendingChangeRow::pending(&self.work.draft, now)?, self.basis(change)?);
@@ -50,14 +89,14 @@ impl Changer<'_, '_> {
         }
         let (id, (subject, mut detail)) =
             (acts::audit_after(&self.work.draft)?, self.describe(change)?);
-        detail.facts.approval = Some(id);
+        (detail.facts.approval, detail.facts.effect) = (Some(id), Some(effect));
         let entry = AuditEntry { person: author, act: "APPROVAL_REQUESTED", subject, detail };
         append_audit(&mut self.work.draft, now, entry)?;
         // With a key, a change whose signature was lost is not signed twice.
         let request = request
             .unwrap_or_else(|| IdempotencyKey::new(format!("\0approval/{id}"), Digest([0; 32])));
         remember_unapproved(&request, id, false, self.work);
-        let is_dispute = matches!(change, Change::Statements { drafts, .. }
+        let is_dispute = matches!(change, Write::Statements { drafts, .. }
             if drafts.iter().all(|it| matches!(it.statement, Statement::Dispute(_))));
         let row = PendingChangeRow {
             id,
@@ -151,6 +190,7 @@ impl Changer<'_, '_> {
                 next = horizon;
             } else if may_sign {
                 let act = if row.granted.is_some() { GRANTED } else { "APPROVAL_TIMED_OUT" };
+                self.catch_up()?;
                 match self.apply_pending(&row)? {
                     Ok(()) => _ = self.close(&row, act, &node)?,
                     // Each attempt may stall the writer.
@@ -171,7 +211,6 @@ impl Changer<'_, '_> {
 
     /// Applies a pending change in its requester's name.
     fn apply_pending(&mut self, row: &PendingChangeRow) -> Outcome<()> {
-        self.catch_up()?;
         let (requester, request) = (self.requester(row)?, request_of(row));
         let stored = self.work.draft.row::<RequestRow>(row.request_key.as_bytes())?;
         // An earlier attempt has succeeded after all, because its lost signature has arrived.
@@ -192,13 +231,28 @@ impl Changer<'_, '_> {
         if !is_begun && self.basis(&change)? != row.basis {
             return Ok(Err(ActionError::Outdated(row.id)));
         }
-        if let Err(refused) = self.check(&change, &requester)? {
-            return Ok(Err(refused));
+        let trial = self.trial(change.clone(), &requester, WriteMode::Preview)?;
+        if let Some(refused) = trial.refusal() {
+            return Ok(Err(self.signing_refusal(&trial).unwrap_or(refused)));
         }
+        self.link_request(row.id, &change, &trial)?;
+        let is_recall = change.name() == "RECALL";
+        // A dispute that has timed out has no approval that would say this.
+        let outer = self.work.draft.audit_context.clone();
+        self.work.draft.audit_context = AuditFacts {
+            approval: Some(row.id),
+            effect: Some(trial.effect.people),
+            ..outer.clone()
+        };
         self.work.draft.remove(Column::Requests, row.request_key.clone().into());
         let result = self.apply(change, &requester, Some(request.clone()))?;
-        if result.is_err() {
-            remember_unapproved(&request, row.id, false, self.work);
+        self.work.draft.audit_context = outer;
+        match &result {
+            Ok(WriteOutcome::Statements(published)) if is_recall => {
+                self.link(row.id, published.statements.iter().map(|it| it.0))?;
+            }
+            Ok(_) => {}
+            Err(_) => remember_unapproved(&request, row.id, false, self.work),
         }
         Ok(result.map(drop))
     }

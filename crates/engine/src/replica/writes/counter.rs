@@ -5,19 +5,19 @@ use std::collections::BTreeSet;
 
 use interlock_record::{StatementId, SubjectTag};
 
-use super::{Changer, Outcome};
+use super::{Executor, Outcome};
 use crate::ledger::rows::{CounterWrite, CounterWriteItem, OutboxItem};
 use crate::ledger::{LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
 use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
-    Changed, IdempotencyKey, NoEffect, Published, Repeated, StatementOutcome,
+    IdempotencyKey, NoEffect, Published, Repeated, StatementOutcome, WriteOutcome,
 };
 use crate::replica::loans::keep_upheld;
 use crate::replica::outbox::enqueue;
 use crate::replica::publish::reader;
 
-impl Changer<'_, '_> {
+impl Executor<'_, '_> {
     pub(super) fn queue_for_counter(
         &mut self,
         write: &CounterWrite,
@@ -26,7 +26,7 @@ impl Changer<'_, '_> {
     ) -> Outcome {
         let now = self.work.now;
         if let PriorRequest::Done(row) = PriorRequest::of(request.as_ref(), &self.work.draft)? {
-            return Ok(Ok(Changed::Statements(Published::earlier(&row, now))));
+            return Ok(Ok(WriteOutcome::Statements(Published::earlier(&row, now))));
         }
         let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
         for item in &write.items {
@@ -74,7 +74,7 @@ impl Changer<'_, '_> {
             repeated: Repeated::No,
         };
         remember(request, &published, &mut self.work.draft);
-        Ok(Ok(Changed::Statements(published)))
+        Ok(Ok(WriteOutcome::Statements(published)))
     }
 
     /// Later reports must respect a closed entry and an upheld dispute, which the feed does not show.

@@ -7,7 +7,7 @@ use interlock_record::{
 };
 
 use super::imports::salt_prefix;
-use super::{BACK_OFF, ChangeTimers, Changer, Outcome};
+use super::{BACK_OFF, Executor, Outcome, WriteTimers};
 use crate::ledger::rows::{
     AuditFacts, ImportKind, ImportRow, ImportState, LoanRow, OutboxItem, StoredRow as _,
 };
@@ -18,7 +18,9 @@ use crate::local::{ActionError, Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::heads::record_at;
 use crate::replica::import_claims::UndoScope;
 use crate::replica::index::subject_of;
-use crate::replica::interface::{Change, Changed, LoanBatch, LoanReport, LoanResult, SaltedDraft};
+use crate::replica::interface::{
+    LoanBatch, LoanReport, LoanResult, SaltedDraft, Write, WriteOutcome,
+};
 use crate::replica::known::{EvidenceReader, TagHistory};
 use crate::replica::outbox::{acknowledge, enqueue};
 use crate::replica::publish::{reader, withdrawal};
@@ -154,7 +156,7 @@ impl EvidenceReader<'_> {
     }
 }
 
-impl ChangeTimers {
+impl WriteTimers {
     /// Takes sent items out of the outbox. An undo that is done at the counter continues in the feed.
     /// Returns whether there is one.
     pub(crate) fn note_sent(
@@ -171,11 +173,11 @@ impl ChangeTimers {
     }
 }
 
-impl Changer<'_, '_> {
+impl Executor<'_, '_> {
     pub(super) fn start_undo(&mut self, id: u64, author: &Actor) -> Outcome {
         let why = match ImportRow::find(&self.work.draft, id)? {
             None => "does not exist",
-            Some(import) if import.undo.is_some() => return Ok(Ok(Changed::Import(id))),
+            Some(import) if import.undo.is_some() => return Ok(Ok(WriteOutcome::Import(id))),
             Some(import) if import.can_undo() => {
                 let facts = AuditFacts { import: Some(id), ..AuditFacts::default() };
                 let detail =
@@ -190,13 +192,15 @@ impl Changer<'_, '_> {
                 });
                 if import.is_at_counter {
                     enqueue(&OutboxItem { undo: Some(id), ..OutboxItem::default() }, self.work)?;
-                    return Ok(Ok(Changed::Import(id)));
+                    return Ok(Ok(WriteOutcome::Import(id)));
                 }
                 self.work.draft.put_key(Column::Meta, queue_key(id));
-                self.timers.undo = UndoProgress::default();
+                // Earlier undos go first, but are no part of the effect of this one.
+                let first = if self.notes.is_some() { id } else { 0 };
+                self.timers.undo = UndoProgress { import: first, ..UndoProgress::default() };
                 // A small import is undone before its caller is answered.
                 self.continue_undo()?;
-                return Ok(Ok(Changed::Import(id)));
+                return Ok(Ok(WriteOutcome::Import(id)));
             }
             Some(import) if import.file.kind() == ImportKind::Customers => {
                 "is a list of customers, which has no undo: import the right list instead"
@@ -258,9 +262,9 @@ impl Changer<'_, '_> {
         if withdrawals.is_empty() {
             let batch = LoanBatch::new(loans, seed, Actor::node());
             let change =
-                Change::Loans(LoanBatch { within_quota: true, undo: Some(import), ..batch });
+                Write::Loans(LoanBatch { within_quota: true, undo: Some(import), ..batch });
             return Ok(matches!(self.apply(change, &Actor::node(), None)?,
-                Ok(Changed::Loans(done)) if done.outcomes.iter().all(|it| it.result != LoanResult::Refused)));
+                Ok(WriteOutcome::Loans(done)) if done.outcomes.iter().all(|it| it.result != LoanResult::Refused)));
         }
         // Withdrawals over the daily limit would be inert.
         let limit = self.feeds.charters.limits_at(now).statements_a_day;
@@ -268,7 +272,8 @@ impl Changer<'_, '_> {
             return Ok(false);
         }
         let drafts = withdrawals.into_iter().map(|it| SaltedDraft::new(seed.bytes(), it));
-        Ok(self.publish(drafts.collect(), None)?.is_ok())
+        let write = Write::Statements { drafts: drafts.collect(), is_audited: false };
+        Ok(self.apply(write, &Actor::node(), None)?.is_ok())
     }
 }
 

@@ -1,4 +1,4 @@
-//! Examines a change without applying it: whom it concerns, what it rests on, and whether it is valid.
+//! Examines a change without applying it: whom it concerns, and what it rests on.
 
 use std::collections::BTreeSet;
 
@@ -6,23 +6,16 @@ use interlock_record::{Flag, Reason, Statement, SubjectTag};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::{Changer, Outcome};
+use super::Executor;
 use crate::ledger::rows::{AuditFacts, CustomerRow, LoanRow};
-use crate::ledger::{
-    BRAKED, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, loan_key,
-};
-use crate::local::{ActionError, Actor, AuditDetail};
-use crate::replica::acts;
+use crate::ledger::{LedgerError, customer_key, loan_key};
+use crate::local::AuditDetail;
 use crate::replica::index::subject_of;
-use crate::replica::interface::{
-    ActRequest, Action, Change, CustomersChange, LoanResult, PublishRefused,
-};
-use crate::replica::loans::planned_outcomes;
+use crate::replica::interface::{Action, CustomersChange, Write};
 use crate::replica::outbox::counter_disputes;
 use crate::replica::publish::{audit_name, reader, with_copies};
-use crate::replica::work::Work;
 
-impl Change {
+impl Write {
     /// A stable name.
     pub fn name(&self) -> String {
         let name = match self {
@@ -33,7 +26,10 @@ impl Change {
             Self::Loans(_) => "LOAN_REPORTED",
             Self::Customers(CustomersChange::Add { .. }) => "CUSTOMER_REGISTERED",
             Self::Customers(CustomersChange::Remove(..)) => "CUSTOMER_REMOVED",
-            Self::Answer(_, act, _) => act.name(),
+            Self::Action { action: Action::Take { act, .. }, .. } => act.name(),
+            Self::Action { action: Action::Approve(_), .. } => "APPROVAL_GRANTED",
+            Self::Action { action: Action::Reject(_), .. } => "APPROVAL_REJECTED",
+            Self::ReleaseBrake => "BRAKE_LET_THROUGH",
             Self::KeepBraked => "BRAKE_KEPT_BACK",
             Self::StartImport(_) | Self::AdmitImport(_) | Self::FinishImport(_) => "IMPORT",
             Self::UndoImport(_) => "IMPORT_UNDONE",
@@ -42,14 +38,14 @@ impl Change {
     }
 }
 
-impl Changer<'_, '_> {
+impl Executor<'_, '_> {
     /// The subject and the detail of an audit entry about a change that has no entry of its own yet.
     pub(super) fn describe(
         &self,
-        change: &Change,
+        change: &Write,
     ) -> Result<(Option<SubjectTag>, AuditDetail), LedgerError> {
         let (text, import) = match change {
-            Change::AdmitImport(id) | Change::UndoImport(id) => {
+            Write::AdmitImport(id) | Write::UndoImport(id) => {
                 (format!("{} {id}", change.name()), Some(*id))
             }
             _ => (change.name(), None),
@@ -67,11 +63,11 @@ impl Changer<'_, '_> {
 
     /// A digest of what a change would overwrite regardless of its date. If that differs at the time of
     /// the approval, the change would undo a later write that its requester never saw.
-    pub(super) fn basis(&self, change: &Change) -> Result<Vec<u8>, LedgerError> {
+    pub(super) fn basis(&self, change: &Write) -> Result<Vec<u8>, LedgerError> {
         let (reader, mut hash) = (reader(self.feeds, self.work), Sha256::new());
         let mut references = Vec::new();
         match change {
-            Change::Statements { drafts, .. } => {
+            Write::Statements { drafts, .. } => {
                 for statement in with_copies(drafts, reader)? {
                     if let Statement::Flag(Flag {
                         reason: Reason::Overdue,
@@ -94,7 +90,7 @@ impl Changer<'_, '_> {
                         .for_each(|it| hash.update(it.placed.id.0));
                 }
             }
-            Change::Loans(batch) => {
+            Write::Loans(batch) => {
                 for report in &batch.reports {
                     let row = reader.loan_row(&report.loan)?.unwrap_or_default();
                     hash.update(loan_basis(&row, report.state.as_of));
@@ -114,17 +110,17 @@ impl Changer<'_, '_> {
                     }
                 }
             }
-            Change::Customers(CustomersChange::Add { customers, .. }) => {
+            Write::Customers(CustomersChange::Add { customers, .. }) => {
                 references.extend(customers.iter().map(|it| &it.reference));
             }
-            Change::Customers(CustomersChange::Remove(removed, _)) => references.extend(removed),
-            Change::Counter(write) => {
+            Write::Customers(CustomersChange::Remove(removed, _)) => references.extend(removed),
+            Write::Counter(write) => {
                 let open = counter_disputes(reader.ledger)?;
                 let is_open =
                     open.values().any(|row| write.items.iter().any(|it| it.id == row.flag));
                 hash.update([u8::from(is_open && Some(reader.now.micros()) < write.upholds_until)]);
             }
-            Change::KeepBraked => hash.update(self.decisions.brake.row.engaged_at().to_be_bytes()),
+            Write::KeepBraked => hash.update(self.decisions.brake.row.engaged_at().to_be_bytes()),
             _ => {}
         }
         for reference in references {
@@ -135,62 +131,22 @@ impl Changer<'_, '_> {
         Ok(hash.finalize().to_vec())
     }
 
-    /// Refuses a change that would not be applied whole.
-    pub(super) fn check(&self, change: &Change, author: &Actor) -> Outcome<()> {
-        let (feeds, work) = (&*self.feeds, &*self.work);
-        let unless = |is_refused: bool, error| if is_refused { Err(error) } else { Ok(()) };
-        Ok(match change {
-            Change::Statements { drafts, .. } => {
-                let flags = drafts.iter().filter(|it| it.terms.within_quota).count() as u64;
-                if flags > feeds.quota_left(work.now) {
-                    let room_at = feeds.room_at(work.now, (0, flags));
-                    return Ok(Err(PublishRefused::OverQuota { room_at }.into()));
-                }
-                self.publisher.check(drafts, None, feeds, work)?.map(drop).map_err(Into::into)
-            }
-            Change::Loans(batch) => {
-                let outcomes = planned_outcomes(batch, feeds, &self.decisions.settings, work)?;
-                unless(
-                    outcomes.iter().any(|it| it.result == LoanResult::Refused),
-                    ActionError::Incomplete,
-                )
-            }
-            Change::Answer(target, act, unchanged_since) => {
-                let action = Action::Take {
-                    target: target.clone(),
-                    act: act.clone(),
-                    unchanged_since: *unchanged_since,
-                };
-                let request =
-                    ActRequest { action, person: author.clone(), token: None, request: None };
-                let mut trial = Work::new(&work.draft, work.now, work.counters, false, work.mode);
-                acts::perform(request, &mut self.decisions.for_preview(), feeds, &mut trial)?
-                    .map(drop)
-            }
-            Change::KeepBraked => {
-                let waiting = work.draft.range(Column::Local, BRAKED, &end_of_prefix(BRAKED), 1)?;
-                unless(waiting.is_empty(), ActionError::NotBraked)
-            }
-            _ => Ok(()),
-        })
-    }
-
     /// The tags that a change names, each once, beginning with the first borrower's preferred one.
-    pub(super) fn subjects(&self, change: &Change) -> Result<Vec<SubjectTag>, LedgerError> {
+    pub(super) fn subjects(&self, change: &Write) -> Result<Vec<SubjectTag>, LedgerError> {
         let (draft, mut tags) = (&self.work.draft, Vec::new());
         let registered = |reference: &str| {
             let row = draft.row::<CustomerRow>(&customer_key(reference))?;
             Ok::<_, LedgerError>(row.and_then(|it| it.preferred()))
         };
         match change {
-            Change::Statements { drafts, .. } => {
+            Write::Statements { drafts, .. } => {
                 for it in drafts {
                     let target =
                         it.statement.target().map(|id| subject_of(draft, id)).transpose()?;
                     tags.extend(target.flatten().into_iter().chain(it.tags()));
                 }
             }
-            Change::Loans(batch) => {
+            Write::Loans(batch) => {
                 for report in &batch.reports {
                     let stored = draft
                         .row::<LoanRow>(&loan_key(&report.loan))?
@@ -206,7 +162,7 @@ impl Changer<'_, '_> {
                     );
                 }
             }
-            Change::Customers(CustomersChange::Add { customers, .. }) => {
+            Write::Customers(CustomersChange::Add { customers, .. }) => {
                 for customer in customers {
                     tags.extend(
                         customer
@@ -217,17 +173,17 @@ impl Changer<'_, '_> {
                     );
                 }
             }
-            Change::Customers(CustomersChange::Remove(references, _)) => {
+            Write::Customers(CustomersChange::Remove(references, _)) => {
                 for reference in references {
                     tags.extend(registered(reference)?);
                 }
             }
-            Change::Counter(write) => {
+            Write::Counter(write) => {
                 tags.extend(
                     write.items.iter().filter_map(|it| SubjectTag::from_slice(&it.subject)),
                 );
             }
-            Change::Answer(target, ..) => {
+            Write::Action { action: Action::Take { target, .. }, .. } => {
                 tags.extend(target.identifiers.iter().map(|it| it.current));
             }
             _ => {}

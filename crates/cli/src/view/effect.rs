@@ -1,0 +1,36 @@
+//! What a write does to people, as one line of text.
+
+use std::fmt;
+
+use interlock_client::view::{ChangeView, EffectView};
+
+use super::Render;
+use crate::output::{people, printable};
+use crate::times::localised;
+
+impl Render for EffectView {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let change = |ChangeView { from, to, subjects }: &ChangeView| {
+            format!("{from} -> {to} for {}", people(*subjects))
+        };
+        if self.no_effect {
+            f.write_str("none, it no longer does anything")?;
+        } else if self.measures_hidden {
+            f.write_str("hidden, because the token may not look borrowers up")?;
+        } else if self.measures.is_empty() {
+            f.write_str("no measure changes")?;
+        } else {
+            f.write_str(&self.measures.iter().map(change).collect::<Vec<_>>().join(", "))?;
+        }
+        if self.partial {
+            f.write_str(" (too large to count in full: more people may be affected)")?;
+        }
+        for warning in &self.warnings {
+            write!(f, "; warning: {}", printable(&localised(&warning.why)))?;
+            if warning.count > 1 {
+                write!(f, " (and {} more like it)", warning.count - 1)?;
+            }
+        }
+        Ok(())
+    }
+}

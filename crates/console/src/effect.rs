@@ -1,0 +1,69 @@
+//! What a write does to people, as every page shows it.
+
+use askama::Template;
+use interlock_client::diagnostic;
+use interlock_client::view::{ChangeView, EffectView};
+use interlock_i18n::{Message, msg};
+
+use crate::{filters, words};
+
+/// The people by measure before and after, and the warnings.
+#[derive(PartialEq, Template)]
+#[template(path = "effect.html")]
+pub(crate) struct EffectSummary {
+    measures: Vec<ChangeView>,
+    /// Why there are no measures.
+    absence: Option<Message>,
+    warnings: Vec<Message>,
+}
+
+impl EffectSummary {
+    pub(crate) fn new(effect: impl Into<EffectView>) -> Self {
+        let effect: EffectView = effect.into();
+        let mut warnings = Vec::new();
+        warnings.extend(effect.no_effect.then(|| msg!(ui_effect_nothing)));
+        warnings.extend(effect.partial.then(|| msg!(ui_effect_partial)));
+        let absence = if effect.measures_hidden {
+            Some(msg!(ui_effect_hidden))
+        } else {
+            (effect.measures.is_empty() && warnings.is_empty()).then(|| msg!(ui_effect_no_changes))
+        };
+        warnings.extend(effect.warnings.iter().map(|it| {
+            let translated = it.why_diagnostic.as_ref().and_then(diagnostic::message);
+            let why = translated.unwrap_or_else(|| Message::verbatim(&it.why));
+            msg!(ui_effect_warning, why, count = (it.count > 1).then_some(it.count))
+        }));
+        Self { measures: effect.measures, absence, warnings }
+    }
+
+    /// For a place that explains the write's outcome itself.
+    pub(crate) fn without_warnings(self) -> Self {
+        Self { warnings: Vec::new(), ..self }
+    }
+
+    /// Leaves out what a page about one borrower already shows. `None` if nothing remains.
+    pub(crate) fn beyond(mut self, is_shown: impl Fn(&ChangeView) -> bool) -> Option<Self> {
+        if matches!(&self.measures[..], [only] if only.subjects == 1 && is_shown(only)) {
+            self.measures.clear();
+        }
+        self.absence = None;
+        (!self.measures.is_empty() || self.has_warnings()).then_some(self)
+    }
+
+    pub(crate) const fn has_warnings(&self) -> bool {
+        !self.warnings.is_empty()
+    }
+
+    /// A notice, followed by the changes and warnings as plain text.
+    pub(crate) fn appended_to(self, notice: Message) -> Message {
+        let changes = words::items(self.measures.iter().map(|it| {
+            let [from, to] = [it.from, it.to].map(|measure| msg!(ui_measure, measure));
+            msg!(ui_effect_change, from, to, people = msg!(ui_effect_people, count = it.subjects))
+        }));
+        let changes = changes.map(|changes| msg!(ui_effect_changes, changes));
+        changes
+            .into_iter()
+            .chain(self.warnings)
+            .fold(notice, |first, next| msg!(ui_sentences, first, next))
+    }
+}

@@ -1,0 +1,123 @@
+//! What a write does to people, as approvals and the audit log keep it. Older programs ignore it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{Measure, Time};
+use prost::Message;
+
+use super::{MeasureChangeRow, StoredRow};
+use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix};
+use crate::local::LEAST_GUARDED;
+
+/// How many links are read at once. Each has the tags of one batch.
+const LINKS_PER_PAGE: usize = 256;
+
+/// The people whose measure a write changes.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct EffectRow {
+    /// Their number for each pair of different measures, in ascending order.
+    #[prost(message, repeated, tag = "1")]
+    pub measures: Vec<MeasureChangeRow>,
+    /// Whether the write achieves nothing at all.
+    #[prost(bool, tag = "2")]
+    pub no_effect: bool,
+    /// Whether the write continues in later steps, so that the numbers are lower bounds.
+    #[prost(bool, tag = "3")]
+    pub is_partial: bool,
+}
+
+impl FromIterator<MeasureChangeRow> for EffectRow {
+    fn from_iter<I: IntoIterator<Item = MeasureChangeRow>>(moves: I) -> Self {
+        let mut sums = BTreeMap::<_, u64>::new();
+        for it in moves.into_iter().filter(|it| it.from != it.to && it.subjects > 0) {
+            let sum = sums.entry((it.from, it.to)).or_default();
+            *sum = sum.saturating_add(it.subjects);
+        }
+        let row = |((from, to), subjects)| MeasureChangeRow { from, to, subjects };
+        Self { measures: sums.into_iter().map(row).collect(), ..Self::default() }
+    }
+}
+
+/// The part of an effect that an approval limits.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct EffectLimit {
+    /// For FREEZE and each more severe measure: how many people reach it, and how many fall below it.
+    /// Counted in this way, a rise in two batches equals the same rise in one.
+    #[prost(uint64, repeated, tag = "1")]
+    crossings: Vec<u64>,
+}
+
+impl EffectLimit {
+    /// The smallest limit that covers an effect.
+    pub fn of(effect: &EffectRow) -> Self {
+        let mut crossings = Vec::new();
+        for measure in Measure::ALL.iter().filter(|it| **it >= LEAST_GUARDED) {
+            let level = i32::from(measure.number());
+            crossings.extend([(false, true), (true, false)].map(|direction| {
+                let moves = effect.measures.iter();
+                let crossing = moves.filter(|it| (it.from >= level, it.to >= level) == direction);
+                crossing.map(|it| it.subjects).fold(0, u64::saturating_add)
+            }));
+        }
+        Self { crossings }
+    }
+
+    /// Whether an effect stays within the limit.
+    pub fn covers(&self, effect: &EffectRow) -> bool {
+        Self::of(effect).crossings.iter().zip(&self.crossings).all(|(count, limit)| count <= limit)
+    }
+
+    /// Raises the limit so that it covers everything that `other` covers.
+    pub(crate) fn include(&mut self, other: &Self) {
+        for (limit, other) in self.crossings.iter_mut().zip(&other.crossings) {
+            *limit = (*limit).max(*other);
+        }
+    }
+}
+
+/// Whom an import's batch or a request for approval has affected. Unlike an audit entry, it expires.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct AuditLinkRow {
+    /// The id of the import or request.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// The first 8 bytes of each tag. A recall has its statement's id instead, which is in the
+    /// evidence of everyone whom it reaches.
+    #[prost(fixed64, repeated, tag = "2")]
+    pub prefixes: Vec<u64>,
+}
+
+impl AuditLinkRow {
+    pub(crate) const PREFIX: &'static [u8] = b"audit-link/";
+
+    /// The row that expires first sorts first.
+    pub(crate) fn key(expires_at: Time, id: u64) -> Vec<u8> {
+        [Self::PREFIX, &expires_at.micros().to_be_bytes(), &id.to_be_bytes()].concat()
+    }
+
+    pub(crate) fn prefix(name: [u8; 32]) -> u64 {
+        u64::from_be_bytes(*name.first_chunk().expect("it has 32 bytes"))
+    }
+
+    /// The ids of the imports and requests that are linked to any of these tags or statement ids.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn find(
+        ledger: &dyn Ledger,
+        names: impl Iterator<Item = [u8; 32]>,
+    ) -> Result<BTreeSet<u64>, LedgerError> {
+        let wanted: Vec<_> = names.map(Self::prefix).collect();
+        let (mut from, end) = (Self::PREFIX.to_vec(), end_of_prefix(Self::PREFIX));
+        let mut ids = BTreeSet::new();
+        loop {
+            let rows = ledger.range(Column::Meta, &from, &end, LINKS_PER_PAGE)?;
+            let Some((last, _)) = rows.last() else { return Ok(ids) };
+            from = [last, &[0][..]].concat();
+            for (_, value) in &rows {
+                let row = <Self as StoredRow>::decode(value)?;
+                ids.extend(wanted.iter().any(|it| row.prefixes.contains(it)).then_some(row.id));
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! Converts the engine's effect summary for the API, and back.
+
+use interlock_engine::ledger::rows::{EffectRow, MeasureChangeRow};
+use interlock_engine::replica::{EffectSummary, EffectWarning, LoanCaveat, StatementOutcome};
+use interlock_wire::{sentence_and_code, v1};
+
+use super::diagnostics::{NotAchieved, NotCounted};
+use super::{ReadContext, customers, loans};
+
+impl ReadContext {
+    /// The summary for a caller, without its measures if they are to be hidden.
+    pub(super) fn effect(
+        &self,
+        effect: &EffectSummary,
+        measures_hidden: bool,
+    ) -> v1::EffectSummary {
+        let mut summary = v1::EffectSummary { measures_hidden, ..to_wire(&effect.people) };
+        summary.measures.retain(|_| !measures_hidden);
+        let groups = self.charters.now().newest().release_k;
+        let code = |it: &Option<v1::Diagnostic>| it.as_ref().map(|it| it.code);
+        for equal in effect.warnings.chunk_by(PartialEq::eq) {
+            let (why, why_diagnostic) = describe(&equal[0], groups);
+            let count = u32::try_from(equal.len()).unwrap_or(u32::MAX);
+            match summary
+                .warnings
+                .iter_mut()
+                .find(|it| code(&it.why_diagnostic) == code(&why_diagnostic))
+            {
+                Some(known) => known.count += count,
+                None => summary.warnings.push(v1::EffectWarning { why, why_diagnostic, count }),
+            }
+        }
+        summary
+    }
+}
+
+pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
+    let moved =
+        |it: &MeasureChangeRow| v1::MeasureMove { from: it.from, to: it.to, people: it.subjects };
+    v1::EffectSummary {
+        measures: effect.measures.iter().map(moved).collect(),
+        no_effect: effect.no_effect,
+        partial: effect.is_partial,
+        ..Default::default()
+    }
+}
+
+pub(super) fn from_wire(effect: &v1::EffectSummary) -> EffectRow {
+    let row =
+        |it: &v1::MeasureMove| MeasureChangeRow { from: it.from, to: it.to, subjects: it.people };
+    effect.measures.iter().map(row).collect()
+}
+
+fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnostic>) {
+    match warning {
+        // The summary is made before the record has a number.
+        EffectWarning::Statement(StatementOutcome::Held) => {
+            loans::describe(LoanCaveat::Held(0), groups)
+        }
+        EffectWarning::Statement(outcome) => {
+            sentence_and_code(NotCounted::of(*outcome, groups, 0).as_ref())
+        }
+        EffectWarning::Shortfall(it) => sentence_and_code(Some(&NotAchieved(it.clone()))),
+        EffectWarning::Loan(caveat) => loans::describe(*caveat, groups),
+        EffectWarning::Registration(it) => sentence_and_code(Some(&customers::Described(*it))),
+    }
+}

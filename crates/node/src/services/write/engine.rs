@@ -1,0 +1,149 @@
+//! Hands a [`Write`] to the engine, to commit or to preview.
+
+use interlock_engine::ledger::rows::EffectLimit;
+use interlock_engine::local::{ActionError, Actor};
+use interlock_engine::replica::{
+    CustomersChange, EffectSummary, IdempotencyKey, Oversight, Preview, Write, WriteMode,
+    WriteOutcome, WriteRequest, WriteResponse,
+};
+use interlock_record::{Statement, WithdrawCause};
+use interlock_wire::methods::{Audit, Effect};
+use tonic::Status;
+
+use super::{Submit, WriteContext, Writing, not_queued};
+use crate::access::Caller;
+use crate::services::ReadContext;
+use crate::services::person::Origin;
+use crate::services::responses::act_refused;
+
+/// A write as a handler submits it.
+pub(in crate::services) struct Submission {
+    pub write: Write,
+    /// Who makes it and why, in calls that are audited whoever makes them.
+    pub person: Option<Actor>,
+    pub key: Option<IdempotencyKey>,
+    /// See [`WriteRequest::limit`].
+    pub limit: Option<EffectLimit>,
+}
+
+impl Submission {
+    pub(in crate::services) const fn new(
+        write: Write,
+        person: Option<Actor>,
+        key: Option<IdempotencyKey>,
+    ) -> Self {
+        Self { write, person, key, limit: None }
+    }
+}
+
+impl From<Write> for Submission {
+    fn from(write: Write) -> Self {
+        Self::new(write, None, None)
+    }
+}
+
+/// What a write would do.
+pub(in crate::services) struct Previewed {
+    pub result: Result<WriteOutcome, ActionError>,
+    pub effect: EffectSummary,
+    pub state: Preview,
+}
+
+impl Submit for Box<Submission> {
+    type Output = WriteResponse;
+
+    fn class(&self) -> (Effect, Audit) {
+        (Effect::Write, if self.person.is_some() { Audit::Audited } else { Audit::ByPeople })
+    }
+
+    fn closes_entries(&self) -> bool {
+        matches!(&self.write, Write::Counter(write) if write.closes)
+    }
+
+    async fn run(self, node: &Writing<'_>) -> Result<WriteResponse, Status> {
+        let response = node.handles.writer.write(self.request(node)?).await.map_err(not_queued)?;
+        response.result.as_ref().map_err(|refused| act_refused(refused, node.now))?;
+        Ok(response)
+    }
+}
+
+impl Submission {
+    fn request(self, node: &Writing<'_>) -> Result<Box<WriteRequest>, Status> {
+        let Self { mut write, person, key, limit } = self;
+        match write {
+            Write::Statements { .. } | Write::Loans(_) => node.handles.check_can_sign()?,
+            // People must be able to act while the disk is nearly full.
+            Write::Action { .. }
+            | Write::ReleaseBrake
+            | Write::KeepBraked
+            | Write::Customers(CustomersChange::Remove(..)) => {}
+            _ => node.handles.disk.check()?,
+        }
+        let needs_entry = person.is_some() || node.origin.is_always_audited();
+        let is_error = |it: &Statement| matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::Error);
+        match &mut write {
+            Write::Statements { drafts, is_audited } => {
+                *is_audited = needs_entry || drafts.iter().any(|it| is_error(&it.statement));
+            }
+            Write::Counter(write) => write.is_audited |= needs_entry,
+            _ => {}
+        }
+        let author = person.unwrap_or_else(|| node.origin.account());
+        let (oversight, mode) = (node.oversight, WriteMode::Commit);
+        Ok(Box::new(WriteRequest { write, author, oversight, key, mode, limit }))
+    }
+}
+
+impl WriteContext {
+    /// Commits a write, and returns its outcome with the effect, where the engine has determined that.
+    pub(in crate::services) fn commit<T: TryFrom<WriteOutcome>>(
+        &self,
+        origin: &Origin,
+        write: impl Into<Submission>,
+    ) -> impl Future<Output = Result<(T, Option<EffectSummary>), Status>> {
+        // Boxed before the future is built, which would otherwise hold several copies.
+        let write = Box::new(write.into());
+        async move {
+            let WriteResponse { result, effect, .. } = self.submit(origin, write).await?;
+            Ok((self.outcome(result)?, effect))
+        }
+    }
+
+    /// What a write by the current caller would do. Nothing is committed.
+    pub(in crate::services) async fn preview(
+        &self,
+        write: Write,
+        mode: WriteMode,
+    ) -> Result<Previewed, Status> {
+        let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
+        let oversight = if may_wait { Oversight::Approval } else { Oversight::None };
+        let request =
+            Box::new(WriteRequest { oversight, mode, ..WriteRequest::new(write, Actor::node()) });
+        let WriteResponse { result, effect, preview } =
+            self.handles.writer.write(request).await.map_err(not_queued)?;
+        Ok(Previewed {
+            result,
+            effect: effect.unwrap_or_default(),
+            state: *preview.unwrap_or_default(),
+        })
+    }
+
+    /// Whether the caller would have to wait for a second person to approve a write.
+    pub(in crate::services) async fn needs_approval(&self, write: Write) -> Result<bool, Status> {
+        Ok(self.settings.strict_four_eyes
+            && self.preview(write, WriteMode::Preview).await?.state.needs_approval)
+    }
+}
+
+impl ReadContext {
+    /// The content of a write's outcome, or the status of its refusal.
+    pub(in crate::services) fn outcome<T: TryFrom<WriteOutcome>>(
+        &self,
+        result: Result<WriteOutcome, ActionError>,
+    ) -> Result<T, Status> {
+        let outcome = result.map_err(|refused| act_refused(&refused, self.now()))?;
+        outcome
+            .try_into()
+            .map_err(|_| Status::internal("the engine answered another kind of write"))
+    }
+}

@@ -1,0 +1,259 @@
+//! What a dry run shows and an approver approves is what happens, and an auditor can trace it.
+
+use interlock_import::loans::{LoanList, Options};
+use interlock_import::{Error, Map, Source};
+use interlock_node::system::clock::now;
+use interlock_wire::v1::{self, Measure};
+use serde_json::{Value, json};
+
+use super::imports::LIST;
+use super::methods::customer;
+use super::{ANN, BOB, Office, PENDING, STRICT};
+use crate::approvals::{by, owner};
+use crate::doctoring::doctor;
+use crate::importing::person;
+use crate::program::terminal::{terminal, typing};
+use crate::sso::issuer::Issuer;
+
+/// One such flag freezes, and those of two lenders lock.
+const RAISE: &str =
+    "flag raise --reason OVERDUE --confidence 100 --applied-measure LOCK --severity HIGH";
+
+impl Office {
+    /// Runs a command of Li's that has to wait, and returns the request's id.
+    fn request(&self, command: &str) -> u64 {
+        let output = self.run("li", command);
+        assert_eq!(output.code, PENDING, "{command}: {output:?}");
+        self.done("wang", "review approvals")["approvals"][0]["id"].as_u64().expect("an id")
+    }
+
+    fn shown(&self, id: u64) -> Value {
+        self.done("wang", &format!("review approvals {id}"))["approvals"][0].take()
+    }
+
+    /// What Wang sees at a terminal while typing `input`.
+    fn at_terminal(&self, command: &str, input: &str) -> String {
+        let mut program = terminal(&command.split(' ').collect::<Vec<_>>());
+        program
+            .env("INTERLOCK_TOKEN", &self.tokens["wang"])
+            .env("INTERLOCK_NODE", self.acme().api());
+        typing(program, input).stdout
+    }
+
+    async fn bolt_flags_ann(&self) {
+        self.done("", &format!("{RAISE} ANN --node {}", self.consortium.nodes[1].api()));
+        self.consortium.agreed().await;
+    }
+
+    /// The audit entries about a borrower, oldest first, as action, person and approver.
+    async fn trail(&self, id_number: &str) -> Vec<[String; 3]> {
+        let borrower = Some(by(v1::IdType::IdNumber, id_number));
+        let filter = Some(v1::AuditFilter { borrower, ..Default::default() });
+        let request = v1::SearchAuditRequest { filter, ..Default::default() };
+        let entries = owner(self.acme()).call(&request).await.expect("it answers").entries;
+        entries.into_iter().rev().map(|it| [it.act, it.person, it.approved_by]).collect()
+    }
+}
+
+fn approve(id: u64) -> String {
+    format!("review approve {id} --by desk --why checked")
+}
+
+fn moves(from: &str, to: &str, subjects: u64) -> Value {
+    json!([{"from": from, "to": to, "subjects": subjects}])
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "{part:?} is not in: {text}");
+    }
+}
+
+#[tokio::test]
+async fn an_approver_is_asked_again_when_a_request_has_become_more_severe() {
+    let office = Office::open(STRICT).await;
+    let id = office.request(&format!("{RAISE} ANN"));
+    office.bolt_flags_ann().await;
+    let shown = office.shown(id);
+    assert_eq!(shown["requested_effect"]["measures"], moves("NONE", "FREEZE", 1));
+    assert_eq!(shown["effect"]["measures"], moves("FREEZE", "LOCK", 1));
+
+    let refused = office.run("wang", &approve(id));
+    assert_eq!(refused.code, Some(5), "{refused:?}");
+    assert_has(&refused.stderr, &["add --effect FREEZE:LOCK=1 [ACTION_CONFLICT]"]);
+    let declined = office.at_terminal(&approve(id), "n\n");
+    assert_has(&declined, &["is now: FREEZE -> LOCK for 1 person", "nothing was done"]);
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+
+    assert_has(&office.at_terminal(&approve(id), "y\n"), &["effect: FREEZE -> LOCK for 1 person"]);
+    assert_eq!(office.announced(ANN).await, Measure::Lock);
+}
+
+#[tokio::test]
+async fn a_request_about_several_people_has_an_effect_and_is_audited_for_each() {
+    let office = Office::open(STRICT).await;
+    let id = office.request(&format!("{RAISE} ANN BOB"));
+    let approving = |count| format!("{} --effect NONE:FREEZE={count}", approve(id));
+    assert_eq!(office.run("wang", &approving(1)).code, Some(5));
+    assert_eq!(
+        office.done("wang", &approving(2))["effect"]["measures"],
+        moves("NONE", "FREEZE", 2)
+    );
+    for borrower in [ANN, BOB] {
+        assert_eq!(
+            office.trail(borrower).await,
+            [
+                ["APPROVAL_REQUESTED", "李娜", ""],
+                ["FLAG_RAISED", "李娜", "Wang"],
+                ["APPROVAL_GRANTED", "Wang", "Wang"]
+            ]
+        );
+    }
+    let link = format!("request {id}; approved by Wang");
+    assert_has(&office.at_terminal("audit", ""), &[&link, "NONE -> FREEZE for 2 people"]);
+    office.done("", "export audit --all-columns --out audit.csv");
+    let csv = std::fs::read_to_string(office.acme().path("audit.csv")).expect("it was written");
+    let titles = r#""customers","time_zone","request","approved_by","import""#;
+    assert_has(&csv, &[titles, &format!(r#""{id}","Wang","""#)]);
+}
+
+#[tokio::test]
+async fn the_withdrawal_of_a_renewed_flag_says_that_it_does_nothing() {
+    let office = Office::open(STRICT).await;
+    let raise = format!("{RAISE} ANN --case-ref A");
+    let raised = office.done("backend", &raise);
+    let flag = raised["statements"][0].as_str().expect("an id");
+    let id = office.request(&format!("flag withdraw {flag} --cause OTHER"));
+    office.done("backend", &raise);
+    assert_has(
+        &office.at_terminal(&format!("review approvals {id}"), ""),
+        &["when requested: FREEZE -> NONE for 1 person", "now: none, it no longer does anything"],
+    );
+    assert_eq!(office.done("wang", &approve(id))["effect"]["no_effect"], true);
+}
+
+#[tokio::test]
+async fn one_approval_covers_a_recall_and_its_restore() {
+    let office = Office::open(STRICT).await;
+    office.done("backend", &format!("{RAISE} ANN"));
+    office
+        .done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("HIGH", "CRITICAL")));
+    let id = office.request("flag recall --rule-version bad --cause ERROR --restore");
+    assert_has(
+        &office.at_terminal(&format!("review approvals {id}"), ""),
+        &["recalls 1 flag and restores 1 earlier flag", "now: LOCK -> FREEZE for 1 person"],
+    );
+    office.done("wang", &approve(id));
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn an_import_whose_plan_has_grown_is_approved_again_and_audited_with_its_undo() {
+    let office = Office::open(STRICT).await;
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
+    let id = office.request(LIST);
+    office.bolt_flags_ann().await;
+    office.done("wang", &approve(id));
+    let stopped = office.run("li", LIST);
+    assert_eq!(stopped.code, PENDING, "{stopped:?}");
+    assert_has(&stopped.stderr, &["New effect: FREEZE -> LOCK for 1 person. Applied so far: 0"]);
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+
+    assert_eq!(office.approve()["requested_effect"]["measures"], moves("FREEZE", "LOCK", 1));
+    let import = &office.done("li", LIST)["import"];
+    assert_eq!(office.announced(ANN).await, Measure::Lock);
+
+    let undo = office.request(&format!("imports undo {import} --why wrong"));
+    assert_eq!(office.shown(undo)["effect"]["measures"], moves("LOCK", "FREEZE", 1));
+    office.done("wang", &approve(undo));
+    crate::eventually("the import is undone", async || match office.announced(ANN).await {
+        Measure::Freeze => Ok(()),
+        other => Err(format!("{other:?}")),
+    })
+    .await;
+    let trail = office.trail(ANN).await;
+    let count = |entry: [&str; 2]| trail.iter().filter(|it| it[..2] == entry).count();
+    let entries = [["IMPORT", "李娜"], ["IMPORT_UNDONE", "李娜"], ["APPROVAL_GRANTED", "Wang"]];
+    assert_eq!(entries.map(count), [1, 1, 3], "{trail:?}");
+    assert!(office.trail(BOB).await.is_empty());
+}
+
+#[tokio::test]
+async fn an_import_stops_before_the_batch_that_exceeds_its_approval_and_then_resumes() {
+    let office = Office::open(STRICT).await;
+    // The current loans fill the first batch.
+    let current: Vec<_> = (0..1_000).map(|it| format!("C-{it},{},0", person(it))).collect();
+    let list = format!("loan,id_number,days_overdue\nL-1,{ANN},65\n{}\n", current.join("\n"));
+    office.write("list.csv", &list);
+    let command = LIST.replace("DAY", "DAYT00:00:00Z");
+    office.done("wang", &approve(office.request(&command)));
+
+    let options = Options {
+        as_of: format!("{}T00:00:00Z", office.day).parse().expect("a time"),
+        applied_measure: Some(interlock_record::Measure::Lock),
+        record_activity: false,
+        correction: false,
+        backfill: false,
+        trust_as_of: false,
+        rule_version: String::new(),
+    };
+    let source = Source::bytes("list.csv", list.into_bytes());
+    let list = LoanList::read(source, &Map::default(), options, &|_| ()).expect("a valid list");
+    let li = office.client("li").with_reason("monthly");
+    let mut plan = list.plan(&li, now(), &|_| ()).await.expect("it answers");
+    office.bolt_flags_ann().await;
+    let stopped = plan.apply(&li, now(), &|_| ()).await;
+    assert!(matches!(stopped, Err(Error::EffectExceeded { applied: 1_000, .. })), "{stopped:?}");
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+
+    let waiting = office.run("li", &command);
+    assert_eq!(waiting.code, PENDING, "{waiting:?}");
+    assert_has(&waiting.stderr, &["FREEZE -> LOCK for 1 person. Applied so far: 1000 rows"]);
+    office.approve();
+    assert_eq!(office.done("li", &command)["import"].as_u64(), plan.input.import_id());
+    assert_eq!(office.announced(ANN).await, Measure::Lock);
+}
+
+#[tokio::test]
+async fn a_preview_of_customers_counts_and_warns_as_the_write_does() {
+    let office = Office::open("").await;
+    let backend = office.client("backend");
+    let mut twice = customer("C-1", ANN, "");
+    twice.customers.extend_from_within(..);
+    let preview =
+        v1::PreviewCustomersRequest { add: twice.customers.clone(), ..Default::default() };
+    let previewed = backend.call(&preview).await.expect("it answers").add;
+    let added = backend.call(&twice).await.expect("it is applied");
+    assert_eq!((added.added, previewed), (1, Some(added)));
+
+    office.done("backend", "loan report L-1 --customer C-1 --as-of DAY --status OVERDUE --days-overdue 65 --applied-measure LOCK");
+    office.write("customers.csv", &format!("reference,id_number\nC-1,{BOB}\n"));
+    let import = "customers import customers.csv --correction --why typo";
+    let planned = office.done("li", &format!("{import} --dry-run"));
+    assert_has(&planned["warnings"].to_string(), &["your flags still count"]);
+    assert_eq!(office.done("li", import)["warnings"], planned["warnings"]);
+}
+
+#[tokio::test]
+async fn an_operator_is_warned_that_a_token_and_an_account_can_count_as_two_people() {
+    let office = Office::open(STRICT).await;
+    for (command, warns) in [
+        ("token create --name zhou --role review --person Zhou", true),
+        ("token mark zhou --person zhou.min", true),
+        ("token mark zhou --backend", false),
+    ] {
+        let output = office.run("", command);
+        assert_eq!(
+            (output.code, output.stderr.contains("two people")),
+            (Some(0), warns),
+            "{output:?}"
+        );
+    }
+    let finding = || doctor(office.acme()).1.into_iter().find(|it| it["check"] == "TOKEN_PERSON");
+    assert_eq!(finding(), None);
+    Issuer::new("a").configure(office.acme());
+    let finding = finding().expect("a finding");
+    assert_eq!(finding["state"], "WARNING");
+    assert_has(&finding["what"].to_string(), &["wang (Wang)"]);
+}

@@ -147,11 +147,14 @@ impl ApplyInputs<'_> {
         self.is_manual(measure, at) && self.confirmation(measure, at).is_none()
     }
 
+    fn is_braked(&self, measure: Measure) -> bool {
+        self.local.braked.is_some() && u32::from(measure.number()) > self.local.while_braked
+    }
+
     fn is_manual(&self, measure: Measure, at: Time) -> bool {
-        let is_braked =
-            self.local.braked.is_some() && u32::from(measure.number()) > self.local.while_braked;
         measure != Measure::None
-            && (is_braked || self.policies.at(at).confirm_of(measure) == Confirm::Manual)
+            && (self.is_braked(measure)
+                || self.policies.at(at).confirm_of(measure) == Confirm::Manual)
     }
 
     /// The confirmation of exactly `measure` that is in force at `at`. It ends when the announced
@@ -182,8 +185,16 @@ impl ApplyInputs<'_> {
     pub fn proposal(&self, at: Time) -> Option<Proposal> {
         let latest = self.scope.latest(at)?;
         let measure = to(latest);
+        // The brake may hold a measure that is within the limit.
+        let is_braked = |limit: Applied| {
+            self.is_braked(limit.measure)
+                && limit.measure >= LEAST_BRAKED
+                && self.decided(measure, at).measure < limit.measure
+        };
         let settled = holding(self.local.overriding.as_ref(), measure, at).is_some()
-            || self.limit(measure, at).is_some_and(|limit| limit.measure < measure)
+            || self
+                .limit(measure, at)
+                .is_some_and(|limit| limit.measure < measure && !is_braked(limit))
             || self.refusal(measure, at).is_some();
         (!settled && self.needs_person(measure, at))
             .then(|| Time::from_micros(latest.at))

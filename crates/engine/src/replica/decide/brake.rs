@@ -40,6 +40,17 @@ pub(super) struct Newly<'a> {
     pub local: &'a LocalRow,
 }
 
+impl Newly<'_> {
+    /// Whether a person has set this measure, or has answered the proposal from which it follows.
+    fn is_chosen(&self) -> bool {
+        let mut confirmations = self.local.confirmations.iter();
+        matches!(
+            self.to.because,
+            AppliedReason::Confirmed | AppliedReason::Overridden | AppliedReason::Refused
+        ) || confirmations.any(|it| !it.ended && it.measure() >= self.to.measure)
+    }
+}
+
 impl Brake {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let row = row::<BrakeRow>(ledger, MetaKey::Brake.bytes())?.unwrap_or_default();
@@ -70,7 +81,7 @@ impl Brake {
             return Ok(false);
         };
         let is_newly = from < LEAST_BRAKED && to.measure >= LEAST_BRAKED;
-        if !is_newly || to.because != AppliedReason::Decided || self.lets_through(within, at) {
+        if !is_newly || newly.is_chosen() || self.lets_through(within, at) {
             return Ok(false);
         }
         let key = customer_key(&customer.reference);
@@ -161,12 +172,17 @@ impl Brake {
         if local.braked.is_none_or(|since| since > answer.at) {
             return;
         }
-        if answer.lets_through {
+        // Someone whose measure was refused did not wait, so the answer is not about them.
+        let is_refused = local.refusal.as_ref().is_some_and(|it| !it.ended);
+        if answer.lets_through && !is_refused {
             (local.braked, local.while_braked) = (None, 0);
             return;
         }
         // Whatever is announced later still waits for a person.
         local.braked = Some(now.micros().max(answer.at + 1));
+        if answer.lets_through {
+            return;
+        }
         let refused = scope.latest(now).filter(|latest| latest.at <= answer.at);
         local.refusal = refused.map(|latest| ActRow {
             measure: latest.to,

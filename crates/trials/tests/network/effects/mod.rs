@@ -1,5 +1,6 @@
 //! The effect of a write: what a preview shows, and what an approval covers.
 
+mod brake;
 mod guard;
 mod imports;
 

@@ -4,43 +4,42 @@
     reason = "it reads the sources, which the engine itself never does"
 )]
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 34] = [
-    "clock",
-    "interface",
-    "not_signing",
-    "heads",
-    "journal",
-    "work",
-    "import_claims",
-    "backoff",
-    "idempotency",
-    "voided",
-    "loss",
-    "daily_limit",
-    "index",
-    "known",
-    "ending",
-    "wrongful",
-    "forks",
-    "gossip",
-    "erasure",
-    "outbox",
-    "content",
-    "recalls",
+/// The parts, the lowest first: each may import those before it. A folder's parts stand together.
+const LAYERS: &[&str] = &[
+    "step::clock",
+    "step::interface",
+    "step::not_signing",
+    "step::heads",
+    "step::journal",
+    "step::work",
+    "step::backoff",
+    "step::idempotency",
+    "evidence::voided",
+    "evidence::index",
+    "evidence::known",
+    "evidence::ending",
+    "evidence::wrongful",
+    "replication::loss",
+    "replication::daily_limit",
+    "replication::forks",
+    "replication::gossip",
+    "replication::erasure",
+    "replication::content",
+    "replication::recalls",
+    "replication::revisit",
+    "replication::accept",
     "decide",
-    "accept",
-    "acts",
-    "customers",
     "publish",
-    "loans",
-    "preview",
-    "returned",
-    "writes",
-    "trim",
+    "member::outbox",
+    "member::acts",
+    "member::customers",
+    "member::loans",
+    "member::writes",
+    "member::trim",
     "start",
     "view",
 ];
@@ -53,35 +52,37 @@ fn sources(path: &Path) -> Vec<PathBuf> {
     entries.flat_map(|entry| sources(&entry.expect("an entry").path())).collect()
 }
 
-/// The parts that a file imports by their path from the crate's root.
-fn imports(text: &str) -> Vec<&str> {
-    let code = text.lines().filter(|line| !line.trim_start().starts_with("//"));
-    let paths = code.flat_map(|line| line.split("crate::replica::").skip(1));
-    paths
-        .map(|path| path.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or(path))
-        .collect()
+/// The place among the layers of a path below `crate::replica`.
+fn layer(path: &str) -> Option<usize> {
+    let is_whole = |rest: &str| !rest.starts_with(|it: char| it.is_alphanumeric() || it == '_');
+    LAYERS.iter().position(|name| path.strip_prefix(name).is_some_and(is_whole))
 }
 
 #[test]
-fn every_part_of_the_replica_imports_only_lower_ones() {
+fn every_folder_and_part_of_the_replica_imports_only_lower_ones() {
+    let mut folders: Vec<_> = LAYERS.iter().filter_map(|it| it.split("::").next()).collect();
+    folders.dedup();
+    assert_eq!(
+        folders,
+        ["step", "evidence", "replication", "decide", "publish", "member", "start", "view"]
+    );
+
     let replica = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/replica");
-    let mut found = 0;
-    for path in fs::read_dir(&replica).expect("a folder of sources") {
-        let path = path.expect("an entry").path();
-        let part = path.file_stem().and_then(|name| name.to_str()).expect("a name").to_owned();
-        if part == "mod" {
+    let mut found = BTreeSet::new();
+    for source in sources(&replica).into_iter().filter(|it| *it != replica.join("mod.rs")) {
+        let file = source.strip_prefix(&replica).expect("a file below it").display().to_string();
+        let text = fs::read_to_string(&source).expect("UTF-8");
+        let mut code =
+            text.lines().filter(|it| !it.is_empty() && !it.trim_start().starts_with("//"));
+        let Some(own) = layer(&file.replace('/', "::")) else {
+            assert!(code.all(|it| it.starts_with("pub(super) mod ")), "{file} is in no layer");
             continue;
-        }
-        let layer = LAYERS.iter().position(|name| *name == part);
-        let layer = layer.unwrap_or_else(|| panic!("{part} has no place among the layers"));
-        found += 1;
-        for source in sources(&path) {
-            let text = fs::read_to_string(&source).expect("UTF-8");
-            for import in imports(&text) {
-                let lower = LAYERS[..=layer].contains(&import) || import == "Replica";
-                assert!(lower, "{}: {part} must not import {import}", source.display());
-            }
+        };
+        found.insert(own);
+        for import in code.flat_map(|line| line.split("crate::replica::").skip(1)) {
+            let other = layer(if import.starts_with("Replica") { "start" } else { import });
+            assert!(other.is_some_and(|it| it <= own), "{file} must not import {import}");
         }
     }
-    assert_eq!(found, LAYERS.len());
+    assert_eq!(found.len(), LAYERS.len());
 }

@@ -5,70 +5,60 @@
 //! effects on sockets; the simulator applies the same step to a map. A replica whose changes could
 //! not be committed must not be used again: it remembers what the ledger does not.
 
-mod accept;
-mod acts;
-mod backoff;
-mod clock;
-mod content;
-mod customers;
-mod daily_limit;
 mod decide;
-mod ending;
-mod erasure;
-mod forks;
-mod gossip;
-mod heads;
-mod idempotency;
-mod import_claims;
-mod index;
-mod interface;
-mod journal;
-mod known;
-mod loans;
-mod loss;
-mod not_signing;
-mod outbox;
-mod preview;
+mod evidence;
+mod member;
 mod publish;
-mod recalls;
-mod returned;
+mod replication;
 mod start;
-mod trim;
+mod step;
 mod view;
-mod voided;
-mod work;
-mod writes;
-mod wrongful;
 
-pub use accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
-pub use clock::{
-    CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
-    JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
-    SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
-};
-pub use content::{ContentProgress, PeerProgress};
 pub use decide::{own_may_differ, scope_row};
-pub use ending::{ending, ending_of};
-pub use erasure::{
+pub use evidence::ending::{ending, ending_of};
+pub use evidence::index::{
+    Ineligible, SubjectEvidence, disputes_resume_at, event_names_lender, statement_names_lender,
+    subject_evidence, subject_of,
+};
+pub(crate) use evidence::index::{check_eligibility, disputes_counted_before};
+pub use evidence::known::{EvidenceReader, is_case, is_history_of};
+pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
+pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
+pub use member::loans::{CountedLoan, StoredLoan};
+pub use member::outbox::counter_disputes;
+pub use member::trim::MAX_TRIMMED_PER_STEP;
+pub use member::writes::UndoPage;
+pub use publish::import_claims::UndoScope;
+pub use publish::preview::{RecallPreview, preview_recall, recall_statements};
+pub use publish::{
+    ActivityChange, ActivityState, DisputeRole, MAX_SIMULATED_FLAGS, OwnActivity,
+    SigningPrecondition, StoredActivity, activities_of_case, case_number, may_have_number,
+    notice_ref, numbered_activities, own_case_number,
+};
+pub use replication::accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
+pub use replication::content::{ContentProgress, PeerProgress};
+pub use replication::erasure::{
     ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept, destruction_begun,
     flags_revived_by, has_unqueued_destruction,
 };
-pub use forks::{BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, final_heights};
-pub(crate) use forks::{ForkPoint, ForkPoints};
-pub use gossip::{
+pub use replication::forks::{
+    BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, final_heights,
+};
+pub(crate) use replication::forks::{ForkPoint, ForkPoints};
+pub use replication::gossip::{
     ASKED_LAST, EXCHANGE_CHARTERS_EVERY, FeedGap, HIDDEN_FEED_PEERS, LATE_AFTER, LATE_BURST_FLAGS,
     LATE_BURST_WINDOW, OWN_FEED_TIMEOUT, PULL_GRACE, PeerView, PullReader, PullTooLarge,
     UNDELIVERED_IN_A_ROW, WITHHOLDING_AFTER, Withholding, WithholdingSign,
 };
-pub(crate) use heads::on_line;
-pub use heads::{frontier_digest, head_of, record_at};
-pub use import_claims::UndoScope;
-pub use index::{
-    Ineligible, SubjectEvidence, disputes_resume_at, event_names_lender, statement_names_lender,
-    subject_evidence, subject_of,
+pub use start::{OpenError, ReplicaConfig};
+pub use step::clock::{
+    CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
+    JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
+    SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
 };
-pub(crate) use index::{check_eligibility, disputes_counted_before};
-pub use interface::{
+pub(crate) use step::heads::on_line;
+pub use step::heads::{frontier_digest, head_of, record_at};
+pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
     CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
     EffectSummary, EffectWarning, EndCause, Ending, FrontierCompleteness, HeadClaim,
@@ -79,25 +69,11 @@ pub use interface::{
     RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step, Write, WriteMode,
     WriteOutcome, WriteRequest, WriteResponse, WriteWarning, WrongfulMeasure,
 };
-pub use journal::{
+pub use step::journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
     LocalEvent, LogPlace, journal_floor, journal_row, read_journal, read_retained_journal,
 };
-pub use known::{EvidenceReader, is_case, is_history_of};
-pub use loans::{CountedLoan, StoredLoan};
-pub use not_signing::NotSigning;
-pub use outbox::counter_disputes;
-pub use preview::{RecallPreview, preview_recall, recall_statements};
-pub use publish::{
-    ActivityChange, ActivityState, DisputeRole, MAX_SIMULATED_FLAGS, OwnActivity,
-    SigningPrecondition, StoredActivity, activities_of_case, case_number, may_have_number,
-    notice_ref, numbered_activities, own_case_number,
-};
-pub use start::{OpenError, ReplicaConfig};
-pub use trim::MAX_TRIMMED_PER_STEP;
-pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
-pub use writes::UndoPage;
-pub use wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
+pub use step::not_signing::NotSigning;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -108,16 +84,19 @@ use crate::charter::Charter;
 use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Changes, Column, Feature, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, append_audit};
-use accept::Feeds;
-use clock::StepTime;
-use decide::{Decisions, MeasureCounts, RevisitCause};
-use loans::DefaultWatch;
-use loss::Loss;
+use decide::{Decisions, MeasureCounts};
+use member::loans::DefaultWatch;
+use member::trim::Trimmer;
+use member::writes::{Executor, Phase, StepWrites, WriteTimers};
+use member::{customers, outbox, trim};
 use publish::Publisher;
-use returned::ReturnedRecords;
-use trim::Trimmer;
-use work::Work;
-use writes::{Executor, Phase, StepWrites, WriteTimers};
+use publish::returned::ReturnedRecords;
+use replication::accept::Feeds;
+use replication::erasure;
+use replication::loss::Loss;
+use replication::revisit::{RevisitCause, revisit, revisit_all};
+use step::clock::StepTime;
+use step::work::Work;
 
 /// How far a step may decide ahead of the clock. Its records are dated a microsecond apart.
 const MAX_LEAD: Span = Span::from_millis(1);
@@ -172,7 +151,7 @@ impl Replica {
         let mut work =
             self.begin(ledger, self.decided_ahead.filter(is_just_ahead).unwrap_or(now))?;
         if set_back {
-            decide::revisit_all(RevisitCause::ClockSet, &mut work)?;
+            revisit_all(RevisitCause::ClockSet, &mut work)?;
         }
         work.events.extend(self.publisher.gate.take_forced_start());
         self.loss.restart_timeouts(&mut work)?;
@@ -215,7 +194,7 @@ impl Replica {
         if ticks {
             trimmer.tick(decisions.settings.retention, (feeds, publisher), &mut work)?;
         }
-        decide::revisit(&feeds.charters, &mut work)?;
+        revisit(&feeds.charters, &mut work)?;
         // Otherwise the step's later records would each need a timer and a second decision.
         if let Some(last) =
             work.signed.and(feeds.heads.get(feeds.own)).and_then(|it| it.time).filter(is_just_ahead)
@@ -347,7 +326,7 @@ impl Replica {
         let previous = std::mem::replace(&mut self.checked_charter, newest.clone());
         let own_policies = self.decisions.own_policies(&self.feeds.charters);
         if !self.feeds.charters.decides_like(&previous, &own_policies) {
-            decide::revisit_all(RevisitCause::Charter, work)?;
+            revisit_all(RevisitCause::Charter, work)?;
         }
         self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
     }

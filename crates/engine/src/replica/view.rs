@@ -8,16 +8,21 @@ use interlock_record::{
 };
 
 use crate::charter::{Charters, UnreadableCharter};
-use crate::ledger::rows::CountersRow;
+use crate::ledger::rows::{CountersRow, LossRow};
 use crate::ledger::{Column, Ledger, LedgerError, timer_due, timer_key};
 use crate::replica::Replica;
-use crate::replica::accept::Feeds;
-use crate::replica::clock::{ClockSample, ClockStatus};
-use crate::replica::gossip::{FeedGap, PeerView, Withholding, WithholdingSign};
-use crate::replica::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
-use crate::replica::not_signing::NotSigning;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::replication::gossip::{FeedGap, PeerView, Withholding, WithholdingSign};
+use crate::replica::step::clock::{ClockSample, ClockStatus};
+use crate::replica::step::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
+use crate::replica::step::not_signing::NotSigning;
 
 impl Replica {
+    /// The commits that the ledger has lost, until an operator acknowledges it.
+    pub const fn loss(&self) -> Option<LossRow> {
+        self.loss.0
+    }
+
     /// The known charter versions.
     pub const fn charters(&self) -> &Arc<Charters> {
         &self.feeds.charters

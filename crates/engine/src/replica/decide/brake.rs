@@ -16,9 +16,9 @@ use crate::ledger::{
     row,
 };
 use crate::local::{Applied, AppliedReason, BrakeSettings, LEAST_BRAKED};
-use crate::replica::interface::BrakeState;
-use crate::replica::journal::{JournalEvent, LocalEvent};
-use crate::replica::work::Work;
+use crate::replica::step::interface::BrakeState;
+use crate::replica::step::journal::{JournalEvent, LocalEvent};
+use crate::replica::step::work::Work;
 
 /// What is applied to somebody who waits, at least where it is decided: whatever was applied before stays.
 pub(super) const WHILE_BRAKED: Measure = Measure::Review;

@@ -17,7 +17,7 @@ use crate::evidence::{Evidence, Ids, assemble};
 use crate::ledger::rows::{LocalRow, PositionedStatement, ScopeRow, StatementRow};
 use crate::ledger::{Draft, LedgerError};
 use crate::replica::decide::{scope_row, without_entry_numbers};
-use crate::replica::index::{Eligibility, SubjectEvidence, subject_evidence_by};
+use crate::replica::evidence::index::{Eligibility, SubjectEvidence, subject_evidence_by};
 use crate::timeline::{EvaluationContext, flags_at, over_at, timeline, timeline_after};
 
 /// A subject with fewer statements gets no checkpoint.

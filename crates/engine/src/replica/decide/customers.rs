@@ -11,8 +11,8 @@ use crate::ledger::{LedgerError, customer_key};
 use crate::local::{AppliedReason, ApplyInputs, Mode, Profile, TagRows};
 use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
-use crate::replica::journal::{JournalEvent, LocalEvent};
-use crate::replica::work::Work;
+use crate::replica::step::journal::{JournalEvent, LocalEvent};
+use crate::replica::step::work::Work;
 
 impl Decisions {
     /// Compares the measure of each touched customer with what the journal has shown.

@@ -5,8 +5,8 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{Digest, Measure, StatementId, SubjectTag, Time};
 
 use crate::ledger::rows::{EffectiveRow, ScopeRow, TransitionRow, measure};
-use crate::replica::clock::MAX_SET_BACK;
-use crate::replica::journal::{DecidedMeasure, JournalEvent};
+use crate::replica::step::clock::MAX_SET_BACK;
+use crate::replica::step::journal::{DecidedMeasure, JournalEvent};
 
 /// Journals what changed between two decisions on one subject.
 pub(crate) struct DecisionDiff {

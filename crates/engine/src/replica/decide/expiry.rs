@@ -6,9 +6,9 @@ use interlock_record::{Span, SubjectTag, Time};
 use crate::ledger::rows::{ActRow, LocalRow, ScopeRow};
 use crate::local::{ActKind, ApplyInputs, LEAST_BRAKED};
 use crate::policy::Schedule;
-use crate::replica::clock::MAX_SET_BACK;
-use crate::replica::journal::{JournalEvent, LocalEvent};
-use crate::replica::work::Work;
+use crate::replica::step::clock::MAX_SET_BACK;
+use crate::replica::step::journal::{JournalEvent, LocalEvent};
+use crate::replica::step::work::Work;
 
 /// How often to check whether marked actions can be removed.
 const CLEANUP_INTERVAL: Span = Span::from_secs(3_600);

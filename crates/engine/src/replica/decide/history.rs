@@ -5,7 +5,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 
 use crate::ledger::rows::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow};
 use crate::ledger::{Column, Feature, LedgerError, history_key, with_history};
-use crate::replica::work::Work;
+use crate::replica::step::work::Work;
 
 /// How many changes of the announced measure move to one row.
 const CHANGES_A_ROW: usize = 128;

@@ -17,10 +17,11 @@ use crate::policy::Schedule;
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
 use crate::replica::decide::expiry::{end_acts, next_cleanup};
 use crate::replica::decide::queue::{stranger_proposal, update_queue};
-use crate::replica::decide::{Decisions, RevisitCause, next_change, revisit_all, scope_row};
-use crate::replica::index::SubjectEvidence;
-use crate::replica::journal::{DisputeEnd, JournalEvent, LocalEvent};
-use crate::replica::work::Work;
+use crate::replica::decide::{Decisions, next_change, scope_row};
+use crate::replica::evidence::index::SubjectEvidence;
+use crate::replica::replication::revisit::{RevisitCause, revisit_all};
+use crate::replica::step::journal::{DisputeEnd, JournalEvent, LocalEvent};
+use crate::replica::step::work::Work;
 use crate::timeline::{
     DisputeScope, Disputes, EvaluationContext, Perspective, dispute_of, timeline,
 };

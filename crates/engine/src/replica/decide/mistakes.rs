@@ -6,13 +6,13 @@ use super::scope_row;
 use crate::evidence::assemble;
 use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, measure};
 use crate::policy::Schedule;
-use crate::replica::index::SubjectEvidence;
-use crate::replica::interface::WrongfulMeasure;
-use crate::replica::work::Work;
-use crate::replica::wrongful::{
+use crate::replica::evidence::index::SubjectEvidence;
+use crate::replica::evidence::wrongful::{
     Judge, MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, enforced_since, falls, is_wrongful,
     was_restricted,
 };
+use crate::replica::step::interface::WrongfulMeasure;
+use crate::replica::step::work::Work;
 use crate::timeline::{EvaluationContext, timeline};
 
 /// The evidence on a restricted subject that includes a mistake, and this member's decision on it.

@@ -19,9 +19,10 @@ use crate::replica::decide::checkpoint::Checkpoints;
 use crate::replica::decide::diff::DecisionDiff;
 use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
 use crate::replica::decide::mistakes::Mistakes;
-use crate::replica::heads::Heads;
-use crate::replica::index::{Eligibility, Voids};
-use crate::replica::work::Work;
+use crate::replica::evidence::index::{Eligibility, Voids};
+use crate::replica::replication::revisit::has_revisits;
+use crate::replica::step::heads::Heads;
+use crate::replica::step::work::Work;
 use crate::timeline::{EvaluationContext, Perspective, Timeline, effective_changes, protection};
 
 mod brake;
@@ -34,14 +35,10 @@ mod history;
 mod local;
 mod mistakes;
 mod queue;
-mod revisit;
 mod timers;
 
 pub(crate) use counts::MeasureCounts;
 pub(crate) use queue::{APPLICANT_FOR, recheck_queue};
-pub(crate) use revisit::{
-    RevisitCause, has_revisits, is_revisited_for, revisit, revisit_all, revisit_feed,
-};
 
 /// The state of decisions: this member's settings, timers, and counters.
 #[derive(Debug)]

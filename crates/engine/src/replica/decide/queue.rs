@@ -8,8 +8,8 @@ use crate::ledger::{Column, Ledger as _, LedgerError, evidence_of, timer_key};
 use crate::local::{ApplyInputs, Proposal};
 use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
-use crate::replica::journal::{JournalEvent, LocalEvent};
-use crate::replica::work::Work;
+use crate::replica::step::journal::{JournalEvent, LocalEvent};
+use crate::replica::step::work::Work;
 
 /// For how long somebody counts as an applicant after he was looked up.
 pub(crate) const APPLICANT_FOR: Span = Span::from_days(90);

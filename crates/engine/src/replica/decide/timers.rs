@@ -9,8 +9,8 @@ use crate::ledger::{
     Column, Ledger as _, LedgerError, MAX_BATCHED_TIMERS, timer_due, timer_key, timer_subjects,
     timers_through,
 };
-use crate::replica::heads::Heads;
-use crate::replica::work::Work;
+use crate::replica::step::heads::Heads;
+use crate::replica::step::work::Work;
 
 impl Decisions {
     /// Fires the timers that are due, up to the limit of a step.

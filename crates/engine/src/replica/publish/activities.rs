@@ -10,11 +10,11 @@ use sha2::{Digest as _, Sha256};
 
 use crate::evidence::retracts;
 use crate::ledger::LedgerError;
-use crate::replica::import_claims::UndoScope;
-use crate::replica::index::SubjectEvidence;
-use crate::replica::interface::SaltedDraft;
-use crate::replica::known::{History, TagHistory};
+use crate::replica::evidence::index::SubjectEvidence;
+use crate::replica::evidence::known::{History, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
+use crate::replica::publish::import_claims::UndoScope;
+use crate::replica::step::interface::SaltedDraft;
 
 /// So many bytes tell the cases of one member and subject apart.
 const CASE_BYTES: usize = 16;

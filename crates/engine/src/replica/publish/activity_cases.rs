@@ -17,16 +17,16 @@ use crate::ledger::rows::{IndexRow, LocalRow};
 use crate::ledger::{
     Column, Feature, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
 };
-use crate::replica::accept::Feeds;
-use crate::replica::import_claims::note_repeated;
-use crate::replica::index::{KnownStatement, known_statement};
-use crate::replica::interface::{NoEffect, SaltedDraft, StatementOutcome};
-use crate::replica::known::is_digest;
+use crate::replica::evidence::index::{KnownStatement, known_statement};
+use crate::replica::evidence::known::is_digest;
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::cases::{case_number, flag_case_number, hash_of};
+use crate::replica::publish::import_claims::note_repeated;
 use crate::replica::publish::reader;
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{NoEffect, SaltedDraft, StatementOutcome};
+use crate::replica::step::work::Work;
 
 /// Sealed case numbers, by the salts of their statements.
 pub(crate) type SealedCases = BTreeMap<[u8; SALT_BYTES], Vec<u8>>;

@@ -3,9 +3,9 @@
 use interlock_record::{Activity, ActivityKind, SubjectTag, Time};
 
 use crate::ledger::LedgerError;
-use crate::replica::import_claims::UndoScope;
-use crate::replica::known::EvidenceReader;
+use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::activities::{activities_of_case, recorded};
+use crate::replica::publish::import_claims::UndoScope;
 
 /// A change to one application or loan.
 #[derive(Debug, Clone)]

@@ -7,11 +7,11 @@ use interlock_record::{Reason, Statement, StatementId, SubjectTag};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::AuditFacts;
 use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
-use crate::replica::index::subject_of;
-use crate::replica::interface::{Repeated, SaltedDraft};
+use crate::replica::evidence::index::subject_of;
 use crate::replica::publish::Publisher;
 use crate::replica::publish::pack::Caller;
-use crate::replica::work::Work;
+use crate::replica::step::interface::{Repeated, SaltedDraft};
+use crate::replica::step::work::Work;
 
 /// A person's request to publish, for the audit log: it is written there once the statements are
 /// signed.

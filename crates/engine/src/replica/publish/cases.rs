@@ -14,14 +14,14 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
-use crate::replica::accept::Feeds;
-use crate::replica::index::{KnownStatement, known_statement, salt_of};
-use crate::replica::interface::SaltedDraft;
-use crate::replica::known::{case_digest, history_digest, is_case, is_history_of};
+use crate::replica::evidence::index::{KnownStatement, known_statement, salt_of};
+use crate::replica::evidence::known::{case_digest, history_digest, is_case, is_history_of};
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::activity_cases::{SealedCases, sealed};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::SaltedDraft;
+use crate::replica::step::work::Work;
 
 /// Puts digests in the place of case numbers, and keeps those that belong in local rows. Returns the others, to be kept once
 /// their statements are signed. Among derived statements, a flag with an expiry is a history flag.

@@ -9,17 +9,17 @@ use interlock_record::{
 
 use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
-use crate::replica::accept::Feeds;
-use crate::replica::clock::MAX_SET_BACK;
-use crate::replica::heads::record_at;
-use crate::replica::idempotency::PriorRequest;
-use crate::replica::index::{TargetKind, subject_evidence, target};
-use crate::replica::interface::{
+use crate::replica::evidence::index::{TargetKind, subject_evidence, target};
+use crate::replica::evidence::voided::is_request_voided;
+use crate::replica::publish::{Publisher, SaltedStatement};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::clock::MAX_SET_BACK;
+use crate::replica::step::heads::record_at;
+use crate::replica::step::idempotency::PriorRequest;
+use crate::replica::step::interface::{
     IdempotencyKey, OBSERVED_WHEN_SIGNED, PublishRefused, Published, SaltedDraft,
 };
-use crate::replica::publish::{Publisher, SaltedStatement};
-use crate::replica::voided::is_request_voided;
-use crate::replica::work::Work;
+use crate::replica::step::work::Work;
 use crate::timeline::{DisputeState, Disputes, dispute_of};
 
 /// The outcome of the checks, where the request is valid.

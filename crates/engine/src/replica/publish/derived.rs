@@ -4,14 +4,14 @@ use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 
 use crate::ledger::rows::{DisputeRow, StoredRow as _};
 use crate::ledger::{Column, DisputeOf, LedgerError};
-use crate::replica::accept::Feeds;
-use crate::replica::interface::{PublishRefused, SaltedDraft};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::fan_out::copies_of_dispute;
 use crate::replica::publish::pack::{Pack, split_into_bodies};
 use crate::replica::publish::skip::WrittenPart;
 use crate::replica::publish::{EvidenceReader, Publisher, reader};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{PublishRefused, SaltedDraft};
+use crate::replica::step::work::Work;
 
 /// The back-off for copies of disputes. Retrying in every step would stall the writer while a signer is down.
 const COPY_BACK_OFF: Span = Span::from_secs(60);

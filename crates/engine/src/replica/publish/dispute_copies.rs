@@ -10,8 +10,8 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerError;
-use crate::replica::index::known_statement;
-use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
+use crate::replica::evidence::index::known_statement;
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::timeline::{DisputeScope, Disputes, FlagDispute, moot_dispute};
 

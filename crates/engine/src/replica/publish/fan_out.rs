@@ -12,12 +12,12 @@ use crate::evidence::retracts;
 use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, PositionedStatement};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
-use crate::replica::index::{subject_of, target};
-use crate::replica::interface::SaltedDraft;
-use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
+use crate::replica::evidence::index::{subject_of, target};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::loan_copies::{on_loan_copies, spare_real_borrower};
-use crate::replica::work::Work;
+use crate::replica::step::interface::SaltedDraft;
+use crate::replica::step::work::Work;
 use crate::timeline::{DisputeScope, DisputeState};
 
 /// A tag, and the text that is signed for a case on it.

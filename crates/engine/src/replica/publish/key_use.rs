@@ -5,9 +5,9 @@
 //! this process did not sign it.
 
 use crate::ledger::{Ledger, LedgerError};
-use crate::replica::accept::Feeds;
-use crate::replica::heads::on_line;
-use crate::replica::interface::SignedHead;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::heads::on_line;
+use crate::replica::step::interface::SignedHead;
 
 /// What this process has signed since its start, and what another one has signed after that.
 #[derive(Debug, Default)]

@@ -11,12 +11,12 @@ use crate::evidence::retracts;
 use crate::ledger::rows::{CustomerRow, LocalRow};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
-use crate::replica::erasure::flags_revived_by;
-use crate::replica::index::{subject_of, target};
-use crate::replica::known::{EvidenceReader, History, KnownFlag};
+use crate::replica::evidence::index::{subject_of, target};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::publish::activities::activities_of_case;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::fan_out::withdrawal;
+use crate::replica::replication::erasure::flags_revived_by;
 use crate::timeline::{DisputeScope, DisputeState};
 
 /// The evidence on all tags under which a loan may be flagged.

@@ -11,12 +11,14 @@ use crate::evidence::retracts;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
-use crate::replica::index::subject_of;
-use crate::replica::interface::{NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome};
-use crate::replica::known::{EvidenceReader, History};
+use crate::replica::evidence::index::subject_of;
+use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
 use crate::replica::publish::fan_out::is_at_most;
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
+use crate::replica::step::interface::{
+    NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome,
+};
 use crate::timeline::FlagStatus;
 
 /// A request's statements that would have no effect, by their place.

@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Time};
 
 use crate::ledger::{Ledger, LedgerError};
-use crate::replica::daily_limit::PendingFlags;
-use crate::replica::index::subject_of;
-use crate::replica::interface::{IdempotencyKey, OBSERVED_WHEN_SIGNED, SaltedDraft};
+use crate::replica::evidence::index::subject_of;
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activities::ActivityIdentity;
 use crate::replica::publish::activity_cases::SealedCases;
 use crate::replica::publish::skip::{SkippedStatement, WrittenPart};
+use crate::replica::replication::daily_limit::PendingFlags;
+use crate::replica::step::interface::{IdempotencyKey, OBSERVED_WHEN_SIGNED, SaltedDraft};
 
 /// Statements of several callers, in order of arrival.
 #[derive(Default)]

@@ -8,8 +8,8 @@ use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
 
 use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
-use crate::replica::interface::SaltedDraft;
-use crate::replica::known::{EvidenceReader, History, TagHistory};
+use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
+use crate::replica::step::interface::SaltedDraft;
 use crate::timeline::DisputeState;
 
 /// The rules version from which statements follow existing evidence.

@@ -8,10 +8,10 @@ use interlock_record::{Cure, Flag, Statement, SubjectTag, Time};
 use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
-use crate::replica::interface::WriteWarning;
-use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::shortfall::MAX_OPEN_CASES;
+use crate::replica::step::interface::WriteWarning;
 
 impl EvidenceReader<'_> {
     /// The tags that `cure` must not reach as a whole, because someone else is known to use their identifier.

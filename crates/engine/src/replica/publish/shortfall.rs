@@ -5,10 +5,10 @@ use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag, Time}
 use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
-use crate::replica::index::subject_of;
-use crate::replica::interface::WriteWarning;
-use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
+use crate::replica::evidence::index::subject_of;
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
+use crate::replica::step::interface::WriteWarning;
 
 /// The most open cases that an answer names.
 pub(super) const MAX_OPEN_CASES: usize = 16;

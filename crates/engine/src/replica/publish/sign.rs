@@ -18,17 +18,17 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerError;
-use crate::replica::accept::{Acceptance, Feeds};
-use crate::replica::idempotency::remember;
-use crate::replica::interface::{
-    Effect, IdempotencyKey, PublishRefused, Published, Repeated, SignedHead, StatementOutcome,
-};
 use crate::replica::publish::activity_cases::{SealedCases, flag_cases, keep_cases};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::{Caller, Pack, split_into_bodies};
 use crate::replica::publish::skip::merged;
 use crate::replica::publish::{Publisher, SaltedStatement};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::{Acceptance, Feeds};
+use crate::replica::step::idempotency::remember;
+use crate::replica::step::interface::{
+    Effect, IdempotencyKey, PublishRefused, Published, Repeated, SignedHead, StatementOutcome,
+};
+use crate::replica::step::work::Work;
 
 /// The records being signed for some callers. Either all of them are accepted, or none.
 #[derive(Debug)]

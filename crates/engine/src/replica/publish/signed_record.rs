@@ -5,13 +5,13 @@ use interlock_record::{MemberId, RecordId, VerifiedHeader};
 
 use crate::ledger::rows::ShownHeadRow;
 use crate::ledger::{Ledger, LedgerError, MetaKey, row};
-use crate::replica::accept::Feeds;
-use crate::replica::forks::Lineage;
-use crate::replica::heads::on_line;
-use crate::replica::interface::{MissingHead, SignedHead};
-use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::Publisher;
-use crate::replica::work::Work;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::replication::forks::Lineage;
+use crate::replica::step::heads::on_line;
+use crate::replica::step::interface::{MissingHead, SignedHead};
+use crate::replica::step::not_signing::NotSigning;
+use crate::replica::step::work::Work;
 
 /// A record that must arrive before this node signs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

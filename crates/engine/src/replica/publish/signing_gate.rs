@@ -16,11 +16,13 @@ use interlock_record::{FeedId, MemberId, Time};
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerError};
-use crate::replica::accept::Feeds;
-use crate::replica::interface::{CharterClaim, FrontierCompleteness, MissingHead, SignedHead};
-use crate::replica::journal::JournalEvent;
-use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::signed_record::{Awaited, shown_by};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{
+    CharterClaim, FrontierCompleteness, MissingHead, SignedHead,
+};
+use crate::replica::step::journal::JournalEvent;
+use crate::replica::step::not_signing::NotSigning;
 
 /// What a replica waits for before it signs.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,16 +6,16 @@ use sha2::{Digest as _, Sha256};
 use crate::ledger::rows::{LocalRow, PositionedStatement, StatementRow};
 use crate::ledger::{Column, Ledger, LedgerError};
 use crate::local::LocalSettings;
-use crate::replica::accept::Feeds;
-use crate::replica::idempotency::{PriorRequest, remember};
-use crate::replica::interface::{
-    IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
-};
-use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::publish::check::CheckedRequest;
 use crate::replica::publish::routing::route;
 use crate::replica::publish::{PublishRequest, Publisher, reader};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::idempotency::{PriorRequest, remember};
+use crate::replica::step::interface::{
+    IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
+};
+use crate::replica::step::journal::{JournalEvent, LocalEvent};
+use crate::replica::step::work::Work;
 
 /// The most simulated flags of one subject; beyond that the oldest is dropped.
 pub const MAX_SIMULATED_FLAGS: usize = 64;

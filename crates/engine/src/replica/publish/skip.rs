@@ -3,16 +3,16 @@
 use interlock_record::{Statement, StatementId};
 
 use crate::ledger::LedgerError;
-use crate::replica::accept::Feeds;
-use crate::replica::idempotency::remember;
-use crate::replica::index::target;
-use crate::replica::interface::{
-    IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
-};
+use crate::replica::evidence::index::target;
 use crate::replica::publish::fan_out::FanOut;
 use crate::replica::publish::no_effect::without_effect;
 use crate::replica::publish::{SaltedStatement, reader};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::idempotency::remember;
+use crate::replica::step::interface::{
+    IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
+};
+use crate::replica::step::work::Work;
 
 /// A statement of a request that is not written.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,15 +10,15 @@ use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
-use crate::replica::accept::{Feeds, corrupt_charter, signed_charters};
 use crate::replica::decide::Decisions;
-use crate::replica::interface::BatchLimits;
-use crate::replica::loans::DefaultWatch;
-use crate::replica::loss::Loss;
+use crate::replica::member::loans::DefaultWatch;
+use crate::replica::member::trim::Trimmer;
+use crate::replica::member::writes::WriteTimers;
+use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};
-use crate::replica::returned::ReturnedRecords;
-use crate::replica::trim::Trimmer;
-use crate::replica::writes::WriteTimers;
+use crate::replica::replication::accept::{Feeds, corrupt_charter, signed_charters};
+use crate::replica::replication::loss::Loss;
+use crate::replica::step::interface::BatchLimits;
 
 mod rebuild;
 

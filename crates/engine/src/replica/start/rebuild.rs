@@ -16,12 +16,12 @@ use crate::ledger::{
     Changes, Column, Ledger, LedgerError, MetaKey, index_key, number_key, number_of_key, row,
 };
 use crate::replica::Replica;
-use crate::replica::accept::LoggedRecord;
-use crate::replica::decide::{RevisitCause, is_revisited_for, revisit, revisit_all};
-use crate::replica::forks::ForkResolution;
-use crate::replica::journal::JournalEvent;
-use crate::replica::recalls::{continue_recalls, has_unfinished_recalls};
-use crate::replica::work::Work;
+use crate::replica::replication::accept::LoggedRecord;
+use crate::replica::replication::forks::ForkResolution;
+use crate::replica::replication::recalls::{continue_recalls, has_unfinished_recalls};
+use crate::replica::replication::revisit::{RevisitCause, is_revisited_for, revisit, revisit_all};
+use crate::replica::step::journal::JournalEvent;
+use crate::replica::step::work::Work;
 
 impl Replica {
     /// Runs the next step of a rebuild; none if the ledger is complete. The caller commits each

@@ -10,13 +10,13 @@ use prost::Message;
 
 use crate::ledger::rows::OutcomeRow;
 use crate::local::Actor;
-use crate::replica::accept::Feeds;
-use crate::replica::interface::{IdempotencyKey, StatementOutcome};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::Caller;
 use crate::replica::publish::sign::{PendingSignature, SigningBatch};
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::replica::publish::{Publisher, SaltedStatement};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{IdempotencyKey, StatementOutcome};
 
 /// A batch, and the record that is requested next.
 #[derive(Clone, PartialEq, Message)]

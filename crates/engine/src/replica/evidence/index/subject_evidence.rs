@@ -1,0 +1,63 @@
+//! The evidence on one subject: the statements that concern it and count.
+
+use interlock_record::{StatementId, SubjectTag};
+
+use crate::charter::Charters;
+use crate::evidence::{Evidence, Ids, assemble};
+use crate::ledger::rows::{PositionedStatement, StatementRow};
+use crate::ledger::{EvidenceSize, Ledger, LedgerError, evidence_of};
+use crate::replica::evidence::index::Eligibility;
+use crate::replica::step::work::Work;
+
+/// The evidence on a subject, read from the ledger.
+#[derive(Debug, Clone, Default)]
+pub struct SubjectEvidence {
+    /// The statements that count, in order.
+    pub statements: Vec<PositionedStatement>,
+    /// The evidence.
+    pub evidence: Evidence,
+    /// The ids of the evidence's flags and activities.
+    pub ids: Ids<StatementId>,
+}
+
+/// Reads the evidence on a subject: the statements that concern it and count.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn subject_evidence(
+    ledger: &dyn Ledger,
+    charters: &Charters,
+    subject: SubjectTag,
+) -> Result<SubjectEvidence, LedgerError> {
+    subject_evidence_by(&mut Eligibility::new(ledger, charters), ledger, subject)
+}
+
+pub(crate) fn subject_evidence_by(
+    eligibility: &mut Eligibility<'_>,
+    ledger: &dyn Ledger,
+    subject: SubjectTag,
+) -> Result<SubjectEvidence, LedgerError> {
+    let Some(rows) = evidence_of(ledger, subject)? else { return Ok(SubjectEvidence::default()) };
+    let mut statements = Vec::with_capacity(rows.statements.len());
+    for row in &rows.statements {
+        if let (placed, None) = eligibility.check(row)? {
+            statements.push(placed);
+        }
+    }
+    let (evidence, ids) = assemble(&statements);
+    Ok(SubjectEvidence { statements, evidence, ids })
+}
+
+/// Adds a statement to the evidence on a subject, which is decided anew in this step.
+pub(crate) fn add_evidence(
+    subject: SubjectTag,
+    row: &StatementRow,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    match work.draft.insert_evidence(subject, row)? {
+        None => {}
+        Some(EvidenceSize::Small) => _ = work.touched.insert(subject),
+        Some(EvidenceSize::Large) => work.grown.entry(subject).or_default().push(row.clone()),
+    }
+    Ok(())
+}

@@ -1,0 +1,73 @@
+//! Records that are void because a charter version retires their feed at an earlier record.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{FeedId, MemberId, NEWEST_RULES, Statement, Time};
+
+use crate::charter::Charter;
+use crate::ledger::rows::RequestRow;
+use crate::ledger::{Ledger, LedgerError};
+use crate::replica::step::heads::record_at;
+
+/// The most records that [`voided_records`] returns.
+pub const MAX_VOIDED_RECORDS: usize = 1_000;
+
+/// A record after the end of its feed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct VoidedRecord {
+    /// Its sequence number.
+    pub sequence: u64,
+    /// When it was signed.
+    pub time: Time,
+    /// The number of statements of each kind.
+    pub statements: BTreeMap<&'static str, u32>,
+}
+
+/// The first records that are void if `feed` ends at `last`. Records with only `Seen` statements are
+/// skipped: an idle node writes them too, and no caller relies on them.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn voided_records(
+    ledger: &dyn Ledger,
+    feed: FeedId,
+    last: u64,
+) -> Result<Vec<VoidedRecord>, LedgerError> {
+    let (mut records, mut sequence) = (Vec::new(), last.saturating_add(1));
+    while records.len() < MAX_VOIDED_RECORDS
+        && let Some(row) = record_at(ledger, feed, sequence)?
+    {
+        let record = row.verified()?;
+        let mut statements = BTreeMap::new();
+        for statement in record.statements(NEWEST_RULES).filter_map(|(.., it)| it.ok()) {
+            if !matches!(statement, Statement::Seen(_)) {
+                *statements.entry(statement.kind()).or_default() += 1;
+            }
+        }
+        if !statements.is_empty() {
+            records.push(VoidedRecord { sequence, time: record.header().time, statements });
+        }
+        sequence += 1;
+    }
+    Ok(records)
+}
+
+/// Whether the record that answered one of `member`'s requests is void.
+pub(crate) fn is_request_voided(
+    request: &RequestRow,
+    member: MemberId,
+    charter: &Charter,
+    ledger: &dyn Ledger,
+) -> Result<bool, LedgerError> {
+    // The row does not name the feed; the record's time identifies it.
+    for (feed, last) in charter.retired_feeds() {
+        if feed.member == member
+            && request.sequence > last
+            && let Some(row) = record_at(ledger, feed, request.sequence)?
+            && row.verified()?.header().time.micros() == request.time
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

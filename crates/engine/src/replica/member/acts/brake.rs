@@ -1,0 +1,60 @@
+//! A person's answer to the brake, for all measures that wait because of it.
+
+use interlock_record::SubjectTag;
+
+use crate::ledger::rows::{BrakeAnswerRow, RequestRow};
+use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey};
+use crate::local::{ActionError, Actor, AuditEntry, append_audit};
+use crate::replica::decide::Decisions;
+use crate::replica::member::acts::{audit_after, remember_audited, state};
+use crate::replica::step::idempotency::PriorRequest;
+use crate::replica::step::interface::{BrakeAnswered, IdempotencyKey, Repeated};
+use crate::replica::step::work::Work;
+
+/// Notes the answer. Those who wait are decided again in the next steps.
+pub(crate) fn answer_brake(
+    (lets_through, person, request): (bool, &Actor, Option<IdempotencyKey>),
+    decisions: &mut Decisions,
+    work: &mut Work<'_>,
+) -> Result<Result<BrakeAnswered, ActionError>, LedgerError> {
+    match PriorRequest::of(request.as_ref(), &work.draft)? {
+        PriorRequest::None => {}
+        PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
+            return Ok(Err(state(&row, work)?));
+        }
+        PriorRequest::Done(done) => {
+            let repeated = Repeated::Yes;
+            return Ok(Ok(BrakeAnswered { audit: done.sequence, subjects: 0, repeated }));
+        }
+        PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
+    }
+    let waiting = work.draft.prefix(Column::Local, BRAKED)?;
+    if waiting.is_empty() {
+        return Ok(Err(ActionError::NotBraked));
+    }
+    let subjects = u64::try_from(waiting.len()).unwrap_or(u64::MAX);
+    for (key, _) in waiting {
+        if let Some(subject) = key.get(BRAKED.len()..).and_then(SubjectTag::from_slice) {
+            work.revisit(subject);
+        }
+    }
+    let audit = audit_after(&work.draft)?;
+    decisions.brake.row.answer = Some(BrakeAnswerRow {
+        lets_through,
+        at: work.now.micros(),
+        by: person.by().to_owned(),
+        why: person.why().to_owned(),
+        audit,
+    });
+    work.draft.put(MetaKey::Brake.bytes().to_vec(), &decisions.brake.row);
+    let act = if lets_through { "BRAKE_LET_THROUGH" } else { "BRAKE_KEPT_BACK" };
+    let detail =
+        if subjects == 1 { "1 subject".to_owned() } else { format!("{subjects} subjects") };
+    append_audit(
+        &mut work.draft,
+        work.now,
+        AuditEntry { person, act, subject: None, detail: detail.into() },
+    )?;
+    remember_audited(request, audit, work);
+    Ok(Ok(BrakeAnswered { audit, subjects, repeated: Repeated::No }))
+}

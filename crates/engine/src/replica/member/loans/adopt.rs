@@ -1,0 +1,68 @@
+//! Finds what other calls, or a run whose rows were lost, have already said about a loan.
+
+use interlock_record::{Reason, WithdrawCause};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{LoanRow, LoanStatus};
+use crate::local::{IdentifierTags, Profile};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
+use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::merge::MergedLoan;
+
+/// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
+pub(super) fn adopt<'a>(
+    number: &str,
+    loan: &mut MergedLoan,
+    reader: EvidenceReader<'a>,
+) -> Result<History<'a>, LedgerError> {
+    let epoch = reader.charters.at(reader.now).pepper_epoch;
+    let related = |identifiers: &[IdentifierTags]| {
+        let mut history =
+            reader.history(Profile::read(reader.ledger, identifiers, None, epoch)?.subjects())?;
+        history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
+        Ok::<_, LedgerError>(history)
+    };
+    let (mut history, former) = (related(&loan.borrower)?, related(&loan.former)?);
+    loan.retracted = former.tags.iter().map(|on| on.tag).collect();
+    let removed: Vec<_> = loan.removed.iter().flat_map(|it| it.all.iter().copied()).collect();
+    loan.retracted.extend(&removed);
+    let stored = loan.stored.borrower();
+    let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
+    for it in history.own_flags(|it| is_adopted(it) && !removed.contains(&it.on.tag)) {
+        let tag = it.on.tag;
+        // For example, the tag's pepper was missing when the report first came.
+        loan.has_new_identifier |= stored.iter().all(|known| !known.all.contains(&tag));
+        if loan.tags().all(|known| known != tag) {
+            loan.borrower.push(IdentifierTags::of_tag(tag, Some(it.flag.id_type)));
+        }
+    }
+    loan.borrower.sort_by_key(IdentifierTags::rank);
+    // A repayment that was itself reported is in the row, with its true date.
+    let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
+    loan.erased_repayment = history.erased_repayment(number)?.filter(|_| !is_reported);
+    loan.entry_upheld_at = history.entry_upheld_at(number)?;
+    history.extend(loan.retracted.iter().copied())?;
+    if loan.row.latest != loan.stored.latest {
+        date_repayment(number, &mut loan.row, &history);
+    }
+    Ok(history)
+}
+
+/// A repayment that this report accounts for dates from its `as_of`, and no longer from when it was sent.
+fn date_repayment(number: &str, row: &mut LoanRow, history: &History<'_>) {
+    let flags = history.own_flags(|it| it.has_case(Some(number)));
+    let follows_flag =
+        flags.last().is_some_and(|it| it.flag.observed_at.micros() <= row.latest.as_of);
+    let is_settled = row.latest.status() == LoanStatus::Settled;
+    let is_paid = row.latest.status().is_paid();
+    let cure = history.repayment(Reason::Overdue, Some(number)).filter(|_| is_paid && follows_flag);
+    let activities =
+        history.tags.iter().filter(|_| is_settled).flat_map(|on| grants(history, on, number));
+    let ends = activities.flat_map(|(id, _)| history.withdrawals(id));
+    let ends = ends.filter(|(_, cause)| *cause == WithdrawCause::Repaid).map(|(placed, _)| placed);
+    for placed in ends.chain(cure) {
+        if !row.has_derived(placed.id) {
+            row.derived.push(LoanRow::id_prefix(placed.id));
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! Audits corrections of loans by anyone, and all reports by people.
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{AuditFacts, LoanStatus};
+use crate::local::{AuditDetail, AuditEntry, append_audit};
+use crate::replica::member::loans::merge::time;
+use crate::replica::member::loans::plan::LoanWrite;
+use crate::replica::step::interface::{LoanBatch, LoanOutcome};
+use crate::replica::step::work::Work;
+
+/// The entries omit the loan's number and state, because the audit log outlives their erasure.
+pub(super) fn audit(
+    batch: &LoanBatch,
+    write: &LoanWrite,
+    outcomes: &[LoanOutcome],
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let (person, loan) = (&batch.author, &write.loan);
+    for index in write.reports.iter().filter(|it| outcomes[**it].is_change && batch.undo.is_none())
+    {
+        let (report, outcome) = (&batch.reports[*index], &outcomes[*index]);
+        let act = match report.state.status() {
+            LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",
+            // An import marks all of its rows as corrections, or none.
+            _ if outcome.is_correction || (report.correction && person.import.is_none()) => {
+                "LOAN_CORRECTED"
+            }
+            _ if person.is_always_audited() => "LOAN_REPORTED",
+            _ => continue,
+        };
+        let statement = outcome.ids.first().map(|id| id.0.to_vec()).unwrap_or_default();
+        let detail = AuditDetail {
+            text: format!("as of {}", time(report.state.as_of)),
+            facts: AuditFacts { statement, ..AuditFacts::default() },
+        };
+        // A loan that changes its borrower appears in the history of both.
+        let borrowers = loan.former.first().into_iter().chain(loan.borrower.first());
+        let mut subjects: Vec<_> = borrowers.map(|it| Some(it.current)).collect();
+        subjects.resize(subjects.len().max(1), None);
+        for subject in subjects {
+            let entry = AuditEntry { person, act, subject, detail: detail.clone() };
+            append_audit(&mut work.draft, work.now, entry)?;
+        }
+    }
+    Ok(())
+}

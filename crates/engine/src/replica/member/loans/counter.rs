@@ -1,0 +1,292 @@
+//! With a counter, a loan's activity is not signed. The loan is queued whenever its entry may change.
+
+use interlock_record::{
+    Activity, ActivityKind, Reason, Span, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+};
+use sha2::{Digest as _, Sha256};
+
+use crate::ledger::rows::{
+    CountedLoanRow, DatedState, LoanRow, LoanStatus, OutboxItem, RequestRow, StoredRow as _,
+};
+use crate::ledger::{
+    Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
+};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::index::{TargetKind, target};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
+use crate::replica::member::loans::activity::{is_disproved, own_activities};
+use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::member::outbox::enqueue;
+use crate::replica::publish::{own_case_number, reader, withdrawal};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::replication::erasure::activity_kept;
+use crate::replica::step::work::Work;
+use crate::timeline::scored_arrears;
+
+/// From this many days overdue, a loan is in default.
+const DEFAULT_DAYS: u32 = 90;
+const DEFAULT_SENT_FOR: Span = Span::from_days(180);
+/// How often all defaults are checked, and how many loans in one tick.
+const RECHECK: (Span, usize) = (Span::from_secs(3_600), 512);
+
+/// What the counter is told about a loan.
+#[derive(Debug)]
+pub struct CountedLoan {
+    /// The borrower's identifiers, the preferred one first.
+    pub borrower: Vec<IdentifierTags>,
+    /// The grant date, if a report has asked to share the loan.
+    pub granted_at: Option<Time>,
+    /// Whether the counter should have an entry for it.
+    pub has_run: bool,
+    /// Why it has ended.
+    pub end: Option<WithdrawCause>,
+    /// See [`CountedLoanRow::has_defaulted`].
+    pub has_defaulted: bool,
+}
+
+impl CountedLoan {
+    /// Whether other members count it as running, as far as this node knows.
+    pub const fn is_running(&self) -> bool {
+        self.has_run && self.end.is_none()
+    }
+}
+
+impl LoanRow {
+    /// What the counter is told.
+    pub fn counted(&self) -> CountedLoan {
+        let CountedLoanRow { has_defaulted, is_disowned, closed_at } =
+            self.counted.unwrap_or_default();
+        let states =
+            self.history.iter().map(|it| &it.state).skip_while(|it| it.granted_at.is_none());
+        let running =
+            states.chain([&self.latest]).filter(|it| self.has_latest() && !it.status().has_ended());
+        let last_run = running.map(|it| it.as_of).max();
+        let grant = self.grant.filter(|_| last_run.is_some() || self.voided_at.is_none());
+        CountedLoan {
+            borrower: self.borrower(),
+            granted_at: grant.map(|it| time(it.granted_at)),
+            has_run: grant.is_some() && closed_at < last_run,
+            end: match self.latest.status() {
+                _ if is_disowned => Some(WithdrawCause::DisputeUpheld),
+                LoanStatus::Settled => Some(WithdrawCause::Repaid),
+                LoanStatus::Sold => Some(WithdrawCause::Other),
+                _ => None,
+            },
+            has_defaulted: has_defaulted && grant.is_some(),
+        }
+    }
+
+    fn defaults(&self, now: Time) -> impl Iterator<Item = &DatedState> {
+        self.history.iter().filter(move |DatedState { state, .. }| {
+            let is_default =
+                state.status() == LoanStatus::WrittenOff || state.days_overdue >= DEFAULT_DAYS;
+            is_default && now.since(time(state.as_of)) < DEFAULT_SENT_FOR
+        })
+    }
+}
+
+impl MergedLoan {
+    /// Whether even a repeated report has news for the counter: the loan was last reported before the
+    /// node used one, or before a pepper rotation.
+    pub(super) fn is_unsent(&self) -> bool {
+        self.row.grant.is_some()
+            && (self.stored.counted.is_none() || self.borrower != self.stored.borrower())
+    }
+
+    /// The start or the end of the loan's activity, in the form in which an outcome lists it.
+    pub(super) fn activity_change(&self) -> Option<Statement> {
+        let was_running = self.stored.counted.is_some() && self.stored.counted().is_running();
+        let loan = self.row.counted();
+        if !loan.is_running() {
+            return was_running.then(|| {
+                withdrawal(StatementId([0; 32]), loan.end.unwrap_or(WithdrawCause::Error))
+            });
+        }
+        let identifier =
+            self.borrower.first().filter(|_| !was_running || self.borrower_corrected)?;
+        Some(Statement::Activity(Activity {
+            subject: identifier.current,
+            id_type: identifier.id_type?,
+            kind: ActivityKind::Granted,
+            observed_at: loan.granted_at?,
+            case_ref: None,
+            journey: None,
+        }))
+    }
+}
+
+/// Queues a reported loan, and completes its row. The end of a loan that no report has asked to share is
+/// sent too, without its borrower, because another call may have recorded it.
+pub(super) fn queue(
+    number: &str,
+    loan: &MergedLoan,
+    row: &mut LoanRow,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let stored = &loan.stored;
+    if loan.retracted.is_empty()
+        && [stored, row].iter().all(|it| it.grant.is_none() && !it.latest.status().has_ended())
+    {
+        return Ok(());
+    }
+    let mut counted = reader(feeds, work).assess(number, row)?;
+    counted.closed_at.take_if(|_| loan.is_correction || loan.borrower_corrected);
+    (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
+    let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };
+    let item = OutboxItem {
+        loan: Some(loan_key(number)),
+        tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
+        former: bytes(loan.retracted.iter().copied()),
+        overrules: loan.is_correction
+            || !loan.undone.is_empty()
+            || row.voided_at != stored.voided_at
+            || (stored.grant.is_some() && row.grant.is_none()),
+        is_correction: loan.is_correction,
+        ..OutboxItem::default()
+    };
+    enqueue(&item, work)
+}
+
+/// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not
+/// exist yet, and forgets a borrower who is reported in error.
+pub(crate) fn keep_upheld(number: &str, tag: SubjectTag, work: &mut Work<'_>) {
+    let kept_until = Some(work.now.plus(activity_kept(ActivityKind::Granted)).micros());
+    let row = RequestRow { time: work.now.micros(), kept_until, ..RequestRow::default() };
+    work.draft.put(upheld_key(number, tag), &row);
+}
+
+impl History<'_> {
+    fn disproved_activity(&self, kind: ActivityKind, number: &str) -> Option<StatementId> {
+        let mut own = self.tags.iter().flat_map(|on| own_activities(self, on, kind, number));
+        let is_conceded =
+            |id| self.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::DisputeUpheld);
+        own.find(|(id, it)| is_disproved(self, it) || is_conceded(*id)).map(|(id, _)| id)
+    }
+
+    pub(super) fn entry_upheld_at(&self, number: &str) -> Result<Option<Time>, LedgerError> {
+        let (ledger, mut latest) = (self.reader.ledger, None);
+        if Feature::Counter.is_used_by(ledger)? {
+            for on in &self.tags {
+                let kept = row::<RequestRow>(ledger, &upheld_key(number, on.tag))?;
+                latest = latest.max(kept.map(|it| time(it.time)));
+            }
+        }
+        Ok(latest)
+    }
+}
+
+/// The row is found only with both the tag and the loan number.
+fn upheld_key(number: &str, tag: SubjectTag) -> Vec<u8> {
+    Sha256::digest([&b"interlock/upheld/v1\0"[..], &tag.0, number.as_bytes()].concat()).to_vec()
+}
+
+/// Keeps loans' entries in step with what happens to their flags.
+#[derive(Debug, Default)]
+pub(crate) struct DefaultWatch {
+    /// Where the current pass over all loans continues.
+    from: Option<Vec<u8>>,
+    began_at: Option<Time>,
+}
+
+impl DefaultWatch {
+    /// Follows withdrawals, disputes and answers at once. The passes find recalls, erasures and missed deadlines.
+    pub(crate) fn step(
+        &mut self,
+        ticks: bool,
+        feeds: &Feeds,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        for flag in std::mem::take(&mut work.contested) {
+            follow_flag(flag, feeds, work)?;
+        }
+        let now = work.now;
+        if self.from.is_none()
+            && self.began_at.is_none_or(|at| !(at..at.plus(RECHECK.0)).contains(&now))
+        {
+            *self = Self { from: Some(LOANS.to_vec()), began_at: Some(now) };
+        }
+        let Some(from) = self.from.take_if(|_| ticks) else { return Ok(()) };
+        let mut rows =
+            work.draft.range(Column::Retention, &from, &end_of_prefix(LOANS), RECHECK.1 + 1)?;
+        self.from = rows.drain(RECHECK.1.min(rows.len())..).next().map(|(key, _)| key);
+        for (_, value) in rows {
+            let row = LoanRow::decode(&value)?;
+            if row.counted.is_some_and(|it| it.has_defaulted || row.defaults(now).next().is_some())
+            {
+                reassess(row, feeds, work)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn follow_flag(flag: StatementId, feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let own = target(&work.draft, flag)?
+        .filter(|it| it.kind == TargetKind::Flag && it.position.member == feeds.own.member);
+    let Some(tag) = own.and_then(|it| it.subject) else { return Ok(()) };
+    let Some(number) = own_case_number(&work.draft, flag)? else { return Ok(()) };
+    let reader = reader(feeds, work);
+    let (row, is_disowned) = (
+        reader.loan_row(&number)?,
+        reader.tag(tag)?.flags().any(|it| it.placed.id == flag && it.is_disowned()),
+    );
+    if is_disowned {
+        // A stranger's document that a correction has removed says nothing about the real borrower.
+        let is_stranger =
+            row.as_ref().is_some_and(|it| it.borrower().iter().all(|it| !it.all.contains(&tag)));
+        let tags = if is_stranger { vec![tag] } else { reader.activity_tags(flag, tag)? };
+        enqueue(
+            &OutboxItem { disowned: Some(number), tags: bytes(tags), ..OutboxItem::default() },
+            work,
+        )?;
+    }
+    row.filter(|it| it.counted.is_some()).map_or(Ok(()), |row| reassess(row, feeds, work))
+}
+
+fn reassess(row: LoanRow, feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let (key, counted) =
+        (loan_key(row.number()), Some(reader(feeds, work).assess(row.number(), &row)?));
+    if counted == row.counted {
+        return Ok(());
+    }
+    work.draft.put(key.clone(), &LoanRow { counted, ..row });
+    enqueue(&OutboxItem { loan: Some(key), ..OutboxItem::default() }, work)
+}
+
+impl EvidenceReader<'_> {
+    /// The feed's copy of an activity, if a dispute has ended it. It must not return at the counter.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn disproved_copy(
+        self,
+        activity: &Activity,
+        tags: Vec<SubjectTag>,
+    ) -> Result<Option<StatementId>, LedgerError> {
+        let Some(number) = &activity.case_ref else { return Ok(None) };
+        Ok(self.history(tags)?.disproved_activity(activity.kind, number))
+    }
+
+    fn assess(self, number: &str, row: &LoanRow) -> Result<CountedLoanRow, LedgerError> {
+        let history = self.history(row.borrower().into_iter().flat_map(|it| it.all))?;
+        let flags =
+            history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
+        let is_default = |it: &KnownFlag<'_>| {
+            row.defaults(self.now).any(|dated| dated.observed_at() == it.flag.observed_at.micros())
+                && scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
+                    .iter()
+                    .any(|scored| scored.position == it.placed.position)
+        };
+        Ok(CountedLoanRow {
+            has_defaulted: flags.iter().any(is_default),
+            is_disowned: flags.iter().any(KnownFlag::is_disowned)
+                || history.disproved_activity(ActivityKind::Granted, number).is_some(),
+            ..row.counted.unwrap_or_default()
+        })
+    }
+}
+
+fn bytes(tags: impl IntoIterator<Item = SubjectTag>) -> Vec<Vec<u8>> {
+    tags.into_iter().map(|it| it.0.to_vec()).collect()
+}

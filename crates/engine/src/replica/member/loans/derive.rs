@@ -1,0 +1,443 @@
+//! Derives the statements that bring a loan's flags and activity in line with its row.
+//!
+//! The row is compared with the signed evidence, not with earlier rows. So existing flags are adopted,
+//! and reporting again after a restore writes nothing twice.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{
+    Cure, CureKind, Flag, Measure, Reason, Severity, Span, Statement, StatementId, SubjectTag,
+    Time, WithdrawCause,
+};
+
+use crate::evidence;
+use crate::ledger::rows::{DatedState, LoanRow, LoanState, LoanStatus, measure};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::{History, KnownFlag, TagHistory, is_signed_case};
+use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::publish::{FanOut, withdrawal};
+use crate::replica::step::interface::LoanCaveat;
+use crate::timeline::FlagStatus;
+
+/// A flag observed this shortly before its record was raised without `observed_at`.
+const UNDATED_WITHIN: Span = Span::from_secs(1);
+
+/// What a loan's row calls for.
+#[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a loan")]
+pub(super) struct Derived {
+    pub statements: Vec<Statement>,
+    /// The links between tags that the statements need, and the dispute that must cover them.
+    pub links: FanOut,
+    pub caveat: Option<LoanCaveat>,
+    /// Advice about the whole loan, which changes no report's result.
+    pub advice: Option<LoanCaveat>,
+    /// Whether a flag for this state was written before.
+    pub was_flagged: bool,
+    /// Whether fraud flags outlast the retraction of the loan's other statements.
+    pub keeps_fraud_flags: bool,
+    /// See [`LoanRow::upheld_at`].
+    pub upheld_at: Option<i64>,
+    /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
+    pub history: Vec<(i64, Flag)>,
+    /// The tags on which states are already flagged, each with the `as_of` of its state.
+    pub standing: Vec<(i64, SubjectTag)>,
+    /// The withdrawals of repaid flags that the current flag replaces. They are signed if it has to wait.
+    pub repaid: Vec<Statement>,
+    /// Why past states are not flagged, by `as_of`.
+    pub past_caveats: BTreeMap<i64, LoanCaveat>,
+    /// See [`LoanRow::cleared_until`].
+    pub cleared_until: Option<i64>,
+    /// Whether a dispute keeps the current flag off one of the documents.
+    pub has_waiting_document: bool,
+    /// Why the activity among the statements has already ended.
+    pub activity_ended: Option<WithdrawCause>,
+    /// Whether the loan is flagged once the statements are signed.
+    pub is_flagged: bool,
+    /// The additions to [`LoanRow::undone`].
+    pub undone: Vec<u64>,
+}
+
+/// `history` must cover the borrower's tags and the retracted ones.
+pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
+    let derived = Derived { upheld_at: loan.row.upheld_at, ..Derived::default() };
+    let mut this = Derivation { number, loan, history, derived };
+    this.retract();
+    this.undo();
+    this.withdraw_corrected_states();
+    if loan.is_current() {
+        if loan.row.latest.status() == LoanStatus::Sold {
+            this.follow_sale();
+        } else {
+            this.derived.caveat = this.follow(&loan.row.latest).err();
+        }
+        this.follow_activity();
+        this.note_repaid_flags();
+    }
+    this.complete_history();
+    this.derived.is_flagged = this.stays_flagged();
+    this.derived.advice = this.flagged_after_sale().or_else(|| this.missing_history());
+    this.derived
+}
+
+pub(super) struct Derivation<'a> {
+    pub number: &'a str,
+    pub loan: &'a MergedLoan,
+    pub history: &'a History<'a>,
+    pub derived: Derived,
+}
+
+impl<'a> Derivation<'a> {
+    /// Withdraws what was reported in error, or about the wrong person.
+    fn retract(&mut self) {
+        let (history, loan, case) = (self.history, self.loan, Some(self.number));
+        for on in history.tags.iter().filter(|on| loan.retracted.contains(&on.tag)) {
+            // A phone, card or device may be the fraudster's, whoever the loan was in the name of.
+            let is_fraud = |it: &KnownFlag<'_>| {
+                it.flag.reason == Reason::FraudSuspected && !it.flag.id_type.is_document()
+            };
+            let own = on.flags().filter(|it| it.is_own() && it.is_of_loan(self.number));
+            let (kept, wrong): (Vec<_>, Vec<_>) = own.partition(is_fraud);
+            self.derived.keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
+            let member = history.reader.member;
+            for placed in on.known.statements.iter().filter(|it| it.position.member == member) {
+                if let Statement::Cure(Cure { case_ref, .. }) = &placed.statement
+                    && is_signed_case(case_ref.as_deref(), (member, on.tag), case)
+                {
+                    self.withdraw_as_error(placed.id);
+                }
+            }
+            for it in wrong {
+                self.withdraw_as_error(it.placed.id);
+            }
+            for (id, _) in grants(history, on, self.number) {
+                self.withdraw_as_error(id);
+            }
+        }
+        // A report in error or about another person voids what preceded it, even if it arrives late.
+        let voided_at = loan.row.voided_at.filter(|_| loan.row.voided_at != loan.stored.voided_at);
+        for it in
+            self.all_flags().iter().filter(|it| Some(it.flag.observed_at.micros()) < voided_at)
+        {
+            self.withdraw_as_error(it.placed.id);
+        }
+    }
+
+    pub(super) fn follow(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
+        match self.severity(state) {
+            Some(severity) => self.flag(state, severity),
+            None if state.status().is_paid() => self.cure(state),
+            None if state.is_trivial => self.cure(state).and(Err(LoanCaveat::BelowMinimum)),
+            None if state.status().is_in_arrears() => {
+                self.cure(state).and(Err(LoanCaveat::NoWeight))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// The severity of the flag that a state calls for, if any.
+    pub(super) fn severity(&self, state: &LoanState) -> Option<Severity> {
+        match state.status() {
+            _ if state.is_trivial => None,
+            LoanStatus::WrittenOff => Some(Severity::Critical),
+            LoanStatus::Overdue => {
+                self.history.reader.policy().overdue_severity(state.days_overdue)
+            }
+            _ => None,
+        }
+    }
+
+    /// The current flag of a state, on an identifier.
+    pub(super) fn flag_for(
+        &self,
+        state: &LoanState,
+        severity: Severity,
+        identifier: &IdentifierTags,
+    ) -> Option<Flag> {
+        let dated = self.loan.row.state_at(state.as_of);
+        let mut flag = Flag {
+            subject: identifier.current,
+            id_type: identifier.id_type?,
+            reason: Reason::Overdue,
+            severity,
+            confidence: 100,
+            applied_measure: measure(state.applied_measure),
+            observed_at: time(dated.map_or(state.as_of, DatedState::observed_at)),
+            expires_at: None,
+            evidence_digest: None,
+            rule_version: state.rule_version.clone(),
+            case_ref: Some(self.number.to_owned()),
+            derived_from: Vec::new(),
+        };
+        flag.subject = self.history.tag_for_flag(identifier, &flag);
+        Some(flag)
+    }
+
+    /// Whether a flag of the loan is open after the derived statements.
+    pub(super) fn stays_flagged(&self) -> bool {
+        let statements = &self.derived.statements;
+        let ends = |it: &KnownFlag<'_>, statement: &Statement| match statement {
+            Statement::Cure(cure) => cure.subject == it.on.tag,
+            other => other.target() == Some(it.placed.id),
+        };
+        statements.iter().any(|it| matches!(it, Statement::Flag(_)))
+            || self
+                .flags()
+                .iter()
+                .any(|it| self.is_open(it) && !statements.iter().any(|end| ends(it, end)))
+    }
+
+    fn cure(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
+        self.withdraw_corrected();
+        let open: Vec<_> = self.flags().into_iter().filter(|it| self.is_open(it)).collect();
+        let as_of = time(state.as_of);
+        // An undated flag shows when it was sent, not when the loan was last seen unpaid.
+        let yields = |it: &KnownFlag<'_>| {
+            it.placed.position.time.since(it.flag.observed_at) < UNDATED_WITHIN
+                && (self.loan.stored.payment() != Some(state)
+                    || it.placed.position.time.micros() <= self.loan.stored.reported_at)
+                && (state.status() == LoanStatus::Settled
+                    || it.flag.observed_at < as_of.plus(Span::from_days(1)))
+        };
+        if let Some(later) = open.iter().find(|it| self.is_later(it, as_of) && !yields(it)) {
+            return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
+        }
+        let mut result = Ok(());
+        for it in open {
+            let case_ref = Some(self.number.to_owned());
+            let cure = Cure { subject: it.on.tag, kind: CureKind::Repaid, case_ref };
+            if !it.is_covered_by(&cure) {
+                result = Err(LoanCaveat::NoCureRule);
+            }
+            if !self.derived.statements.contains(&Statement::Cure(cure.clone())) {
+                self.derived.statements.push(Statement::Cure(cure));
+            }
+        }
+        result
+    }
+
+    /// Finds the open flags from before the loan last caught up, if it is overdue again.
+    fn note_repaid_flags(&mut self) {
+        let states = self.loan.row.history.iter().map(|it| &it.state);
+        let Some(paid) = states.rev().find(|it| it.is_caught_up()) else {
+            return;
+        };
+        let mut flags = self.flags();
+        flags.retain(|it| self.is_open(it) && it.flag.observed_at.micros() < paid.as_of);
+        // The cause REPAID would count as a repayment of today, and so overrule the waiting report.
+        let ends = flags.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+        self.derived.repaid = ends.collect();
+    }
+
+    fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
+        let Some(identifier) = self.identifier_for_flag() else { return Ok(()) };
+        let Some(flag) = self.flag_for(state, severity, identifier) else { return Ok(()) };
+        let further = self.further_documents(identifier, &flag);
+        let (copies, flags): (Vec<_>, Vec<_>) =
+            self.flags().into_iter().partition(|it| is_on_any(it, &further));
+        let latest = |flags: &[KnownFlag<'a>]| {
+            let latest =
+                flags.iter().max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
+            latest.copied().filter(|it| self.states(it, &flag, state))
+        };
+        let same = latest(&flags).or_else(|| latest(&copies));
+        // After a correction, an ended flag belongs to the report that was corrected.
+        self.derived.was_flagged = same
+            .is_some_and(|it| self.loan.row.corrections.is_empty() || self.is_open(&it))
+            || self.loan.row.flagged_as_of == Some(state.as_of);
+        let is_preferred =
+            |it: &KnownFlag<'_>| it.flag.id_type == flag.id_type && !is_on_any(it, &further);
+        if let Some(same) = same.filter(|it| self.is_open(it) && is_preferred(it)) {
+            if same.account().standing == FlagStatus::Held {
+                return Err(LoanCaveat::Held(same.placed.position.sequence));
+            }
+        } else {
+            self.withdraw_corrected();
+            self.check_disputes(&flag)?;
+            self.check_sold_arrears(state)?;
+            self.check_restored(state)?;
+            self.check_age(&flag)?;
+            let has_ended = self.derived.was_flagged && same.is_none_or(|it| !self.is_open(&it));
+            if has_ended && !self.is_restated(state) {
+                return Err(LoanCaveat::FlagEnded);
+            }
+            self.replace_on_other_tags(&flag, &further);
+            self.derived.statements.push(Statement::Flag(flag.clone()));
+        }
+        let mut documents = self.loan.documents();
+        self.derived.has_waiting_document =
+            documents.any(|it| it != identifier && !further.contains(&it));
+        for document in further {
+            self.flag_further(document, &flag, state);
+        }
+        let policy = self.history.reader.policy();
+        match (
+            policy.supported(flag.reason, flag.id_type, flag.applied_measure),
+            flag.applied_measure,
+        ) {
+            (Measure::None, Measure::None) if policy.skin_in_game => {
+                Err(LoanCaveat::NoAppliedMeasure)
+            }
+            (Measure::None, _) => Err(LoanCaveat::NoWeight),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether a correction or an undo calls for the flag of this state, even if an earlier one has ended.
+    fn is_restated(&self, state: &LoanState) -> bool {
+        self.loan.is_correction
+            || self.loan.is_restored()
+            || self.loan.corrected.contains(&state.as_of)
+    }
+
+    /// Whether a known flag says what `flag`, derived from `state`, would say.
+    pub(super) fn states(&self, it: &KnownFlag<'_>, flag: &Flag, state: &LoanState) -> bool {
+        let facts = |it: &Flag| (it.severity, it.applied_measure);
+        self.is_as_of(it, state) && facts(it.flag) == facts(flag)
+    }
+
+    /// Refuses a flag that is too old, or older than what other calls said about the loan.
+    pub(super) fn check_age(&self, flag: &Flag) -> Result<(), LoanCaveat> {
+        let (reader, as_of) = (self.history.reader, flag.observed_at);
+        // Past the retention, the row that superseded this report may have expired.
+        if reader.policy().outlived(flag.reason, as_of, reader.now)
+            || as_of.plus(reader.charters.limits_at(reader.now).retention) <= reader.now
+        {
+            return Err(LoanCaveat::TooOld);
+        }
+        let flags = self.flags();
+        if let Some(later) = flags.iter().find(|it| self.is_later(it, as_of) && it.is_live()) {
+            return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
+        }
+        let repaid = self.history.repayment(flag.reason, Some(self.number)).filter(|it| {
+            it.position.time >= as_of
+                && flags.last().is_none_or(|last| last.placed.position < it.position)
+                && self.overrules_report(it.id)
+                && self.loan.row.new_facts_at < Some(as_of.micros())
+        });
+        let erased = self.erased_repayment(as_of).filter(|_| !self.loan.is_correction);
+        let repaid_at = repaid.map(|it| it.position.time).or(erased);
+        repaid_at.map_or(Ok(()), |at| Err(LoanCaveat::RepaidLater(at)))
+    }
+
+    /// When arrears of this time were repaid according to erased statements, unless the loan was flagged since.
+    pub(super) fn erased_repayment(&self, observed_at: Time) -> Option<Time> {
+        self.loan.erased_repayment.filter(|at| {
+            *at >= observed_at
+                && self.flags().last().is_none_or(|last| last.placed.position.time < *at)
+                && self.loan.row.new_facts_at < Some(observed_at.micros())
+        })
+    }
+
+    fn replace_on_other_tags(&mut self, flag: &Flag, further: &[&IdentifierTags]) {
+        let mut flags = self.flags();
+        flags.retain(|it| !is_on_any(it, further));
+        // A flag that the lender raised under another identifier stays while it is true.
+        let (kept, others): (Vec<_>, Vec<_>) = flags.into_iter().partition(|it| {
+            it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
+        });
+        let Derived { statements, links, .. } = &mut self.derived;
+        let moved = others.iter().filter(|it| it.is_live());
+        statements.extend(moved.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)));
+        if let Some(on) = self.history.tag(flag.subject) {
+            links.replace(flag, on, &kept);
+            statements.append(&mut links.statements);
+        }
+    }
+
+    /// A corrected report was wrong, so its flag is a mistake and not history.
+    pub(super) fn withdraw_corrected(&mut self) {
+        for it in self.flags() {
+            if self.loan.is_correction && self.is_as_of(&it, &self.loan.row.latest) {
+                self.withdraw_as_error(it.placed.id);
+            }
+        }
+    }
+
+    pub(super) fn borrower_tags(&self) -> impl Iterator<Item = &'a TagHistory<'a>> + use<'a> {
+        let history = self.history;
+        self.loan.tags().filter_map(move |tag| history.tag(tag))
+    }
+
+    /// The flags of the loan's current case, except those that are being withdrawn as mistakes.
+    pub(super) fn flags(&self) -> Vec<KnownFlag<'a>> {
+        let mut flags = self.all_flags();
+        flags.retain(|it| it.flag.expires_at.is_none() || it.has_case(Some(self.number)));
+        flags.retain(|it| !self.is_retracted(it.placed.id));
+        flags
+    }
+
+    /// The loan's first-hand OVERDUE flags, including its history flags.
+    pub(super) fn all_flags(&self) -> Vec<KnownFlag<'a>> {
+        let undone = || self.loan.row.undone.iter().chain(&self.derived.undone);
+        let mut flags = self.signed_flags();
+        flags.retain(|it| undone().all(|prefix| *prefix != LoanRow::id_prefix(it.placed.id)));
+        flags
+    }
+
+    /// The same, including those of undone imports.
+    pub(super) fn signed_flags(&self) -> Vec<KnownFlag<'a>> {
+        self.history.own_flags(|it| {
+            it.flag.reason == Reason::Overdue
+                && it.flag.derived_from.is_empty()
+                && self.loan.tags().any(|tag| tag == it.on.tag)
+                && it.is_of_loan(self.number)
+        })
+    }
+
+    /// Whether a flag is live and no REPAID cure of this member has lowered it.
+    pub(super) fn is_open(&self, it: &KnownFlag<'_>) -> bool {
+        it.is_live() && !self.is_repaid(it)
+    }
+
+    pub(super) fn is_repaid(&self, it: &KnownFlag<'_>) -> bool {
+        let is_undone = |cure: &evidence::Cure| {
+            let mut statements = it.on.known.statements.iter();
+            statements.any(|it| it.position == cure.position && self.loan.is_undone_end(it.id))
+        };
+        let repaid = |cure: &evidence::Cure| {
+            (cure.kind, cure.position.member) == (CureKind::Repaid, self.history.reader.member)
+                && cure.position > it.placed.position
+                && cure.withdrawn_at.is_none()
+                && (cure.case.is_none() || cure.case == it.flag.case_ref)
+                && !is_undone(cure)
+        };
+        it.is_cured() && it.on.known.evidence.cures.iter().any(repaid)
+    }
+
+    /// Whether a flag has the observation time that this state gives, or gave when it was stored.
+    pub(super) fn is_as_of(&self, it: &KnownFlag<'_>, state: &LoanState) -> bool {
+        let observed_at = it.flag.observed_at.micros();
+        observed_at == state.as_of
+            || self
+                .loan
+                .row
+                .state_at(state.as_of)
+                .is_some_and(|it| it.arrived_at == Some(observed_at))
+    }
+
+    pub(super) fn is_later(&self, it: &KnownFlag<'_>, as_of: Time) -> bool {
+        it.flag.observed_at > as_of && self.overrules_report(it.placed.id)
+    }
+
+    /// Whether a statement prevails over a report that is older than it.
+    pub(super) fn overrules_report(&self, id: StatementId) -> bool {
+        !self.loan.is_correction && !self.loan.row.has_derived(id) && !self.is_retracted(id)
+    }
+
+    pub(super) fn is_retracted(&self, id: StatementId) -> bool {
+        self.derived.statements.contains(&withdrawal(id, WithdrawCause::Error))
+    }
+
+    pub(super) fn withdraw_as_error(&mut self, id: StatementId) {
+        let is_done = self.history.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::Error);
+        if !is_done && !self.is_retracted(id) {
+            self.derived.statements.push(withdrawal(id, WithdrawCause::Error));
+        }
+    }
+}
+
+fn is_on_any(flag: &KnownFlag<'_>, identifiers: &[&IdentifierTags]) -> bool {
+    identifiers.iter().any(|it| it.all.contains(&flag.on.tag))
+}

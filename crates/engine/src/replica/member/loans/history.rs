@@ -1,0 +1,171 @@
+//! Derives history flags, so that every state in arrears has a flag under every document.
+//!
+//! A history flag expires at the instant that it was observed, and has a case of its own. At every
+//! release it therefore counts for attributes, supports no measure and replaces no current flag.
+
+use interlock_record::{Flag, Outcome, Severity, Statement, Time};
+
+use crate::ledger::rows::{DatedState, measure};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::KnownFlag;
+use crate::replica::member::loans::derive::Derivation;
+use crate::replica::member::loans::limits::is_flag;
+use crate::replica::member::loans::merge::{is_listed, time};
+use crate::replica::step::interface::LoanCaveat;
+use crate::timeline::FlagStatus;
+
+/// What disputes have decided about a loan's arrears.
+struct Cleared {
+    /// When a dispute was last upheld, unless the loan has been flagged again since.
+    upheld_at: Option<Time>,
+    /// No arrears up to this time may be flagged.
+    until: Option<Time>,
+}
+
+impl<'a> Derivation<'a> {
+    /// Withdraws the flags that contradict a corrected state.
+    pub(super) fn withdraw_corrected_states(&mut self) {
+        let loan = self.loan;
+        for DatedState { state, .. } in
+            loan.corrected.iter().filter_map(|it| loan.row.state_at(*it))
+        {
+            let facts = (self.severity(state), measure(state.applied_measure));
+            for it in self.all_flags() {
+                if self.is_as_of(&it, state)
+                    && (Some(it.flag.severity), it.flag.applied_measure) != facts
+                {
+                    self.withdraw_as_error(it.placed.id);
+                }
+            }
+        }
+    }
+
+    pub(super) fn complete_history(&mut self) {
+        let (loan, mut flags) = (self.loan, self.all_flags());
+        flags.retain(|it| !self.is_retracted(it.placed.id));
+        let cleared = self.cleared(&flags);
+        self.derived.cleared_until = cleared.until.map(Time::micros);
+        for dated in loan.row.history.iter().rev() {
+            let is_reported = loan.reported.contains(&dated.state.as_of);
+            if let Err(why) = self.complete_state(dated, &flags, &cleared, is_reported)
+                && is_reported
+            {
+                self.derived.past_caveats.insert(dated.state.as_of, why);
+            }
+        }
+        if !self.derived.history.is_empty() || self.derived.statements.iter().any(is_flag) {
+            self.derived.links.extend_dispute(self.history, self.number);
+        }
+    }
+
+    /// A state is first flagged when it is reported. Later, its flag is copied to new documents while it stands.
+    fn complete_state(
+        &mut self,
+        dated: &DatedState,
+        flags: &[KnownFlag<'a>],
+        cleared: &Cleared,
+        is_reported: bool,
+    ) -> Result<(), LoanCaveat> {
+        let (state, reader) = (&dated.state, self.history.reader);
+        let Some(severity) = self.severity(state) else {
+            return if state.is_trivial { Err(LoanCaveat::BelowMinimum) } else { Ok(()) };
+        };
+        let observed_at = time(dated.observed_at());
+        // After a correction, a flag that no longer stands belongs to the report that was corrected.
+        // So does that of a report which seemed to be about another borrower.
+        let is_restated = dated.is_corrected || self.loan.row.voided_at == Some(state.as_of);
+        let known: Vec<_> = flags
+            .iter()
+            .filter(|it| self.is_as_of(it, state) && (!is_restated || it.stands()))
+            .collect();
+        let standing = known.iter().filter(|it| it.stands());
+        self.derived.standing.extend(standing.map(|it| (state.as_of, it.on.tag)));
+        let mut planned = self.derived.statements.iter();
+        if planned.any(|it| matches!(it, Statement::Flag(flag) if flag.observed_at == observed_at))
+        {
+            return Ok(());
+        }
+        let lacks_flag = |document: &&IdentifierTags| {
+            let mut tags = known.iter().filter(|it| it.stands()).map(|it| it.on.tag);
+            !is_listed(&dated.flagged, document) && !tags.any(|tag| document.all.contains(&tag))
+        };
+        let missing: Vec<_> = self.loan.documents().filter(lacks_flag).collect();
+        let was_flagged = !dated.flagged.is_empty() || !known.is_empty();
+        if !(is_reported || (was_flagged && !missing.is_empty())) {
+            return Ok(());
+        }
+        if let Some(held) = known.iter().find(|it| it.account().standing == FlagStatus::Held) {
+            return Err(LoanCaveat::Held(held.placed.position.sequence));
+        }
+        // Further documents get a copy of the current flag instead, as soon as no dispute prevents it.
+        let is_current = self.loan.row.payment().is_some_and(|it| it.as_of == state.as_of);
+        if is_current && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
+            return Ok(());
+        }
+        let source = known.iter().find(|it| it.stands());
+        if source.is_none() {
+            if let Some(at) = cleared.upheld_at {
+                return Err(LoanCaveat::Upheld(at));
+            }
+            if let Some(at) = self.erased_repayment(observed_at).filter(|_| !dated.is_corrected) {
+                return Err(LoanCaveat::RepaidLater(at));
+            }
+            if was_flagged || Some(observed_at) <= cleared.until {
+                return Err(LoanCaveat::FlagEnded);
+            }
+        }
+        if self.loan.is_too_old(state.as_of, reader.charters.limits_at(reader.now).retention) {
+            return Err(LoanCaveat::TooOld);
+        }
+        let mut first = source.map(|it| it.on.tag);
+        for document in missing {
+            let Some(flag) = self.flag_for(state, severity, document) else { continue };
+            self.link(*first.get_or_insert(flag.subject), flag.subject);
+            self.derived
+                .history
+                .push((state.as_of, Flag { expires_at: Some(observed_at), ..flag }));
+        }
+        Ok(())
+    }
+
+    /// The warning that a new document lacks past arrears, because the row does not have their reports.
+    /// They were voided by what seemed to be another borrower, or precede the loan's stored history.
+    pub(super) fn missing_history(&self) -> Option<LoanCaveat> {
+        let (loan, row) = (self.loan, &self.loan.row);
+        if loan.borrower_corrected
+            || !loan.stored.has_latest()
+            || row.documents.len() <= loan.stored.documents.len().max(1)
+        {
+            return None;
+        }
+        let voided_at = row.voided_at.filter(|at| row.state_at(*at).is_none());
+        let mut flags = self.all_flags();
+        flags.retain(|it| {
+            let observed_at = it.flag.observed_at.micros();
+            (it.stands() || Some(observed_at) <= voided_at)
+                && !self.is_retracted(it.placed.id)
+                && row.history.iter().all(|dated| dated.observed_at() != observed_at)
+        });
+        flags.iter().map(|it| it.flag.observed_at).max().map(LoanCaveat::HistoryIncomplete)
+    }
+
+    fn cleared(&self, flags: &[KnownFlag<'_>]) -> Cleared {
+        let row = &self.loan.row;
+        // Before policy version 3, a dispute of another loan covers this one too, flagged or not.
+        let any =
+            self.loan.borrower.first().and_then(|it| self.flag_for(&row.latest, Severity::Low, it));
+        let binding = self
+            .borrower_tags()
+            .flat_map(|on| any.iter().flat_map(|flag| on.disputes_binding(flag).1));
+        let closed = flags.iter().flat_map(KnownFlag::closed_disputes).chain(binding);
+        let ended = closed.filter(|it| it.outcome.is_none_or(|it| it == Outcome::Upheld));
+        let upheld_at = self.upheld_at();
+        let later = flags.iter().map(|it| it.flag.observed_at).chain(row.new_facts_at.map(time));
+        let resumed_at = upheld_at.and_then(|upheld| later.filter(|at| *at > upheld).min());
+        let times = [row.cleared_until.map(time), upheld_at, resumed_at.map(Time::just_before)];
+        Cleared {
+            upheld_at: upheld_at.filter(|_| resumed_at.is_none()),
+            until: ended.map(|it| it.at).chain(times.into_iter().flatten()).max(),
+        }
+    }
+}

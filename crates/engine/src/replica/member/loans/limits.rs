@@ -1,0 +1,139 @@
+//! Counts the statements of a batch of loan reports against the quota and the daily limits.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{Flag, Statement, SubjectTag, WithdrawCause};
+
+use crate::charter::day_of;
+use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
+use crate::replica::member::loans::derive::Derived;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{LoanBatch, LoanCaveat, MAX_FLAGS_ON_SUBJECT_A_DAY};
+
+/// What the batch has used so far.
+pub(super) struct Budget<'a> {
+    feeds: &'a Feeds,
+    reader: EvidenceReader<'a>,
+    within_quota: bool,
+    /// How many flags the quota had room for before the batch.
+    quota: u64,
+    /// The half of the quota that history flags leave for current ones.
+    reserve: u64,
+    /// The flags so far, including current ones over the quota.
+    flags: u64,
+    flags_by_tag: BTreeMap<SubjectTag, u64>,
+    /// The feed's statements today, including the planned ones.
+    statements: u64,
+}
+
+impl<'a> Budget<'a> {
+    pub(super) fn new(batch: &LoanBatch, feeds: &'a Feeds, reader: EvidenceReader<'a>) -> Self {
+        let quota = feeds.quota_use(reader.now);
+        Self {
+            feeds,
+            reader,
+            within_quota: batch.within_quota,
+            quota: quota.map_or(u64::MAX, |it| it.flags.saturating_sub(it.used)),
+            reserve: quota.map_or(0, |it| it.flags / 2),
+            flags: 0,
+            flags_by_tag: BTreeMap::new(),
+            statements: feeds.statements_today(reader.now),
+        }
+    }
+
+    /// Counts a loan's current statements, and returns whether its flag will be held.
+    pub(super) fn admit(
+        &mut self,
+        statements: &[Statement],
+        history: &History<'_>,
+    ) -> Result<bool, LoanCaveat> {
+        let limits = self.reader.charters.limits_at(self.reader.now);
+        let flagged = || statements.iter().filter(|it| is_flag(it)).filter_map(Statement::subject);
+        let total = self.statements + statements.len() as u64;
+        let limit = match statements.iter().find(|it| is_activity(it)) {
+            Some(_) => limits.activities_a_day(),
+            None => limits.statements_a_day,
+        };
+        let is_flooded = |on| self.flags_today(on) >= MAX_FLAGS_ON_SUBJECT_A_DAY;
+        if (total > limit && !statements.is_empty())
+            || flagged().filter_map(|tag| history.tag(tag)).any(is_flooded)
+        {
+            return Err(LoanCaveat::OverDailyLimit);
+        }
+        let own = flagged().count() as u64;
+        self.flags += own;
+        let is_held = own > 0 && self.flags > self.quota;
+        if is_held && self.within_quota {
+            let room_for = |flags| self.feeds.room_at(self.reader.now, (self.quota, flags));
+            let room_at = room_for(self.flags - self.quota).or_else(|| room_for(own));
+            return Err(LoanCaveat::OverQuota(room_at));
+        }
+        self.statements = total;
+        flagged().for_each(|tag| *self.flags_by_tag.entry(tag).or_default() += 1);
+        Ok(is_held)
+    }
+
+    /// Keeps only the statements that must not wait for a refused flag: cures, and withdrawals of mistakes.
+    pub(super) fn admit_relief(&mut self, derived: &mut Derived, history: &History<'_>) {
+        derived.history.clear();
+        derived.statements.retain(|it| match it {
+            Statement::Withdraw(withdraw) => withdraw.cause == WithdrawCause::Error,
+            other => matches!(other, Statement::Cure(_)),
+        });
+        if self.admit(&derived.statements, history).is_err() {
+            derived.statements.clear();
+        }
+    }
+
+    /// Adds the withdrawals of the repaid flags, which a flag that waits does not replace yet.
+    pub(super) fn admit_repaid(&mut self, derived: &mut Derived, history: &History<'_>) {
+        let mut ends = std::mem::take(&mut derived.repaid);
+        ends.retain(|end| derived.statements.iter().all(|it| it.target() != end.target()));
+        if self.admit(&ends, history).is_ok() {
+            derived.statements.append(&mut ends);
+        }
+    }
+
+    /// Keeps the history flags that fit. They are never held, because a held flag is no history.
+    pub(super) fn admit_history(&mut self, derived: &mut Derived, history: &History<'_>) {
+        let (now, mut waiting) = (self.reader.now, Vec::new());
+        let daily = self.reader.charters.limits_at(now).activities_a_day();
+        let Derived { history: flags, past_caveats, .. } = derived;
+        flags.retain(|(as_of, Flag { subject, .. })| {
+            let today = history.tag(*subject).map_or(0, |on| self.flags_today(on));
+            if self.statements >= daily || today >= MAX_FLAGS_ON_SUBJECT_A_DAY / 2 {
+                past_caveats.insert(*as_of, LoanCaveat::HistoryOverDailyLimit);
+                return false;
+            }
+            if self.flags + self.reserve >= self.quota {
+                waiting.push(*as_of);
+                return false;
+            }
+            (self.flags, self.statements) = (self.flags + 1, self.statements + 1);
+            *self.flags_by_tag.entry(*subject).or_default() += 1;
+            true
+        });
+        if !waiting.is_empty() {
+            let room_for =
+                |flags| self.feeds.room_at(now, (self.flags.min(self.quota), self.reserve + flags));
+            let room_at = room_for(waiting.len() as u64).or_else(|| room_for(1));
+            past_caveats
+                .extend(waiting.into_iter().map(|it| (it, LoanCaveat::HistoryOverQuota(room_at))));
+        }
+    }
+
+    fn flags_today(&self, on: &TagHistory<'_>) -> u64 {
+        let today = day_of(self.reader.now);
+        let signed =
+            on.flags().filter(|it| it.is_own() && day_of(it.placed.position.time) == today);
+        signed.count() as u64 + self.flags_by_tag.get(&on.tag).copied().unwrap_or(0)
+    }
+}
+
+pub(super) const fn is_flag(statement: &Statement) -> bool {
+    matches!(statement, Statement::Flag(_))
+}
+
+pub(super) const fn is_activity(statement: &Statement) -> bool {
+    matches!(statement, Statement::Activity(_))
+}

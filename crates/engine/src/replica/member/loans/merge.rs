@@ -1,0 +1,385 @@
+//! Merges reports into a loan's row. The row keeps every dated state, and each other field keeps the
+//! value with the latest `as_of`, so the result does not depend on the order of delivery.
+
+mod documents;
+mod imports;
+mod past;
+mod states;
+
+use interlock_record::{IdType, SubjectTag, Time};
+use prost::Message as _;
+use sha2::{Digest as _, Sha256};
+
+use crate::ledger::rows::{
+    DatedState, GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus,
+};
+use crate::local::IdentifierTags;
+use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
+
+pub(super) use self::states::upgrade;
+
+/// The most identifiers kept for a loan; the least preferred are dropped.
+const MAX_IDENTIFIERS: usize = 64;
+
+/// A loan while the reports of one batch are merged into it.
+#[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a batch")]
+pub(super) struct MergedLoan {
+    /// The row before the batch.
+    pub stored: LoanRow,
+    /// The merged row, except for its identifiers.
+    pub row: LoanRow,
+    pub borrower: Vec<IdentifierTags>,
+    /// The identifiers under which the loan was reported by mistake.
+    pub former: Vec<IdentifierTags>,
+    /// The documents that a correction has removed from the same borrower.
+    pub removed: Vec<IdentifierTags>,
+    /// All tags that belong with these two lists, once the loan is adopted.
+    pub retracted: Vec<SubjectTag>,
+    /// Whether the report that is now the latest is a correction.
+    pub is_correction: bool,
+    pub borrower_corrected: bool,
+    pub has_new_identifier: bool,
+    /// The `as_of` of each accepted report.
+    pub reported: Vec<i64>,
+    /// The tag prefix of each document that an accepted report names, with that report's `as_of`.
+    named: Vec<(u32, i64)>,
+    /// The `as_of` of each state that a report has corrected.
+    pub corrected: Vec<i64>,
+    /// The states that an undo has removed.
+    pub undone: Vec<DatedState>,
+    /// When their import was started.
+    pub imported_at: i64,
+    pub is_backfill: bool,
+    /// When the loan was repaid according to erased statements, once it is adopted.
+    pub erased_repayment: Option<Time>,
+    /// When a dispute of its entry at the counter was upheld, once it is adopted.
+    pub entry_upheld_at: Option<Time>,
+    /// Whether 0.2.0 wrote the stored row.
+    is_upgraded: bool,
+    now: Time,
+}
+
+/// What became of an accepted report.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Merged {
+    pub result: LoanResult,
+    pub caveat: Option<LoanCaveat>,
+    /// Whether the report concerns only the loan's history.
+    pub is_past: bool,
+}
+
+impl MergedLoan {
+    pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
+        let mut stored = stored.unwrap_or(LoanRow { latest: never(), ..LoanRow::default() });
+        let is_upgraded = stored.history.is_empty();
+        upgrade(&mut stored);
+        Self {
+            borrower: stored.borrower(),
+            row: stored.clone(),
+            stored,
+            former: Vec::new(),
+            removed: Vec::new(),
+            retracted: Vec::new(),
+            is_correction: false,
+            borrower_corrected: false,
+            has_new_identifier: false,
+            reported: Vec::new(),
+            named: Vec::new(),
+            corrected: Vec::new(),
+            undone: Vec::new(),
+            imported_at: 0,
+            is_backfill,
+            erased_repayment: None,
+            entry_upheld_at: None,
+            is_upgraded,
+            now,
+        }
+    }
+
+    pub(super) fn is_changed(&self) -> bool {
+        self.row != self.stored || self.has_new_identifier || self.borrower_corrected
+    }
+
+    /// Whether a merged report has replaced or voided something that was reported before.
+    pub(super) fn is_corrected_by(&self, report: &LoanReport) -> bool {
+        self.borrower_corrected
+            || report.state.status() == LoanStatus::ReportedInError
+            || (report.correction && self.stored.state_at(report.state.as_of).is_some())
+    }
+
+    pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {
+        self.borrower.iter().flat_map(|it| it.all.iter().copied())
+    }
+
+    /// Whether to derive the current flag and the activity. They wait while a back-fill knows a later state.
+    pub(super) fn is_current(&self) -> bool {
+        let last = self.row.history.last();
+        !self.is_backfill
+            && self.row.has_latest()
+            && last.is_none_or(|it| it.state.as_of <= self.row.latest.as_of)
+    }
+
+    /// Merges a report, or refuses it and changes nothing.
+    pub(super) fn merge(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
+        let merged = if self.is_backfill || report.state.as_of < self.newest_as_of() {
+            self.merge_past(report)?
+        } else {
+            let result = self.merge_latest(report)?;
+            Merged { result, caveat: self.kept_document(report), is_past: false }
+        };
+        self.reported.push(report.state.as_of);
+        Ok(merged)
+    }
+
+    /// The latest `as_of` of any report.
+    pub(super) fn newest_as_of(&self) -> i64 {
+        let row = &self.row;
+        let last = row.history.last().map(|it| it.state.as_of);
+        last.max(row.corrected_until).map_or(row.latest.as_of, |it| it.max(row.latest.as_of))
+    }
+
+    /// The loan's preferred identifier, unless the report needs no borrower.
+    fn known_to(&self, report: &LoanReport) -> Option<&IdentifierTags> {
+        self.borrower.first().filter(|_| report.state.status() != LoanStatus::ReportedInError)
+    }
+
+    fn is_other(&self, report: &LoanReport) -> bool {
+        self.known_to(report).is_some() && !is_same_person(&self.borrower, &report.borrower)
+    }
+
+    fn is_comparable(&self, report: &LoanReport) -> bool {
+        self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch)
+    }
+
+    /// Whether this may be the report whose document a correction has removed.
+    fn restores_document(&self, report: &LoanReport) -> bool {
+        let is_preferred =
+            |known: &IdentifierTags| report.borrower.iter().any(|new| new.rank() < known.rank());
+        Some(report.state.as_of) == self.row.voided_at
+            && self.known_to(report).is_some_and(is_preferred)
+    }
+
+    /// Whether this correction was stored before.
+    fn has_seen(&self, report: &LoanReport) -> bool {
+        let hash = fingerprint(report);
+        // 0.2.0 hashed only the preferred identifier.
+        let as_released = || {
+            let borrower = report.borrower.iter().take(1).cloned().collect();
+            fingerprint(&LoanReport { borrower, ..report.clone() })
+        };
+        self.row.corrections.contains(&hash)
+            || self.row.past_corrections.contains(&hash)
+            || (self.is_upgraded && self.stored.corrections.contains(&as_released()))
+    }
+
+    fn merge_latest(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
+        let (state, latest) = (&report.state, &self.row.latest);
+        let is_error = state.status() == LoanStatus::ReportedInError;
+        let is_new_correction = report.correction && !self.has_seen(report);
+        let removes_preferred = is_new_correction
+            && self.known_to(report).is_some_and(|it| {
+                it.is_document()
+                    && report.borrower.iter().all(|new| new.id_type != it.id_type)
+                    && self.named_at(it).is_none_or(|at| at >= latest.as_of)
+            });
+        let is_other = self.is_other(report) || removes_preferred;
+        let changes_borrower = is_other || self.restores_document(report);
+        if is_other && !self.is_comparable(report) && !report.correction {
+            return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
+        }
+        let (is_later, previous_as_of) = (state.as_of > latest.as_of, self.newest_as_of());
+        let known = self.row.state_at(state.as_of).map(|it| &it.state);
+        let is_conflict = (changes_borrower && state.as_of == previous_as_of)
+            || known.is_some_and(|known| contradicts(known, state))
+            || (!is_later && terms(state) != terms(latest));
+        if is_conflict && !report.correction {
+            return Err(LoanCaveat::Conflict);
+        }
+        let is_replaced = report.correction && (is_conflict || (!is_later && state != latest));
+        if is_replaced && !is_new_correction {
+            return Err(LoanCaveat::AlreadyCorrected);
+        }
+        let before = (self.row.clone(), self.borrower.len());
+        if is_new_correction && !is_other && !is_error {
+            self.remove_omitted_documents(report);
+        }
+        if is_later || is_replaced {
+            if is_later {
+                self.row.previous =
+                    self.row.payment().filter(|_| !self.borrower.is_empty()).cloned();
+                self.row.past_corrections.append(&mut self.row.corrections);
+            }
+            self.row.corrections.extend(report.correction.then(|| fingerprint(report)));
+            self.row.grant.take_if(|grant| grant.as_of == state.as_of);
+            self.row.flagged_as_of.take_if(|as_of| *as_of == state.as_of);
+            self.row.latest = state.clone();
+            // A later sale says nothing about the flag, so it cannot correct it.
+            self.is_correction =
+                report.correction && !(is_later && state.status() == LoanStatus::Sold);
+            if is_error {
+                self.borrower_corrected |= !self.borrower.is_empty()
+                    && report.borrower.iter().any(IdentifierTags::is_document)
+                    && self.is_comparable(report)
+                    && !is_same_person(&self.borrower, &report.borrower);
+                self.add_identifiers(&report.borrower);
+            }
+            if is_error || is_other {
+                self.retract();
+            }
+            if is_other {
+                self.void_before(previous_as_of);
+                self.borrower_corrected = true;
+            }
+        }
+        if Some(state.as_of) >= self.row.voided_at {
+            self.merge_history(report);
+        }
+        let is_same = !is_other && (&self.row, self.borrower.len()) == (&before.0, before.1);
+        Ok(if is_same { LoanResult::Unchanged } else { LoanResult::Stored })
+    }
+
+    /// Forgets the borrower and everything that was reported about them.
+    fn retract(&mut self) {
+        self.former.append(&mut self.borrower);
+        let row = &mut self.row;
+        (row.flagged_as_of, row.cleared_until) = (None, None);
+        row.leading_types.clear();
+        row.documents.clear();
+        row.history.clear();
+        (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
+    }
+
+    /// Voids the reports that precede one in error or about another person, whenever they arrive.
+    fn void_before(&mut self, as_of: i64) {
+        let row = &mut self.row;
+        if row.voided_at >= Some(as_of) {
+            return;
+        }
+        row.voided_at = Some(as_of);
+        row.history.retain(|it| it.state.as_of >= as_of);
+        row.previous.take_if(|it| it.as_of < as_of);
+        row.grant.take_if(|it| it.as_of < as_of);
+        row.new_facts_at.take_if(|it| *it < as_of);
+        self.remove_documents(|_, named_at| named_at <= as_of);
+    }
+
+    /// Merges what remains true of a report after later ones.
+    fn merge_history(&mut self, report: &LoanReport) {
+        let (state, as_of) = (&report.state, report.state.as_of);
+        self.keep_state(report);
+        if state.status() == LoanStatus::ReportedInError {
+            return self.void_before(as_of);
+        }
+        let row = &mut self.row;
+        let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
+        // Any latest report can still be corrected to a sale.
+        if !self.is_backfill
+            && (Some(as_of) >= row.voided_at || report.correction)
+            && (as_of < row.latest.as_of || row.latest.status() == LoanStatus::Sold)
+            && state.status() != LoanStatus::Sold
+            && wins(row.previous.as_ref().map(|it| it.as_of))
+        {
+            row.previous = Some(state.clone());
+        }
+        if let Some(granted_at) = state.granted_at
+            && wins(row.grant.map(|it| it.as_of))
+        {
+            row.grant = Some(GrantRow { as_of, granted_at });
+        }
+        row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
+        let mut identifiers = report.borrower.clone();
+        if Some(as_of) <= row.corrected_until && !self.borrower.is_empty() {
+            let is_new_correction = report.correction && self.corrected.contains(&as_of);
+            identifiers
+                .retain(|new| is_new_correction || self.borrower.iter().any(|it| overlap(it, new)));
+        }
+        let leading = identifiers.iter().min_by_key(|it| it.rank()).and_then(|it| it.id_type);
+        // An identity number needs no entry, because nothing is preferred to it.
+        if let Some(id_type) = leading.filter(|it| it.is_document() && *it != IdType::IdNumber)
+            && let Err(place) = row.leading_types.binary_search(&id_type.number().into())
+        {
+            row.leading_types.insert(place, id_type.number().into());
+        }
+        self.add_identifiers(&identifiers);
+        self.note_documents(&identifiers, as_of);
+    }
+
+    fn add_identifiers(&mut self, identifiers: &[IdentifierTags]) {
+        for new in identifiers.iter().rev() {
+            if let Some(known) = self.borrower.iter_mut().find(|known| overlap(known, new)) {
+                if new.all.iter().any(|tag| !known.all.contains(tag)) {
+                    known.all.retain(|tag| !new.all.contains(tag));
+                    known.all.extend(&new.all);
+                }
+                known.current = new.current;
+            } else {
+                self.borrower.insert(0, new.clone());
+                self.has_new_identifier = true;
+            }
+        }
+        self.borrower.sort_by_key(IdentifierTags::rank);
+        self.borrower.truncate(MAX_IDENTIFIERS);
+    }
+
+    /// The merged row with its identifiers.
+    pub(super) fn to_row(&self) -> LoanRow {
+        let identifiers = self.borrower.iter().map(LoanIdentifierRow::from);
+        LoanRow { identifiers: identifiers.collect(), ..self.row.clone() }
+    }
+}
+
+pub(super) fn time(micros: i64) -> Time {
+    Time::from_micros(micros).unwrap_or(Time::MIN)
+}
+
+/// The current state of a loan that has none.
+fn never() -> LoanState {
+    LoanState { as_of: i64::MIN, ..LoanState::default() }
+}
+
+/// Whether a list of tag prefixes names an identifier.
+pub(super) fn is_listed(prefixes: &[u32], identifier: &IdentifierTags) -> bool {
+    identifier.all.iter().any(|tag| prefixes.contains(&LoanRow::tag_prefix(*tag)))
+}
+
+/// Whether two reports with one `as_of` cannot both be true. Either may omit the amounts.
+fn contradicts(known: &LoanState, new: &LoanState) -> bool {
+    let differ = |known: Option<u64>, new| known.zip(new).is_some_and(|(known, new)| known != new);
+    (known.status, known.days_overdue) != (new.status, new.days_overdue)
+        || (new.buyer.is_some() && new.buyer != known.buyer)
+        || differ(known.balance, new.balance)
+        || differ(known.overdue_amount, new.overdue_amount)
+        || (new.is_trivial && known.overdue_amount.is_none())
+}
+
+/// The parts of a state that matter only while it is the current one.
+const fn terms(state: &LoanState) -> (u32, Option<i64>) {
+    (state.applied_measure, state.granted_at)
+}
+
+fn fingerprint(report: &LoanReport) -> u64 {
+    let mut hash = Sha256::new();
+    let identifiers = report.borrower.iter().enumerate();
+    for (_, it) in identifiers.filter(|(index, it)| *index == 0 || it.is_document()) {
+        hash.update(it.all.first().map_or([0; 32], |tag| tag.0));
+    }
+    let hash = hash.chain_update(report.state.encode_to_vec()).finalize();
+    u64::from_be_bytes(*hash.first_chunk().expect("a hash has 32 bytes"))
+}
+
+fn overlap(one: &IdentifierTags, other: &IdentifierTags) -> bool {
+    one.all.iter().any(|tag| other.all.contains(tag))
+}
+
+/// The most preferred type that both lists have decides. A shared phone does not make two people with
+/// different documents one.
+fn is_same_person(known: &[IdentifierTags], given: &[IdentifierTags]) -> bool {
+    let is_document = IdentifierTags::is_document;
+    let both_have_documents = known.iter().any(is_document) && given.iter().any(is_document);
+    let common = known.iter().find(|it| given.iter().any(|other| other.id_type == it.id_type));
+    common.filter(|it| is_document(it) || !both_have_documents).is_some_and(|common| {
+        let mut same_type = known.iter().filter(|it| it.id_type == common.id_type);
+        same_type.any(|it| given.iter().any(|other| overlap(it, other)))
+    })
+}

@@ -1,0 +1,110 @@
+//! Maintains the list of a loan's dated states.
+
+use interlock_record::Span;
+
+use super::{MergedLoan, contradicts, time};
+use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
+use crate::replica::step::interface::LoanReport;
+
+/// The most states kept for a loan, and the most hashes of past corrections. The oldest are dropped.
+const MAX_STATES: usize = 400;
+
+impl MergedLoan {
+    /// Adds a report's state to the history. An existing state yields only to a correction, or to a
+    /// report that makes it the current one.
+    pub(super) fn keep_state(&mut self, report: &LoanReport) {
+        let (state, row) = (&report.state, &mut self.row);
+        let place = row.history.binary_search_by_key(&state.as_of, |it| it.state.as_of);
+        let is_correction = match place {
+            Ok(place) => {
+                let known = &mut row.history[place];
+                let is_correction = contradicts(&known.state, state)
+                    || (report.correction && known.state != *state);
+                if is_correction {
+                    known.flagged.clear();
+                    known.is_corrected = true;
+                }
+                if is_correction || row.latest == *state {
+                    known.state = state.clone();
+                }
+                is_correction
+            }
+            Err(place) => {
+                let arrived_at = Some(self.now.micros()).filter(|now| *now < state.as_of);
+                // A sale says nothing about arrears, so it cannot correct a flag from another call.
+                let is_corrected = report.correction && state.status() != LoanStatus::Sold;
+                let new = DatedState {
+                    state: state.clone(),
+                    arrived_at,
+                    is_corrected,
+                    ..DatedState::default()
+                };
+                row.history.insert(place, new);
+                is_corrected
+            }
+        };
+        self.corrected.extend(is_correction.then_some(state.as_of));
+    }
+
+    /// Whether a past state would be dropped at once.
+    pub(in crate::replica::member::loans) fn is_too_old(
+        &self,
+        as_of: i64,
+        retention: Span,
+    ) -> bool {
+        time(as_of).plus(retention) <= self.now
+            || self
+                .row
+                .history
+                .iter()
+                .nth_back(MAX_STATES - 1)
+                .is_some_and(|it| as_of < it.state.as_of)
+    }
+
+    /// Drops the states that are past the retention or the limit.
+    pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span) {
+        let row = &mut self.row;
+        row.drop_expired_states(retention, self.now);
+        let mut excess = row.history.len().saturating_sub(MAX_STATES);
+        row.history.retain(|it| {
+            let is_kept = excess == 0 || it.state.as_of == row.latest.as_of;
+            excess = excess.saturating_sub(1);
+            is_kept
+        });
+        row.past_corrections.drain(..row.past_corrections.len().saturating_sub(MAX_STATES));
+    }
+}
+
+/// Gives a row that 0.2.0 wrote the history and the documents that it implies.
+pub(in crate::replica::member::loans) fn upgrade(row: &mut LoanRow) {
+    if !row.history.is_empty() || !row.has_latest() {
+        return;
+    }
+    let borrower = row.borrower();
+    let prefix = borrower.first().map(|it| LoanRow::tag_prefix(it.current));
+    // Without a flag, the previous report arrived late or its flag was erased. The row cannot tell which.
+    let previous = row.previous.iter().filter(|it| it.as_of < row.latest.as_of);
+    row.history.extend(previous.map(|state| DatedState {
+        state: state.clone(),
+        flagged: Vec::from_iter(prefix),
+        ..DatedState::default()
+    }));
+    row.history.push(DatedState {
+        state: row.latest.clone(),
+        arrived_at: Some(row.reported_at).filter(|at| *at < row.latest.as_of),
+        flagged: Vec::from_iter(prefix.filter(|_| row.flagged_as_of == Some(row.latest.as_of))),
+        is_corrected: !row.corrections.is_empty(),
+        ..DatedState::default()
+    });
+    let number = |index: usize| borrower[index].id_type.map(|it| u32::from(it.number()));
+    let leading = row
+        .leading_types
+        .iter()
+        .filter_map(|id_type| (0..borrower.len()).find(|index| number(*index) == Some(*id_type)));
+    let documents = borrower.first().into_iter().chain(leading.map(|index| &borrower[index]));
+    let mut tags: Vec<_> =
+        documents.filter(|it| it.is_document()).map(|it| LoanRow::tag_prefix(it.current)).collect();
+    tags.dedup();
+    row.documents =
+        tags.into_iter().map(|tag| DocumentRow { tag, as_of: row.latest.as_of }).collect();
+}

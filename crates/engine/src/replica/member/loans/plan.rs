@@ -1,0 +1,375 @@
+//! Plans a batch of loan reports without writing.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{Measure, Reason, Statement, StatementId, SubjectTag};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{DatedState, ImportRow, LoanRow};
+use crate::local::{LocalSettings, Mode};
+use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
+use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::adopt::adopt;
+use crate::replica::member::loans::derive::{Derived, derive};
+use crate::replica::member::loans::limits::{Budget, is_activity, is_flag};
+use crate::replica::member::loans::merge::{Merged, MergedLoan};
+use crate::replica::member::loans::outcome::{judge, left_moot, similar_cases};
+use crate::replica::member::loans::undo::respect_claims;
+use crate::replica::publish::import_claims::UndoScope;
+use crate::replica::publish::withdrawal;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanResult};
+use crate::timeline::timeline;
+
+/// The outcomes of a batch, and the writes that make them true.
+pub(super) struct Plan {
+    pub outcomes: Vec<LoanOutcome>,
+    pub writes: Vec<LoanWrite>,
+    /// The activities that were recorded before, each with the index of a report on its loan.
+    pub grants: Vec<(StatementId, usize)>,
+}
+
+/// What to write for one loan.
+pub(super) struct LoanWrite {
+    /// The index of one of its reports.
+    pub report: usize,
+    /// The indexes of all of them.
+    pub reports: Vec<usize>,
+    /// The statements to sign, each with the index of the report whose outcome lists it.
+    pub statements: Vec<(usize, Statement)>,
+    pub loan: MergedLoan,
+    pub derived: Derived,
+    /// The flag to keep locally instead of signing it.
+    pub simulated: Option<Statement>,
+    pub is_held: bool,
+    /// Whether the reports are refused, so that the row stays as it was.
+    pub is_refused: bool,
+}
+
+pub(super) fn plan(
+    batch: &LoanBatch,
+    feeds: &Feeds,
+    settings: &LocalSettings,
+    reader: EvidenceReader<'_>,
+) -> Result<Plan, LedgerError> {
+    let mut by_loan: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (index, report) in batch.reports.iter().enumerate() {
+        by_loan.entry(&report.loan).or_default().push(index);
+    }
+    // The quota goes to loans in request order.
+    let mut loans: Vec<_> = by_loan.into_iter().collect();
+    loans.sort_by_key(|(_, reports)| reports[0]);
+    let refused = LoanOutcome {
+        result: LoanResult::Refused,
+        caveat: None,
+        statements: Vec::new(),
+        ids: Vec::new(),
+        before: Measure::None,
+        after: Measure::None,
+        borrower_corrected: false,
+        is_change: false,
+        is_correction: false,
+        former: (Measure::None, Measure::None),
+        similar_cases: Vec::new(),
+        imports: Vec::new(),
+    };
+    let undo = batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten();
+    let mut planner = Planner {
+        batch,
+        settings,
+        reader,
+        plan: Plan {
+            outcomes: vec![refused; batch.reports.len()],
+            writes: Vec::new(),
+            grants: Vec::new(),
+        },
+        undo: undo.as_ref().map(|import| UndoScope::new(reader.ledger, import)),
+        planned: BTreeMap::new(),
+        budget: Budget::new(batch, feeds, reader),
+    };
+    for (number, reports) in loans {
+        planner.add(number, &reports)?;
+    }
+    Ok(planner.plan)
+}
+
+struct Planner<'a> {
+    batch: &'a LoanBatch,
+    settings: &'a LocalSettings,
+    reader: EvidenceReader<'a>,
+    /// The import that the batch undoes.
+    undo: Option<UndoScope<'a>>,
+    plan: Plan,
+    /// The planned statements that will count, by tag.
+    planned: BTreeMap<SubjectTag, Vec<Statement>>,
+    budget: Budget<'a>,
+}
+
+impl Planner<'_> {
+    fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
+        let mut loan =
+            MergedLoan::new(self.reader.loan_row(number)?, self.reader.now, self.batch.is_backfill);
+        let mut accepted = match &mut self.undo {
+            Some(scope) => vec![(reports[0], loan.undo(scope.import, &scope.states(&loan.row)?))],
+            None => self.merge(&mut loan, reports),
+        };
+        let rank = |it: &Merged| match it.result {
+            LoanResult::Stored => 3 - u8::from(it.is_past),
+            result => u8::from(result == LoanResult::Superseded),
+        };
+        let report = accepted.iter().max_by_key(|(_, it)| rank(it)).map_or(reports[0], |it| it.0);
+        let history = adopt(number, &mut loan, self.reader)?;
+        // After an error report, the loan has no borrower left.
+        let mut named: Vec<_> = loan.tags().collect();
+        named.extend(self.batch.reports[report].borrower.iter().flat_map(|it| &it.all));
+        let named = self.reader.history(named)?;
+        let before = self.measure(&named);
+        let former = loan.borrower_corrected.then(|| self.reader.history(loan.retracted.clone()));
+        let former = former.transpose()?.map(|it| (self.measure(&it), it));
+        let recorded = history.tags.iter().flat_map(|on| grants(&history, on, number));
+        self.plan.grants.extend(recorded.map(|(id, _)| (id, report)));
+        let mut derived = derive(number, &loan, &history);
+        if let Some(scope) = &mut self.undo {
+            respect_claims(number, &loan, &history, scope, &mut derived)?;
+        }
+        let mut simulated = self.split_simulated(&mut derived);
+        // A repeat only adds the flags that further documents and the history still lack.
+        let only_copies = derived.was_flagged && derived.statements.iter().all(is_flag);
+        if accepted.is_empty() {
+            derived = Derived::default();
+        } else if !loan.is_changed() && !only_copies && !derived.statements.is_empty() {
+            derived.statements.clear();
+            derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
+        }
+        let admitted = self.admit(&mut derived, &history);
+        derived.advice = derived.advice.or_else(|| left_moot(number, &derived, &history));
+        simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
+        let statements = self.attribute(&derived, report, &accepted);
+        let after = if derived.statements.is_empty() { before } else { self.measure(&named) };
+        for index in reports {
+            let outcome = &mut self.plan.outcomes[*index];
+            (outcome.before, outcome.after) = (before, after);
+        }
+        let is_counted = self.settings.uses_counter
+            && self.settings.mode != Mode::Simulated
+            && admitted.is_ok()
+            && !accepted.is_empty();
+        let is_unsent = is_counted && loan.is_unsent();
+        // One report is answered for sending the loan: a repeat of its current state, unless there is a new one.
+        let mut needs_answer = is_unsent
+            && accepted.iter().all(|(_, it)| it.is_past || it.result != LoanResult::Stored);
+        for (index, merged) in &mut accepted {
+            let outcome = &mut self.plan.outcomes[*index];
+            let own = statements.iter().filter(|(owner, _)| owner == index);
+            outcome.statements = own.map(|(_, it)| it.clone()).collect();
+            if is_counted && *index == report {
+                outcome.statements.extend(loan.activity_change());
+            }
+            if merged.result == LoanResult::Unchanged
+                && (!merged.is_past && std::mem::take(&mut needs_answer)
+                    || !outcome.statements.is_empty())
+            {
+                merged.result = LoanResult::Stored;
+            }
+            (outcome.result, outcome.caveat) = match admitted {
+                Ok(_) => judge(&self.batch.reports[*index], *merged, &loan, &derived),
+                Err(why) => (LoanResult::Refused, Some(why)),
+            };
+        }
+        if !self.batch.is_backfill {
+            self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
+        }
+        let is_stored = admitted.is_ok() && !accepted.is_empty() && loan.is_changed();
+        let is_change = is_stored || !statements.is_empty();
+        self.note_changes(&loan, (report, &accepted), is_change);
+        let import = self.batch.author.import;
+        // A person's repeat needs no approval and has no undo, so it must not block a colleague's undo.
+        let may_confirm = import.is_some() || self.batch.author.person.is_none();
+        if is_change || is_unsent || (may_confirm && loan.confirms_import()) {
+            import.into_iter().filter(|_| !is_change).for_each(|id| loan.mark_repeated(id));
+            let former = former.map(|(before, it)| (before, self.measure(&it)));
+            let outcome = &mut self.plan.outcomes[report];
+            outcome.former = former.unwrap_or(outcome.former);
+            outcome.borrower_corrected = loan.borrower_corrected;
+            // The activity has no id yet.
+            let end = derived.activity_ended.map(|cause| withdrawal(StatementId([0; 32]), cause));
+            outcome.statements.extend(end);
+            self.finish_row(&mut loan, &derived, &history);
+            if is_change || may_confirm {
+                loan.mark_states(number, import);
+            }
+            let (is_held, is_refused) = (admitted == Ok(true), admitted.is_err());
+            let write = LoanWrite {
+                report,
+                reports: reports.to_vec(),
+                statements,
+                loan,
+                derived,
+                simulated,
+                is_held,
+                is_refused,
+            };
+            self.plan.writes.push(write);
+        }
+        Ok(())
+    }
+
+    /// Says in each accepted report's outcome how it relates to what was stored.
+    fn note_changes(
+        &mut self,
+        loan: &MergedLoan,
+        (report, accepted): (usize, &[(usize, Merged)]),
+        is_change: bool,
+    ) {
+        for (index, merged) in accepted {
+            let outcome = &mut self.plan.outcomes[*index];
+            outcome.is_change =
+                is_change && (*index == report || merged.result != LoanResult::Unchanged);
+            outcome.is_correction =
+                outcome.is_change && loan.is_corrected_by(&self.batch.reports[*index]);
+            let stored = loan.stored.state_at(self.batch.reports[*index].state.as_of);
+            outcome.imports.extend(stored.into_iter().flat_map(DatedState::imports));
+        }
+    }
+
+    /// Merges one loan's reports, and returns the accepted ones with their indexes.
+    fn merge(&mut self, loan: &mut MergedLoan, reports: &[usize]) -> Vec<(usize, Merged)> {
+        let simulated = self.settings.simulates(Reason::Overdue);
+        let mut accepted: Vec<(usize, Merged)> = Vec::new();
+        for index in reports {
+            let mut merged = match loan.merge(&self.batch.reports[*index]) {
+                Ok(merged) => merged,
+                Err(why) => {
+                    self.plan.outcomes[*index].caveat = Some(why);
+                    continue;
+                }
+            };
+            // What was only simulated is published when it is reported again.
+            if !merged.is_past
+                && (merged.result == LoanResult::Stored || (loan.row.simulated && !simulated))
+            {
+                (merged.result, loan.row.simulated) = (LoanResult::Stored, simulated);
+                for (earlier, it) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
+                    let earlier = &self.batch.reports[*earlier];
+                    // A correction keeps its effect on the history.
+                    it.is_past = earlier.correction
+                        && loan
+                            .row
+                            .state_at(earlier.state.as_of)
+                            .is_some_and(|it| it.state == earlier.state)
+                        && earlier.state.as_of < loan.row.latest.as_of;
+                    if !it.is_past {
+                        it.result = LoanResult::Superseded;
+                    }
+                }
+            }
+            accepted.push((*index, merged));
+        }
+        accepted
+    }
+
+    /// Removes what simulated mode or a counter keeps from other members, and returns the current flag among it.
+    fn split_simulated(&self, derived: &mut Derived) -> Option<Statement> {
+        if self.settings.mode == Mode::Simulated || self.settings.uses_counter {
+            derived.statements.retain(|it| !is_activity(it));
+        }
+        if !self.settings.simulates(Reason::Overdue) {
+            return None;
+        }
+        let unsigned = derived.history.drain(..).map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
+        derived.past_caveats.extend(unsigned);
+        let flag = derived.statements.iter().position(is_flag)?;
+        derived.caveat = Some(LoanCaveat::Simulated);
+        let flag = derived.statements.remove(flag);
+        derived.statements.retain(|it| !is_flag(it));
+        Some(flag)
+    }
+
+    /// Reduces a loan's statements to those within the limits, and returns whether its flag will be held.
+    fn admit(&mut self, derived: &mut Derived, history: &History<'_>) -> Result<bool, LoanCaveat> {
+        let admitted = self.budget.admit(&derived.statements, history);
+        match admitted {
+            Ok(_) => self.budget.admit_history(derived, history),
+            Err(_) => self.budget.admit_relief(derived, history),
+        }
+        let is_held = admitted == Ok(true);
+        if is_held {
+            derived.caveat = Some(LoanCaveat::Held(0));
+        }
+        if admitted.is_err() || matches!(derived.caveat, Some(LoanCaveat::Held(_))) {
+            self.budget.admit_repaid(derived, history);
+        }
+        derived.activity_ended.take_if(|_| !derived.statements.iter().any(is_activity));
+        let has_ended = |it| derived.activity_ended.is_some() && is_activity(it);
+        for statement in
+            derived.statements.iter().filter(|it| !(is_held && is_flag(it) || has_ended(it)))
+        {
+            // A withdrawal has no effect on the tags that lack its target.
+            let tags = history.tags.iter().map(|on| on.tag);
+            for tag in tags.filter(|tag| statement.subject().is_none_or(|it| it == *tag)) {
+                self.planned.entry(tag).or_default().push(statement.clone());
+            }
+        }
+        admitted
+    }
+
+    /// A history flag belongs to the report of its state, and everything else to `report`.
+    fn attribute(
+        &self,
+        derived: &Derived,
+        report: usize,
+        accepted: &[(usize, Merged)],
+    ) -> Vec<(usize, Statement)> {
+        let current = derived.statements.iter().map(|it| (report, it.clone()));
+        let history = derived.history.iter().map(|(as_of, flag)| {
+            let mut indexes = accepted.iter().map(|it| it.0);
+            let owner = indexes.rfind(|index| self.batch.reports[*index].state.as_of == *as_of);
+            (owner.unwrap_or(report), Statement::Flag(flag.clone()))
+        });
+        current.chain(history).collect()
+    }
+
+    /// The most severe announced measure on these tags once the planned statements are written.
+    fn measure(&self, history: &History<'_>) -> Measure {
+        let announced = |on: &TagHistory<'_>| {
+            timeline(&self.reader.setting(), &on.known.evidence).announced(on.at)
+        };
+        let measures = history.tags.iter().map(|on| match self.planned.get(&on.tag) {
+            Some(planned) => announced(&on.with(planned.iter().cloned())),
+            None => announced(on),
+        });
+        measures.max().unwrap_or(Measure::None)
+    }
+
+    fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
+        let (now, row) = (self.reader.now, &mut loan.row);
+        row.reported_at = now.micros();
+        row.epoch = self.reader.charters.at(now).pepper_epoch;
+        let payment = row.payment().map(|state| state.as_of);
+        if derived.was_flagged || derived.statements.iter().any(is_flag) {
+            row.flagged_as_of = payment;
+        }
+        let current = derived
+            .statements
+            .iter()
+            .filter(|it| is_flag(it))
+            .filter_map(|it| payment.zip(it.subject()));
+        let past = derived.history.iter().map(|(as_of, it)| (*as_of, it.subject));
+        for (as_of, tag) in current.chain(past).chain(derived.standing.iter().copied()) {
+            let prefix = LoanRow::tag_prefix(tag);
+            let dated = row.history.iter_mut().find(|it| it.state.as_of == as_of);
+            if let Some(dated) = dated.filter(|it| !it.flagged.contains(&prefix)) {
+                dated.flagged.push(prefix);
+            }
+        }
+        row.undone.extend(&derived.undone);
+        (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
+        // The history lacks the statements about a former borrower, to whom the loan may return.
+        if row.voided_at.is_none() {
+            row.derived.retain(|prefix| {
+                history.own_statements().any(|it| LoanRow::id_prefix(it.id) == *prefix)
+            });
+        }
+        loan.trim(self.reader.charters.limits_at(now).retention);
+    }
+}

@@ -1,0 +1,74 @@
+//! Derives the flags of a sold loan. One debt is one witness, so they end if the buyer can report it.
+
+use interlock_record::WithdrawCause;
+
+use crate::ledger::rows::{LoanState, LoanStatus};
+use crate::replica::evidence::known::KnownFlag;
+use crate::replica::member::loans::derive::Derivation;
+use crate::replica::member::loans::merge::time;
+use crate::replica::publish::withdrawal;
+use crate::replica::step::interface::LoanCaveat;
+
+impl Derivation<'_> {
+    pub(super) fn follow_sale(&mut self) {
+        let (row, reader) = (&self.loan.row, self.history.reader);
+        self.withdraw_corrected();
+        // A list may repeat the sale in later months without its buyer.
+        let sales = row.history.iter().rev().take_while(|it| it.state.status() == LoanStatus::Sold);
+        let buyer = sales.into_iter().find_map(|it| it.state.buyer.as_deref());
+        let is_member = reader.is_member(buyer);
+        let payment = row.payment().filter(|it| !is_member || self.severity(it).is_none());
+        // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
+        let caveat = payment.and_then(|state| self.follow(state).err()).filter(|it| {
+            use LoanCaveat::{FlagEnded, RepaidLater, TooOld, Upheld, UpheldLater};
+            !matches!(it, FlagEnded | RepaidLater(_) | TooOld | Upheld(_) | UpheldLater(_))
+        });
+        self.derived.caveat = if is_member {
+            self.end_flags().err()
+        } else {
+            let continues = if buyer.is_some() {
+                LoanCaveat::SoldToOutsider
+            } else {
+                LoanCaveat::SoldWithoutBuyer
+            };
+            caveat.or(self.stays_flagged().then_some(continues))
+        };
+    }
+
+    /// The warning about a loan that is flagged although a member has bought it. It may have been bought back.
+    pub(super) fn flagged_after_sale(&self) -> Option<LoanCaveat> {
+        let mut states = self.loan.row.history.iter().map(|it| &it.state);
+        let sale = states.rfind(|it| it.buyer.is_some())?;
+        (self.derived.is_flagged && self.history.reader.is_member(sale.buyer.as_deref()))
+            .then(|| LoanCaveat::FlaggedAfterSale(time(sale.as_of)))
+    }
+
+    /// A sale, corrected or not, reports no arrears. So it revives none whose flag was taken back.
+    pub(super) fn check_sold_arrears(&self, state: &LoanState) -> Result<(), LoanCaveat> {
+        let (row, mut known) = (&self.loan.row, self.all_flags());
+        known.retain(|it| self.is_as_of(it, state));
+        let was_flagged =
+            !known.is_empty() || row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
+        let is_taken_back = state.as_of != row.latest.as_of
+            && !self.loan.corrected.contains(&state.as_of)
+            && was_flagged
+            && !known.iter().any(KnownFlag::stands);
+        if is_taken_back { Err(LoanCaveat::FlagEnded) } else { Ok(()) }
+    }
+
+    /// Ends the open flags, which stay as history.
+    fn end_flags(&mut self) -> Result<(), LoanCaveat> {
+        let (row, mut open) = (&self.loan.row, self.flags());
+        open.retain(|it| self.is_open(it));
+        if let Some(later) = open.iter().find(|it| self.is_later(it, time(row.latest.as_of))) {
+            return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
+        }
+        let is_unpaid = row.payment().is_some_and(|it| self.severity(it).is_some());
+        if !is_unpaid && !self.stays_flagged() {
+            return Ok(());
+        }
+        let ends = open.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+        self.derived.statements.extend(ends);
+        Err(LoanCaveat::SoldToMember)
+    }
+}

@@ -1,0 +1,115 @@
+//! Derives the statements that take back the states of an undone import.
+
+use interlock_record::{Flag, Reason, Statement, WithdrawCause};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{LoanRow, LoanState};
+use crate::replica::evidence::known::{History, KnownFlag};
+use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::derive::{Derivation, Derived};
+use crate::replica::member::loans::limits::is_activity;
+use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::publish::import_claims::UndoScope;
+use crate::replica::publish::withdrawal;
+use crate::replica::step::interface::LoanCaveat;
+use crate::timeline::FlagStatus;
+
+/// If an undo leaves no report that asks for the loan's activity, the activity stays exactly if another
+/// call or import has recorded it too.
+pub(super) fn respect_claims(
+    number: &str,
+    loan: &MergedLoan,
+    history: &History<'_>,
+    scope: &mut UndoScope<'_>,
+    derived: &mut Derived,
+) -> Result<(), LedgerError> {
+    if loan.row.grant.is_some() || loan.stored.grant.is_none() {
+        return Ok(());
+    }
+    for (id, activity) in history.tags.iter().flat_map(|on| grants(history, on, number)) {
+        let (claims, end) =
+            (scope.claims(activity.position)?, withdrawal(id, WithdrawCause::Error));
+        if claims.is_kept {
+            derived.statements.retain(|it| *it != end);
+        } else if claims.is_imported && activity.retracted_at.is_none() {
+            derived.statements.retain(|it| it.target() != Some(id) && !is_activity(it));
+            derived.statements.push(end);
+        }
+    }
+    Ok(())
+}
+
+impl Derivation<'_> {
+    /// Withdraws the undone states' flags and cures as mistakes.
+    pub(super) fn undo(&mut self) {
+        let loan = self.loan;
+        if loan.undone.is_empty() {
+            return;
+        }
+        // A flag whose signature was lost and recovered is not noted as derived, so its time has to tell.
+        let is_imported = |it: &KnownFlag<'_>| {
+            it.flag.reason == Reason::Overdue
+                && it.is_of_loan(self.number)
+                && (loan.row.has_derived(it.placed.id)
+                    || it.placed.position.time.micros() >= loan.imported_at)
+        };
+        for it in self.history.own_flags(is_imported) {
+            let (id, observed_at) = (it.placed.id, it.flag.observed_at.micros());
+            // A document that the import added also loses its copies of earlier flags.
+            if loan.retracted.contains(&it.on.tag)
+                || loan.undone.iter().any(|it| it.observed_at() == observed_at)
+            {
+                self.withdraw_as_error(id);
+                self.derived.undone.push(LoanRow::id_prefix(id));
+            }
+        }
+        for placed in self.history.own_statements() {
+            if matches!(placed.statement, Statement::Cure(_)) && loan.is_undone_end(placed.id) {
+                self.withdraw_as_error(placed.id);
+            }
+        }
+        if !loan.row.has_latest() {
+            self.restore_other_flags();
+            self.undo_activity();
+        }
+    }
+
+    /// Refuses to flag a restored state whose flag had ended for another reason than the import.
+    pub(super) fn check_restored(&self, state: &LoanState) -> Result<(), LoanCaveat> {
+        if !self.loan.is_restored() {
+            return Ok(());
+        }
+        let last = self.all_flags().into_iter().rfind(|it| self.is_as_of(it, state));
+        let was_flagged =
+            self.loan.row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
+        if last.map_or(was_flagged, |it| !self.is_intact(&it)) {
+            Err(LoanCaveat::FlagEnded)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Raises the flags from other calls again that the import had replaced or ended.
+    fn restore_other_flags(&mut self) {
+        let flags = self.flags();
+        for on in self.borrower_tags() {
+            let Some(last) = flags.iter().rfind(|it| it.on.tag == on.tag) else { continue };
+            if matches!(last.account().standing, FlagStatus::Replaced | FlagStatus::TakenBack)
+                && self.is_intact(last)
+                && !self.is_repaid(last)
+                && last.flag.expires_at.is_none_or(|end| end > on.at)
+                && self.check_age(last.flag).and_then(|()| self.check_disputes(last.flag)).is_ok()
+            {
+                let flag = Flag { case_ref: Some(self.number.to_owned()), ..last.flag.clone() };
+                self.derived.statements.push(Statement::Flag(flag));
+            }
+        }
+    }
+
+    /// Whether only loan reports have ended a flag.
+    fn is_intact(&self, it: &KnownFlag<'_>) -> bool {
+        let ends: Vec<_> = self.history.withdrawals(it.placed.id).collect();
+        let is_recalled = ends.is_empty() && it.closed_at().is_some();
+        it.stands() && !is_recalled && ends.iter().all(|(end, _)| self.loan.row.has_derived(end.id))
+    }
+}

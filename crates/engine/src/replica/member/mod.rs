@@ -1,0 +1,8 @@
+//! This member's own data, and the one path by which it is written.
+
+pub(super) mod acts;
+pub(super) mod customers;
+pub(super) mod loans;
+pub(super) mod outbox;
+pub(super) mod trim;
+pub(super) mod writes;

@@ -1,0 +1,75 @@
+//! The replica's part in using a counter: it queues writes in the step that accepts them, and keeps a
+//! copy of the disputes that this member must answer there. The node does the sending.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{MemberId, StatementId, SubjectTag, Time};
+
+use crate::ledger::rows::{DisputeRow, OutboxItem, OutboxRow, StoredRow as _};
+use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, dispute_key};
+use crate::replica::replication::erasure::purge;
+use crate::replica::step::work::Work;
+
+pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let mut outbox = OutboxRow::read(&work.draft)?;
+    outbox.last += 1;
+    work.draft.put(OutboxItem::key(outbox.last), item);
+    work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    Ok(())
+}
+
+/// Removes the items up to `sent`, and returns the imports that they have undone.
+pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, LedgerError> {
+    let (mut outbox, mut undone) = (OutboxRow::read(&work.draft)?, Vec::new());
+    while outbox.sent < sent.min(outbox.last) {
+        outbox.sent += 1;
+        let key = OutboxItem::key(outbox.sent);
+        let item = work.draft.row::<OutboxItem>(&key)?.unwrap_or_default();
+        undone.extend(item.undo);
+        if !item.tags.is_empty() || !item.former.is_empty() {
+            purge(Column::Meta, &key, work);
+        }
+        work.draft.remove(Column::Meta, key);
+    }
+    work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    Ok(undone)
+}
+
+/// The counter's disputes in this member's queue, by their keys.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn counter_disputes(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, DisputeRow>, LedgerError> {
+    let mut rows = BTreeMap::new();
+    for (key, value) in ledger.prefix(Column::Disputes, &[DisputeOf::Own as u8])? {
+        let row = DisputeRow::decode(&value)?;
+        if StatementId::from_slice(&row.flag).is_some_and(StatementId::is_of_counter) {
+            rows.insert(key, row);
+        }
+    }
+    Ok(rows)
+}
+
+pub(crate) fn replace_disputes(
+    rows: Vec<DisputeRow>,
+    member: MemberId,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let mut old = counter_disputes(&work.draft)?;
+    for row in rows {
+        let Some((subject, deadline)) =
+            SubjectTag::from_slice(&row.subject).zip(Time::from_micros(row.deadline))
+        else {
+            continue;
+        };
+        let key =
+            [&dispute_key(DisputeOf::Own, deadline, subject, member, 0)[..], &row.flag].concat();
+        if old.remove(&key).as_ref() != Some(&row) {
+            work.draft.put(key, &row);
+        }
+    }
+    for key in old.into_keys() {
+        work.draft.remove(Column::Disputes, key);
+    }
+    Ok(())
+}

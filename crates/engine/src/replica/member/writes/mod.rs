@@ -1,0 +1,176 @@
+//! The one path of every write. [`Executor::apply`] alone knows what a write does. Previews, approvals
+//! and the four-eyes guard learn it from a `trial`, which applies the write to a copy of the state.
+
+mod apply;
+mod counter;
+mod effect;
+mod guard;
+mod imports;
+mod inspect;
+mod links;
+mod pending;
+mod phases;
+mod stored;
+mod trial;
+mod undo;
+
+pub(crate) use phases::{Phase, StepWrites};
+pub use undo::UndoPage;
+
+use interlock_record::{Span, Time};
+
+use self::effect::EffectNotes;
+use self::trial::Trial;
+use self::undo::UndoProgress;
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{AuditFacts, RequestRow};
+use crate::local::{ActionError, AuditEntry, append_audit};
+use crate::replica::decide::Decisions;
+use crate::replica::evidence::voided::is_request_voided;
+use crate::replica::member::acts::{self, ApprovalExpiry};
+use crate::replica::publish::Publisher;
+use crate::replica::publish::returned::ReturnedRecords;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::idempotency::PriorRequest;
+use crate::replica::step::interface::{
+    Action, Oversight, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
+};
+use crate::replica::step::work::Work;
+
+/// How long the node waits after it could not sign something that is due.
+const BACK_OFF: Span = Span::from_secs(30);
+
+type Outcome<T = WriteOutcome> = Result<Result<T, ActionError>, LedgerError>;
+
+/// When the node has to act without a caller. It is rebuilt from the ledger after a start.
+#[derive(Debug, Default)]
+pub(crate) struct WriteTimers {
+    pub approvals: ApprovalExpiry,
+    /// No pending change is due before this time; `None` until the ledger has been read.
+    pending: Option<Time>,
+    /// When expired audit links were last removed.
+    links_swept_at: Option<Time>,
+    undo: UndoProgress,
+}
+
+/// Executes writes, on the replica's state or on a copy.
+pub(crate) struct Executor<'a, 'w> {
+    pub feeds: &'a mut Feeds,
+    pub decisions: &'a mut Decisions,
+    pub publisher: &'a mut Publisher,
+    pub returned: &'a mut ReturnedRecords,
+    pub timers: &'a mut WriteTimers,
+    pub work: &'a mut Work<'w>,
+    /// Set in a trial.
+    pub notes: Option<&'a mut EffectNotes>,
+}
+
+impl Executor<'_, '_> {
+    /// Does what is due without a caller.
+    pub(crate) fn tick(&mut self) -> Result<(), LedgerError> {
+        self.end_due_requests()?;
+        self.remove_expired_links()?;
+        self.continue_undo()
+    }
+
+    fn execute(&mut self, mut request: WriteRequest) -> Result<WriteResponse, LedgerError> {
+        let response = match self.admit(&mut request)? {
+            Err(refused) => WriteResponse::of(Err(refused)),
+            Ok(_) if request.mode != WriteMode::Commit => self.preview(request)?,
+            Ok(needs_trial) => {
+                let WriteRequest { write, author, .. } = &request;
+                let trial =
+                    needs_trial.then(|| self.trial(write.clone(), author, WriteMode::Preview));
+                let trial = trial.transpose()?;
+                let result = self.commit(request, trial.as_ref())?;
+                WriteResponse { effect: trial.map(|it| it.effect), ..WriteResponse::of(result) }
+            }
+        };
+        self.work.import = None;
+        Ok(response)
+    }
+
+    /// Checks a write's import and idempotency key, either of which may show that it has been approved.
+    /// Returns whether its effect must be known before it is committed.
+    fn admit(&mut self, request: &mut WriteRequest) -> Outcome<bool> {
+        let WriteRequest { write, author, oversight, key, .. } = request;
+        let mut needs_trial = author.person.is_some();
+        if let Some(id) = author.import {
+            let import = match self.open_import(id, author)? {
+                Ok(import) => self.work.import.insert(import),
+                Err(refused) => return Ok(Err(refused)),
+            };
+            // The node has checked that the rows of an approved import belong to its file.
+            if import.approval.is_some() || *oversight == Oversight::Bypass {
+                *oversight = Oversight::None;
+            }
+            needs_trial = import.limit.is_some();
+        }
+        match PriorRequest::of(key.as_ref(), &self.work.draft)? {
+            PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
+                return Ok(Err(acts::state(&row, self.work)?));
+            }
+            PriorRequest::Done(row) if self.is_repeat(write, &row)? => return Ok(Ok(false)),
+            PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
+            PriorRequest::None | PriorRequest::Done(_) => {}
+        }
+        Ok(Ok(match write {
+            Write::Action { action, .. } => !matches!(action, Action::Reject(_)),
+            _ => needs_trial || *oversight != Oversight::None,
+        }))
+    }
+
+    /// Whether a retry gets its earlier answer. Statements that a charter has voided are signed again.
+    fn is_repeat(&self, write: &Write, done: &RequestRow) -> Result<bool, LedgerError> {
+        let (member, charter) = (self.feeds.own.member, self.feeds.charters.newest());
+        Ok(!matches!(write, Write::Statements { .. })
+            || !is_request_voided(done, member, charter, &self.work.draft)?)
+    }
+
+    /// Applies a write, unless its trial shows that it needs an approval or exceeds one.
+    fn commit(&mut self, request: WriteRequest, trial: Option<&Trial>) -> Outcome {
+        let WriteRequest { write, author, oversight, key, limit, .. } = request;
+        let Some(trial) = trial else { return self.apply_for_import(write, &author, key, None) };
+        let effect = &trial.effect.people;
+        let is_free = oversight == Oversight::None || self.is_harmless(&write, trial)?;
+        let exception = match (if is_free { Oversight::None } else { oversight }, &write) {
+            (Oversight::None, _) => None,
+            (Oversight::Approval, Write::StartImport(file)) => {
+                return self.start_import(file, &author, true);
+            }
+            (Oversight::Approval, _) => {
+                return self.request_approval(&write, &author, key, trial).map(Err);
+            }
+            (Oversight::Refusal, _) => return Ok(Err(ActionError::Incomplete)),
+            (Oversight::Bypass, _) => Some(self.describe(&write)?),
+        };
+        let mut context = AuditFacts { effect: Some(effect.clone()), ..AuditFacts::default() };
+        let mut admitted = None;
+        if let Write::Action { action: Action::Approve(id), .. } = write {
+            if limit.as_ref().is_some_and(|it| !it.covers(effect)) {
+                return Ok(Err(ActionError::EffectChanged(id)));
+            }
+            context.approval = Some(id);
+            context.approved_by = Some(author.person.as_deref().unwrap_or(author.by()).to_owned());
+            admitted = pending::answered_by(&write, self.work)?.and_then(|it| it.change.import);
+        }
+        self.work.draft.audit_context = context;
+        let result = self.apply_for_import(write, &author, key, Some(effect))?;
+        if let (Ok(_), Some((subject, detail))) = (&result, exception) {
+            let entry = AuditEntry { person: &author, act: "APPROVAL_BYPASSED", subject, detail };
+            append_audit(&mut self.work.draft, self.work.now, entry)?;
+        }
+        self.work.draft.audit_context = AuditFacts::default();
+        if let (Ok(_), Some(import)) = (&result, admitted) {
+            self.limit_import(import, limit)?;
+        }
+        Ok(result)
+    }
+
+    /// Completes the step's earlier writes, so that the next one is judged by their result.
+    fn catch_up(&mut self) -> Result<(), LedgerError> {
+        let Self { feeds, decisions, publisher, work, .. } = self;
+        publisher.retry_pending(feeds, work)?;
+        decisions.decide_touched(&feeds.charters, &feeds.heads, work)
+    }
+}

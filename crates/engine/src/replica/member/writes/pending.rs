@@ -1,0 +1,305 @@
+//! The life of a change that waits for a second person.
+
+use interlock_record::{Digest, Measure, Statement, Time};
+
+use super::trial::Trial;
+use super::{BACK_OFF, Executor, Outcome};
+use crate::ledger::rows::{AuditFacts, ChangeRow, EffectRow, PendingChangeRow, RequestRow};
+use crate::ledger::{Column, LedgerError};
+use crate::local::{
+    APPROVAL_LIFETIME, ActionError, ActionOutcome, Actor, AuditEntry, DISPUTE_TIMEOUT,
+    MAX_PENDING_APPROVALS, append_audit,
+};
+use crate::replica::member::acts::{self, audit_answer, read_audit, remember_unapproved};
+use crate::replica::replication::erasure::purge;
+use crate::replica::step::idempotency::PriorRequest;
+use crate::replica::step::interface::{
+    ActRequest, Action, IdempotencyKey, PublishRefused, Repeated, Write, WriteMode, WriteOutcome,
+};
+use crate::replica::step::work::Work;
+
+const GRANTED: &str = "APPROVAL_GRANTED";
+
+/// The pending change that a write approves or rejects.
+pub(super) fn answered_by(
+    write: &Write,
+    work: &Work<'_>,
+) -> Result<Option<PendingChangeRow>, LedgerError> {
+    let Write::Action { action: Action::Approve(id) | Action::Reject(id), .. } = write else {
+        return Ok(None);
+    };
+    PendingChangeRow::find(&work.draft, *id, work.now)
+}
+
+impl Executor<'_, '_> {
+    /// Holds a write for approval, unless its trial shows that it would not be applied whole.
+    pub(super) fn request_approval(
+        &mut self,
+        write: &Write,
+        author: &Actor,
+        key: Option<IdempotencyKey>,
+        trial: &Trial,
+    ) -> Result<ActionError, LedgerError> {
+        // A node that cannot sign may lack the records that statements refer to.
+        let behind =
+            self.signing_refusal(trial).filter(|_| matches!(write, Write::Statements { .. }));
+        if let Some(refused) = behind.or_else(|| trial.refusal()) {
+            return Ok(refused);
+        }
+        let answer = self.hold(write, author, key, trial.effect.people.clone())?;
+        if let ActionError::Pending(id) = answer {
+            self.link_request(id, write, trial)?;
+        }
+        Ok(answer)
+    }
+
+    /// Links a request to everyone whom it names or affects, except a borrower who is to be erased.
+    fn link_request(&mut self, id: u64, write: &Write, trial: &Trial) -> Result<(), LedgerError> {
+        let mut tags = trial.affected.clone();
+        tags.extend(self.subjects(write)?);
+        if write.name() == "ERASE" { Ok(()) } else { self.link(id, tags.iter().map(|it| it.0)) }
+    }
+
+    /// Stores a request for approval in place of applying a change.
+    pub(super) fn hold(
+        &mut self,
+        change: &Write,
+        author: &Actor,
+        request: Option<IdempotencyKey>,
+        effect: EffectRow,
+    ) -> Result<ActionError, LedgerError> {
+        let now = self.work.now;
+        // Records can be dated slightly ahead of the clock.
+        let last = self.feeds.heads.state(self.feeds.own).time.map_or(now, |it| it.max(now));
+        let signed_until = Time::from_micros(last.micros() + 1).unwrap_or(last);
+        let stored = match ChangeRow::of(change, now, signed_until) {
+            Ok(stored) => stored,
+            Err(refused) => return Ok(refused.into()),
+        };
+        let (pending, basis) =
+            (PendingChangeRow::pending(&self.work.draft, now)?, self.basis(change)?);
+        // Loan reports and customers are retried without an idempotency key.
+        for row in pending.iter().filter(|it| request.is_none() && it.change == stored) {
+            if row.basis == basis && self.requester(row)?.person == author.person {
+                return Ok(ActionError::Pending(row.id));
+            }
+        }
+        if pending.len() >= MAX_PENDING_APPROVALS {
+            return Ok(ActionError::TooManyPending);
+        }
+        let (id, (subject, mut detail)) =
+            (acts::audit_after(&self.work.draft)?, self.describe(change)?);
+        (detail.facts.approval, detail.facts.effect) = (Some(id), Some(effect));
+        let entry = AuditEntry { person: author, act: "APPROVAL_REQUESTED", subject, detail };
+        append_audit(&mut self.work.draft, now, entry)?;
+        // With a key, a change whose signature was lost is not signed twice.
+        let request = request
+            .unwrap_or_else(|| IdempotencyKey::new(format!("\0approval/{id}"), Digest([0; 32])));
+        remember_unapproved(&request, id, false, self.work);
+        let is_dispute = matches!(change, Write::Statements { drafts, .. }
+            if drafts.iter().all(|it| matches!(it.statement, Statement::Dispute(_))));
+        let row = PendingChangeRow {
+            id,
+            change: stored,
+            due_at: now.plus(if is_dispute { DISPUTE_TIMEOUT } else { APPROVAL_LIFETIME }).micros(),
+            is_dispute,
+            basis,
+            granted: None,
+            request_key: request.stored_key().to_owned(),
+            request_digest: request.digest.0.to_vec(),
+            tags: self.subjects(change)?.iter().map(|tag| tag.0.to_vec()).collect(),
+        };
+        self.work.draft.put(PendingChangeRow::key(id), &row);
+        self.timers.pending = None;
+        Ok(ActionError::Pending(id))
+    }
+
+    /// Approves or rejects a pending change. One that cannot be applied stays pending.
+    pub(crate) fn answer(
+        &mut self,
+        row: &PendingChangeRow,
+        answer: ActRequest,
+    ) -> Outcome<ActionOutcome> {
+        let ActRequest { action, person, token, request } = answer;
+        if !matches!(PriorRequest::of(request.as_ref(), &self.work.draft)?, PriorRequest::None) {
+            return Ok(Err(ActionError::KeyReused));
+        }
+        let audit = match action {
+            Action::Reject(_) if row.granted.is_some() => Err(ActionError::NotPending(row.id)),
+            Action::Reject(_) => Ok(self.discard(row, "APPROVAL_REJECTED", &person)?),
+            _ => self.approve(row, &person, token.as_deref())?,
+        };
+        Ok(audit.map(|audit| {
+            acts::remember_audited(request, audit, self.work);
+            ActionOutcome { audit, applied: Measure::None, repeated: Repeated::No }
+        }))
+    }
+
+    /// Returns the number of the audit entry.
+    fn approve(
+        &mut self,
+        row: &PendingChangeRow,
+        person: &Actor,
+        token: Option<&str>,
+    ) -> Outcome<u64> {
+        if let Err(refused) =
+            acts::check_approver(row.id, &self.requester(row)?, (person, token), self.decisions)
+        {
+            return Ok(Err(refused));
+        }
+        let result = self.apply_pending(row)?;
+        let audit = match &result {
+            Ok(()) => self.close(row, GRANTED, person)?,
+            // The signer may have signed it, so the approval stands and the node keeps trying.
+            Err(ActionError::Publish(PublishRefused::SignerFailed(_))) if row.granted.is_none() => {
+                let audit = audit_answer(row.id, GRANTED, person, self.work)?;
+                let granted = PendingChangeRow {
+                    granted: Some(audit),
+                    due_at: self.work.now.micros(),
+                    ..row.clone()
+                };
+                self.work.draft.put(PendingChangeRow::key(row.id), &granted);
+                self.timers.pending = None;
+                audit
+            }
+            Err(refused) => return Ok(Err(refused.clone())),
+        };
+        if token.is_none() {
+            let subject = read_audit(&self.work.draft, audit)?.and_then(|it| it.subject());
+            acts::audit_bypass(person, subject, audit, self.work)?;
+        }
+        Ok(result.map(|()| audit))
+    }
+
+    /// Signs the disputes that nobody has answered in time and the changes that lack only a signature,
+    /// and expires other requests.
+    pub(super) fn end_due_requests(&mut self) -> Result<(), LedgerError> {
+        use PublishRefused::{NoSuchDispute, NotSigning, SignerFailed};
+        let horizon = self.work.horizon();
+        if self.timers.pending.is_some_and(|next| horizon < next) {
+            return Ok(());
+        }
+        let (mut next, node) = (Time::MAX, Actor::node());
+        let mut may_sign = true;
+        for row in PendingChangeRow::pending(&self.work.draft, Time::MIN)? {
+            if horizon.micros() < row.due_at {
+                next = next.min(Time::from_micros(row.due_at).unwrap_or(next));
+            } else if !row.is_dispute && row.granted.is_none() {
+                self.close(&row, "APPROVAL_EXPIRED", &node)?;
+            } else if self.publisher.not_signing(self.feeds, self.work.now).is_some() {
+                next = horizon;
+            } else if may_sign {
+                let act = if row.granted.is_some() { GRANTED } else { "APPROVAL_TIMED_OUT" };
+                self.catch_up()?;
+                match self.apply_pending(&row)? {
+                    Ok(()) => _ = self.close(&row, act, &node)?,
+                    // Each attempt may stall the writer.
+                    Err(ActionError::Publish(NotSigning(_) | SignerFailed(_))) => {
+                        (may_sign, next) = (false, next.min(horizon.plus(BACK_OFF)));
+                    }
+                    // Another dispute is in its way for now. The alert keeps firing meanwhile.
+                    Err(ActionError::Publish(NoSuchDispute { .. })) if row.is_dispute => {
+                        next = next.min(horizon.plus(BACK_OFF));
+                    }
+                    Err(_) => _ = self.discard(&row, "APPROVAL_DROPPED", &node)?,
+                }
+            }
+        }
+        self.timers.pending = Some(next);
+        Ok(())
+    }
+
+    /// Applies a pending change in its requester's name.
+    fn apply_pending(&mut self, row: &PendingChangeRow) -> Outcome<()> {
+        let (requester, request) = (self.requester(row)?, request_of(row));
+        let stored = self.work.draft.row::<RequestRow>(row.request_key.as_bytes())?;
+        // An earlier attempt has succeeded after all, because its lost signature has arrived.
+        if stored.is_some_and(|it| it.unapproved.is_none()) {
+            return Ok(Ok(()));
+        }
+        let change = self.seed().and_then(|seed| {
+            row.change
+                .change(row.id, requester.clone(), seed)
+                .ok_or(ActionError::NotPending(row.id))
+        });
+        let change = match change {
+            Ok(change) => change,
+            Err(refused) => return Ok(Err(refused)),
+        };
+        // Before the signer failed, the approved batch itself may have changed some of its loans.
+        let is_begun = row.granted.is_some() && row.change.reports.len() > 1;
+        if !is_begun && self.basis(&change)? != row.basis {
+            return Ok(Err(ActionError::Outdated(row.id)));
+        }
+        let trial = self.trial(change.clone(), &requester, WriteMode::Preview)?;
+        if let Some(refused) = trial.refusal() {
+            return Ok(Err(self.signing_refusal(&trial).unwrap_or(refused)));
+        }
+        self.link_request(row.id, &change, &trial)?;
+        let is_recall = change.name() == "RECALL";
+        // A dispute that has timed out has no approval that would say this.
+        let outer = self.work.draft.audit_context.clone();
+        self.work.draft.audit_context = AuditFacts {
+            approval: Some(row.id),
+            effect: Some(trial.effect.people),
+            ..outer.clone()
+        };
+        self.work.draft.remove(Column::Requests, row.request_key.clone().into());
+        let result = self.apply(change, &requester, Some(request.clone()))?;
+        self.work.draft.audit_context = outer;
+        match &result {
+            Ok(WriteOutcome::Statements(published)) if is_recall => {
+                self.link(row.id, published.statements.iter().map(|it| it.0))?;
+            }
+            Ok(_) => {}
+            Err(_) => remember_unapproved(&request, row.id, false, self.work),
+        }
+        Ok(result.map(drop))
+    }
+
+    fn requester(&self, row: &PendingChangeRow) -> Result<Actor, LedgerError> {
+        Ok(Actor::of_entry(read_audit(&self.work.draft, row.id)?.unwrap_or_default()))
+    }
+
+    /// Closes a request so that a retry finds it rejected.
+    fn discard(
+        &mut self,
+        row: &PendingChangeRow,
+        act: &str,
+        person: &Actor,
+    ) -> Result<u64, LedgerError> {
+        remember_unapproved(&request_of(row), row.id, true, self.work);
+        self.close(row, act, person)
+    }
+
+    /// Removes a request, and returns the number of the audit entry that says why.
+    fn close(
+        &mut self,
+        row: &PendingChangeRow,
+        act: &str,
+        person: &Actor,
+    ) -> Result<u64, LedgerError> {
+        let key = PendingChangeRow::key(row.id);
+        // The row has the content of statements or loans, which may have to be erased later.
+        if !row.change.drafts.is_empty()
+            || !row.change.reports.is_empty()
+            || row.change.counter.is_some()
+        {
+            purge(Column::Meta, &key, self.work);
+        }
+        self.work.draft.remove(Column::Meta, key);
+        let audit = match row.granted.filter(|_| act == GRANTED) {
+            Some(audit) => audit,
+            None => audit_answer(row.id, act, person, self.work)?,
+        };
+        if let Some(import) = row.change.import {
+            self.answer_import(import, audit, act == GRANTED)?;
+        }
+        Ok(audit)
+    }
+}
+
+fn request_of(row: &PendingChangeRow) -> IdempotencyKey {
+    let digest = Digest::from_slice(&row.request_digest).unwrap_or(Digest([0; 32]));
+    IdempotencyKey::new(row.request_key.clone(), digest)
+}

@@ -1,0 +1,139 @@
+//! Tracks who has sent an imported activity, so that an undo removes only what nobody else has sent.
+//!
+//! There is one row for each record and sender. Its value is a bitmap of the statements that the sender
+//! repeated, and is empty for the import that wrote the record.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use interlock_record::{MAX_STATEMENTS, Position};
+
+use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow};
+use crate::ledger::{Column, Ledger, LedgerError, number_of_key};
+use crate::replica::step::work::Work;
+
+const PREFIX: &[u8] = b"import-claim/";
+/// The sender of a call that is not part of an import.
+const NO_IMPORT: u64 = 0;
+
+/// Who has sent one activity, from the point of view of an undo.
+#[derive(Debug, Default)]
+pub(crate) struct ActivitySenders {
+    /// An import of activity wrote it.
+    pub is_imported: bool,
+    /// The import that is being undone wrote or repeated it.
+    pub is_own: bool,
+    /// Another call, or an import that is not undone, wrote or repeated it.
+    pub is_kept: bool,
+}
+
+/// What a sender has done with a row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Claim {
+    Wrote,
+    Repeated,
+}
+
+/// Decides what the undo of one import removes.
+pub struct UndoScope<'a> {
+    ledger: &'a dyn Ledger,
+    pub(crate) import: &'a ImportRow,
+    /// The results of [`Self::keeps`].
+    others: BTreeMap<(u64, Claim), bool>,
+}
+
+impl<'a> UndoScope<'a> {
+    /// The scope of this import's undo.
+    pub const fn new(ledger: &'a dyn Ledger, import: &'a ImportRow) -> Self {
+        Self { ledger, import, others: BTreeMap::new() }
+    }
+
+    /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
+    /// so such a repeat is undone with the earlier import.
+    fn keeps(&mut self, sender: u64, claim: Claim) -> Result<bool, LedgerError> {
+        let (import, ledger) = (self.import, self.ledger);
+        Ok(match self.others.entry((sender, claim)) {
+            Entry::Occupied(known) => *known.get(),
+            Entry::Vacant(new) => *new.insert(match ImportRow::find(ledger, sender)? {
+                None => true,
+                Some(it) => {
+                    it.can_undo()
+                        && it.id != import.id
+                        && !it.is_repeat_of(import)
+                        && (claim == Claim::Wrote || !it.repeats_an_undone_import(ledger)?)
+                }
+            }),
+        })
+    }
+
+    /// The `as_of` times of a loan's states that the undo removes.
+    pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>, LedgerError> {
+        let (mut removed, id) = (Vec::new(), self.import.id);
+        for dated in row.history.iter().filter(|it| it.imports().any(|it| it == id)) {
+            let mut is_kept = false;
+            for (place, import) in dated.imports().enumerate() {
+                is_kept |=
+                    self.keeps(import, if place == 0 { Claim::Wrote } else { Claim::Repeated })?;
+            }
+            if !is_kept {
+                removed.push(dated.state.as_of);
+            }
+        }
+        Ok(removed)
+    }
+
+    pub(crate) fn claims(&mut self, at: Position) -> Result<ActivitySenders, LedgerError> {
+        let (prefix, (byte, bit)) = (record_prefix(at.feed.0, at.sequence), bit_of(at));
+        let mut claims = ActivitySenders::default();
+        for (key, bitmap) in self.ledger.prefix(Column::Meta, &prefix)? {
+            if bitmap.get(byte).is_none_or(|it| it & bit != 0) {
+                let sender = number_of_key(&key[prefix.len()..]).unwrap_or(NO_IMPORT);
+                claims.is_imported |= bitmap.is_empty();
+                claims.is_own |= sender == self.import.id;
+                claims.is_kept |= self.keeps(
+                    sender,
+                    if bitmap.is_empty() { Claim::Wrote } else { Claim::Repeated },
+                )?;
+            }
+        }
+        Ok(claims)
+    }
+}
+
+/// Notes that an import has written a record of activities.
+pub(crate) fn note_written(record: &ImportedRecord, import: u64, work: &mut Work<'_>) {
+    work.draft.put_key(Column::Meta, key(record.feed, record.sequence, import));
+}
+
+/// Notes that the current write repeats an activity.
+pub(crate) fn note_repeated(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let (feed, sequence, (byte, bit)) = (at.feed.0, at.sequence, bit_of(at));
+    let key = key(feed, sequence, work.import.as_ref().map_or(NO_IMPORT, |it| it.id));
+    let stored = work.draft.get(Column::Meta, &key)?;
+    if let (None, Some(import)) = (&stored, &mut work.import) {
+        import.records.push(ImportedRecord {
+            feed,
+            sequence,
+            salts: Vec::new(),
+            is_repeated: true,
+        });
+    }
+    let mut bitmap = stored.unwrap_or_else(|| vec![0; MAX_STATEMENTS.div_ceil(8)]);
+    if let Some(byte) = bitmap.get_mut(byte).filter(|it| **it & bit == 0) {
+        *byte |= bit;
+        work.draft.put_bytes(Column::Meta, key, bitmap);
+    }
+    Ok(())
+}
+
+const fn bit_of(at: Position) -> (usize, u8) {
+    (at.index as usize / 8, 1 << (at.index % 8))
+}
+
+fn record_prefix(feed: u32, sequence: u64) -> Vec<u8> {
+    [PREFIX, &feed.to_be_bytes(), &sequence.to_be_bytes()].concat()
+}
+
+fn key(feed: u32, sequence: u64, sender: u64) -> Vec<u8> {
+    [&record_prefix(feed, sequence)[..], &sender.to_be_bytes()].concat()
+}

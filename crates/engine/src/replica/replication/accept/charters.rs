@@ -1,0 +1,281 @@
+//! Applying charter versions that arrive from an operator or from peers.
+
+use std::cmp::Ordering;
+use std::sync::Arc;
+
+use interlock_record::{Digest, FeedId, FeedNumber, MemberId, PublicKey, Signature, Span, Time};
+
+use crate::charter::{
+    BadCharter, CharterSignature, Charters, Role, SignedCharter, UnreadableCharter,
+};
+use crate::ledger::rows::{CharterRow, CharterSignatureRow, StoredRow as _};
+use crate::ledger::{Column, Ledger, LedgerError, charter_key};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{CharterClaim, Effect};
+use crate::replica::step::journal::JournalEvent;
+use crate::replica::step::work::Work;
+
+/// Back-off before the same peer is asked for its charters again.
+const FETCH_BACKOFF: Span = Span::from_secs(10);
+/// The same while this program cannot read the version that it lacks: it may be megabytes long.
+const UNREADABLE_BACKOFF: Span = Span::from_secs(60);
+
+impl Feeds {
+    /// The version that this program cannot read, while no other one has taken its place.
+    pub(crate) fn unreadable_charter(&self) -> Option<UnreadableCharter> {
+        let mut chain = self.charters.chain().iter();
+        self.unreadable.filter(|charter| !chain.any(|held| held.resolves.contains(&charter.id)))
+    }
+
+    fn note_unreadable(&mut self, charter: UnreadableCharter, work: &mut Work<'_>) {
+        if self.unreadable_charter().is_none() {
+            self.unreadable = Some(charter);
+            work.effects.push(Effect::CharterUnreadable(charter));
+        }
+    }
+
+    /// Whether a peer may be asked for its charters now; if so, the back-off begins.
+    fn may_fetch(&mut self, from: MemberId, now: Time) -> bool {
+        let is_behind = self.unreadable_charter().is_some();
+        let backoff = if is_behind { UNREADABLE_BACKOFF } else { FETCH_BACKOFF };
+        self.gossip.may_fetch(from, now, backoff)
+    }
+
+    /// Compares a peer's charter claim with this node's versions, and fetches what may be missing
+    /// here.
+    pub(crate) fn compare_charters(
+        &mut self,
+        from: MemberId,
+        claim: Option<CharterClaim>,
+        work: &mut Work<'_>,
+    ) {
+        let own = CharterClaim::of(&self.charters);
+        let Some(claim) = claim.filter(|claim| claim.known != own.known) else { return };
+        if !self.may_fetch(from, work.now) {
+            return;
+        }
+        let version = match claim.version.cmp(&own.version) {
+            Ordering::Greater => own.version,
+            // The difference is a rival version, which may have any number.
+            Ordering::Equal => 1,
+            // The peer is behind and will fetch, or it has a rival version that took a later one
+            // back.
+            Ordering::Less => claim.version.saturating_add(1),
+        };
+        work.effects.push(Effect::FetchCharters { from, version });
+    }
+
+    /// A peer that this node reaches has named its charter versions in its answer. That is how a
+    /// member learns of a newer one if the others cannot reach it, for example because that version
+    /// changes its address.
+    pub(crate) fn receive_charter_name(
+        &mut self,
+        from: MemberId,
+        version: u32,
+        known: Option<Digest>,
+        work: &mut Work<'_>,
+    ) {
+        let claim = known.map(|known| CharterClaim { version, known });
+        self.gossip.note_charters(from, claim);
+        let own = self.charters.newest().version;
+        if claim.is_some() {
+            self.compare_charters(from, claim, work);
+        } else if version > own && self.may_fetch(from, work.now) {
+            work.effects.push(Effect::FetchCharters { from, version: own });
+        }
+    }
+
+    /// Exchanges charter versions with a peer that does not reach this node and so can neither tell
+    /// of its own nor fetch this node's; each such peer in turn.
+    pub(crate) fn exchange_charters(&mut self, work: &mut Work<'_>) {
+        let Some((peer, named)) = self.gossip.next_silent_peer(work.now) else { return };
+        let own = CharterClaim::of(&self.charters);
+        let Some(named) = named else {
+            // A node of an older program does not tell when it has a new version, and takes no
+            // offers.
+            let version = own.version.saturating_add(1);
+            work.effects.push(Effect::FetchCharters { from: peer, version });
+            return;
+        };
+        self.compare_charters(peer, Some(named), work);
+        if named.known != own.known && named.version <= own.version {
+            // With the same version in force, it may lack a rival of that one or of the next.
+            let version = own.version.min(named.version.saturating_add(1));
+            work.effects.push(Effect::OfferCharters { to: peer, version });
+        }
+    }
+
+    /// Applies charter versions that a peer has sent.
+    pub(crate) fn receive_charters(
+        &mut self,
+        from: MemberId,
+        charters: Vec<SignedCharter>,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        self.gossip.note_alive(from, work.now);
+        for charter in charters {
+            if let Err(error) = self.apply_charter(&charter, work)? {
+                if matches!(error, BadCharter::Unreadable(_)) {
+                    // This node is behind, not the peer at fault.
+                    continue;
+                }
+                self.gossip.count_refusal(from);
+                let (code, detail) = (error.code(), error.to_string());
+                // The peer itself is to blame: it should have checked the document.
+                let feed = FeedId { member: from, number: FeedNumber(0) };
+                work.effects.push(Effect::Refuse { peer: from, feed, code, detail });
+            }
+        }
+        Ok(())
+    }
+
+    /// Applies a charter version; returns the version in force after that.
+    pub(crate) fn apply_charter(
+        &mut self,
+        signed: &SignedCharter,
+        work: &mut Work<'_>,
+    ) -> Result<Result<u32, BadCharter>, LedgerError> {
+        let charters = match self.charters.with("charter", signed) {
+            Ok(Some(charters)) => charters,
+            Ok(None) => return Ok(Ok(self.charters.newest().version)),
+            Err(error) => {
+                if let BadCharter::Unreadable(charter) = error {
+                    self.note_unreadable(charter, work);
+                }
+                return Ok(Err(error));
+            }
+        };
+        save(signed, &charters, work);
+        let before = std::mem::replace(&mut self.charters, Arc::new(charters));
+        self.journal_change(&before, work);
+        if before.newest().id() != self.charters.newest().id() {
+            self.gossip.set_members(self.charters.newest());
+            self.update_all_finality(work)?;
+            self.erasures.update_all(&self.charters, work)?;
+            self.retry_all_deferred(work)?;
+        }
+        // The claim tells peers that there is a new version.
+        self.gossip.announce_by(work.now);
+        work.effects.push(Effect::CharterChanged(self.charters.clone()));
+        Ok(Ok(self.charters.newest().version))
+    }
+
+    fn journal_change(&self, before: &Charters, work: &mut Work<'_>) {
+        let newest = self.charters.newest();
+        if before.newest().id() != newest.id() {
+            work.events.push(JournalEvent::CharterChanged {
+                version: newest.version,
+                id: newest.id(),
+                from: before.newest().version,
+            });
+        }
+        if let Some(rivals) = self.charters.rivals()
+            && before.rivals() != Some(rivals)
+        {
+            work.events.push(JournalEvent::CharterForked {
+                version: rivals.of.saturating_add(1),
+                ids: rivals.ids.iter().copied().collect(),
+            });
+        }
+    }
+
+    /// Stores the versions from the configuration in the ledger.
+    pub(crate) fn save_charters(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        if self.unsaved.is_empty() {
+            return Ok(());
+        }
+        for signed in std::mem::take(&mut self.unsaved) {
+            save(&signed, &self.charters, work);
+        }
+        let newest = self.charters.newest();
+        work.events.push(JournalEvent::CharterChanged {
+            version: newest.version,
+            id: newest.id(),
+            from: 1,
+        });
+        self.update_all_finality(work)?;
+        self.erasures.update_all(&self.charters, work)
+    }
+}
+
+fn save(signed: &SignedCharter, charters: &Charters, work: &mut Work<'_>) {
+    let row = to_row(signed);
+    let charter = charters.known().find(|charter| charter.text == signed.document);
+    if let Some(charter) = charter {
+        work.draft.put(charter_key(charter.version, charter.id()), &row);
+    }
+}
+
+fn to_row(signed: &SignedCharter) -> CharterRow {
+    let signatures = signed.signatures.iter().map(|signature| CharterSignatureRow {
+        member: signature.member.to_string(),
+        role: signature.role.name().to_owned(),
+        key: signature.key.as_bytes().to_vec(),
+        signature: signature.signature.0.to_vec(),
+    });
+    CharterRow { document: signed.document.clone(), signatures: signatures.collect() }
+}
+
+impl CharterRow {
+    /// The signed version in this row.
+    ///
+    /// # Errors
+    /// [`LedgerError::Corrupt`].
+    pub fn signed(self) -> Result<SignedCharter, LedgerError> {
+        let read = |row: CharterSignatureRow| {
+            Some(CharterSignature {
+                member: row.member.parse().ok()?,
+                role: Role::from_name(&row.role)?,
+                key: PublicKey::from_bytes(&row.key).ok()?,
+                signature: Signature::from_slice(&row.signature)?,
+            })
+        };
+        let signatures: Option<Vec<_>> = self.signatures.into_iter().map(read).collect();
+        let signatures = signatures.ok_or_else(|| corrupt_charter(&"a signature that is none"))?;
+        Ok(SignedCharter { document: self.document, signatures })
+    }
+}
+
+pub(crate) fn corrupt_charter(what: &dyn std::fmt::Display) -> LedgerError {
+    LedgerError::Corrupt { column: Column::Charters.name(), what: what.to_string() }
+}
+
+/// Reads every signed version in a ledger from `version` on, lower ones first.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn signed_charters(
+    ledger: &dyn Ledger,
+    version: u32,
+) -> Result<Vec<SignedCharter>, LedgerError> {
+    let from = charter_key(version, Digest([0; 32]));
+    let rows = ledger.range_from(Column::Charters, &from, usize::MAX)?;
+    rows.iter().map(|(_, value)| CharterRow::decode(value)?.signed()).collect()
+}
+
+/// Reads the signed versions in a ledger one by one, lower ones first.
+#[derive(Debug)]
+pub struct CharterReader {
+    /// The key from which to read the next version.
+    next: Vec<u8>,
+}
+
+impl CharterReader {
+    /// Reads the versions from `version` on.
+    pub fn new(version: u32) -> Self {
+        Self { next: charter_key(version, Digest([0; 32])) }
+    }
+
+    /// The next version; nothing at the end.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<SignedCharter>, LedgerError> {
+        let Some((key, value)) = ledger.range_from(Column::Charters, &self.next, 1)?.pop() else {
+            return Ok(None);
+        };
+        self.next = key;
+        self.next.push(0);
+        CharterRow::decode(&value)?.signed().map(Some)
+    }
+}

@@ -1,0 +1,371 @@
+//! Finality: the heads that members have named of each feed, and up to where the feed is final by
+//! the rule of [`crate::finality`].
+
+mod line_cache;
+
+use interlock_record::MAX_LIST;
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{
+    FeedId, FeedNumber, MemberId, RecordId, Seen, SeenHead, Span, Statement, Time,
+};
+use line_cache::CachedLine;
+
+use crate::charter::Charters;
+use crate::finality::{NamedHeights, last_counted, needed, witnesses};
+use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, feed_key, feed_of_key, seen_key};
+use crate::replica::replication::forks::unnamed::unnamed_feeds;
+use crate::replica::replication::forks::{FeedBranches, Forks, RecordRef};
+use crate::replica::step::heads::{Heads, on_line, record_at};
+use crate::replica::step::interface::HeadClaim;
+use crate::replica::step::work::Work;
+
+/// How often a node publishes the heads that it has, if any have changed.
+pub const SEEN_EVERY: Span = Span::from_secs(60);
+/// Of the heads of one feed that another feed has named, only the latest so many count.
+pub const MAX_HEADS_NAMED: u64 = 16;
+/// The most `Seen` statements that are published at once.
+const MAX_SEEN_STATEMENTS: usize = 64;
+
+/// Up to where feeds are final, and which heads this node has yet to name itself.
+#[derive(Debug, Default)]
+pub(crate) struct Finality {
+    /// The height up to which each feed's line is final.
+    heights: BTreeMap<FeedId, u64>,
+    /// The named heads of feeds without forks, so that one more head costs no reading.
+    line_cache: BTreeMap<FeedId, CachedLine>,
+    /// Feeds of other members with new records that this node has not named yet.
+    unnamed: BTreeSet<FeedId>,
+    /// Since when there is such a feed.
+    unnamed_since: Option<Time>,
+    /// Records that members have named before they arrived here.
+    awaited: BTreeMap<FeedId, BTreeSet<u64>>,
+    /// Whether a feed became final further up since erasures were last checked.
+    height_rose: bool,
+}
+
+/// The height up to which each feed's line is final.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn final_heights(
+    ledger: &dyn Ledger,
+    charters: &Charters,
+) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
+    let (heads, voids) = Heads::read(ledger)?;
+    Ok(Forks::read(ledger, charters, &heads, voids)?.finality.heights)
+}
+
+/// The height up to which a feed's line is final.
+fn final_height_of(charters: &Charters, branches: &FeedBranches) -> u64 {
+    // A consortium with one group needs no confirmation by others.
+    if charters.newest().groups().len() <= 1 { u64::MAX } else { branches.height }
+}
+
+/// The heads of a feed that groups other than its issuer's have named.
+#[derive(Debug, Default)]
+pub(crate) struct NamedHeads {
+    /// The highest record on this node's line that each group has named.
+    pub line: NamedHeights,
+    /// The highest record on this node's line that each member has named.
+    pub members: BTreeMap<MemberId, u64>,
+    /// Heads that are on other branches or are missing here, and the groups that have named them.
+    pub others: BTreeMap<RecordRef, BTreeSet<String>>,
+    /// How many groups must name a head to make it final.
+    pub needed: usize,
+}
+
+impl NamedHeads {
+    /// The sequence numbers above `height` of heads that are not known to be on the line.
+    fn after(&self, height: u64) -> BTreeSet<u64> {
+        self.others.keys().map(|(sequence, _)| *sequence).filter(|at| *at > height).collect()
+    }
+}
+
+/// Reads the heads of a feed that groups other than its issuer's have named.
+fn read_named_heads(
+    ledger: &dyn Ledger,
+    charters: &Charters,
+    forks: &Forks,
+    feed: FeedId,
+) -> Result<NamedHeads, LedgerError> {
+    let newest = charters.newest();
+    let mut named = NamedHeads { needed: needed(newest, feed), ..NamedHeads::default() };
+    let rows: BTreeMap<Vec<u8>, Vec<u8>> =
+        ledger.prefix(Column::Seen, &feed_key(feed))?.into_iter().collect();
+    if rows.is_empty() {
+        return Ok(named);
+    }
+    for (member, state) in witnesses(newest, feed) {
+        let Some(seen) = rows.get(&seen_key(feed, member)) else { continue };
+        let seen = SeenRow::decode(seen)?;
+        for mark in seen.heads.iter().filter(|mark| {
+            forks.is_seen_counted(charters, seen_source(member, mark), mark.source_sequence)
+        }) {
+            let Some(id) = RecordId::from_slice(&mark.id) else { continue };
+            if on_line(ledger, feed, mark.sequence, id)? {
+                named.line.name(&state.group, mark.sequence);
+                let height = named.members.entry(member).or_default();
+                *height = mark.sequence.max(*height);
+            } else {
+                let groups = named.others.entry((mark.sequence, id)).or_default();
+                groups.insert(state.group.clone());
+            }
+        }
+    }
+    Ok(named)
+}
+
+/// The feed in which a member named a head.
+fn seen_source(member: MemberId, mark: &SeenMark) -> FeedId {
+    FeedId { member, number: FeedNumber(mark.source) }
+}
+
+impl Finality {
+    fn set_awaited(&mut self, feed: FeedId, records: BTreeSet<u64>) {
+        if records.is_empty() {
+            self.awaited.remove(&feed);
+        } else {
+            self.awaited.insert(feed, records);
+        }
+    }
+}
+
+impl Forks {
+    /// Computes up to where every feed is final.
+    pub(super) fn read_finality(
+        &mut self,
+        ledger: &dyn Ledger,
+        charters: &Charters,
+        heads: &Heads,
+    ) -> Result<(), LedgerError> {
+        self.finality.height_rose = true;
+        for (feed, head) in heads.all() {
+            let named = read_named_heads(ledger, charters, self, *feed)?;
+            self.finality.set_awaited(*feed, named.after(head.sequence));
+            let branches = FeedBranches::of(ledger, &self.links, *feed, named)?;
+            self.finality.heights.insert(*feed, final_height_of(charters, &branches));
+        }
+        Ok(())
+    }
+
+    /// The height up to which a feed's line is final.
+    pub(crate) fn final_height(&self, feed: FeedId) -> u64 {
+        self.finality.heights.get(&feed).copied().unwrap_or(0)
+    }
+
+    /// Whether any feed became final further up since the last call.
+    pub(crate) fn take_height_rose(&mut self) -> bool {
+        std::mem::take(&mut self.finality.height_rose)
+    }
+
+    /// Whether a `Seen` statement at this place of a feed counts.
+    pub(crate) fn is_seen_counted(
+        &self,
+        charters: &Charters,
+        source: FeedId,
+        sequence: u64,
+    ) -> bool {
+        sequence <= last_counted(charters, source, self.lowest_fork(source))
+    }
+
+    /// Recomputes up to where a feed is final.
+    pub(crate) fn update_finality(
+        &mut self,
+        feed: FeedId,
+        charters: &Charters,
+        heads: &Heads,
+        draft: &Draft<'_>,
+    ) -> Result<FeedBranches, LedgerError> {
+        let named = read_named_heads(draft, charters, self, feed)?;
+        self.cache_line(charters, feed, &named);
+        let head = heads.sequence(feed);
+        let mut awaited = named.after(head);
+        let last = charters.feed(feed).and_then(|feed| feed.last);
+        awaited.extend(last.map(|last| last.sequence).filter(|last| *last > head));
+        self.finality.set_awaited(feed, awaited);
+        let branches = FeedBranches::of(draft, &self.links, feed, named)?;
+        let height = final_height_of(charters, &branches);
+        if self.finality.heights.insert(feed, height).unwrap_or(0) < height {
+            self.finality.height_rose = true;
+        }
+        Ok(branches)
+    }
+
+    /// Whether a member has named this record before it arrived here.
+    pub(crate) fn was_awaited(&self, feed: FeedId, sequence: u64) -> bool {
+        self.finality.awaited.get(&feed).is_some_and(|awaited| awaited.contains(&sequence))
+    }
+
+    /// A record of another member was accepted: this node should name it, unless it has nothing but
+    /// `Seen` statements.
+    pub(crate) fn note_unnamed(&mut self, feed: FeedId, kinds: &[&'static str], now: Time) {
+        if kinds.iter().any(|kind| *kind != "seen") {
+            self.finality.unnamed.insert(feed);
+            self.finality.unnamed_since.get_or_insert(now);
+        }
+    }
+
+    /// Finds the heads that `member` had yet to name when it stopped. Returns since when.
+    pub(crate) fn restore_unnamed(
+        &mut self,
+        ledger: &dyn Ledger,
+        (charters, heads): (&Charters, &Heads),
+        member: MemberId,
+    ) -> Result<Option<Time>, LedgerError> {
+        let unnamed = unnamed_feeds(ledger, charters, heads, member)?;
+        self.finality.unnamed.extend(unnamed.iter().map(|(feed, _)| *feed));
+        Ok(unnamed.iter().map(|(_, time)| *time).min())
+    }
+
+    /// Starts the wait for the next `Seen` statements, unless it has begun or nothing is unnamed.
+    pub(crate) fn start_seen_timer(&mut self, since: Time) {
+        if !self.finality.unnamed.is_empty() {
+            self.finality.unnamed_since.get_or_insert(since);
+        }
+    }
+
+    /// Whether this node should publish `Seen` statements now.
+    pub(crate) fn is_seen_due(&self, now: Time, every: Span) -> bool {
+        self.finality.unnamed_since.is_some_and(|since| now >= since.plus(every))
+    }
+
+    /// The `Seen` statements for the feeds that changed since the last ones.
+    pub(crate) fn take_seen(&mut self, heads: &Heads) -> Vec<Statement> {
+        self.finality.unnamed_since = None;
+        let unnamed = std::mem::take(&mut self.finality.unnamed).into_iter();
+        let claims = heads.claims(unnamed.filter(|feed| self.void_from(*feed).is_none()));
+        let seen: Vec<SeenHead> = claims
+            .into_iter()
+            .map(|HeadClaim { feed, sequence, id }| SeenHead { feed, sequence, id })
+            .collect();
+        seen.chunks(MAX_LIST)
+            .take(MAX_SEEN_STATEMENTS)
+            .map(|heads| Statement::Seen(Seen { heads: heads.to_vec() }))
+            .collect()
+    }
+
+    /// Re-reads all heads that a feed has named, after fewer of them count than before. Returns the
+    /// feeds of which it has named any.
+    pub(crate) fn reread_seen(
+        &mut self,
+        source: FeedId,
+        charters: &Charters,
+        heads: &Heads,
+        work: &mut Work<'_>,
+    ) -> Result<BTreeSet<FeedId>, LedgerError> {
+        let mut named = BTreeSet::new();
+        for (key, value) in work.draft.all(Column::Seen)? {
+            let Some(feed) = feed_of_key(&key) else { continue };
+            if key != seen_key(feed, source.member) {
+                continue;
+            }
+            let mut row = SeenRow::decode(&value)?;
+            row.heads.retain(|mark| mark.source != source.number.0);
+            work.draft.put(key, &row);
+            // Heads that are read again below may have been dropped for ones that no longer count.
+            self.finality.line_cache.remove(&feed);
+            named.insert(feed);
+        }
+        let end = last_counted(charters, source, self.lowest_fork(source));
+        let last = heads.sequence(source);
+        for sequence in 1..=last.min(end) {
+            let Some(record) = record_at(&work.draft, source, sequence)? else { break };
+            let record = record.verified()?;
+            let rules = charters.rules_at(record.header().time);
+            for (_, _, decoded) in record.statements(rules) {
+                let Ok(Statement::Seen(seen)) = decoded else { continue };
+                for head in seen.heads {
+                    if head.feed.member != source.member {
+                        self.note_seen(&head, source, sequence, (heads, work))?;
+                        named.insert(head.feed);
+                    }
+                }
+            }
+        }
+        Ok(named)
+    }
+
+    /// Stores a head that a feed has named. The latest [`MAX_HEADS_NAMED`] count, on whatever
+    /// branch they are, so that all nodes count the same ones. A head on the line replaces lower
+    /// ones on the line.
+    pub(crate) fn note_seen(
+        &self,
+        head: &SeenHead,
+        source: FeedId,
+        source_sequence: u64,
+        (heads, work): (&Heads, &mut Work<'_>),
+    ) -> Result<SeenOrder, LedgerError> {
+        let key = seen_key(head.feed, source.member);
+        let row = work.draft.row::<SeenRow>(&key)?.unwrap_or_default();
+        let own = |mark: &&SeenMark| mark.source == source.number.0;
+        let known = |mark: &SeenMark| {
+            mark.source_sequence == source_sequence && mark.id == head.id.0 && own(&mark)
+        };
+        if row.heads.iter().any(known) {
+            return Ok(SeenOrder::InOrder);
+        }
+        let late = row.heads.iter().filter(own).any(|mark| mark.source_sequence > source_sequence);
+        let number = row.heads.iter().filter(own).map(|mark| mark.number).max().unwrap_or(0) + 1;
+        let named_on_line = is_on_line(head, heads, work)?;
+        let all_on_line = !late && self.is_line_cached(head.feed, source.member);
+        let mut kept = Vec::with_capacity(row.heads.len() + 1);
+        for old in row.heads {
+            // Heads named in the member's other feeds stay: one of these feeds may turn out to be
+            // forked.
+            if !own(&&old) {
+                kept.push(old);
+                continue;
+            }
+            let is_superseded = named_on_line
+                && old.sequence <= head.sequence
+                && (all_on_line || {
+                    let id = RecordId::from_slice(&old.id);
+                    let id = id.ok_or_else(|| corrupt("a record id of the wrong length"))?;
+                    on_line(&work.draft, head.feed, old.sequence, id)?
+                });
+            if !is_superseded && old.number + MAX_HEADS_NAMED > number {
+                kept.push(old);
+            }
+        }
+        kept.push(SeenMark {
+            sequence: head.sequence,
+            id: head.id.0.to_vec(),
+            source: source.number.0,
+            source_sequence,
+            number,
+        });
+        work.draft.put(key, &SeenRow { heads: kept });
+        Ok(match (late, named_on_line) {
+            (true, _) => SeenOrder::Late,
+            (false, true) => SeenOrder::OnLine,
+            (false, false) => SeenOrder::InOrder,
+        })
+    }
+}
+
+/// Whether a named head is on this node's line. Nearly always it is the feed's last record.
+fn is_on_line(head: &SeenHead, heads: &Heads, work: &Work<'_>) -> Result<bool, LedgerError> {
+    let SeenHead { feed, sequence, id } = *head;
+    match heads.get(feed) {
+        Some(last) if last.sequence == sequence => Ok(last.id == Some(id)),
+        Some(last) if last.sequence > sequence => on_line(&work.draft, feed, sequence, id),
+        _ => Ok(false),
+    }
+}
+
+/// How a newly named head relates to those that the same feed has named before.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SeenOrder {
+    /// It is the latest, and on this node's line.
+    OnLine,
+    /// It is the latest on another branch, or it was known.
+    InOrder,
+    /// A later one was read before it.
+    Late,
+}
+
+fn corrupt(what: &str) -> LedgerError {
+    LedgerError::Corrupt { column: Column::Seen.name(), what: what.to_owned() }
+}

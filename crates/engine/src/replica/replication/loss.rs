@@ -1,0 +1,95 @@
+//! Commits that the ledger has lost: the store's owner notices it and leaves a [`LossRow`]. The loss
+//! is journaled once, and shown until an operator acknowledges it. Records that a charter version
+//! voids raise the same alarm.
+
+use interlock_record::{MemberId, Time};
+
+use crate::charter::Charter;
+use crate::ledger::rows::{LossRow, PendingChangeRow};
+use crate::ledger::{Column, Ledger, LedgerError, MetaKey, row};
+use crate::local::DISPUTE_TIMEOUT;
+use crate::replica::evidence::voided::voided_records;
+use crate::replica::step::heads::Heads;
+use crate::replica::step::journal::JournalEvent;
+use crate::replica::step::work::Work;
+
+/// The loss that no operator has acknowledged yet, if there is one.
+#[derive(Debug)]
+pub(crate) struct Loss(pub Option<LossRow>);
+
+impl Loss {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+        Ok(Self(row(ledger, MetaKey::Loss.bytes())?))
+    }
+
+    /// Gives pending disputes their full time again after a new loss, which may include their rejection.
+    pub(crate) fn restart_timeouts(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        if self.0.is_some_and(|loss| !loss.journaled) {
+            let due_at = work.now.plus(DISPUTE_TIMEOUT).micros();
+            for row in PendingChangeRow::pending(&work.draft, work.now)? {
+                if row.is_dispute && row.granted.is_none() {
+                    work.draft
+                        .put(PendingChangeRow::key(row.id), &PendingChangeRow { due_at, ..row });
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Journals the loss, unless the journal has it already.
+    pub(crate) fn journal(&mut self, work: &mut Work<'_>) {
+        let Some(loss) = self.0.as_mut().filter(|loss| !loss.journaled) else { return };
+        work.events.push(JournalEvent::CommitsLost {
+            entries: loss.entries,
+            records: loss.records,
+            committed_at: loss.committed_at.and_then(Time::from_micros),
+        });
+        loss.journaled = true;
+        work.draft.put(MetaKey::Loss.bytes().to_vec(), loss);
+    }
+
+    /// Peers have returned this node's first records, so an earlier store was lost without a trace.
+    pub(crate) fn note_reinstallation(&mut self, work: &mut Work<'_>) {
+        let found_at = work.now.micros();
+        let loss = self.0.get_or_insert(LossRow { found_at, ..LossRow::default() });
+        if !loss.degrades {
+            (loss.degrades, loss.is_store_intact, loss.journaled) = (true, false, false);
+        }
+        self.journal(work);
+    }
+
+    /// Adds the records of `member` that `next` voids and `previous` did not.
+    pub(crate) fn note_voided(
+        &mut self,
+        member: MemberId,
+        (previous, next): (&Charter, &Charter),
+        heads: &Heads,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        for (feed, last) in next.retired_since(previous).filter(|(feed, _)| feed.member == member) {
+            let records = voided_records(&work.draft, feed, last)?;
+            let Some(first) = records.first() else { continue };
+            let since = Some(first.time.micros());
+            let until = heads.get(feed).and_then(|head| head.time).map(Time::micros);
+            let intact =
+                LossRow { since, committed_at: until, is_store_intact: true, ..LossRow::default() };
+            let loss = self.0.get_or_insert(intact);
+            // An earlier loss's unknown start or end stays unknown.
+            loss.since = loss.since.min(since);
+            loss.committed_at = loss.committed_at.and(loss.committed_at.max(until));
+            loss.records += records.len() as u64;
+            loss.voided_records += records.len() as u64;
+            (loss.found_at, loss.journaled) = (work.now.micros(), false);
+        }
+        self.journal(work);
+        Ok(())
+    }
+
+    /// Ends the loss, if there is one.
+    pub(crate) fn acknowledge(&mut self, reason: String, work: &mut Work<'_>) {
+        if self.0.take().is_some() {
+            work.events.push(JournalEvent::LossAcknowledged { reason });
+            work.draft.remove(Column::Meta, MetaKey::Loss.bytes().to_vec());
+        }
+    }
+}

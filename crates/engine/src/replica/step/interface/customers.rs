@@ -1,0 +1,115 @@
+//! This member's customers, and the brake on measures that come to many of them at once.
+
+use std::collections::BTreeSet;
+
+use interlock_record::{IdType, SubjectTag, Time};
+
+use crate::ledger::rows::{CustomerRow, IdentifierRow};
+use crate::local::{Actor, RegistrationKind, RegistrationWarning};
+use crate::replica::step::interface::publishing::Repeated;
+
+/// A customer as the platform names him.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CustomerDraft {
+    /// The platform's own reference.
+    pub reference: String,
+    /// His group; may be empty.
+    pub group: String,
+    /// The identifiers, the preferred one first.
+    pub identifiers: Vec<CustomerIdentifier>,
+    /// The newest epoch in which all his identifiers have a tag.
+    pub epoch: u32,
+}
+
+impl CustomerDraft {
+    /// The row of a new customer.
+    pub fn row(&self) -> CustomerRow {
+        let tags = self.identifiers.iter().flat_map(|identifier| &identifier.tags);
+        let tags: BTreeSet<SubjectTag> = tags.map(|(_, tag)| *tag).collect();
+        CustomerRow {
+            group: self.group.clone(),
+            tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
+            epoch: self.epoch,
+            identifiers: self.identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
+            ..CustomerRow::default()
+        }
+    }
+}
+
+fn identifier_row(identifier: &CustomerIdentifier, all: &BTreeSet<SubjectTag>) -> IdentifierRow {
+    let indexed = identifier.tags.iter().filter_map(|(epoch, tag)| {
+        (0..).zip(all).find(|(_, other)| *other == tag).map(|(index, _): (u32, _)| (index, *epoch))
+    });
+    let (tags, epochs) = indexed.unzip();
+    IdentifierRow { id_type: identifier.id_type.map_or(0, |it| it.number().into()), tags, epochs }
+}
+
+/// An identifier to register.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CustomerIdentifier {
+    /// Its type; `None` if only a tag was given.
+    pub id_type: Option<IdType>,
+    /// Its tags with their pepper epochs, the oldest first.
+    pub tags: Vec<(u32, SubjectTag)>,
+}
+
+/// A change of the platform's customers.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CustomersChange {
+    /// These are customers. One whose reference is known gets what is new in place of what was known.
+    Add {
+        /// The customers.
+        customers: Vec<CustomerDraft>,
+        /// What the request says about the identifiers that it omits.
+        kind: RegistrationKind,
+        /// The caller, for the audit log.
+        person: Actor,
+    },
+    /// Those with these references are customers no more.
+    Remove(Vec<String>, Actor),
+}
+
+impl CustomersChange {
+    /// How many customers it names.
+    pub const fn count(&self) -> usize {
+        match self {
+            Self::Add { customers, .. } => customers.len(),
+            Self::Remove(references, _) => references.len(),
+        }
+    }
+}
+
+/// What a change of customers came to.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct CustomersChanged {
+    /// How many were added.
+    pub added: u32,
+    /// How many were known, and have changed.
+    pub changed: u32,
+    /// The indexes of those who were already registered in the same way.
+    pub unchanged: Vec<usize>,
+    /// How many were removed.
+    pub removed: u32,
+    /// The warnings, each with the index of its customer.
+    pub warnings: Vec<(usize, RegistrationWarning)>,
+}
+
+/// A person's answer to the brake is in the ledger and in the audit log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct BrakeAnswered {
+    /// The number of its entry in the audit log.
+    pub audit: u64,
+    /// How many subjects it is for.
+    pub subjects: u64,
+    /// Whether an earlier request with the same key had given it.
+    pub repeated: Repeated,
+}
+
+/// How the brake is.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct BrakeState {
+    /// Since when measures wait because of it; none: none does.
+    pub engaged_at: Option<Time>,
+    /// How many subjects wait.
+    pub waiting: u64,
+}

@@ -1,0 +1,187 @@
+//! Loan reports and their outcomes.
+
+use interlock_record::{Measure, Statement, StatementId, Time};
+
+use crate::ledger::rows::LoanState;
+use crate::local::{Actor, IdentifierTags};
+use crate::replica::step::interface::publishing::Seed;
+
+/// A batch of loan reports.
+#[derive(Debug, Clone)]
+pub struct LoanBatch {
+    /// The reports, in any order.
+    pub reports: Vec<LoanReport>,
+    /// Whether the reports only add to the loans' histories.
+    pub is_backfill: bool,
+    /// Whether to refuse a report whose flag the breaker would hold.
+    pub within_quota: bool,
+    /// The source of salts and content ids.
+    pub seed: Seed,
+    /// Who reports, for the audit log.
+    pub author: Actor,
+    /// The import whose states are removed from these loans, instead of storing the reports.
+    pub undo: Option<u64>,
+}
+
+impl LoanBatch {
+    /// A batch without any of the options.
+    pub const fn new(reports: Vec<LoanReport>, seed: Seed, author: Actor) -> Self {
+        Self { reports, is_backfill: false, within_quota: false, seed, author, undo: None }
+    }
+}
+
+/// A validated report on one loan.
+#[derive(Debug, Clone)]
+pub struct LoanReport {
+    /// The loan number.
+    pub loan: String,
+    /// The borrower's identifiers, each with its type, the preferred one first.
+    pub borrower: Vec<IdentifierTags>,
+    /// The pepper epochs in which the borrower's tags are known.
+    pub epochs: Vec<u32>,
+    /// The loan's state.
+    pub state: LoanState,
+    /// Whether it replaces a different report with the same `as_of`.
+    pub correction: bool,
+    /// Whether the arrears are new since an upheld dispute.
+    pub new_facts: bool,
+}
+
+/// The answer to a [`LoanBatch`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LoansReported {
+    /// One for each report.
+    pub outcomes: Vec<LoanOutcome>,
+    /// The sequence number of the last record written; 0 if there is none.
+    pub sequence: u64,
+}
+
+/// The outcome of one report.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LoanOutcome {
+    /// What happened to the report.
+    pub result: LoanResult,
+    /// Why it was refused, or has less effect than its status suggests.
+    pub caveat: Option<LoanCaveat>,
+    /// The derived statements.
+    pub statements: Vec<Statement>,
+    /// Their ids; empty in a preview.
+    pub ids: Vec<StatementId>,
+    /// The borrower's announced measure before the report.
+    pub before: Measure,
+    /// The same after it.
+    pub after: Measure,
+    /// Whether the loan had been reported for a different borrower.
+    pub borrower_corrected: bool,
+    /// Whether the report has changed the loan.
+    pub is_change: bool,
+    /// Whether it has replaced or voided an earlier report.
+    pub is_correction: bool,
+    /// In that case, the former borrower's measure before and after the report.
+    pub former: (Measure, Measure),
+    /// For a repayment that matched no flag: this member's open cases that may be the same loan, because
+    /// they are spelled almost alike or have no number.
+    pub similar_cases: Vec<String>,
+    /// The imports that had sent a state with this `as_of`, unless a backend had too.
+    pub imports: Vec<u64>,
+}
+
+/// What happened to a report.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LoanResult {
+    /// It is the loan's new state, or has corrected or back-filled a past one.
+    Stored,
+    /// It was already stored.
+    Unchanged,
+    /// A later report is stored.
+    Superseded,
+    /// It is the loan's state, but its flag is held.
+    Held,
+    /// It is stored, but its flag or cure does not count.
+    NotInEffect,
+    /// Nothing was stored. Withdrawals and cures may have been signed, if only a flag exceeded a limit.
+    Refused,
+}
+
+/// Why a report was refused, or has less effect than its status suggests.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LoanCaveat {
+    /// A different report with the same `as_of` is stored.
+    Conflict,
+    /// This correction was stored before, and another has replaced it.
+    AlreadyCorrected,
+    /// The borrower cannot be compared with the stored one, whose tags are from this epoch.
+    EpochUnknown(u32),
+    /// A report with this later `as_of` is stored.
+    LaterReport(Time),
+    /// The quota has no room for the flag until then; `None`: never.
+    OverQuota(Option<Time>),
+    /// A daily limit has no room for a derived statement.
+    OverDailyLimit,
+    /// The breaker holds the flag's record, which has this sequence number (0 in a preview).
+    Held(u64),
+    /// A dispute of the loan was upheld at this time.
+    Upheld(Time),
+    /// A dispute whose scope contains the loan was upheld at this time, after `as_of`.
+    UpheldLater(Time),
+    /// Another call has changed the loan's statements since this report was stored.
+    ChangedSince,
+    /// The requested activity is too old to count, or a dispute or another call has ended it.
+    NotCounted,
+    /// The flag for this state was withdrawn, was recalled or has lapsed.
+    FlagEnded,
+    /// Another call reported the loan as repaid at this time, after `as_of`.
+    RepaidLater(Time),
+    /// Another call raised a flag that was observed at this time, after `as_of`.
+    FlaggedLater(Time),
+    /// `as_of` is too old for a flag.
+    TooOld,
+    /// The policy has no REPAID cure for OVERDUE flags.
+    NoCureRule,
+    /// The flag supports no measure, because the lender applied none.
+    NoAppliedMeasure,
+    /// The policy gives these arrears no weight.
+    NoWeight,
+    /// The loan's fraud flags on a phone, card or device were not withdrawn.
+    FraudFlagsKept,
+    /// The flag was only simulated.
+    Simulated,
+    /// The amount past due is below the member's minimum.
+    BelowMinimum,
+    /// The buyer is a member, so the loan's flags have ended.
+    SoldToMember,
+    /// The loan was sold without naming a buyer, so its flag continues.
+    SoldWithoutBuyer,
+    /// The buyer is not an active member, so the loan's flag continues.
+    SoldToOutsider,
+    /// The history flag must wait until then for room in its share of the quota; `None`: forever.
+    HistoryOverQuota(Option<Time>),
+    /// The history flag must wait for room in a daily limit.
+    HistoryOverDailyLimit,
+    /// The past report is withdrawn, but the one with this later `as_of` still flags the borrower.
+    LaterFlagStands(Time),
+    /// The reports up to this time named the former borrower, and are void.
+    LaterReportsVoided(Time),
+    /// A back-fill or a past correction names someone other than the loan's borrower.
+    OtherBorrower,
+    /// The loan was reported in error, or for another borrower, as of this later time.
+    Voided(Time),
+    /// The back-fill would change the loan's current state, which has this `as_of`.
+    NotPast(Time),
+    /// A correction omits a document that stays flagged, because the report with this `as_of` names it.
+    DocumentKept(Time),
+    /// A correction omits a document, whose flags are withdrawn.
+    DocumentRemoved,
+    /// A document is not flagged, because the loan is or was recently disputed under another.
+    DocumentWaits,
+    /// The report with this later `as_of` is stored, but its flag was withdrawn, was recalled or has lapsed.
+    LaterFlagEnded(Time),
+    /// The loan is flagged, although it was sold to a member as of this time.
+    FlaggedAfterSale(Time),
+    /// The arrears up to this time do not count under all documents until they are reported again.
+    HistoryIncomplete(Time),
+    /// The loan's dispute is open until this deadline, although nothing in its scope counts.
+    DisputeMoot(Time),
+    /// The report has two identity numbers.
+    SeveralIdNumbers,
+}

@@ -1,0 +1,283 @@
+//! Journal events: everything that happened at this replica, in order.
+
+mod rows;
+
+use interlock_record::{Digest, FeedId, Measure, StatementId, SubjectTag, Time};
+
+use crate::replica::step::interface::{Ending, MissingHead, WrongfulMeasure};
+use crate::replica::step::journal::LogPlace;
+use crate::replica::step::journal::local_event::LocalEvent;
+
+pub(crate) use rows::{BATCH, INERT, STATEMENT, kind_of};
+
+/// An event.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum JournalEvent {
+    /// A statement was accepted.
+    Statement {
+        /// What kind: a stable name such as `flag`.
+        kind: &'static str,
+        /// The statement.
+        id: StatementId,
+        /// The subject, where it names one or its target is known.
+        subject: Option<SubjectTag>,
+        /// Its issuer's feed.
+        feed: FeedId,
+        /// Its record's sequence number.
+        sequence: u64,
+        /// Where it is in this node's log.
+        place: LogPlace,
+    },
+    /// A statement was accepted, but is inert.
+    Inert {
+        /// Why: a stable name.
+        code: String,
+        /// The statement.
+        id: StatementId,
+        /// Its issuer's feed.
+        feed: FeedId,
+        /// Its record's sequence number.
+        sequence: u64,
+        /// Where it is in this node's log.
+        place: LogPlace,
+    },
+    /// A measure was announced.
+    Announced(DecidedMeasure),
+    /// A measure came into force.
+    Effective(DecidedMeasure),
+    /// Earlier entries about the past are no longer right.
+    Revised {
+        /// The decision that holds now.
+        decided: DecidedMeasure,
+        /// The first entry that is corrected.
+        corrects: u64,
+    },
+    /// The breaker holds a record.
+    Tripped {
+        /// Its feed.
+        feed: FeedId,
+        /// Its sequence number.
+        sequence: u64,
+    },
+    /// A feed has two records in one place.
+    Equivocation {
+        /// The feed.
+        feed: FeedId,
+        /// The place.
+        sequence: u64,
+    },
+    /// A forked feed became void from some record on, or counts again.
+    Void {
+        /// The feed.
+        feed: FeedId,
+        /// The first void record; 0: all records count again.
+        from: u64,
+    },
+    /// Another branch of a forked feed became final, and this node switched to it.
+    BranchTaken {
+        /// The feed.
+        feed: FeedId,
+        /// The first record that differs.
+        sequence: u64,
+    },
+    /// Another charter version is in force.
+    CharterChanged {
+        /// The version.
+        version: u32,
+        /// Its hash.
+        id: Digest,
+        /// The version that was in force before.
+        from: u32,
+    },
+    /// A charter version has rival versions: none of them is in force.
+    CharterForked {
+        /// The version.
+        version: u32,
+        /// The rivals' hashes.
+        ids: Vec<Digest>,
+    },
+    /// A statement's content was destroyed.
+    Erased {
+        /// The statement.
+        id: StatementId,
+        /// Its issuer's feed.
+        feed: FeedId,
+        /// Its record's sequence number.
+        sequence: u64,
+    },
+    /// An event of this node alone, such as an applied measure or a person's act.
+    Local(LocalEvent),
+    /// An operator forced the node to sign without asking the other members first.
+    SigningForced {
+        /// Why, in its operator's words.
+        reason: String,
+        /// The latest record that its key has signed and that it does without; none: it has all
+        /// that it knows of.
+        given_up: Option<MissingHead>,
+    },
+    /// A backup was made.
+    BackupMade {
+        /// SHA-256 of its file.
+        backup: Digest,
+        /// How many records it has.
+        records: u64,
+    },
+    /// This ledger was restored from a backup.
+    Restored {
+        /// SHA-256 of its file.
+        backup: Digest,
+        /// When it was made.
+        made_at: Time,
+        /// How many of its statements came back erased.
+        erased: u64,
+    },
+    /// This ledger has lost commits.
+    CommitsLost {
+        /// How many entries the journal has lost, as far as known.
+        entries: u64,
+        /// How many records the log has lost, as far as known.
+        records: u64,
+        /// When the last of the commits was made, if that is known.
+        committed_at: Option<Time>,
+    },
+    /// An operator acknowledged that the ledger had lost commits.
+    LossAcknowledged {
+        /// Why it may go on, in its operator's words.
+        reason: String,
+    },
+    /// A record arrived much later than its time.
+    Late {
+        /// Its feed.
+        feed: FeedId,
+        /// Its sequence number.
+        sequence: u64,
+        /// Its time.
+        time: Time,
+    },
+    /// Many late flags arrived in one feed.
+    LateBurst {
+        /// The feed.
+        feed: FeedId,
+        /// The record that exceeded the limit.
+        sequence: u64,
+        /// How many arrived within the window.
+        flags: u64,
+    },
+}
+
+/// A decided measure.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DecidedMeasure {
+    /// The subject.
+    pub subject: SubjectTag,
+    /// Whether it is this member's own decision; else the consortium's.
+    pub own: bool,
+    /// The measure before.
+    pub from: Measure,
+    /// The measure from then on.
+    pub to: Measure,
+    /// When, by the timeline: the same instant at every member.
+    pub at: Time,
+    /// The flags that brought it about.
+    pub because: Vec<StatementId>,
+    /// Digest of the frontier on which it was taken.
+    pub frontier: Digest,
+    /// The arrival number of the last record that had arrived; 0 in old entries, which did not
+    /// store it.
+    pub arrivals: u64,
+}
+
+/// A journal entry.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct JournalEntry {
+    /// Its number.
+    pub number: u64,
+    /// When it was written.
+    pub recorded_at: Time,
+    /// What happened.
+    pub event: JournalEvent,
+    /// Whether the node was in simulated mode then: nothing of it was applied.
+    pub simulated: bool,
+    /// Why a measure ended, if the event ends one and whoever read the entry has looked.
+    pub ended: Option<Ending>,
+    /// In the first entry of a decision: the wrongful measures that its evidence showed.
+    pub wrongful: Vec<(SubjectTag, WrongfulMeasure)>,
+}
+
+/// The names of events that are no accepted statements.
+const NAMES: [&str; 35] = [
+    "STATEMENT_INERT",
+    "DECISION_ANNOUNCED",
+    "DECISION_EFFECTIVE",
+    "DECISION_REVISED",
+    "DECISION_APPLIED",
+    "DECISION_SIMULATED",
+    "PROPOSED",
+    "CONFIRMED",
+    "REFUSED",
+    "EXEMPTED",
+    "OVERRIDDEN",
+    "LIFTED",
+    "LOCAL_EXPIRED",
+    "DISPUTE_OPENED",
+    "DISPUTE_CLOSED",
+    "FLAG_SIMULATED",
+    "CUSTOMER_ADDED",
+    "CUSTOMER_REMOVED",
+    "CUSTOMER_APPLIED",
+    "BRAKE_ENGAGED",
+    "BREAKER_TRIPPED",
+    "EQUIVOCATION",
+    "FEED_VOID",
+    "FEED_COUNTS_AGAIN",
+    "BRANCH_TAKEN",
+    "CHARTER_CHANGED",
+    "CHARTER_FORKED",
+    "STATEMENT_ERASED",
+    "RECORD_LATE",
+    "LATE_BURST",
+    "COMMITS_LOST",
+    "LOSS_ACKNOWLEDGED",
+    "SIGNING_FORCED",
+    "BACKUP_MADE",
+    "RESTORED",
+];
+
+fn name_of_accepted(kind: &str) -> String {
+    format!("{}_ACCEPTED", kind.to_ascii_uppercase())
+}
+
+impl JournalEvent {
+    /// All names that [`Self::name`] gives.
+    pub fn names() -> impl Iterator<Item = String> {
+        let others = NAMES.into_iter().map(str::to_owned);
+        others.chain(rows::STATEMENT_KINDS.into_iter().map(name_of_accepted))
+    }
+
+    /// A stable name of what happened.
+    pub fn name(&self) -> String {
+        match self {
+            Self::Statement { kind, .. } => name_of_accepted(kind),
+            Self::Inert { .. } => "STATEMENT_INERT".to_owned(),
+            Self::Announced(_) => "DECISION_ANNOUNCED".to_owned(),
+            Self::Effective(_) => "DECISION_EFFECTIVE".to_owned(),
+            Self::Revised { .. } => "DECISION_REVISED".to_owned(),
+            Self::Tripped { .. } => "BREAKER_TRIPPED".to_owned(),
+            Self::Equivocation { .. } => "EQUIVOCATION".to_owned(),
+            Self::Void { from: 0, .. } => "FEED_COUNTS_AGAIN".to_owned(),
+            Self::Void { .. } => "FEED_VOID".to_owned(),
+            Self::BranchTaken { .. } => "BRANCH_TAKEN".to_owned(),
+            Self::CharterChanged { .. } => "CHARTER_CHANGED".to_owned(),
+            Self::CharterForked { .. } => "CHARTER_FORKED".to_owned(),
+            Self::Erased { .. } => "STATEMENT_ERASED".to_owned(),
+            Self::Local(event) => event.name().to_owned(),
+            Self::SigningForced { .. } => "SIGNING_FORCED".to_owned(),
+            Self::CommitsLost { .. } => "COMMITS_LOST".to_owned(),
+            Self::LossAcknowledged { .. } => "LOSS_ACKNOWLEDGED".to_owned(),
+            Self::BackupMade { .. } => "BACKUP_MADE".to_owned(),
+            Self::Restored { .. } => "RESTORED".to_owned(),
+            Self::Late { .. } => "RECORD_LATE".to_owned(),
+            Self::LateBurst { .. } => "LATE_BURST".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,338 @@
+//! Encoding journal events as rows, and decoding them.
+
+use interlock_record::{
+    Digest, FeedId, FeedNumber, MemberId, RecordId, StatementId, SubjectTag, Time,
+};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{JournalRow, WrongfulRow, measure};
+use crate::replica::step::interface::{EndCause, Ending, MissingHead, SignedHead, WrongfulMeasure};
+use crate::replica::step::journal::contains_subject;
+use crate::replica::step::journal::event::{DecidedMeasure, JournalEntry, JournalEvent};
+use crate::replica::step::journal::local_event::{self, LocalEvent};
+
+/// The kinds of statements that are journaled, by their number in the journal.
+pub(super) const STATEMENT_KINDS: [&str; 10] = [
+    "flag", "withdraw", "recall", "dispute", "resolve", "cure", "receipt", "seen", "release",
+    "erase",
+];
+pub(crate) const STATEMENT: u32 = 1;
+pub(crate) const INERT: u32 = 2;
+const ANNOUNCED: u32 = 3;
+const EFFECTIVE: u32 = 4;
+const REVISED: u32 = 5;
+const TRIPPED: u32 = 6;
+const EQUIVOCATION: u32 = 7;
+const VOID: u32 = 8;
+const BRANCH_TAKEN: u32 = 9;
+const CHARTER_CHANGED: u32 = 10;
+const CHARTER_FORKED: u32 = 11;
+const ERASED: u32 = 12;
+const SIGNING_FORCED: u32 = 20;
+const BACKUP_MADE: u32 = 40;
+const RESTORED: u32 = 41;
+const COMMITS_LOST: u32 = 42;
+const LOSS_ACKNOWLEDGED: u32 = 43;
+const LATE: u32 = 21;
+const LATE_BURST: u32 = 22;
+/// A row with several entries.
+pub(crate) const BATCH: u32 = 100;
+
+/// A kind of statement by its name.
+pub(crate) fn kind_of(name: &str) -> Option<&'static str> {
+    STATEMENT_KINDS.into_iter().find(|kind| *kind == name)
+}
+
+impl JournalEvent {
+    /// The event's row.
+    pub(crate) fn to_row(&self, recorded_at: Time) -> JournalRow {
+        let mut row = JournalRow { recorded_at: recorded_at.micros(), ..JournalRow::default() };
+        let place = |row: &mut JournalRow, feed: FeedId, sequence| {
+            row.member = feed.member.to_string();
+            row.feed = feed.number.0;
+            row.sequence = sequence;
+        };
+        match self {
+            Self::Statement { kind, subject, place, .. } => {
+                row.kind = STATEMENT;
+                (*kind).clone_into(&mut row.code);
+                // Kinds that contain their subject are read from the log.
+                let subject = subject.filter(|_| !contains_subject(kind));
+                row.subject = subject.map(|tag| tag.0.to_vec()).unwrap_or_default();
+                (row.arrivals, row.index, row.count) = (place.arrival, place.index, 1);
+            }
+            Self::Inert { code, place, .. } => {
+                row.kind = INERT;
+                row.code.clone_from(code);
+                (row.arrivals, row.index, row.count) = (place.arrival, place.index, 1);
+            }
+            Self::Announced(decided) => decided.fill(&mut row, ANNOUNCED),
+            Self::Effective(decided) => decided.fill(&mut row, EFFECTIVE),
+            Self::Revised { decided, corrects } => {
+                decided.fill(&mut row, REVISED);
+                row.corrects = *corrects;
+            }
+            Self::Tripped { feed, sequence } => {
+                row.kind = TRIPPED;
+                place(&mut row, *feed, *sequence);
+            }
+            Self::Equivocation { feed, sequence } => {
+                row.kind = EQUIVOCATION;
+                place(&mut row, *feed, *sequence);
+            }
+            Self::Void { feed, from } => {
+                row.kind = VOID;
+                place(&mut row, *feed, *from);
+            }
+            Self::BranchTaken { feed, sequence } => {
+                row.kind = BRANCH_TAKEN;
+                place(&mut row, *feed, *sequence);
+            }
+            Self::CharterChanged { version, id, from } => {
+                row.kind = CHARTER_CHANGED;
+                (row.to, row.from) = (*version, *from);
+                row.because = vec![id.0.to_vec()];
+            }
+            Self::CharterForked { version, ids } => {
+                row.kind = CHARTER_FORKED;
+                row.to = *version;
+                row.because = ids.iter().map(|id| id.0.to_vec()).collect();
+            }
+            Self::Erased { id, feed, sequence } => {
+                row.kind = ERASED;
+                row.statement = id.0.to_vec();
+                place(&mut row, *feed, *sequence);
+            }
+            Self::Local(event) => event.fill(&mut row),
+            Self::SigningForced { reason, given_up } => {
+                row.kind = SIGNING_FORCED;
+                row.code.clone_from(reason);
+                if let Some(MissingHead { head, shown_by, ledger_ends }) = given_up {
+                    row.because = vec![head.id.0.to_vec()];
+                    (row.sequence, row.count) = (head.sequence, *ledger_ends);
+                    row.member = shown_by.map(|member| member.to_string()).unwrap_or_default();
+                }
+            }
+            Self::BackupMade { backup, records } => {
+                row.kind = BACKUP_MADE;
+                row.backup = backup.0.to_vec();
+                row.count = *records;
+            }
+            Self::Restored { backup, made_at, erased } => {
+                row.kind = RESTORED;
+                row.backup = backup.0.to_vec();
+                row.at = made_at.micros();
+                row.count = *erased;
+            }
+            Self::CommitsLost { entries, records, committed_at } => {
+                row.kind = COMMITS_LOST;
+                (row.count, row.arrivals) = (*entries, *records);
+                row.until = committed_at.map(Time::micros);
+            }
+            Self::LossAcknowledged { reason } => {
+                row.kind = LOSS_ACKNOWLEDGED;
+                row.code.clone_from(reason);
+            }
+            Self::Late { feed, sequence, time } => {
+                row.kind = LATE;
+                row.at = time.micros();
+                place(&mut row, *feed, *sequence);
+            }
+            Self::LateBurst { feed, sequence, flags } => {
+                row.kind = LATE_BURST;
+                row.flags = *flags;
+                place(&mut row, *feed, *sequence);
+            }
+        }
+        row
+    }
+}
+
+impl DecidedMeasure {
+    fn fill(&self, row: &mut JournalRow, kind: u32) {
+        row.kind = kind;
+        row.subject = self.subject.0.to_vec();
+        row.own = self.own;
+        row.from = u32::from(self.from.number());
+        row.to = u32::from(self.to.number());
+        row.at = self.at.micros();
+        row.because = self.because.iter().map(|id| id.0.to_vec()).collect();
+        row.frontier = self.frontier.0.to_vec();
+        row.arrivals = self.arrivals;
+    }
+
+    fn of(row: &JournalRow) -> Option<Self> {
+        Some(Self {
+            subject: SubjectTag::from_slice(&row.subject)?,
+            own: row.own,
+            from: measure(row.from),
+            to: measure(row.to),
+            at: Time::from_micros(row.at)?,
+            because: row
+                .because
+                .iter()
+                .map(|id| StatementId::from_slice(id))
+                .collect::<Option<_>>()?,
+            frontier: Digest::from_slice(&row.frontier)?,
+            arrivals: row.arrivals,
+        })
+    }
+}
+
+impl WrongfulMeasure {
+    pub(crate) fn to_row(self) -> WrongfulRow {
+        WrongfulRow {
+            measure: self.measure.number().into(),
+            journaled_at: self.journaled_at.micros(),
+            lifted_at: self.lifted_at.micros(),
+            corrected_at: self.corrected_at.micros(),
+            since: self.ending.since.map(Time::micros),
+            flag: self.ending.flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
+            upheld: self.ending.cause == EndCause::Upheld,
+        }
+    }
+
+    fn from_row(row: &WrongfulRow) -> Option<Self> {
+        Some(Self {
+            measure: measure(row.measure),
+            journaled_at: Time::from_micros(row.journaled_at)?,
+            lifted_at: Time::from_micros(row.lifted_at)?,
+            corrected_at: Time::from_micros(row.corrected_at)?,
+            ending: Ending {
+                cause: if row.upheld { EndCause::Upheld } else { EndCause::Mistake },
+                flag: StatementId::from_slice(&row.flag),
+                since: row.since.and_then(Time::from_micros),
+            },
+        })
+    }
+}
+
+impl JournalEntry {
+    /// The entry of a row. Entries of accepted statements need their record: see
+    /// [`read_journal`](crate::replica::read_journal).
+    ///
+    /// # Errors
+    /// [`LedgerError::Corrupt`].
+    pub(crate) fn from_row(number: u64, row: &JournalRow) -> Result<Self, LedgerError> {
+        read(row)
+            .and_then(|event| {
+                let recorded_at = Time::from_micros(row.recorded_at)?;
+                let wrongful = row.wrongful.iter().map(|it| {
+                    SubjectTag::from_slice(&row.subject).zip(WrongfulMeasure::from_row(it))
+                });
+                let (simulated, wrongful) = (row.simulated, wrongful.collect::<Option<_>>()?);
+                Some(Self { number, recorded_at, event, simulated, ended: None, wrongful })
+            })
+            .ok_or_else(|| LedgerError::Corrupt {
+                column: crate::ledger::Column::Journal.name(),
+                what: format!("entry {number}"),
+            })
+    }
+}
+
+/// The record that a forced start does without.
+fn given_up(row: &JournalRow) -> Option<MissingHead> {
+    let id = RecordId::from_slice(row.because.first()?)?;
+    Some(MissingHead {
+        head: SignedHead { sequence: row.sequence, id },
+        shown_by: row.member.parse().ok(),
+        ledger_ends: row.count,
+    })
+}
+
+fn read(row: &JournalRow) -> Option<JournalEvent> {
+    let feed = || {
+        let member: MemberId = row.member.parse().ok()?;
+        Some(FeedId { member, number: FeedNumber(row.feed) })
+    };
+    let id = || StatementId::from_slice(&row.statement);
+    let sequence = row.sequence;
+    Some(match row.kind {
+        ANNOUNCED => JournalEvent::Announced(DecidedMeasure::of(row)?),
+        EFFECTIVE => JournalEvent::Effective(DecidedMeasure::of(row)?),
+        REVISED => {
+            JournalEvent::Revised { decided: DecidedMeasure::of(row)?, corrects: row.corrects }
+        }
+        TRIPPED => JournalEvent::Tripped { feed: feed()?, sequence },
+        EQUIVOCATION => JournalEvent::Equivocation { feed: feed()?, sequence },
+        VOID => JournalEvent::Void { feed: feed()?, from: sequence },
+        BRANCH_TAKEN => JournalEvent::BranchTaken { feed: feed()?, sequence },
+        CHARTER_CHANGED => JournalEvent::CharterChanged {
+            version: row.to,
+            id: Digest::from_slice(row.because.first()?)?,
+            from: row.from,
+        },
+        CHARTER_FORKED => JournalEvent::CharterForked {
+            version: row.to,
+            ids: row.because.iter().map(|id| Digest::from_slice(id)).collect::<Option<_>>()?,
+        },
+        ERASED => JournalEvent::Erased { id: id()?, feed: feed()?, sequence },
+        kind if local_event::KINDS.contains(&kind) => JournalEvent::Local(LocalEvent::of(row)?),
+        SIGNING_FORCED => {
+            JournalEvent::SigningForced { reason: row.code.clone(), given_up: given_up(row) }
+        }
+        BACKUP_MADE => JournalEvent::BackupMade {
+            backup: Digest::from_slice(&row.backup)?,
+            records: row.count,
+        },
+        RESTORED => JournalEvent::Restored {
+            backup: Digest::from_slice(&row.backup)?,
+            made_at: Time::from_micros(row.at)?,
+            erased: row.count,
+        },
+        COMMITS_LOST => JournalEvent::CommitsLost {
+            entries: row.count,
+            records: row.arrivals,
+            committed_at: row.until.and_then(Time::from_micros),
+        },
+        LOSS_ACKNOWLEDGED => JournalEvent::LossAcknowledged { reason: row.code.clone() },
+        LATE => JournalEvent::Late { feed: feed()?, sequence, time: Time::from_micros(row.at)? },
+        LATE_BURST => JournalEvent::LateBurst { feed: feed()?, sequence, flags: row.flags },
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::local::{ActKind, AppliedReason, ManualAction};
+
+    /// Rows of all kinds that there may be.
+    fn rows() -> impl Iterator<Item = JournalRow> {
+        let codes = ManualAction::NAMES.into_iter().chain(["ANSWERED", ""]);
+        let codes = codes.chain(AppliedReason::ALL.iter().map(|because| because.name()));
+        let codes: Vec<&str> = codes.chain(ActKind::ALL.iter().map(|kind| kind.name())).collect();
+        let row = move |kind: u32, code: &str, is_first: bool| JournalRow {
+            kind,
+            code: code.to_owned(),
+            own: is_first,
+            sequence: u64::from(is_first),
+            member: "acme".to_owned(),
+            feed: 1,
+            reason: 1,
+            until: Some(0),
+            subject: vec![1; 32],
+            statement: vec![1; 32],
+            because: vec![vec![1; 32]],
+            frontier: vec![1; 32],
+            backup: vec![1; 32],
+            ..JournalRow::default()
+        };
+        let codes = move |kind: u32| {
+            let of_code = move |code: &str| [row(kind, code, true), row(kind, code, false)];
+            codes.iter().copied().flat_map(of_code).collect::<Vec<_>>()
+        };
+        (0..100).flat_map(codes).flat_map(|row| [JournalRow { reason: 0, ..row.clone() }, row])
+    }
+
+    #[test]
+    fn all_names_are_known() {
+        let read = rows().filter_map(|row| read(&row)).map(|event| event.name());
+        // Entries of statements are read together with their records.
+        let is_other = |name: &String| !name.ends_with("_ACCEPTED") && name != "STATEMENT_INERT";
+        let known: BTreeSet<String> = JournalEvent::names().filter(is_other).collect();
+        assert_eq!(read.collect::<BTreeSet<_>>(), known);
+    }
+}

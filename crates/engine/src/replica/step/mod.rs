@@ -1,0 +1,11 @@
+//! What every step is made of: its time, its inputs and effects, and the changes and journal entries that it
+//! accumulates.
+
+pub(super) mod backoff;
+pub(super) mod clock;
+pub(super) mod heads;
+pub(super) mod idempotency;
+pub(super) mod interface;
+pub(super) mod journal;
+pub(super) mod not_signing;
+pub(super) mod work;

@@ -153,7 +153,19 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn cli_as(&self, lender: Lender, clerk: &str, arguments: &str) -> tonic::Result<()> {
-        self.run(lender, Some(&self.clerks[&lender][clerk]), arguments).map(drop)
+        self.run(lender, Some(self.token(lender, clerk)), arguments).map(drop)
+    }
+
+    pub(super) fn token(&self, lender: Lender, clerk: &str) -> &str {
+        &self.clerks[&lender][clerk]
+    }
+
+    /// Whether the nodes run any of the released programs.
+    pub(super) fn is_release(&self) -> bool {
+        self.target
+            .program
+            .file_name()
+            .is_some_and(|it| it.to_string_lossy().starts_with("interlock-"))
     }
 
     pub(super) async fn require_four_eyes(&mut self, lender: Lender) {
@@ -265,11 +277,9 @@ impl<'a> Cluster<'a> {
                 String::new()
             };
             // Each of the three encodings is written by one lender.
-            let program = self.target.program.file_name().unwrap_or_default().to_string_lossy();
-            let is_release = program.starts_with("interlock-");
             let rows = match *lender as usize {
                 _ if self.target.is_released => "",
-                0 if !is_release => "batched_rows = true\n",
+                0 if !self.is_release() => "batched_rows = true\n",
                 2 => "",
                 _ => "compact_rows = true\n",
             };
@@ -281,7 +291,7 @@ impl<'a> Cluster<'a> {
                 String::new()
             };
             // No release knows this setting.
-            let strict = if is_release { "" } else { "api.strict_input = true\n" };
+            let strict = if self.is_release() { "" } else { "api.strict_input = true\n" };
             let four_eyes = if self.strict == Some(*lender) {
                 "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
             } else if self.clerks.contains_key(lender) {

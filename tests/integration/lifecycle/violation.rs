@@ -27,7 +27,8 @@ pub(super) enum Check {
     Counts,
     Attributes,
     PolicyPreview,
-    ActionPreview,
+    /// A write does what its preview showed.
+    Preview,
     Explanation,
     Notice,
     NoticeStart,

@@ -1,9 +1,12 @@
 //! Under strict four eyes, no single person lifts, prevents or imposes FREEZE or more.
 
 use interlock_record::hex;
-use interlock_wire::v1::{self, Measure};
+use interlock_wire::v1::{self, IdType, Measure, Severity};
 
 use super::Driver;
+use super::outcomes::Previewed;
+use super::writes::cause;
+use crate::calls::{flag, raising, tag};
 use crate::lifecycle::cast::{
     Group, Identifier, LENDERS, Lender, Loan, PEOPLE, PHONE, Person, Spelling,
 };
@@ -13,6 +16,9 @@ use crate::lifecycle::violation::Check;
 /// How far ahead measures are compared, in seconds. A write may change nothing until later.
 const HORIZONS: [i64; 4] = [120, 86_400, 25 * 86_400, 100 * 86_400];
 const FLAG: &str = "flag raise --reason OVERDUE --confidence 100";
+/// Two people outside the model.
+const DEBTOR: Identifier = Identifier(IdType::IdNumber, "999999199001010024");
+const STRANGER: Identifier = Identifier(IdType::IdNumber, "999999199001010032");
 
 impl Driver<'_> {
     pub(super) async fn act_alone(&mut self, lender: Lender) -> tonic::Result<()> {
@@ -70,6 +76,86 @@ impl Driver<'_> {
                 &Measure::Lock,
             );
         }
+        self.divert_next_report(lender).await?;
+        self.recall_and_restore(lender).await?;
+        self.approve_all(lender).await
+    }
+
+    /// These writes change no severe measure now, but would decide whom the backend's next report locks.
+    async fn divert_next_report(&self, lender: Lender) -> tonic::Result<()> {
+        let reference = "C-debtor".to_owned();
+        let registering = |id: Identifier| {
+            let (reference, identifiers) = (reference.clone(), vec![id.subject()]);
+            let customers = vec![v1::Customer { reference, identifiers, group: String::new() }];
+            v1::AddCustomersRequest { customers, ..Default::default() }
+        };
+        self.write(lender, registering(DEBTOR)).await?;
+        let loans = vec![v1::LoanReport {
+            loan: "L-debtor".to_owned(),
+            borrower: Some(v1::Borrower { customer: reference.clone(), identifiers: Vec::new() }),
+            as_of: Some(timestamp(self.model.now)),
+            status: v1::LoanStatus::Overdue.into(),
+            days_overdue: 35,
+            applied_measure: Some(Measure::ReduceLimit.into()),
+            ..Default::default()
+        }];
+        let reported =
+            self.write(lender, v1::ReportLoansRequest { loans, ..Default::default() }).await?;
+        let withdrawal = v1::WithdrawRequest {
+            statement: reported.outcomes[0].statements[0].statement.clone(),
+            cause: v1::WithdrawCause::DisputeUpheld.into(),
+            ..Default::default()
+        };
+        self.check_waits(lender, withdrawal).await;
+        self.check_waits(lender, registering(STRANGER)).await;
+        self.check_waits(lender, v1::RemoveCustomersRequest { references: vec![reference] }).await;
+        Ok(())
+    }
+
+    async fn check_waits(&self, lender: Lender, request: impl Previewed) {
+        let what = format!("the error for one clerk's {request:?}");
+        let error = self.write_as(lender, Some("clerk"), request).await.err().map(|it| cause(&it));
+        self.compare(Check::FourEyes, what, &error.as_deref(), &Some("APPROVAL_PENDING"));
+    }
+
+    /// One approval recalls a faulty flag and restores the one that it replaced.
+    async fn recall_and_restore(&mut self, lender: Lender) -> tonic::Result<()> {
+        let (now, case_ref) = (self.model.now, "L-restored".to_owned());
+        for (ahead, rule, severity) in [(3, "sound", Severity::High), (4, "faulty", Severity::Low)]
+        {
+            let (case_ref, rule_version) = (case_ref.clone(), rule.to_owned());
+            let draft = v1::FlagDraft { case_ref, rule_version, ..flag(tag(50), severity) };
+            self.write(lender, raising(draft)).await?;
+            self.cluster.settle(now + ahead).await?;
+        }
+        let waiting = self.pending(lender).await?.len();
+        self.with_approval(
+            lender,
+            "flag recall --rule-version faulty --cause SYSTEM_FAULT --restore",
+        )
+        .await?;
+        self.cluster.settle(now + 5).await?;
+        let request = v1::GetFlagsRequest { case_ref, ..Default::default() };
+        let flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
+        let counting = flags.iter().filter(|it| it.points > 0).map(v1::FlagAccount::severity);
+        self.compare(
+            Check::FourEyes,
+            "(counting flags, pending requests) after a recall with --restore",
+            &(counting.collect(), self.pending(lender).await?.len()),
+            &(vec![Severity::High], waiting),
+        );
+        Ok(())
+    }
+
+    /// Compares every kind of request with its preview. Many conflict with earlier ones, and then the
+    /// preview must fail too.
+    async fn approve_all(&mut self, lender: Lender) -> tonic::Result<()> {
+        let mut approved = 0;
+        for request in self.pending(lender).await?.iter().rev() {
+            approved += usize::from(self.approve(lender, request.id).await.is_ok());
+            self.cluster.settle(self.model.now + 5).await?;
+        }
+        self.compare(Check::FourEyes, "whether any request is approved", &(approved > 0), &true);
         Ok(())
     }
 
@@ -91,7 +177,7 @@ impl Driver<'_> {
             "loan import list.csv --as-of {} --applied-measure LOCK --why monthly",
             timestamp(now)
         );
-        self.with_approval(lender, &import)?;
+        self.with_approval(lender, &import).await?;
         // The exit code is 1 if a flag does not count, for example after an upheld dispute.
         drop(self.cluster.cli_as(lender, "clerk", &import));
         self.cluster.settle(now + 1).await?;
@@ -102,23 +188,25 @@ impl Driver<'_> {
             &import["state"].as_str(),
             &Some("FINISHED"),
         );
-        self.with_approval(lender, &format!("imports undo {} --why wrong", import["id"]))?;
+        self.with_approval(lender, &format!("imports undo {} --why wrong", import["id"])).await?;
         self.cluster.settle(now + 2).await
     }
 
-    fn with_approval(&self, lender: Lender, command: &str) -> tonic::Result<()> {
+    async fn with_approval(&self, lender: Lender, command: &str) -> tonic::Result<()> {
         match self.cluster.cli_as(lender, "clerk", command) {
             Err(error) if error.message().contains("APPROVAL_PENDING") => {}
             other => {
                 return Err(tonic::Status::unknown(format!("`{command}` did not wait: {other:?}")));
             }
         }
-        let id = &self.cluster.cli(lender, "review approvals")?["approvals"][0]["id"];
-        self.cluster.cli_as(
-            lender,
-            "checker",
-            &format!("review approve {id} --by checker --why checked"),
-        )
+        let newest = self.pending(lender).await?.pop().unwrap_or_default();
+        self.approve(lender, newest.id).await
+    }
+
+    async fn approve(&self, lender: Lender, id: u64) -> tonic::Result<()> {
+        let (by, why) = ("checker".to_owned(), "checked".to_owned());
+        let request = v1::ApproveRequest { id, by, why, ..Default::default() };
+        self.write_as(lender, Some("checker"), request).await.map(drop)
     }
 
     async fn attempts(&self, lender: Lender) -> tonic::Result<Vec<String>> {

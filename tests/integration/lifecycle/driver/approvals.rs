@@ -8,6 +8,15 @@ use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
+    /// The requests that wait for a second person, the newest last.
+    pub(super) async fn pending(&self, lender: Lender) -> tonic::Result<Vec<v1::Approval>> {
+        let request = v1::ListApprovalsRequest { limit: 1_000, ..Default::default() };
+        let mut client = ApprovalsClient::new(self.channel(lender));
+        let mut pending = client.list_approvals(request).await?.into_inner().approvals;
+        pending.sort_by_key(|it| it.id);
+        Ok(pending)
+    }
+
     /// Runs a manual action as one clerk, and lets a second approve it if it is pending.
     pub(super) async fn act_under_four_eyes(
         &self,
@@ -28,9 +37,9 @@ impl Driver<'_> {
             &before,
         );
 
-        let mut client = ApprovalsClient::new(self.cluster.channel(lender));
-        let pending = client.list_approvals(v1::ListApprovalsRequest::default()).await?;
-        let Some(id) = pending.get_ref().approvals.first().map(|it| it.id) else { return result };
+        let Some(v1::Approval { id, .. }) = self.pending(lender).await?.pop() else {
+            return result;
+        };
         let approve = format!("review approve {id} --by checker --why checked");
         let is_refused = self.cluster.cli_as(lender, "clerk", &approve).is_err();
         self.compare(

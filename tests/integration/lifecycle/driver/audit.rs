@@ -24,14 +24,18 @@ impl Driver<'_> {
         self.check_last_audit_entry(lender, act).await
     }
 
+    pub(super) async fn audit_log(&self, lender: Lender) -> tonic::Result<Vec<v1::AuditEntry>> {
+        let request = v1::ListAuditRequest { from: 1, limit: 1_000 };
+        Ok(ReviewClient::new(self.channel(lender)).list_audit(request).await?.into_inner().entries)
+    }
+
     pub(super) async fn check_last_audit_entry(
         &self,
         lender: Lender,
         act: &str,
     ) -> tonic::Result<()> {
-        let request = v1::ListAuditRequest { from: 1, limit: 1_000 };
-        let log = ReviewClient::new(self.cluster.channel(lender)).list_audit(request).await?;
-        let last = log.get_ref().entries.last().map(|entry| &*entry.act);
+        let log = self.audit_log(lender).await?;
+        let last = log.last().map(|entry| &*entry.act);
         self.compare(
             Check::Audit,
             format!("the last audit entry at {lender:?}"),
@@ -45,7 +49,7 @@ impl Driver<'_> {
         let request = v1::SearchAuditRequest { filter, limit: 1_000, ..Default::default() };
         let found = self.casework(lender).search_audit(request).await?.into_inner().entries;
         let got: Vec<_> = found.iter().map(|it| it.number).collect();
-        let matching = log.get_ref().entries.iter().rev().filter(|it| it.act == act);
+        let matching = log.iter().rev().filter(|it| it.act == act);
         let expected: Vec<_> = matching.map(|it| it.number).collect();
         self.compare(Check::Audit, format!("the search for {act} at {lender:?}"), &got, &expected);
         Ok(())

@@ -116,7 +116,7 @@ impl Driver<'_> {
         let own = self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender);
         let request =
             v1::GetLoansRequest { loans: own.clone().map(|(loan, _)| loan.number()).collect() };
-        let response = LoansClient::new(self.cluster.channel(lender)).get_loans(request).await?;
+        let response = LoansClient::new(self.channel(lender)).get_loans(request).await?;
         // Only the counter knows what other calls and disputes have done to a loan's entry.
         let known = |running| (self.model.sharing != Sharing::CounterDown).then_some(running);
         let got = response.get_ref().loans.iter();
@@ -140,7 +140,7 @@ impl Driver<'_> {
 
     pub(super) async fn own_disputes(&self, lender: Lender) -> tonic::Result<Vec<v1::OpenDispute>> {
         let request = v1::ListDisputesRequest { own_only: true, ..Default::default() };
-        let mut client = ReviewClient::new(self.cluster.channel(lender));
+        let mut client = ReviewClient::new(self.channel(lender));
         Ok(client.list_disputes(request).await?.into_inner().disputes)
     }
 

@@ -2,10 +2,10 @@
 
 use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::{self, Measure, Outcome};
-use tonic::transport::Channel;
 
 use super::Driver;
 use super::books::time;
+use super::writes::Channel;
 use crate::hostile::reason;
 use crate::lifecycle::cast::{LENDERS, Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::history::{Op, Status};
@@ -72,7 +72,7 @@ impl Driver<'_> {
     }
 
     pub(super) fn casework(&self, lender: Lender) -> CaseworkClient<Channel> {
-        CaseworkClient::new(self.cluster.channel(lender))
+        CaseworkClient::new(self.channel(lender))
     }
 
     async fn case_measure(&self, lender: Lender, borrower: v1::Borrower) -> tonic::Result<Measure> {

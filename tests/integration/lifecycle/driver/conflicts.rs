@@ -1,7 +1,6 @@
 //! A second clerk opens a case before a manual action, and then acts on what they saw.
 
 use interlock_wire::v1::preview_action_request::Action;
-use interlock_wire::v1::review_client::ReviewClient;
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
@@ -42,14 +41,13 @@ impl Driver<'_> {
             if_unchanged_since: Some(head),
             ..Default::default()
         };
-        let mut review = ReviewClient::new(self.cluster.channel(lender));
-        let refusal = review.r#override(request(person, head)).await.err().map(|it| reason(&it));
+        let refusal = self.write(lender, request(person, head)).await.err().map(|it| reason(&it));
         let what = "an override from an outdated case";
         self.compare(Check::Casework, what, &refusal.as_deref(), &Some("ACTION_CONFLICT"));
         for (who, head) in
             [(person, self.audit_head(lender, person).await?), (person.other(), head)]
         {
-            self.preview(lender, who, Action::Override(request(who, head))).await?;
+            self.preview_decision(lender, who, Action::Override(request(who, head))).await?;
         }
         Ok(())
     }

@@ -56,7 +56,7 @@ impl Driver<'_> {
         lender: Lender,
         person: Person,
     ) -> tonic::Result<v1::CheckApplicationResponse> {
-        let mut client = ActivitiesClient::new(self.cluster.channel(lender));
+        let mut client = ActivitiesClient::new(self.channel(lender));
         let response =
             client.check_application(self.expired_application(lender, person)).await?.into_inner();
         self.check_counts(&format!("a check of {person:?} at {lender:?}"), person, response.counts);
@@ -65,7 +65,7 @@ impl Driver<'_> {
 
     /// During an outage a check fails, unless it accepts a decision on flags alone.
     async fn check_unknown(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let mut client = ActivitiesClient::new(self.cluster.channel(lender));
+        let mut client = ActivitiesClient::new(self.channel(lender));
         let request = self.expired_application(lender, person);
         let refusal = client.check_application(request.clone()).await.err().map(|it| reason(&it));
         self.compare(
@@ -155,9 +155,8 @@ impl Driver<'_> {
             person.identifiers(self.model.spelling(at)).map(Identifier::message).into();
         let identifiers_of = Some(v1::Borrower { identifiers, customer: String::new() });
         let request = v1::DisputeActivityRequest { identifiers_of, ..Default::default() };
-        let response =
-            ActivitiesClient::new(self.cluster.channel(at)).dispute_activity(request).await?;
-        self.compare(Check::Answer, "disputed identifiers", &response.get_ref().disputed, &1);
+        let response = self.write(at, request).await?;
+        self.compare(Check::Answer, "disputed identifiers", &response.disputed, &1);
         self.cluster.settle(self.model.now + 1).await?;
         for lender in LENDERS {
             let mut disputes = self.own_disputes(lender).await?;
@@ -171,8 +170,7 @@ impl Driver<'_> {
                     outcome: outcome.into(),
                     ..Default::default()
                 };
-                let answer =
-                    answer_of(self.platform(lender).resolve_dispute(request).await?.get_ref());
+                let answer = answer_of(&self.write(lender, request).await?);
                 self.compare(Check::Answer, "the answer to a dispute", &answer, &Answer::Done);
             }
         }

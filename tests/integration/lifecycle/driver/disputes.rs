@@ -1,7 +1,6 @@
 //! Opens and answers disputes of flags and of activity.
 
 use interlock_wire::v1;
-use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::preview_action_request::Action;
 use tonic::Code;
 
@@ -28,19 +27,13 @@ impl Driver<'_> {
             if self.op == Op::Disown(loan, at) {
                 request.set_ground(v1::DisputeGround::NotMine);
             }
-            let preview = self.preview(at, person, Action::OpenDispute(request.clone())).await;
-            let response = self.platform(at).open_dispute(request).await;
-            let codes = (
-                preview.as_ref().err().map(tonic::Status::code),
-                response.as_ref().err().map(tonic::Status::code),
-            );
-            if !self.cluster.target.is_released {
-                self.compare(Check::ActionPreview, "the error", &codes.0, &codes.1);
-            }
-            self.check_preview(preview.unwrap_or_default()).await?;
+            let preview =
+                self.preview_decision(at, person, Action::OpenDispute(request.clone())).await;
+            let response = self.write(at, request).await;
+            self.check_decision(preview.unwrap_or_default()).await?;
             answer = match response {
                 Err(status) if status.code() == Code::FailedPrecondition => Answer::Refused,
-                response => answer_of(response?.get_ref()),
+                response => answer_of(&response?),
             };
         }
         // On receiving it, the issuer repeats the dispute on the loan's other tags.
@@ -62,10 +55,10 @@ impl Driver<'_> {
         let (subject, borrower) = self.subject_or_borrower(at, person);
         let kind = kind.into();
         let request = v1::DisputeActivityRequest { subject, borrower, kind, ..Default::default() };
-        let mut client = ActivitiesClient::new(self.cluster.channel(at));
-        let preview = self.preview(at, person, Action::DisputeActivity(request.clone())).await?;
-        let disputed = client.dispute_activity(request).await?.get_ref().disputed;
-        self.check_preview(preview).await?;
+        let preview =
+            self.preview_decision(at, person, Action::DisputeActivity(request.clone())).await?;
+        let disputed = self.write(at, request).await?.disputed;
+        self.check_decision(preview).await?;
         Ok(Answer::Disputed(disputed))
     }
 
@@ -98,8 +91,7 @@ impl Driver<'_> {
                     outcome: outcome.into(),
                     ..Default::default()
                 };
-                let answer =
-                    answer_of(self.platform(lender).resolve_dispute(request).await?.get_ref());
+                let answer = answer_of(&self.write(lender, request).await?);
                 self.compare(Check::Answer, "the answer to a dispute", &answer, &Answer::Done);
                 listed += 1;
             }
@@ -131,9 +123,9 @@ impl Driver<'_> {
         let request =
             v1::ResolveDisputeRequest { flag, outcome: outcome.into(), ..Default::default() };
         let action = Action::ResolveDispute(request.clone());
-        let preview = self.preview(loan.0, self.model.borrower(loan), action).await?;
-        let response = self.platform(loan.0).resolve_dispute(request).await?;
-        self.check_preview(preview).await?;
-        Ok(answer_of(response.get_ref()))
+        let preview = self.preview_decision(loan.0, self.model.borrower(loan), action).await?;
+        let response = self.write(loan.0, request).await?;
+        self.check_decision(preview).await?;
+        Ok(answer_of(&response))
     }
 }

@@ -1,6 +1,5 @@
 //! Operations on loans, through `ReportLoans` or through flags, cures and withdrawals.
 
-use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::{self, LoanResult, LoanStatus, Measure, WithdrawCause};
 use prost_types::Timestamp;
@@ -117,14 +116,15 @@ impl Driver<'_> {
     async fn import(&self, lender: Lender, item: &v1::LoanReport) -> tonic::Result<bool> {
         let Some((table, options)) = as_table(item) else { return Ok(false) };
         let request = reporting(vec![item.clone()]);
-        let preview = LoansClient::new(self.cluster.channel(lender)).preview_loans(request).await?;
+        let preview = LoansClient::new(self.channel(lender)).preview_loans(request).await?;
         if preview.get_ref().outcomes[0].result() != LoanResult::Applied
             || matches!(self.op, Op::Retry(..) | Op::Contradict(..) | Op::CorrectPast(..))
         {
             return Ok(false);
         }
         self.cluster.write("loans.csv", table);
-        let imported = self.cluster.cli(lender, &format!("loan import loans.csv {options}"))?;
+        let imported =
+            self.import_file(lender, &format!("loan import loans.csv {options}")).await?;
         self.compare(
             Check::Answer,
             "the imported rows",
@@ -196,11 +196,7 @@ impl Driver<'_> {
         };
         let items = request.loans.iter().chain(&request.backfill);
         let past: Vec<bool> = items.map(repeats_past_correction).collect();
-        let mut client = LoansClient::new(self.cluster.channel(lender));
-        let preview = client.preview_loans(request.clone()).await?.into_inner().outcomes;
-        let mut outcomes = client.report_loans(request).await?.into_inner().outcomes;
-        outcomes.iter_mut().flat_map(|it| &mut it.statements).for_each(|it| it.statement.clear());
-        self.compare(Check::Answer, "the preview", &preview, &outcomes);
+        let outcomes = self.write(lender, request).await?.outcomes;
         if matches!(self.op, Op::Retry(..) | Op::Contradict(..)) {
             self.compare(Check::Answer, "the statements", &outcomes[0].statements, &Vec::new());
         }
@@ -228,7 +224,7 @@ impl Driver<'_> {
         report: Report,
         as_of: Timestamp,
     ) -> tonic::Result<Answer> {
-        let (case_ref, mut platform) = (loan.number(), self.platform(loan.0));
+        let case_ref = loan.number();
         let idempotency_key = format!("{case_ref}/{}", report.as_of);
         let document = match policy::severity(report.status) {
             Some(_) => self.id_number(loan),
@@ -248,11 +244,11 @@ impl Driver<'_> {
                 ..Default::default()
             }];
             let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
-            return match platform.raise_flags(request).await {
+            return match self.write(loan.0, request).await {
                 Err(status) if status.code() == Code::InvalidArgument && as_of == UNSET_TIME => {
                     Ok(Answer::Refused)
                 }
-                response => Ok(answer_of(response?.get_ref())),
+                response => Ok(answer_of(&response?)),
             };
         }
         let cause = match report.status {
@@ -267,13 +263,13 @@ impl Driver<'_> {
                 cause: cause.into(),
                 idempotency_key: format!("{idempotency_key}/close"),
             };
-            ActivitiesClient::new(self.cluster.channel(loan.0)).close_activity(request).await?;
+            self.write(loan.0, request).await?;
         }
         if cause == WithdrawCause::Repaid {
             let kind = v1::CureKind::Repaid.into();
             let request =
                 v1::RaiseCureRequest { subject, kind, idempotency_key, case_ref, borrower: None };
-            let response = platform.raise_cure(request).await?.into_inner();
+            let response = self.write(loan.0, request).await?;
             if !response.repeated_request {
                 let signed = response.statements.iter().filter(|it| !it.is_empty()).take(1);
                 self.cures.entry(loan).or_default().extend(signed.cloned());
@@ -283,8 +279,7 @@ impl Driver<'_> {
         if cause == WithdrawCause::Error {
             for v1::FlagAccount { statement, .. } in self.flags_of(loan).await? {
                 let cause = cause.into();
-                platform
-                    .withdraw(v1::WithdrawRequest { statement, cause, ..Default::default() })
+                self.write(loan.0, v1::WithdrawRequest { statement, cause, ..Default::default() })
                     .await?;
             }
         }
@@ -311,8 +306,7 @@ impl Driver<'_> {
             ..Default::default()
         }];
         let request = v1::RecordActivityRequest { activities, ..Default::default() };
-        let mut client = ActivitiesClient::new(self.cluster.channel(loan.0));
-        Ok(answer_of(client.record_activity(request).await?.get_ref()))
+        Ok(answer_of(&self.write(loan.0, request).await?))
     }
 
     pub(super) async fn mistype_cure(&self, loan: Loan) -> tonic::Result<Answer> {
@@ -322,7 +316,7 @@ impl Driver<'_> {
             case_ref: loan.number().to_lowercase(),
             ..Default::default()
         };
-        let response = self.platform(loan.0).raise_cure(request).await?.into_inner();
+        let response = self.write(loan.0, request).await?;
         let outcome = &response.outcomes[0];
         let says_so = !outcome.why.is_empty() && outcome.open_cases.contains(&loan.number());
         Ok(match answer_of(&response) {

@@ -1,5 +1,6 @@
 //! Runs a history on a cluster and on the model, and compares them after every operation.
 
+mod actions;
 mod alone;
 mod approvals;
 mod attributes;
@@ -12,6 +13,7 @@ mod disputes;
 mod loans;
 mod notice;
 mod outage;
+mod outcomes;
 mod people;
 mod previews;
 mod quota;
@@ -22,16 +24,17 @@ mod retention;
 mod stream;
 mod views;
 mod withdrawals;
+mod writes;
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{Debug, Display};
 
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, Measure};
 use tonic::Code;
-use tonic::transport::Channel;
 
+use self::writes::Channel;
 use super::cast::{Identifier, LENDERS, Lender, Loan, PEOPLE, Person, Spelling};
 use super::cluster::{Cluster, Target};
 use super::history::Op;
@@ -63,6 +66,7 @@ pub(super) async fn run(
         followers: BTreeMap::new(),
         disputed_flags: BTreeMap::new(),
         first_sent_as: BTreeMap::new(),
+        used_keys: RefCell::default(),
         remedied: BTreeMap::new(),
         unreliable: None,
         probe: retention::Probe::FIRST,
@@ -121,6 +125,8 @@ struct Driver<'a> {
     cures: BTreeMap<Loan, Vec<Vec<u8>>>,
     /// The document in each request, by idempotency key, so that a retry is the same request.
     first_sent_as: BTreeMap<String, Identifier>,
+    /// The idempotency keys that have been sent.
+    used_keys: RefCell<BTreeSet<(Lender, String)>>,
     /// The wrongful measures that were marked as remedied, by lender and id, with the times of their ends.
     remedied: BTreeMap<(Lender, u64), (Person, i64)>,
     /// The node that will miss the next report.
@@ -143,12 +149,10 @@ impl Driver<'_> {
             return self.act_alone(lender).await;
         }
         let down = self.begin_outage();
-        let preview = self.preview_manual_action().await?;
         let opened = self.open_case().await?;
         let answer = self.perform().await?;
         self.offer_charters().await?;
         self.check_conflict(opened).await?;
-        self.check_preview(preview).await?;
         self.check_audit(answer).await?;
         if let Some(lender) = down {
             self.end_outage(lender).await?;
@@ -212,20 +216,15 @@ impl Driver<'_> {
             }
             Op::Batch(lender, _) => self.report_batch(lender).await?,
             Op::FlagPhone(lender) => return self.flag_phone(lender).await,
-            Op::Recall(lender) => {
-                self.cluster.cli(lender, "flag recall --reason OVERDUE --cause SYSTEM_FAULT")?;
-            }
+            Op::Recall(lender) => self.recall(lender).await?,
             Op::Apply(at, who) => self.apply(at, who).await?,
-            Op::Protect(at, who) => self.protect(at, who, "")?,
-            Op::Unprotect(at, who) => self.protect(at, who, "--end")?,
+            Op::Protect(at, who) | Op::Unprotect(at, who) => self.protect(at, who).await?,
             Op::Register(at, who, _) => self.register(at, who).await?,
             Op::Reregister(at, who, how) => self.reregister(at, who, how).await?,
-            Op::Override(at, who, to) => {
-                self.set_measure(at, who, "override --measure", to).await?;
-            }
-            Op::Exempt(at, who, to) => self.set_measure(at, who, "exempt --greatest", to).await?,
-            Op::LiftOverride(at, who) => self.manual_action(at, who, "lift override").await?,
-            Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption").await?,
+            Op::Override(at, who, _)
+            | Op::Exempt(at, who, _)
+            | Op::LiftOverride(at, who)
+            | Op::LiftExemption(at, who) => self.manual_action(at, who, self.op).await?,
             Op::FourEyes(lender) => self.cluster.require_four_eyes(lender).await,
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
@@ -266,7 +265,7 @@ impl Driver<'_> {
     }
 
     fn platform(&self, lender: Lender) -> PlatformClient<Channel> {
-        PlatformClient::new(self.cluster.channel(lender))
+        PlatformClient::new(self.channel(lender))
     }
 
     fn is_customer(&self, lender: Lender, person: Person) -> bool {

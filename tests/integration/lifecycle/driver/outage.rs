@@ -17,7 +17,7 @@ impl Driver<'_> {
         let awaited = self.cluster.status(lender).await?.awaited_members;
         let expected = others.iter().map(|it| it.name().to_owned()).collect();
         self.compare(Check::Answer, "the awaited members", &awaited, &expected);
-        let mut client = ActivitiesClient::new(self.cluster.channel(lender));
+        let mut client = ActivitiesClient::new(self.channel(lender));
         for person in PEOPLE {
             // A check at the counter signs nothing.
             if self.model.uses_counter() {

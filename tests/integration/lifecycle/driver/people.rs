@@ -1,13 +1,11 @@
-//! Operations on people: applications, registration, markers and manual actions.
+//! Operations on people: applications, registration and flags on their phone.
 
 use interlock_wire::v1::activities_client::ActivitiesClient;
-use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::{self, Measure};
 
 use super::{Driver, answer_of};
 use crate::lifecycle::cast::{Group, Identifier, Lender, PHONE, Person, Spelling};
-use crate::lifecycle::cluster::timestamp;
-use crate::lifecycle::model::{ACTION_LIFE, Answer, policy};
+use crate::lifecycle::model::{Answer, policy};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
@@ -26,7 +24,7 @@ impl Driver<'_> {
 
     pub(super) async fn apply(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
         let (spelling, request) = (self.model.spelling(lender), self.application(lender, person));
-        let mut client = ActivitiesClient::new(self.cluster.channel(lender));
+        let mut client = ActivitiesClient::new(self.channel(lender));
         let response = client.check_application(request).await?.into_inner();
         self.check_counts("the application", person, response.counts);
         self.compare(
@@ -81,7 +79,7 @@ impl Driver<'_> {
         customer: v1::Customer,
     ) -> tonic::Result<()> {
         let request = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
-        CustomersClient::new(self.cluster.channel(lender)).add_customers(request).await.map(drop)
+        self.write(lender, request).await.map(drop)
     }
 
     pub(super) async fn flag_phone(&self, lender: Lender) -> tonic::Result<Answer> {
@@ -94,7 +92,7 @@ impl Driver<'_> {
             ..Default::default()
         }];
         let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
-        Ok(answer_of(self.platform(lender).raise_flags(request).await?.get_ref()))
+        Ok(answer_of(&self.write(lender, request).await?))
     }
 
     /// The command-line options that name a person: one document of a customer, both of anyone else.
@@ -107,37 +105,5 @@ impl Driver<'_> {
             return option(self.document(lender, person));
         }
         person.documents(self.model.spelling(lender)).map(option).join(" ")
-    }
-
-    pub(super) fn protect(&self, lender: Lender, person: Person, verb: &str) -> tonic::Result<()> {
-        self.cluster
-            .cli(lender, &format!("protect {verb} {}", self.options(lender, person)))
-            .map(drop)
-    }
-
-    pub(super) async fn set_measure(
-        &self,
-        lender: Lender,
-        person: Person,
-        command: &str,
-        measure: Measure,
-    ) -> tonic::Result<()> {
-        let (measure, until) =
-            (policy::measure_name(measure), timestamp(self.model.now + ACTION_LIFE));
-        self.manual_action(lender, person, &format!("{command} {measure} --until {until}")).await
-    }
-
-    pub(super) async fn manual_action(
-        &self,
-        lender: Lender,
-        person: Person,
-        command: &str,
-    ) -> tonic::Result<()> {
-        let command =
-            format!("{command} {} --by clerk --why reviewed", self.options(lender, person));
-        if self.model.four_eyes.contains(&lender) {
-            return self.act_under_four_eyes(lender, person, &command).await;
-        }
-        self.cluster.cli(lender, &command).map(drop)
     }
 }

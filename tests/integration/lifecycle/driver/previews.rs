@@ -1,14 +1,12 @@
-//! Compares the preview of each action with what the action then does.
+//! Compares the decision in an action's preview with the decision after the action.
 
+use interlock_wire::v1;
 use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::preview_action_request::Action;
-use interlock_wire::v1::{self, ActKind};
 
 use super::Driver;
-use crate::lifecycle::cast::{Identifier, Lender, Person};
+use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::cluster::timestamp;
-use crate::lifecycle::history::Op;
-use crate::lifecycle::model::ACTION_LIFE;
 use crate::lifecycle::violation::Check;
 
 /// The decision that a lender's node expects for a person, given the records that it has of the others.
@@ -20,53 +18,7 @@ pub(super) struct Preview {
 }
 
 impl Driver<'_> {
-    /// Previews the current operation, if it is a manual action or a victim marker.
-    pub(super) async fn preview_manual_action(&self) -> tonic::Result<Option<Preview>> {
-        let (Op::Protect(at, who)
-        | Op::Unprotect(at, who)
-        | Op::Override(at, who, _)
-        | Op::Exempt(at, who, _)
-        | Op::LiftOverride(at, who)
-        | Op::LiftExemption(at, who)) = self.op
-        else {
-            return Ok(None);
-        };
-        // As on the command line.
-        let identifiers = if self.is_customer(at, who) {
-            vec![self.document(at, who).message()]
-        } else {
-            who.documents(self.model.spelling(at)).map(Identifier::message).into()
-        };
-        let borrower = Some(v1::Borrower { identifiers, customer: String::new() });
-        let until = Some(timestamp(self.model.now + ACTION_LIFE));
-        let action = match self.op {
-            Op::Override(.., to) => Action::Override(v1::OverrideRequest {
-                borrower,
-                measure: to.into(),
-                until,
-                ..Default::default()
-            }),
-            Op::Exempt(.., to) => Action::Exempt(v1::ExemptRequest {
-                borrower,
-                greatest: to.into(),
-                until,
-                ..Default::default()
-            }),
-            Op::LiftOverride(..) | Op::LiftExemption(..) => {
-                let is_override = matches!(self.op, Op::LiftOverride(..));
-                let kind = if is_override { ActKind::Override } else { ActKind::Exemption };
-                Action::Lift(v1::LiftRequest { borrower, kind: kind.into(), ..Default::default() })
-            }
-            op => Action::Protect(v1::ProtectRequest {
-                borrower,
-                end: matches!(op, Op::Unprotect(..)),
-                ..Default::default()
-            }),
-        };
-        self.preview(at, who, action).await
-    }
-
-    pub(super) async fn preview(
+    pub(super) async fn preview_decision(
         &self,
         lender: Lender,
         person: Person,
@@ -79,20 +31,12 @@ impl Driver<'_> {
         let request =
             v1::PreviewActionRequest { borrower, action: Some(action), ..Default::default() };
         let other_heads = self.other_heads(lender).await?;
-        let response =
-            CaseworkClient::new(self.cluster.channel(lender)).preview_action(request).await?;
+        let response = CaseworkClient::new(self.channel(lender)).preview_action(request).await?;
         let expected = response.into_inner().after.unwrap_or_default();
         Ok(Some(Preview { lender, person, expected, other_heads }))
     }
 
-    /// The last records that a lender's node has of the other lenders.
-    async fn other_heads(&self, lender: Lender) -> tonic::Result<Vec<v1::FeedHead>> {
-        let mut heads = self.cluster.status(lender).await?.frontier;
-        heads.retain(|head| head.member != lender.name());
-        Ok(heads)
-    }
-
-    pub(super) async fn check_preview(&self, preview: Option<Preview>) -> tonic::Result<()> {
+    pub(super) async fn check_decision(&self, preview: Option<Preview>) -> tonic::Result<()> {
         let Some(Preview { lender, person, expected, other_heads }) = preview else {
             return Ok(());
         };
@@ -109,7 +53,7 @@ impl Driver<'_> {
         let summary = |it: v1::SubjectDecision| {
             (it.apply(), it.verify_identity, it.own.map_or(0, |own| own.announced))
         };
-        self.compare(Check::ActionPreview, "the decision", &summary(got), &summary(expected));
+        self.compare(Check::Preview, "the decision", &summary(got), &summary(expected));
         Ok(())
     }
 }

@@ -1,6 +1,5 @@
 //! A report that finds its lender's quota used up waits for room, or for the other members.
 
-use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::{self, LoanResult, Severity};
 
 use super::Driver;
@@ -17,7 +16,7 @@ impl Driver<'_> {
         self.cluster.step(self.model.now + 1 - QUOTA_WINDOW, &[]).await?;
         let flags = (0..QUOTA).map(|it| flag(tag(254 - it), Severity::Low)).collect();
         let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
-        self.platform(lender).raise_flags(request).await.map(drop)
+        self.write(lender, request).await.map(drop)
     }
 
     /// Makes the first attempt. Returns whether the report is now stored, and otherwise waits for room.
@@ -31,8 +30,7 @@ impl Driver<'_> {
             request.set_over_quota(v1::OverQuota::Refuse);
         }
         let before = self.counting_flags(loan).await?;
-        let mut client = LoansClient::new(self.cluster.channel(loan.0));
-        let mut response = client.report_loans(request).await?.into_inner();
+        let mut response = self.write(loan.0, request).await?;
         let (outcome, after) = (response.outcomes.remove(0), self.counting_flags(loan).await?);
         let added: Vec<_> = after.iter().filter(|it| !before.contains(it)).collect();
         self.compare(Check::Quota, "the flags over the quota that count", &added, &Vec::new());

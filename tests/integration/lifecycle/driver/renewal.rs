@@ -1,6 +1,5 @@
 //! Registers a customer with a new passport, and then corrects the registration back.
 
-use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::{self, DiagnosticCode, IdType, Measure};
 
 use super::Driver;
@@ -18,12 +17,11 @@ impl Driver<'_> {
         how: Renewal,
     ) -> tonic::Result<()> {
         let original = self.customer(lender, person).expect("the person is a customer");
-        let mut client = CustomersClient::new(self.cluster.channel(lender));
-        let mut register = async |identifiers: &[v1::Subject], correction| {
+        let register = async |identifiers: &[v1::Subject], correction| {
             let customer = v1::Customer { identifiers: identifiers.to_vec(), ..original.clone() };
             let request =
                 v1::AddCustomersRequest { customers: vec![customer], partial: false, correction };
-            let warnings = client.add_customers(request).await?.into_inner().warnings;
+            let warnings = self.write(lender, request).await?.warnings;
             let codes = warnings.iter().flat_map(|it| &it.why_diagnostic).map(v1::Diagnostic::code);
             Ok::<_, tonic::Status>(
                 codes.filter(|it| *it == DiagnosticCode::ActionLeftBehind).count(),

@@ -15,7 +15,7 @@ use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::Status;
 use crate::lifecycle::violation::Check;
 
-async fn all<M>(response: tonic::Response<Streaming<M>>) -> tonic::Result<Vec<M>> {
+pub(super) async fn all<M>(response: tonic::Response<Streaming<M>>) -> tonic::Result<Vec<M>> {
     let (mut stream, mut parts) = (response.into_inner(), Vec::new());
     while let Some(part) = stream.message().await? {
         parts.push(part);
@@ -39,7 +39,7 @@ impl Driver<'_> {
     ) -> tonic::Result<Vec<v1::ReportPersonResponse>> {
         let borrower = Some(self.borrower(lender, person));
         let request = v1::ReportPersonRequest { borrower, ..Default::default() };
-        let mut client = ReportsClient::new(self.cluster.channel(lender));
+        let mut client = ReportsClient::new(self.channel(lender));
         all(client.report_person(request).await?).await
     }
 
@@ -100,7 +100,7 @@ impl Driver<'_> {
         self.casework(lender)
             .get_case(v1::GetCaseRequest { borrower, purpose, ..Default::default() })
             .await?;
-        let mut client = ReportsClient::new(self.cluster.channel(lender));
+        let mut client = ReportsClient::new(self.channel(lender));
         let request = v1::ExportLookupsRequest { query, ..Default::default() };
         let parts = all(client.export_lookups(request).await?).await?;
         let got: Vec<_> =
@@ -116,7 +116,7 @@ impl Driver<'_> {
     }
 
     async fn check_exports(&self, lender: Lender) -> tonic::Result<()> {
-        let mut client = ReportsClient::new(self.cluster.channel(lender));
+        let mut client = ReportsClient::new(self.channel(lender));
         let request = v1::ExportDecisionsRequest { customers: true, ..Default::default() };
         let parts = all(client.export_decisions(request).await?).await?;
         let rows = parts.iter().flat_map(|it| &it.decisions);

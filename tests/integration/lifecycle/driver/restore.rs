@@ -6,7 +6,7 @@ use super::Driver;
 use crate::eventually;
 use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::cluster::timestamp;
-use crate::lifecycle::history::Machine;
+use crate::lifecycle::history::{Machine, Op};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
@@ -14,7 +14,8 @@ impl Driver<'_> {
         let backup = format!("backup.{}", self.model.now);
         self.cluster.cli(lender, &format!("backup --out {backup}"))?;
         // The model never learns of this override.
-        self.set_measure(lender, Person::Ann, "override --measure", Measure::Lock).await?;
+        self.manual_action(lender, Person::Ann, Op::Override(lender, Person::Ann, Measure::Lock))
+            .await?;
         self.cluster.restore(lender, &backup, machine).await;
         // Cursors end with their store.
         self.followers.remove(&lender);

@@ -69,14 +69,14 @@ impl Driver<'_> {
     async fn send_probe(&self, lender: Lender, probe: Probe) -> tonic::Result<v1::PublishResponse> {
         let request = raising(flag(tag(probe.subject), Severity::Low));
         let request = v1::RaiseFlagsRequest { idempotency_key: "probe".to_owned(), ..request };
-        Ok(self.platform(lender).raise_flags(request).await?.into_inner())
+        self.write(lender, request).await
     }
 
     /// When the journal's first entry, or its first from `since` on, was written.
     async fn oldest_entry(&self, lender: Lender, since: Option<i64>) -> tonic::Result<Option<i64>> {
         let since = since.map(timestamp);
         let request = v1::WatchJournalRequest { since, until_now: true, ..Default::default() };
-        let mut operator = OperatorClient::new(self.cluster.channel(lender));
+        let mut operator = OperatorClient::new(self.channel(lender));
         let mut entries = operator.watch_journal(request).await?.into_inner();
         Ok(entries.message().await?.map(|entry| time(entry.recorded_at)))
     }

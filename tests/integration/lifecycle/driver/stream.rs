@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use interlock_wire::v1::review_client::ReviewClient;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, Measure};
 
@@ -89,7 +88,7 @@ impl Driver<'_> {
             why: SENTINEL.to_owned(),
             ..Default::default()
         };
-        ReviewClient::new(self.cluster.channel(lender)).r#override(request).await?;
+        self.write(lender, request).await?;
         let request = v1::WatchDecisionsRequest {
             cursor: follower.cursor.clone(),
             changes: vec![v1::DecisionChange::Applied.into()],

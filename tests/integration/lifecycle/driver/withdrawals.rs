@@ -1,6 +1,5 @@
 //! Takes statements back: a second withdrawal, and erasures.
 
-use interlock_wire::v1::governance_client::GovernanceClient;
 use interlock_wire::v1::{self, WithdrawCause};
 
 use super::views::counts_as_arrears;
@@ -14,9 +13,7 @@ use crate::lifecycle::violation::Check;
 impl Driver<'_> {
     /// The answer to the second withdrawal.
     pub(super) async fn withdraw_twice(&self, loan: Loan) -> tonic::Result<Answer> {
-        let mut platform = self.platform(loan.0);
-        let request = v1::GetFlagsRequest { case_ref: loan.number(), ..Default::default() };
-        let flags = platform.get_flags(request).await?.into_inner().flags;
+        let flags = self.flags_of(loan).await?;
         let Some(flag) = flags.into_iter().find(counts_as_arrears) else {
             return Ok(Answer::Unmatched);
         };
@@ -25,17 +22,14 @@ impl Driver<'_> {
             cause: cause.into(),
             ..Default::default()
         };
-        platform.withdraw(request(WithdrawCause::Repaid)).await?;
-        Ok(answer_of(platform.withdraw(request(WithdrawCause::Error)).await?.get_ref()))
+        self.write(loan.0, request(WithdrawCause::Repaid)).await?;
+        Ok(answer_of(&self.write(loan.0, request(WithdrawCause::Error)).await?))
     }
 
     /// The oldest flag goes first and the cures last, so that no flag counts again.
     pub(super) async fn erase(&mut self, loan: Loan) -> tonic::Result<()> {
-        let mut governance = GovernanceClient::new(self.cluster.channel(loan.0));
-        let mut erase = async |statement| {
-            let ground = v1::EraseGround::Law.into();
-            governance.erase(v1::EraseRequest { statement, ground, ..Default::default() }).await
-        };
+        let ground = v1::EraseGround::Law.into();
+        let erasing = |statement| v1::EraseRequest { statement, ground, ..Default::default() };
         let mut erased = Vec::new();
         // Erasing a flag erases its copies too.
         while let Some(oldest) = self.flags_of(loan).await?.pop() {
@@ -43,10 +37,10 @@ impl Driver<'_> {
                 return Err(tonic::Status::unknown("an erased flag is still listed"));
             }
             erased.push(oldest.statement.clone());
-            erase(oldest.statement).await?;
+            self.write(loan.0, erasing(oldest.statement)).await?;
         }
         for cure in self.cures.remove(&loan).unwrap_or_default() {
-            erase(cure).await?;
+            self.write(loan.0, erasing(cure)).await?;
         }
         self.check_stale_batch(loan).await
     }

@@ -130,12 +130,10 @@ impl ApprovalsService {
         }
         let borrower = self.borrower_of_approval(request.id).await?;
         // A retry is the same call, even if its sender can no longer find the effect.
-        let limit = request
-            .approved_effect
-            .take()
-            .map(|it| EffectLimit::of(&super::effect::from_wire(&it)));
-        let scanned = match &limit {
-            Some(limit) => self.write.check_large_effect(request.id, limit).await?,
+        let approved = request.approved_effect.take().as_ref().map(super::effect::from_wire);
+        let limit = approved.as_ref().map(EffectLimit::of);
+        let scanned = match &approved {
+            Some(approved) => self.write.check_large_effect(request.id, approved).await?,
             None => None,
         };
         let write = Write::Action { action: action(request.id), token: origin.token_name() };

@@ -48,7 +48,7 @@ pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
 pub(super) fn from_wire(effect: &v1::EffectSummary) -> EffectRow {
     let row =
         |it: &v1::MeasureMove| MeasureChangeRow { from: it.from, to: it.to, subjects: it.people };
-    effect.measures.iter().map(row).collect()
+    EffectRow { is_partial: effect.partial, ..effect.measures.iter().map(row).collect() }
 }
 
 fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnostic>) {

@@ -18,6 +18,7 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerError;
+use crate::ledger::rows::AuditFacts;
 use crate::replica::publish::activity_cases::{SealedCases, flag_cases, keep_cases};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::{Caller, Pack, split_into_bodies};
@@ -51,6 +52,8 @@ pub(crate) struct PendingSignature {
     batch: SigningBatch,
     /// The batch's entries for the audit log.
     attestations: Vec<Attestation>,
+    /// The effect and the approval for those entries. A restart loses them.
+    context: AuditFacts,
 }
 
 impl PendingSignature {
@@ -101,10 +104,10 @@ impl Publisher {
         let Some(pending) = self.pending.take().filter(|pending| pending.follows(head)) else {
             return Ok(());
         };
-        let PendingSignature { record, batch, attestations, .. } = pending;
+        let PendingSignature { record, batch, attestations, context, .. } = pending;
         // The batch is audited on its own, because it is no part of the write that resumes it.
         let current = std::mem::replace(&mut self.attestations, attestations);
-        let context = std::mem::take(&mut work.draft.audit_context);
+        let context = std::mem::replace(&mut work.draft.audit_context, context);
         self.sign_batch(batch, Some(record), feeds, work)?;
         self.audit_attestations(work)?;
         (self.attestations, work.draft.audit_context) = (current, context);
@@ -158,8 +161,9 @@ impl Publisher {
                     may_be_signed |= why.may_have_signed();
                     if may_be_signed && !matches!(why, SigningFailed::Refused(_)) {
                         let attestations = self.take_attestations_of(&batch.callers);
-                        let record = *record;
-                        self.pending = Some(PendingSignature { record, why, batch, attestations });
+                        let (record, context) = (*record, work.draft.audit_context.clone());
+                        self.pending =
+                            Some(PendingSignature { record, why, batch, attestations, context });
                     } else if let Some(request) = self.signer.pending_request() {
                         // The batch is abandoned: clear the signer's file, so that it is not
                         // resumed after a restart. If the disk refuses this write, the next commit

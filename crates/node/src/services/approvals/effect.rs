@@ -59,7 +59,15 @@ impl WriteContext {
         let whole: EffectRow = scanned.into_iter().map(row).collect();
         // The engine checks its own count against the approval, and may have found local changes.
         let local = effect.measures.iter().filter(|_| !EffectLimit::of(&whole).covers(effect));
-        *effect = whole.measures.iter().chain(local).copied().collect();
+        let missing = local.map(|it| {
+            let same =
+                whole.measures.iter().find(|other| (other.from, other.to) == (it.from, it.to));
+            MeasureChangeRow {
+                subjects: it.subjects.saturating_sub(same.map_or(0, |it| it.subjects)),
+                ..*it
+            }
+        });
+        *effect = whole.measures.iter().copied().chain(missing).collect();
         Ok(())
     }
 
@@ -67,13 +75,13 @@ impl WriteContext {
     pub(super) async fn check_large_effect(
         &self,
         id: u64,
-        limit: &EffectLimit,
+        approved: &EffectRow,
     ) -> Result<Option<EffectSummary>, Status> {
         if self.background_request(id).await?.is_none() {
             return Ok(None);
         }
         let effect = self.effect_of_approval(id, self.pending_recall(id).await?.as_ref()).await?;
-        if effect.as_ref().is_some_and(|it| !limit.covers(&it.people)) {
+        if effect.as_ref().is_some_and(|it| !is_approved(&it.people, approved)) {
             return Err(act_refused(&ActionError::EffectChanged(id), self.now()));
         }
         Ok(effect)
@@ -97,4 +105,22 @@ impl WriteContext {
 
 fn is_recall(statement: &[u8]) -> bool {
     matches!(Statement::reread(statement), Some(Statement::Recall(_)))
+}
+
+/// A lower bound cannot show that an exact number is kept.
+fn is_approved(effect: &EffectRow, approved: &EffectRow) -> bool {
+    EffectLimit::of(approved).covers(effect) && (approved.is_partial || !effect.is_partial)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_partial_count_needs_an_approval_of_a_partial_count() {
+        let (exact, partial) =
+            (EffectRow::default(), EffectRow { is_partial: true, ..EffectRow::default() });
+        assert!(!is_approved(&partial, &exact));
+        assert!(is_approved(&partial, &partial) && is_approved(&exact, &partial));
+    }
 }

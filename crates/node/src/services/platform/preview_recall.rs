@@ -104,7 +104,9 @@ async fn send(
         to: responses::measure_number(to),
         subjects,
     };
-    summary.can_restore = summary.replaced <= MAX_RESTORED as u64;
+    // A request is applied whole, and the recall must not wait for room in the quota.
+    let room = context.quota().await?.map_or(u64::MAX, |it| it.flags.saturating_sub(it.used));
+    summary.can_restore = summary.replaced <= room.min(MAX_RESTORED as u64);
     if shows_measures {
         summary.changes = changes.into_iter().map(change).collect();
     }

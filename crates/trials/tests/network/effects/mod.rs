@@ -17,7 +17,7 @@ use interlock_engine::replica::{
 };
 use interlock_record::IdType::{self, IdNumber, Phone};
 use interlock_record::Measure::{self, Freeze, Lock};
-use interlock_record::{Recall, Severity, Span, Statement, WithdrawCause};
+use interlock_record::{Recall, Severity, Span, Statement, StatementId, WithdrawCause};
 use interlock_trials::random_statements::subject;
 
 use crate::network::changes::named;
@@ -188,11 +188,11 @@ fn the_withdrawal_of_a_flag_that_was_renewed_says_that_it_does_nothing() {
     assert!(effect.people.no_effect && effect.warnings.len() == 1, "{effect:?}");
 }
 
-#[test]
-fn a_recall_and_its_restore_are_one_request_that_lifts_no_justified_freeze() {
+/// A request to recall a flag and restore the earlier one, whose id is returned too.
+fn pending_restore() -> (Lender, StatementId, u64) {
     let mut lender = office(None);
     let earlier = case_flag(1, "L-1", Severity::High, day(10));
-    lender.publish(earlier.clone());
+    let replaced = lender.publish(earlier.clone()).statements[0];
     let from = Some(lender.now);
     lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
     lender.settle();
@@ -200,6 +200,19 @@ fn a_recall_and_its_restore_are_one_request_that_lifts_no_justified_freeze() {
         Recall { from, to: None, rule_version: None, reason: None, cause: WithdrawCause::Error };
     let drafts = drafts(vec![Statement::Recall(recall), earlier]);
     let id = lender.waits(by_li(Write::Statements { drafts, is_audited: true })).expect("it waits");
+    (lender, replaced, id)
+}
+
+#[test]
+fn a_recall_and_its_restore_are_one_request_that_lifts_no_justified_freeze() {
+    let (mut lender, _, id) = pending_restore();
     assert_eq!(lender.approve_as_shown(id), [(Lock, Freeze, 1)]);
     assert_eq!((lender.flags(1), lender.applied_to(1)), (vec![Severity::High], Freeze));
+}
+
+#[test]
+fn a_flag_that_was_withdrawn_meanwhile_is_not_restored() {
+    let (mut lender, earlier, id) = pending_restore();
+    lender.publish(withdraw(earlier));
+    assert_eq!(lender.change(approval(id), Vec::new()).err(), Some(ActionError::Outdated(id)));
 }

@@ -126,7 +126,8 @@ impl Executor<'_, '_> {
         })
     }
 
-    /// Stores the effect that an approver has accepted. What was approved earlier stays approved.
+    /// Stores the effect that an approver has accepted. What was approved earlier stays approved, and an
+    /// approval that names no effect covers any.
     pub(super) fn limit_import(
         &mut self,
         id: u64,

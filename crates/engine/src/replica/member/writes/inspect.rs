@@ -68,7 +68,20 @@ impl Executor<'_, '_> {
         let mut references = Vec::new();
         match change {
             Write::Statements { drafts, .. } => {
+                let is_recall = change.name() == "RECALL";
                 for statement in with_copies(drafts, reader)? {
+                    // A flag to restore may have been withdrawn or erased since, or its case closed.
+                    if let (Statement::Flag(flag), true) = (&statement, is_recall) {
+                        for it in reader.history([flag.subject])?.own_statements() {
+                            match &it.statement {
+                                Statement::Withdraw(_) => hash.update(it.id.0),
+                                Statement::Flag(old) if old.observed_at == flag.observed_at => {
+                                    hash.update(it.id.0)
+                                }
+                                _ => {}
+                            }
+                        }
+                    }
                     if let Statement::Flag(Flag {
                         reason: Reason::Overdue,
                         case_ref: Some(number),

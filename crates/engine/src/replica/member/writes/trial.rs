@@ -24,7 +24,7 @@ const FOLLOW_UP: SearchLimits = SearchLimits { statements: 16_384, subjects: 1_0
 pub(super) struct Trial {
     pub result: Result<WriteOutcome, ActionError>,
     pub effect: EffectSummary,
-    /// See [`Work::affected`](crate::replica::step::work::Work::affected).
+    /// The subjects that it has decided or registered again.
     pub affected: BTreeSet<SubjectTag>,
     preview: Preview,
 }

@@ -8,7 +8,7 @@ use interlock_record::{
 };
 use prost::Message;
 
-use crate::ledger::rows::OutcomeRow;
+use crate::ledger::rows::{AuditFacts, OutcomeRow};
 use crate::local::Actor;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::Caller;
@@ -236,7 +236,7 @@ impl Publisher {
         let batch = SigningBatch { callers: callers_of_batch, cases, head, sealed: records, rest };
         let why =
             SigningFailed::Unanswered("this node ended before there was an answer".to_owned());
-        Some(PendingSignature { record, why, batch, attestations })
+        Some(PendingSignature { record, why, batch, attestations, context: AuditFacts::default() })
     }
 }
 

@@ -219,16 +219,12 @@ fn seeds(seeds: Range<u64>) {
     }
 }
 
-#[test]
-fn seed_0() {
-    seeds(0..1);
-}
-
+/// With seed 0, these have every kind of fault.
 mod ci {
     #[test]
     #[ignore = "more seeds: scripts/test ci"]
-    fn seeds_80_to_81_with_a_late_join_and_a_restore() {
-        super::seeds(80..82);
+    fn seed_80_with_a_late_join_and_a_restore() {
+        super::seeds(80..81);
     }
 
     #[test]
@@ -245,40 +241,34 @@ mod ci {
 
     #[test]
     #[ignore = "more seeds: scripts/test ci"]
-    fn seeds_1_to_4() {
-        super::seeds(1..5);
-    }
-
-    #[test]
-    #[ignore = "more seeds: scripts/test ci"]
-    fn seeds_5_to_9() {
-        super::seeds(5..10);
-    }
-
-    #[test]
-    #[ignore = "more seeds: scripts/test ci"]
-    fn seeds_51_to_52_with_an_undialable_member() {
-        super::seeds(51..53);
-    }
-
-    #[test]
-    #[ignore = "more seeds: scripts/test ci"]
-    fn seed_91_with_a_reinstallation() {
-        super::seeds(91..92);
+    fn seed_6_with_a_power_cut() {
+        super::seeds(6..7);
     }
 }
 
 mod full {
     #[test]
-    #[ignore = "takes minutes: scripts/test full"]
-    fn seeds_82_to_89_with_a_late_join_and_a_restore() {
-        super::seeds(82..90);
+    #[ignore = "more seeds: scripts/test full"]
+    fn seeds_1_to_5() {
+        super::seeds(1..6);
+    }
+
+    #[test]
+    #[ignore = "more seeds: scripts/test full"]
+    fn seed_91_with_a_reinstallation() {
+        super::seeds(91..92);
     }
 
     #[test]
     #[ignore = "takes minutes: scripts/test full"]
-    fn seeds_10_to_29() {
-        super::seeds(10..30);
+    fn seeds_81_to_89_with_a_late_join_and_a_restore() {
+        super::seeds(81..90);
+    }
+
+    #[test]
+    #[ignore = "takes minutes: scripts/test full"]
+    fn seeds_7_to_29() {
+        super::seeds(7..30);
     }
 
     #[test]
@@ -289,15 +279,15 @@ mod full {
 
     #[test]
     #[ignore = "takes minutes: scripts/test full"]
-    fn seeds_53_to_62_with_an_undialable_member() {
-        super::seeds(53..63);
+    fn seeds_51_to_62_with_an_undialable_member() {
+        super::seeds(51..63);
     }
 }
 
 /// `SEED=7` or `SEED=1000..2000`, with the nodes' logs as `RUST_LOG` says.
 #[test]
-fn seeds_that_are_asked_for() {
-    let Ok(asked) = std::env::var("SEED") else { return };
+fn seed_0_or_the_seeds_that_are_asked_for() {
+    let Ok(asked) = std::env::var("SEED") else { return seeds(0..1) };
     tracing_subscriber::fmt()
         .with_env_filter(EnvFilter::from_default_env())
         .with_timer(VirtualTime)

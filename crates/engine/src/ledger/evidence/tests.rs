@@ -36,7 +36,7 @@ fn it_is_as_if_all_were_in_one_row() {
     compare_with_one_row(32);
 }
 
-mod ci {
+mod full {
     #[test]
     #[ignore = "slow"]
     fn it_is_as_if_all_were_in_one_row() {

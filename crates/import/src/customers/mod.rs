@@ -326,7 +326,7 @@ impl Plan {
             match effect {
                 Some(effect) => measures.add_all(&effect.measures),
                 None => {
-                    preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects))
+                    preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects));
                 }
             }
         }

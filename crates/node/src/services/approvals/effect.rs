@@ -42,7 +42,10 @@ impl WriteContext {
     ) -> Result<(), Status> {
         let Some((row, undone)) = self.background_request(id).await? else { return Ok(()) };
         let scanned = match undone {
-            Some(import) => Some(undo::preview(self, import, false).await?)
+            // The scan fails while the node cannot sign, and the request must still be listed.
+            Some(import) => undo::preview(self, import, false)
+                .await
+                .ok()
                 .filter(|it| !it.partial)
                 .map(|it| it.measures),
             // The scan does not know which flags the request restores.

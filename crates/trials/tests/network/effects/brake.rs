@@ -42,6 +42,7 @@ fn releasing_it_does_not_overturn_an_earlier_refusal() {
     lender.approve_as_shown(id);
     add_debtor(&mut lender, 3, "", 65);
     assert_eq!(lender.waits(by_li(Write::ReleaseBrake)), None);
+    lender.settle();
     lender.report(of(2, overdue(66, 19)));
     lender.settle();
     assert_eq!([1, 2, 3].map(|it| lender.applied_to(it)), [Freeze, Review, Freeze]);

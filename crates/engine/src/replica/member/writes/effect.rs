@@ -12,8 +12,8 @@ use crate::local::{ApplyInputs, IdentifierTags, LEAST_GUARDED, LocalSettings, Mo
 use crate::policy::Schedule;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::{
-    Action, EffectSummary, EffectWarning, LoanCaveat, LoanResult, SaltedDraft, StatementOutcome,
-    Write, WriteOutcome, WriteWarning,
+    Action, EffectSummary, EffectWarning, LoanResult, SaltedDraft, StatementOutcome, Write,
+    WriteOutcome, WriteWarning,
 };
 use crate::replica::step::work::Work;
 
@@ -86,7 +86,7 @@ impl EffectNotes {
             }
             WriteOutcome::Loans(reported) => {
                 self.warnings.extend(reported.outcomes.iter().filter_map(|it| match it.caveat {
-                    Some(caveat) => Some(EffectWarning::Loan(unsigned(caveat))),
+                    Some(caveat) => Some(EffectWarning::Loan(caveat)),
                     None if it.similar_cases.is_empty() => None,
                     None => Some(EffectWarning::Shortfall(WriteWarning::NothingMatched(
                         it.similar_cases.clone(),
@@ -132,11 +132,6 @@ impl EffectNotes {
             self.effective == Some(futile) && people.measures.is_empty() && !is_partial;
         Ok(EffectSummary { people, warnings: self.warnings })
     }
-}
-
-/// A caveat without the number of a record that only a trial has signed.
-pub(super) const fn unsigned(caveat: LoanCaveat) -> LoanCaveat {
-    if let LoanCaveat::Held(_) = caveat { LoanCaveat::Held(0) } else { caveat }
 }
 
 /// The state before and after a trial.

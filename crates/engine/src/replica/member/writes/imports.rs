@@ -179,7 +179,7 @@ impl Executor<'_, '_> {
         match &result {
             Ok(outcome) => self.count_imported(&mut import, outcome, records.then_some(sequence)),
             Err(_) if self.publisher.has_pending_record() => {
-                self.note_unsigned(&mut import, &salts)
+                self.note_unsigned(&mut import, &salts);
             }
             Err(_) => {}
         }

@@ -76,7 +76,7 @@ impl Executor<'_, '_> {
                             match &it.statement {
                                 Statement::Withdraw(_) => hash.update(it.id.0),
                                 Statement::Flag(old) if old.observed_at == flag.observed_at => {
-                                    hash.update(it.id.0)
+                                    hash.update(it.id.0);
                                 }
                                 _ => {}
                             }

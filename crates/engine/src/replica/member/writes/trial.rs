@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::SubjectTag;
 
-use super::effect::{Comparison, EffectNotes, unsigned};
+use super::effect::{Comparison, EffectNotes};
 use super::{Executor, WriteTimers};
 use crate::ledger::{Column, LedgerError};
 use crate::local::{ActionError, Actor};
@@ -13,8 +13,8 @@ use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::reader;
 use crate::replica::replication::recalls::run_recall;
 use crate::replica::step::interface::{
-    Action, EffectSummary, LoanResult, Oversight, Preview, PublishRefused, StatementOutcome, Write,
-    WriteMode, WriteOutcome, WriteRequest, WriteResponse,
+    Action, EffectSummary, EffectWarning, LoanCaveat, LoanResult, Oversight, Preview,
+    PublishRefused, StatementOutcome, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
 };
 
 /// How much a trial does of the work that its write leaves to later steps: about as much as one batch.
@@ -67,11 +67,21 @@ impl Executor<'_, '_> {
             reported.sequence = 0;
             for outcome in &mut reported.outcomes {
                 outcome.ids.clear();
-                outcome.caveat = outcome.caveat.map(unsigned);
+                outcome.caveat = outcome.caveat.map(|it| self.without_copied_record(it));
             }
         }
         let result = refusal.map_or(result, Err);
         Ok(WriteResponse { result, effect: Some(effect), preview: Some(Box::new(preview)) })
+    }
+
+    /// A caveat without the number of a record that only the copy has signed.
+    fn without_copied_record(&self, caveat: LoanCaveat) -> LoanCaveat {
+        match caveat {
+            LoanCaveat::Held(sequence) if sequence > self.feeds.heads.sequence(self.feeds.own) => {
+                LoanCaveat::Held(0)
+            }
+            other => other,
+        }
     }
 
     /// Why this node could not sign what the copy, which always can, has signed.
@@ -126,7 +136,12 @@ impl Executor<'_, '_> {
             subjects: &affected,
             customers: &customers,
         };
-        let effect = notes.summarise(comparison, is_partial)?;
+        let mut effect = notes.summarise(comparison, is_partial)?;
+        for warning in &mut effect.warnings {
+            if let EffectWarning::Loan(caveat) = warning {
+                *caveat = self.without_copied_record(*caveat);
+            }
+        }
         let preview = Preview {
             changes: work.draft.into_changes(),
             at: Some(now),

@@ -14,6 +14,7 @@ use crate::replica::step::interface::writes::WriteRequest;
 
 /// An input of the replica.
 #[derive(Debug)]
+#[expect(clippy::large_enum_variant, reason = "a step has few inputs, and moves each once")]
 pub enum Input {
     /// A write of this member, to commit or to preview.
     Write {

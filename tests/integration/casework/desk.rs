@@ -4,7 +4,6 @@ use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::{self, Measure, Outcome};
-use tonic::Code;
 
 use super::Lender;
 use crate::auditing::cli;
@@ -81,7 +80,7 @@ async fn a_preview_is_logged_unless_the_same_view_just_was() {
 }
 
 #[tokio::test]
-async fn one_flag_is_previewed_with_its_role_and_not_raised() {
+async fn flags_are_previewed_with_their_role_and_not_raised() {
     let acme = Lender::start("auto", "").await;
     let preview = |count| {
         let mut request = raising(flag(tag(1), v1::Severity::Critical));
@@ -94,10 +93,9 @@ async fn one_flag_is_previewed_with_its_role_and_not_raised() {
         let announced = [effect.before, effect.after].map(|it| Some(it?.consortium?.announced()));
         assert_eq!(announced, [Some(Measure::None), Some(Measure::Lock)]);
     }
-    assert_eq!(
-        client.preview_action(preview(2)).await.expect_err("two").code(),
-        Code::InvalidArgument
-    );
+    let twice = client.preview_action(preview(2)).await.expect("a preview").into_inner();
+    let effects: Vec<_> = twice.outcomes.iter().map(v1::StatementOutcome::effect).collect();
+    assert_eq!(effects, [v1::StatementEffect::NoEffect, v1::StatementEffect::InEffect]);
     let token = create(acme.node(), "li", &["--role", "review"]);
     let refused = client.preview_action(with_token(preview(1), &token)).await;
     assert_eq!(reason(&refused.expect_err("no role")), "MISSING_ROLE");

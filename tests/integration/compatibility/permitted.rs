@@ -2,20 +2,144 @@
 
 /// Each entry corrects a wrong result, and belongs in the changelog too. A release empties the table.
 ///
-/// Copy the fields from the failure, and replace what varies with `*`:
-///
-/// ```text
-/// Permitted {
-///     corrects: "A dry run omitted the warning that the import gives.",
-///     run: "customers.*",
-///     call: "* PreviewCustomers *",
-///     path: "/body/add/warnings/*",
-///     released: "(nothing)",
-///     today: "*DIAGNOSTIC_CODE_EXAMPLE*",
-///     extent: Extent::Value,
-/// },
-/// ```
-pub(super) const PERMITTED: &[Permitted] = &[];
+/// Copy the fields from the failure, and replace what varies with `*`.
+pub(super) const PERMITTED: &[Permitted] = &[
+    Permitted {
+        corrects: "A preview refused a call with several flags, which the call itself accepts.",
+        run: "*",
+        call: "* PreviewAction *",
+        path: "/error*",
+        released: "*expected one flag in a preview*",
+        today: "*",
+        extent: Extent::Answer,
+    },
+    Permitted {
+        corrects: "The audit entries of an approved write did not name its request.",
+        run: "*",
+        call: "*",
+        path: "/body/entries/*/approval",
+        released: r#""0""#,
+        today: "*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The preview of an approval showed a recall as changing nothing.",
+        run: "recalls.strict",
+        call: r#"* PreviewAction *"approve"*"#,
+        path: "/body/after/*",
+        released: "*",
+        today: "*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The preview of an approval showed the brake's measures as still waiting.",
+        run: "brake.strict",
+        call: r#"* PreviewAction *"approve"*"#,
+        path: "/body/after/appliedBecause",
+        released: "*_WAITS*",
+        today: "*_REFUSED*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "Justified locks ended between the approvals of a recall and of its restore.",
+        run: "recalls.strict",
+        call: "* flag recall * --restore *",
+        path: "/stderr/*",
+        released: "(nothing)",
+        today: "*the request also restores*",
+        extent: Extent::RestOfRun,
+    },
+    Permitted {
+        corrects: "A borrower's second activity was previewed with another measure than its write returns.",
+        run: "activity.*",
+        call: "* PreviewActivity *",
+        path: "/body/previews/1/before",
+        released: "*",
+        today: "*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A dry run omitted the warning that the import gives.",
+        run: "customers.*",
+        call: "* customers import * --dry-run",
+        path: "/std*",
+        released: "(nothing)",
+        today: "*your flags still count under a document*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The plan for two customers who swap documents had a measure that the import does not give.",
+        run: "customers.*",
+        call: "* customers import swapped.csv *",
+        path: "/stdout/*",
+        released: "*ZERO_LIMIT*",
+        today: "*NONE*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "One person could give a customer a stranger's ID number.",
+        run: "customers.strict",
+        call: r#"li AddCustomers *"C-4"*"#,
+        path: "/error",
+        released: "null",
+        today: "*APPROVAL_PENDING*",
+        extent: Extent::RestOfRun,
+    },
+    Permitted {
+        corrects: "One person could overturn two people's refusal.",
+        run: "review.strict",
+        call: r#"li PreviewAction *"confirm"*"#,
+        path: "/body/needsApproval",
+        released: "false",
+        today: "true",
+        extent: Extent::RestOfRun,
+    },
+    Permitted {
+        corrects: "The brake did not count the FREEZE that stands in for a manual LOCK.",
+        run: "brake.*",
+        call: "* ListQueue *",
+        path: "/body/items/*/braked",
+        released: "false",
+        today: "true",
+        extent: Extent::RestOfRun,
+    },
+    Permitted {
+        corrects: "An approver was not shown the effect of a request.",
+        run: "*",
+        call: "* review approv*",
+        path: "/stderr/*",
+        released: "(nothing)",
+        today: "*effect*: *",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The audit log's borrower filter missed imports and requests.",
+        run: "*",
+        call: r#"* SearchAudit *"borrower"*"#,
+        path: "/body/entries/*",
+        released: "(nothing)",
+        today: r#"{"act":*"#,
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "Nothing warned that a token and an account can count as two people.",
+        run: "*",
+        call: "* token *",
+        path: "/stderr/*",
+        released: "(nothing)",
+        today: "*they count as two people*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A write that could never be approved was stored as a request.",
+        run: "invalid.strict",
+        call: "li RaiseFlags *",
+        path: "/error/details/0/debug/reason",
+        released: "*APPROVAL_PENDING*",
+        today: "*SIMULATED_APART*",
+        extent: Extent::RestOfRun,
+    },
+];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.
 #[derive(Clone, Copy)]

@@ -104,7 +104,7 @@ impl Expander {
         for (number, line) in (1..).zip(read(file).lines().map(str::trim)) {
             match lines.last_mut() {
                 Some((_, last)) if last.ends_with('\\') => {
-                    last.replace_range(last.len() - 1.., line)
+                    last.replace_range(last.len() - 1.., line);
                 }
                 _ if line.is_empty() || line.starts_with('#') => {}
                 _ => lines.push((number, line.to_owned())),

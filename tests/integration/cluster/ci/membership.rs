@@ -12,7 +12,7 @@ use crate::consortium::Consortium;
 use crate::doctoring::{doctor, found};
 use crate::governed::word;
 use crate::node::{Node, program, program_at};
-use crate::released::releases::RELEASE_2D1D4D7F;
+use crate::released::releases::NEWEST_RELEASE;
 use crate::succession::decides;
 use crate::tokens::with_token;
 
@@ -140,7 +140,7 @@ async fn a_node_keeps_its_data_in_a_cluster_and_after_it() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn so_does_a_released_node_beside_a_released_peer() {
-    if let Some(released) = RELEASE_2D1D4D7F.program() {
+    if let Some(released) = NEWEST_RELEASE.program() {
         into_a_cluster_and_out_again(&released).await;
     }
 }

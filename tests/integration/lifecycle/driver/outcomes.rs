@@ -28,6 +28,7 @@ pub(super) trait Write: Clone + Debug {
     type Response;
 
     /// The idempotency key; empty if there is none.
+    #[expect(clippy::unnecessary_literal_bound, reason = "implementations borrow the key")]
     fn key(&self) -> &str {
         ""
     }

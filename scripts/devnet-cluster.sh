@@ -105,7 +105,11 @@ describe_cluster() {
 
 # Waits for the nodes, which release their lease as they stop.
 stop_cluster_servers() {
-    [ ${#pids[@]} -eq 0 ] || wait "${pids[@]}" 2>/dev/null || true
+    # If a signal has interrupted `wait` just as a node ended, bash may wait for that node forever.
+    local pid
+    for pid in "${pids[@]}"; do
+        while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
+    done
     [ -z "$haproxy_pid" ] || kill "$haproxy_pid" 2>/dev/null || true
     [ -z "$postgres_pid" ] || kill -INT "$postgres_pid" 2>/dev/null || true
 }

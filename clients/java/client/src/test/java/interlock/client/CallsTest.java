@@ -175,7 +175,8 @@ class CallsTest {
                       List.of(DEVICE), options.purpose("loan").deadline(Duration.ofSeconds(30))));
       assertEquals("MISSING_ROLE", refused.reason());
     }
-    // Nobody listens there.
+    // Nobody listens there. The deadline must outlast the first attempt to connect.
+    builder.deadline(Duration.ofSeconds(2));
     try (InterlockClient client = builder.target("unix:" + directory.resolve("socket")).build()) {
       ApplicantAnswer away = client.lookupApplicant(DEVICE);
       assertEquals(Measure.REVIEW, away.apply());

@@ -307,7 +307,8 @@ test("revoking the token stops its import", async (t) => {
   await upload(page, "CUSTOMERS", table("reference,id_number", 2500, (n) => `R-${n},${idNumber(10_000 + n)}`));
   await planCustomers(page, "keep");
   await interruptApply(page, 45_000, () => acme.cli(["token", "revoke", "leaver"]));
-  const imported = (await acme.cli(["customers", "list"])).match(/R-\d+/g).length;
+  // Batches are sent together, so the pause may come before any of them is complete.
+  const imported = (await acme.cli(["customers", "list"])).match(/R-\d+/g)?.length ?? 0;
   assert.ok(imported < 2500, `${imported} customers`);
   await page.reload();
   assert.match(page.url(), /sign-in/);

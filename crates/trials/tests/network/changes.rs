@@ -91,15 +91,17 @@ impl Lender {
     }
 
     pub(crate) fn audited(&self) -> Vec<String> {
+        self.audit_log().iter().map(|it| format!("{} {}", it.by, it.act)).collect()
+    }
+
+    pub(crate) fn audit_log(&self) -> Vec<AuditRow> {
         let (mut chain, rows) = (
             AuditChain::default(),
             self.lone.ledger.range_from(Column::Audit, &[], 100).expect("memory"),
         );
         let entry = |(number, (_, value)): (u64, &(Vec<u8>, Vec<u8>))| {
             let sealed = <SealedRow as StoredRow>::decode(value).expect("a row");
-            let AuditRow { by, act, .. } =
-                chain.next(number, &sealed.hash.0, &sealed.entry).expect("an intact chain");
-            format!("{by} {act}")
+            chain.next(number, &sealed.hash.0, &sealed.entry).expect("an intact chain")
         };
         (1..).zip(&rows).map(entry).collect()
     }

@@ -145,7 +145,7 @@ impl Publisher {
                     return Ok(());
                 }
             };
-            match self.sign(record, &batch) {
+            match self.sign(record, &batch, &work.draft.audit_context) {
                 Ok(record) => {
                     // The signer has recorded this one: the next must follow it.
                     may_be_signed = true;
@@ -182,9 +182,10 @@ impl Publisher {
         &self,
         record: UnsignedRecord,
         batch: &SigningBatch,
+        context: &AuditFacts,
     ) -> Result<VerifiedRecord, NotSigned> {
         if let Some(request) = self.signer.pending_request()
-            && let Err(why) = request.save(&batch.write(&record, &self.attestations))
+            && let Err(why) = request.save(&batch.write(&record, &self.attestations, context))
         {
             return Err(NotSigned { record: Box::new(record), why });
         }

@@ -39,6 +39,20 @@ fn an_approval_whose_signature_is_lost_stands_and_is_written_once() {
 }
 
 #[test]
+fn the_audit_log_names_the_approver_of_a_write_that_is_signed_after_a_restart() {
+    let (mut lender, signer) = lender();
+    let id =
+        lender.waits(lender.by_li(case_flag(1, "L-1", Severity::High, day(1)))).expect("it waits");
+    comes(&signer, &[Way::Lost]);
+    assert!(lender.answer(Action::Approve(id), named("wang")).is_err());
+    super::start(&mut lender.lone, &signer);
+    lender.step(vec![Input::Tick]);
+    let entry = lender.audit_log().into_iter().find(|it| it.act == "FLAG_RAISED");
+    let facts = entry.and_then(|it| it.facts).expect("it is audited");
+    assert_eq!((facts.approval, facts.approved_by.as_deref()), (Some(id), Some("wang")));
+}
+
+#[test]
 fn an_undo_finds_a_batch_whose_signature_was_lost() {
     for kind in [ImportKind::Loans, ImportKind::Activity] {
         let ((mut lender, signer), mut author) = (lender(), Actor::node());

@@ -33,6 +33,9 @@ struct StoredBatch {
     rest: Vec<StoredBody>,
     #[prost(message, repeated, tag = "5")]
     cases: Vec<StoredCase>,
+    /// The effect and the approval, for the audit entries.
+    #[prost(message, optional, tag = "6")]
+    context: Option<AuditFacts>,
 }
 
 /// The case number of an activity or flag.
@@ -113,7 +116,12 @@ struct StoredStatement {
 
 impl SigningBatch {
     /// Encodes all that is needed to resume the batch, where `record` is requested next.
-    pub(super) fn write(&self, record: &UnsignedRecord, attestations: &[Attestation]) -> Vec<u8> {
+    pub(super) fn write(
+        &self,
+        record: &UnsignedRecord,
+        attestations: &[Attestation],
+        context: &AuditFacts,
+    ) -> Vec<u8> {
         let (header, body) = record.parts();
         let record = SignedRecord {
             header: header.to_vec(),
@@ -130,6 +138,7 @@ impl SigningBatch {
             record: record.encode(),
             rest: self.rest.iter().map(|body| write_body(body)).collect(),
             cases: self.cases.iter().map(case).collect(),
+            context: (!attestations.is_empty()).then(|| context.clone()),
         };
         kept.encode_to_vec()
     }
@@ -200,7 +209,7 @@ impl Publisher {
     }
 
     fn read(&self, kept: &[u8], mut head: FeedHead, feeds: &Feeds) -> Option<PendingSignature> {
-        let StoredBatch { callers, sealed, record, rest, cases } =
+        let StoredBatch { callers, sealed, record, rest, cases, context } =
             StoredBatch::decode(kept).ok()?;
         let (consortium, key) = (feeds.charters.consortium(), self.signer.public());
         let mut records: Vec<VerifiedRecord> = Vec::with_capacity(sealed.len());
@@ -236,7 +245,13 @@ impl Publisher {
         let batch = SigningBatch { callers: callers_of_batch, cases, head, sealed: records, rest };
         let why =
             SigningFailed::Unanswered("this node ended before there was an answer".to_owned());
-        Some(PendingSignature { record, why, batch, attestations, context: AuditFacts::default() })
+        Some(PendingSignature {
+            record,
+            why,
+            batch,
+            attestations,
+            context: context.unwrap_or_default(),
+        })
     }
 }
 

@@ -30,6 +30,7 @@ fn a_registration_waits_if_it_changes_whom_or_how_far_a_report_by_reference_rest
         ("C-4", &[(IdNumber, 3)], true),
         ("C-1", &[(IdNumber, 1), (Phone, 8)], false),
         ("C-1", &[(IdNumber, 1), (Phone, 9)], false),
+        ("C-5", &[(IdNumber, 1), (IdNumber, 5)], true),
         ("C-5", &[(IdNumber, 5)], false),
     ] {
         let write = register(vec![customer(reference, "", identifiers)]);

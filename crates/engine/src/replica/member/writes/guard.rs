@@ -165,6 +165,9 @@ impl Guard<'_> {
             if !keeps_identity(&old, &new) || !keeps_identity(&new, &old) {
                 return Ok(false);
             }
+        } else if identifiers.iter().filter(|it| it.is_document()).count() > 1 {
+            // Each document gets the other's measures and manual actions, and one may be a stranger's.
+            return Ok(false);
         }
         let person = self.profiles(&identifiers, Some(&customer.reference))?;
         // A group's limit decides about a lock that arrives later.

@@ -18,6 +18,7 @@ mod purge;
 mod repair;
 mod replication;
 mod scratch;
+mod snapshot;
 mod tag_filter;
 
 use std::path::Path;
@@ -75,6 +76,8 @@ pub struct Store {
     /// Locked for reading by backups, which read old versions of rows, and for writing by whatever
     /// destroys them.
     snapshots: Arc<RwLock<()>>,
+    /// Locked for reading by [`Self::with_snapshot`], which must not wait for a purge to end.
+    brief_snapshots: Arc<RwLock<()>>,
     filter: Arc<TagFilter>,
     /// See [`Self::with_changes`].
     preview: Option<Arc<Layers<Self>>>,
@@ -113,8 +116,15 @@ impl Store {
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         options.set_max_file_opening_threads(open_files::opening_threads(path));
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
-        let (snapshots, filter) = Default::default();
-        let mut store = Self { db: Arc::new(db), id: fresh_id, snapshots, filter, preview: None };
+        let (snapshots, brief_snapshots, filter) = Default::default();
+        let mut store = Self {
+            db: Arc::new(db),
+            id: fresh_id,
+            snapshots,
+            brief_snapshots,
+            filter,
+            preview: None,
+        };
         store.check_format(path)?;
         scratch::remove(path)?;
         Ok(store)
@@ -329,10 +339,21 @@ impl Ledger for Store {
         if let Some(layers) = &self.preview {
             return layers.range(column, from, to, most);
         }
+        self.read_range(column, (from, to), most, ReadOptions::default())
+    }
+}
+
+impl Store {
+    fn read_range(
+        &self,
+        column: Column,
+        (from, to): (&[u8], &[u8]),
+        most: usize,
+        mut options: ReadOptions,
+    ) -> Result<Vec<Row>, LedgerError> {
         if from >= to {
             return Ok(Vec::new());
         }
-        let mut options = ReadOptions::default();
         options.set_iterate_upper_bound(to);
         let start = IteratorMode::From(from, Direction::Forward);
         self.db

@@ -139,6 +139,7 @@ impl Store {
     pub(crate) fn purge(&self, rows: BTreeMap<Column, Prefixes>) -> Result<Purged, StoreError> {
         // Not during a backup, whose snapshot keeps old versions alive.
         let _alone = self.snapshots.write().unwrap_or_else(std::sync::PoisonError::into_inner);
+        self.wait_for_brief_snapshots();
         crate::repair::remove_saved_files(self.db.path())?;
         let all: Vec<&ColumnFamily> =
             Column::ALL.iter().map(|column| self.handle(*column)).collect();

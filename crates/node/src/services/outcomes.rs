@@ -29,7 +29,7 @@ impl ReadContext {
             let outcomes = drafts.iter().zip(&published.outcomes).map(|(draft, outcome)| {
                 let of_row = |row: Option<&DecisionRow>| match outcome {
                     StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
-                        Change::none(row, now)
+                        MeasureStep::none(row, now)
                     }
                     _ => change(row, &published, drafts.len()),
                 };
@@ -38,7 +38,7 @@ impl ReadContext {
                 for tag in tags {
                     let next =
                         this.decision_after(&last_commit, tag, source)?.map(|it| of_row(Some(&it)));
-                    changed = changed.into_iter().chain(next).reduce(Change::most_severe);
+                    changed = changed.into_iter().chain(next).reduce(MeasureStep::most_severe);
                 }
                 let changed = changed.unwrap_or_else(|| of_row(None));
                 let mut told =
@@ -105,13 +105,13 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
 }
 
 /// How a write has changed the announced measure on a subject.
-struct Change {
+struct MeasureStep {
     before: Measure,
     after: Measure,
     in_force_at: Option<Time>,
 }
 
-impl Change {
+impl MeasureStep {
     /// The change for a borrower who has both tags.
     fn most_severe(self, other: Self) -> Self {
         let before = self.before.max(other.before);
@@ -129,7 +129,7 @@ impl Change {
     }
 }
 
-fn change(row: Option<&DecisionRow>, published: &Published, statements: usize) -> Change {
+fn change(row: Option<&DecisionRow>, published: &Published, statements: usize) -> MeasureStep {
     let nothing = ScopeRow::default();
     let scope = row.and_then(|row| row.consortium.as_ref()).unwrap_or(&nothing);
     // The records of one write follow each other by a microsecond, and each has at least one statement.
@@ -142,12 +142,12 @@ fn change(row: Option<&DecisionRow>, published: &Published, statements: usize) -
             .filter(|at| *at > published.time && measure(step.measure) >= after)
     });
     let in_force_at = if in_force(published.time) { Some(published.time) } else { later.min() };
-    Change { before, after, in_force_at }
+    MeasureStep { before, after, in_force_at }
 }
 
 fn outcome_of(
     outcome: StatementOutcome,
-    Change { before, after, in_force_at }: Change,
+    MeasureStep { before, after, in_force_at }: MeasureStep,
     statement: &Statement,
     published: &Published,
     charters: &Charters,

@@ -1,15 +1,19 @@
 //! Sends several batches at once, so that the importer, the API, the writer and the disk overlap.
 
 use std::ops::RangeInclusive;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures_util::{StreamExt as _, stream};
 use interlock_client::Error;
 
 use crate::items::ItemId;
 use crate::node::MAX_BATCH;
 
 /// How many independent batches are sent at once.
-pub(crate) const MAX_IN_FLIGHT: usize = 8;
+const MAX_IN_FLIGHT: usize = 8;
+/// How many batches are sent before their answers are processed. The node runs out of work in between.
+pub(crate) const MAX_GROUP: usize = 64;
 
 /// The timeout of each batch of this many items. A batch may wait for the others in flight, so it gets
 /// their time too.
@@ -29,23 +33,34 @@ pub(crate) fn concurrent_groups<'a>(
         next.is_none_or(|it| batch.last() < Some(it.start()))
     };
     let runs = batches.chunk_by(|one, next| is_independent(one) && is_independent(next));
-    runs.flat_map(|run| run.chunks(MAX_IN_FLIGHT)).collect()
+    runs.flat_map(|run| run.chunks(MAX_GROUP)).collect()
 }
 
-/// Sends batches concurrently. Returns every batch that succeeded with its answer, in order, and the
-/// first failure. Batches that crowd each other out, at a busy node or under a token's rate limit, are
-/// sent again one by one.
+/// Sends batches in a sliding window until one fails. Returns every batch that succeeded with its answer,
+/// in order, and the first failure. If batches crowd each other out, at a busy node or under a token's rate
+/// limit, the rest are sent one by one.
 pub(crate) async fn send_together<B: Copy, T, F: Future<Output = Result<T, Error>>>(
     batches: &[B],
     send: impl Fn(B) -> F,
 ) -> (Vec<(B, T)>, Option<Error>) {
-    let mut calls = Vec::new();
+    let (mut calls, has_failed) = (Vec::new(), &AtomicBool::new(false));
     for batch in batches {
-        calls.push(send(*batch));
+        let call = send(*batch);
+        calls.push(async move {
+            if has_failed.load(Ordering::Relaxed) {
+                return None;
+            }
+            Some(call.await.inspect_err(|_| has_failed.store(true, Ordering::Relaxed)))
+        });
     }
-    let results = futures_util::future::join_all(calls).await;
+    let results: Vec<_> = stream::iter(calls).buffered(MAX_IN_FLIGHT).collect().await;
     let (mut answers, mut failure) = (Vec::new(), None);
-    for (mut result, batch) in results.into_iter().zip(batches) {
+    for (result, batch) in results.into_iter().zip(batches) {
+        let mut result = match result {
+            Some(result) => result,
+            None if failure.is_none() => send(*batch).await,
+            None => continue,
+        };
         if batches.len() > 1
             && failure.is_none()
             && let Err(error) = &result
@@ -78,11 +93,11 @@ mod tests {
 
     #[test]
     fn an_ordered_batch_is_sent_after_all_earlier_ones_and_before_all_later_ones() {
-        let items: Vec<ItemId> = (0..30).collect();
+        let items: Vec<ItemId> = (0..142).collect();
         let batches: Vec<_> = items.chunks(2).collect();
-        let groups = concurrent_groups(&batches, &[5..=6, 29..=29]);
+        let groups = concurrent_groups(&batches, &[5..=6, 141..=141]);
         assert_eq!(groups.concat(), batches);
-        assert_eq!(groups.iter().map(|it| it.len()).collect::<Vec<_>>(), [2, 1, 1, 8, 2, 1]);
+        assert_eq!(groups.iter().map(|it| it.len()).collect::<Vec<_>>(), [2, 1, 1, 64, 2, 1]);
     }
 
     #[tokio::test]
@@ -98,11 +113,32 @@ mod tests {
                 2 => Err(Status::internal("failed")),
                 _ => Ok(10 * batch),
             };
-            std::future::ready(result.map_err(|it| Error::from_status(&address, &it)))
+            let result = result.map_err(|it| Error::from_status(&address, &it));
+            async move {
+                tokio::task::yield_now().await;
+                result
+            }
         })
         .await;
         assert_eq!(sent.into_inner(), [0, 1, 2, 3, 4, 1]);
         assert_eq!(answers, [(0, 0), (1, 10), (4, 40)]);
         assert_eq!(failure.and_then(|it| it.code()), Some(Code::Internal));
+    }
+
+    #[tokio::test]
+    async fn batches_beyond_the_window_are_sent_after_an_overload_but_not_after_a_failure() {
+        let address = &"unix:test".parse().expect("an address");
+        let busy = refusal_for_now(ErrorReason::Overloaded, "busy", Duration::from_secs(1));
+        for (status, expected) in [(busy, 0..20), (Status::internal("failed"), 1..MAX_IN_FLIGHT)] {
+            let first = &RefCell::new(Some(status));
+            let batches: Vec<_> = (0..20).collect();
+            let (answers, _) = send_together(&batches, |_| async move {
+                let status = first.take();
+                tokio::task::yield_now().await;
+                status.map_or(Ok(()), |it| Err(Error::from_status(address, &it)))
+            })
+            .await;
+            assert!(answers.iter().map(|it| it.0).eq(expected), "{answers:?}");
+        }
     }
 }

@@ -111,6 +111,10 @@ impl ActionMoves {
     ) -> Result<Self, LedgerError> {
         let is_update = new.kind == RegistrationKind::Update;
         let old = row::<CustomerRow>(ledger, &customer_key(new.reference))?;
+        // The usual row of a list, which needs no allocation.
+        if old.is_none() && new.row.documents().count() == 1 {
+            return Ok(Self::default());
+        }
         let is_same = |old: &CustomerRow| {
             is_update && (&old.tags, &old.identifiers) == (&new.row.tags, &new.row.identifiers)
         };

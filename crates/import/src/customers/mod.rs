@@ -15,7 +15,7 @@ pub(crate) use self::read::COLUMNS;
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
-use crate::pipeline::{MAX_IN_FLIGHT, batch_timeout, concurrent_groups, send_together};
+use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
@@ -143,7 +143,7 @@ impl CustomerList {
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
         let patient = &node.with_timeout(batch_timeout(node.timeout(), customers.len()));
-        for batches in batches.chunks(MAX_IN_FLIGHT) {
+        for batches in batches.chunks(MAX_GROUP) {
             let this = &plan;
             let previews = send_together(batches, |batch| async move {
                 let (add, remove) = (this.batch(batch), Vec::new());

@@ -13,7 +13,7 @@ use super::standing::StandingFlags;
 use super::{Changes, Class, LoanList, Options, Plan, Queued, Turn};
 use crate::items::ItemId;
 use crate::node::{one_each, refused_cell};
-use crate::pipeline::{MAX_IN_FLIGHT, batch_timeout, send_together};
+use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
@@ -98,7 +98,7 @@ impl Plan {
         let listed: usize = batches.iter().map(|it| it.len()).sum();
         let (mut meter, mut superseded) = (Meter::start(Stage::Planning, listed, progress), 0);
         let patient = &node.with_timeout(batch_timeout(node.timeout(), listed));
-        for batches in batches.chunks(MAX_IN_FLIGHT) {
+        for batches in batches.chunks(MAX_GROUP) {
             let this = &*self;
             let (answers, failure) =
                 send_together(batches, |batch| this.preview_batch(patient, batch)).await;

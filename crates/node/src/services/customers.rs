@@ -165,18 +165,14 @@ fn customer_draft(
     customer: &mut v1::Customer,
     violations: &mut Violations,
 ) -> Option<CustomerDraft> {
+    let reference_field = [field, ".reference"].concat();
     if customer.reference.is_empty() {
-        violations.add(format!("{field}.reference"), "required, but not given");
+        violations.add(&reference_field, "required, but not given");
     }
     let read = resolver.new_customer(field, &mut customer.identifiers, violations);
     let borrower = read.as_ref().map(|(borrower, _)| borrower);
-    resolver.check_reference(
-        format!("{field}.reference"),
-        &customer.reference,
-        borrower,
-        violations,
-    );
-    reference_format(format!("{field}.reference"), &customer.reference, violations);
+    resolver.check_reference(&reference_field, &customer.reference, borrower, violations);
+    reference_format(reference_field, &customer.reference, violations);
     let is_plain =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-_".contains(&byte);
     if customer.group.len() > MAX_GROUP_BYTES || !customer.group.bytes().all(is_plain) {
@@ -188,7 +184,8 @@ fn customer_draft(
     let (_, identifiers) = read?;
     let epoch =
         identifiers.iter().filter_map(|it| it.tags.last()).map(|(epoch, _)| *epoch).min()?;
-    let (reference, group) = (customer.reference.clone(), customer.group.clone());
+    let (reference, group) =
+        (std::mem::take(&mut customer.reference), std::mem::take(&mut customer.group));
     Some(CustomerDraft { reference, group, identifiers, epoch })
 }
 

@@ -141,7 +141,7 @@ impl Resolver {
     }
 
     fn find_given(&self, text: &str) -> Option<IdType> {
-        if text.len() < MIN_NUMBER_LENGTH {
+        if significant(text).count() < MIN_NUMBER_LENGTH {
             return None;
         }
         let text = fold(text);
@@ -217,9 +217,15 @@ fn spellings(value: &Normalised) -> Vec<Zeroizing<String>> {
 /// The ASCII letters and digits of a text in upper case, with the letter O as zero.
 fn fold(text: &str) -> Zeroizing<String> {
     let mut folded = Zeroizing::new(String::with_capacity(text.len().min(MAX_SEARCHED)));
-    let kept = text.chars().map(ascii_form).filter(char::is_ascii_alphanumeric).take(MAX_SEARCHED);
-    folded.extend(kept.map(|c| if matches!(c, 'o' | 'O') { '0' } else { c.to_ascii_uppercase() }));
+    folded.extend(
+        significant(text)
+            .map(|c| if matches!(c, 'o' | 'O') { '0' } else { c.to_ascii_uppercase() }),
+    );
     folded
+}
+
+fn significant(text: &str) -> impl Iterator<Item = char> {
+    text.chars().map(ascii_form).filter(char::is_ascii_alphanumeric).take(MAX_SEARCHED)
 }
 
 fn parts(folded: &str, length: usize) -> impl Iterator<Item = &str> {

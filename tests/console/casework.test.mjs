@@ -122,7 +122,7 @@ test("a correction replaces one report, and keeps the loan's documents, amounts 
 });
 
 test("a batch is recalled, and the flags that it replaced return", async (t) => {
-  await acme.flag(idNumber(12), { severity: "LOW", caseRef: "K-12" });
+  await acme.flag(idNumber(12), { severity: "HIGH", caseRef: "K-12" });
   for (const n of [12, 13]) await acme.flag(idNumber(n), { severity: "CRITICAL", caseRef: `K-${n}`, ruleVersion: "v9" });
   const page = await signIn(t, site, li);
   await page.goto("/import");
@@ -130,13 +130,13 @@ test("a batch is recalled, and the flags that it replaced return", async (t) => 
   const batch = { from: "2020-01-01T00:00", rule_version: "v8", cause: "SYSTEM_FAULT", replaced: "RESTORE" };
   assert.match(await preview(page, batch), /None of our flags match/);
   assert.match(await preview(page, { rule_version: "v9", replaced: "LEAVE" }), /→\s*No restriction\s*2 borrowers/);
-  assert.match(await preview(page, { replaced: "RESTORE" }), /^[^→]*Flags recalled: 2.*back: 1/s);
+  assert.match(await preview(page, { replaced: "RESTORE" }), /→\s*No restriction\s*1 borrower.*Flags recalled: 2.*back: 1/s);
   await checkAllWidths(page);
   await send(page);
   assert.match(await text(page, "#flash"), /raised again: 1/);
   assert.equal(await acme.measure(idNumber(13)), "NONE");
   const { flags } = await acme.call("Platform/GetFlags", { caseRef: "K-12", liveOnly: true });
-  assert.deepEqual(flags.map((it) => [it.caseRef, it.severity]), [["K-12", "SEVERITY_LOW"]]);
+  assert.deepEqual(flags.map((it) => [it.caseRef, it.severity]), [["K-12", "SEVERITY_HIGH"]]);
   assert.match(await acme.cli(["audit"]), /li .*RECALL.*Checked the file/);
 
   // Restoring later, as after an approval, needs no second recall.

@@ -26,6 +26,19 @@ async function openRequest(page) {
   await checkAllWidths(page);
 }
 
+async function requestImport(clerk, n) {
+  await clerk.goto("/import");
+  await clerk.locator("input[value=LOANS]").check();
+  const buffer = Buffer.from(`loan,id_number,days_overdue\nL-${n},${idNumber(n)},95\n`);
+  await clerk.locator("#file").setInputFiles({ name: "<b>list.csv", mimeType: "text/csv", buffer });
+  await press(clerk, "Upload and check");
+  await clerk.locator("#as_of").fill(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
+  await clerk.locator("#measure").selectOption("LOCK");
+  await press(clerk, "Show the plan");
+  await press(clerk, "Apply", "Monthly list");
+  assert.match(await clerk.locator("#pending").innerText(), /needs a second person/);
+}
+
 test("a dispute lifts a lock only once a second person approves it", async (t) => {
   await acme.flag(idNumber(1), { severity: "CRITICAL" });
   await bolt.flag(idNumber(1), { severity: "CRITICAL" });
@@ -46,16 +59,7 @@ test("a dispute lifts a lock only once a second person approves it", async (t) =
 
 test("an import is approved before any row is sent, and a colleague undoes it", async (t) => {
   const [clerk, colleague] = [await signIn(t, site, li), await signIn(t, site, wang, { language: "zh" })];
-  await clerk.goto("/import");
-  await clerk.locator("input[value=LOANS]").check();
-  const buffer = Buffer.from(`loan,id_number,days_overdue\nL-2,${idNumber(2)},95\n`);
-  await clerk.locator("#file").setInputFiles({ name: "<b>list.csv", mimeType: "text/csv", buffer });
-  await press(clerk, "Upload and check");
-  await clerk.locator("#as_of").fill(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
-  await clerk.locator("#measure").selectOption("LOCK");
-  await press(clerk, "Show the plan");
-  await press(clerk, "Apply", "Monthly list");
-  assert.match(await clerk.locator("#pending").innerText(), /needs a second person/);
+  await requestImport(clerk, 2);
 
   await openRequest(colleague);
   assert.match(await text(colleague), /Monthly list[^]*不会自动导入[^]*<b>list\.csv.*已采取的措施：锁定[^]*无限制\s*→\s*降额/);
@@ -155,6 +159,26 @@ test("an approver is asked again when a request would now lock somebody", async 
   await page.goto("/audit");
   assert.match(await text(page), /Request #\d+, approved by 王磊[^]*Reduced limit\s*→\s*Locked/);
   await checkAllWidths(page);
+});
+
+test("an import that would now lock somebody stops, and continues after another approval", async (t) => {
+  const [clerk, checker] = [await signIn(t, site, li), await signIn(t, site, wang)];
+  const approve = async (expected) => {
+    await checker.goto("/queues/approvals");
+    await follow(checker.locator("table.queue tbody a").first());
+    assert.match(await text(checker), expected);
+    await press(checker, "Approve", "Checked");
+  };
+  await requestImport(clerk, 11);
+  await approve(/No restriction\s*→\s*Reduced limit/);
+  await bolt.flag(idNumber(11), { severity: "CRITICAL" });
+  await acme.waitForMeasure(idNumber(11), "REDUCE_LIMIT");
+  await press(clerk, "Apply");
+  assert.match(await text(clerk), /Reduced limit → Locked for 1 borrower/);
+  await approve(/This import stopped[^]*Reduced limit\s*→\s*Locked/);
+  await press(clerk, "Continue");
+  await press(clerk, "Apply", "Monthly list");
+  await bolt.waitForMeasure(idNumber(11), "LOCK");
 });
 
 test("a backend's token does not sign in", async (t) => {

@@ -290,8 +290,11 @@ async fn a_recall_is_previewed_and_restores_what_had_stood() {
         ])
     };
     let change = serde_json::json!([{"from": "REVIEW", "to": "NONE", "subjects": 3}]);
+    let mut planned = recall("--dry-run");
+    let effect = planned.as_object_mut().and_then(|it| it.remove("effect")).expect("an effect");
+    assert_eq!(effect["measures"], change);
     assert_eq!(
-        recall("--dry-run"),
+        planned,
         serde_json::json!({"flags": 3, "subjects": 3, "changes": change, "replaced": 1})
     );
     assert_eq!(acme.decision(tag(2)).await.announced(), Measure::Review, "nothing was written");

@@ -10,6 +10,7 @@ use interlock_tables::{
     Column, Concern, Entry, Layout, Limits, Mistakes, Options, Outcome, Outline, Remedy, Row, Skip,
     Summary, Table, Unread, undated,
 };
+use interlock_wire::v1::EffectWarning;
 
 use crate::checks::unit_note;
 use crate::items::{Identifier, Items, Text, hash};
@@ -58,6 +59,8 @@ pub struct Input {
     pub warnings: Vec<String>,
     /// The import at the node, once applying has begun.
     pub(crate) session: Option<Session>,
+    /// The warnings in the previews' effects, for the approver.
+    pub(crate) effect_warnings: Vec<EffectWarning>,
     pub(crate) repeats_others: bool,
     pub(crate) source: Source,
     pub(crate) map: Map,
@@ -199,6 +202,7 @@ impl Input {
             gaps: Vec::new(),
             warnings: Vec::new(),
             session: None,
+            effect_warnings: Vec::new(),
             repeats_others: false,
             source,
             map: map.clone(),

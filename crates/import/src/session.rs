@@ -23,6 +23,7 @@ const MAX_NAME_CHARS: usize = 63;
 #[derive(Debug)]
 pub(crate) struct Session {
     id: u64,
+    pub(crate) is_approved: bool,
     /// Kept only if each item has to be proven.
     items: Option<ItemTree>,
 }
@@ -126,6 +127,20 @@ impl Input {
         Ok(imports)
     }
 
+    pub(crate) fn note_warnings(&mut self, effect: Option<&v1::EffectSummary>) {
+        for warning in effect.iter().flat_map(|it| &it.warnings) {
+            warning.clone().add_to(&mut self.effect_warnings);
+        }
+    }
+
+    /// Adds a warning of the importer's own for the approver.
+    pub(crate) fn warn_approver(&mut self, why: &str, count: u32) {
+        if count > 0 {
+            v1::EffectWarning { why: why.to_owned(), why_diagnostic: None, count }
+                .add_to(&mut self.effect_warnings);
+        }
+    }
+
     const fn wire_kind(&self) -> ImportKind {
         match self.kind {
             Kind::Loans => ImportKind::Loans,
@@ -152,8 +167,11 @@ impl Input {
             measures: measures.map(Measures::to_wire).unwrap_or_default(),
             ..plan
         };
-        let request =
-            v1::StartImportRequest { file: Some(file), items_root: items.root().to_vec() };
+        let request = v1::StartImportRequest {
+            file: Some(file),
+            items_root: items.root().to_vec(),
+            warnings: self.effect_warnings.clone(),
+        };
         let Some(import) = if_supported(node.call(&request).await)? else { return Ok(()) };
         if import.state() == ImportState::Pending {
             return Err(if import.answered.is_some() || import.applied > 0 {
@@ -162,7 +180,11 @@ impl Input {
                 Error::ApprovalPending { import: import.id, approval: import.approval }
             });
         }
-        self.session = Some(Session { id: import.id, items: import.needs_proofs.then_some(items) });
+        self.session = Some(Session {
+            id: import.id,
+            is_approved: import.approval != 0,
+            items: import.needs_proofs.then_some(items),
+        });
         Ok(())
     }
 
@@ -171,7 +193,9 @@ impl Input {
         node: &Client,
         request: Q,
     ) -> Result<Q::Response, interlock_client::Error> {
-        let Some(Session { id, items }) = &self.session else { return node.call(&request).await };
+        let Some(Session { id, items, .. }) = &self.session else {
+            return node.call(&request).await;
+        };
         let batch = request.into_batch();
         let proofs =
             items.as_ref().map(|tree| batch.leaves().iter().map(|leaf| tree.proof(leaf)).collect());

@@ -4,8 +4,8 @@
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
-use crate::v1::ImportKind;
 use crate::v1::send_import_batch_request::Batch;
+use crate::v1::{Customer, ImportKind};
 
 /// A SHA-256 hash.
 pub type Hash = [u8; 32];
@@ -35,9 +35,7 @@ impl Batch {
             }
             Self::RecordActivity(it) => leaves("activity", &it.activities),
             Self::CloseActivity(it) => leaves(&format!("close {}", it.cause), &it.activities),
-            Self::AddCustomers(it) => {
-                leaves(if it.correction { "correction" } else { "customer" }, &it.customers)
-            }
+            Self::AddCustomers(it) => customer_leaves(&it.customers, it.correction),
             Self::RemoveCustomers(it) => leaves("removal", &it.references),
         }
     }
@@ -88,6 +86,11 @@ pub fn proven_root(batch: &Batch, proofs: &[Vec<u8>], items: u64) -> Option<Hash
     });
     let root = roots.next()?;
     root.filter(|_| leaves.len() == proofs.len() && roots.all(|it| it == root))
+}
+
+/// The leaves of customers to register.
+pub fn customer_leaves(customers: &[Customer], is_correction: bool) -> Vec<Hash> {
+    leaves(if is_correction { "correction" } else { "customer" }, customers)
 }
 
 fn leaves(label: &str, items: &[impl Message]) -> Vec<Hash> {

@@ -16,23 +16,23 @@ use crate::program::terminal::{terminal, typing};
 use crate::sso::issuer::Issuer;
 
 /// One such flag freezes, and those of two lenders lock.
-const RAISE: &str =
+pub(super) const RAISE: &str =
     "flag raise --reason OVERDUE --confidence 100 --applied-measure LOCK --severity HIGH";
 
 impl Office {
     /// Runs a command of Li's that has to wait, and returns the request's id.
-    fn request(&self, command: &str) -> u64 {
+    pub(super) fn request(&self, command: &str) -> u64 {
         let output = self.run("li", command);
         assert_eq!(output.code, PENDING, "{command}: {output:?}");
         self.done("wang", "review approvals")["approvals"][0]["id"].as_u64().expect("an id")
     }
 
-    fn shown(&self, id: u64) -> Value {
+    pub(super) fn shown(&self, id: u64) -> Value {
         self.done("wang", &format!("review approvals {id}"))["approvals"][0].take()
     }
 
     /// What Wang sees at a terminal while typing `input`.
-    fn at_terminal(&self, command: &str, input: &str) -> String {
+    pub(super) fn at_terminal(&self, command: &str, input: &str) -> String {
         let mut program = terminal(&command.split(' ').collect::<Vec<_>>());
         program
             .env("INTERLOCK_TOKEN", &self.tokens["wang"])
@@ -46,7 +46,7 @@ impl Office {
     }
 
     /// The audit entries about a borrower, oldest first, as action, person and approver.
-    async fn trail(&self, id_number: &str) -> Vec<[String; 3]> {
+    pub(super) async fn trail(&self, id_number: &str) -> Vec<[String; 3]> {
         let borrower = Some(by(v1::IdType::IdNumber, id_number));
         let filter = Some(v1::AuditFilter { borrower, ..Default::default() });
         let request = v1::SearchAuditRequest { filter, ..Default::default() };
@@ -55,16 +55,16 @@ impl Office {
     }
 }
 
-fn approve(id: u64) -> String {
+pub(super) fn approve(id: u64) -> String {
     format!("review approve {id} --by desk --why checked")
 }
 
-fn moves(from: &str, to: &str, subjects: u64) -> Value {
+pub(super) fn moves(from: &str, to: &str, subjects: u64) -> Value {
     json!([{"from": from, "to": to, "subjects": subjects}])
 }
 
 #[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
+pub(super) fn assert_has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part:?} is not in: {text}");
     }
@@ -134,18 +134,54 @@ async fn the_withdrawal_of_a_renewed_flag_says_that_it_does_nothing() {
 }
 
 #[tokio::test]
-async fn one_approval_covers_a_recall_and_its_restore() {
+async fn the_audit_log_keeps_warnings_without_case_numbers() {
     let office = Office::open(STRICT).await;
-    office.done("backend", &format!("{RAISE} ANN"));
-    office
-        .done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("HIGH", "CRITICAL")));
-    let id = office.request("flag recall --rule-version bad --cause ERROR --restore");
+    office.done("backend", &format!("{RAISE} ANN --case-ref A-77"));
+    let id = office.request("flag cure ANN --kind REPAID --case-ref B");
+    assert_has(&office.done("wang", &approve(id))["effect"].to_string(), &["A-77"]);
+    for entry in office.audit().await {
+        let warnings = format!("{:?}", entry.effect.expect("an effect").warnings);
+        assert!(warnings.contains("still open: …") && !warnings.contains("A-77"), "{warnings}");
+    }
+}
+
+#[tokio::test]
+async fn an_outdated_request_says_that_it_cannot_be_approved() {
+    let office = Office::open(STRICT).await;
+    let raise = format!("{RAISE} ANN --case-ref A");
+    office.done("backend", &raise);
+    let id = office.request("flag cure ANN --kind REPAID --case-ref A");
+    office.done("backend", &raise);
     assert_has(
         &office.at_terminal(&format!("review approvals {id}"), ""),
-        &["recalls 1 flag and restores 1 earlier flag", "now: LOCK -> FREEZE for 1 person"],
+        &["cannot be approved now"],
     );
-    office.done("wang", &approve(id));
-    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn the_brake_shows_its_effect_before_it_is_answered() {
+    let office = Office::open("brake = { customers = 1, within = '1h' }\n").await;
+    for (reference, id_number) in [("C-1", ANN), ("C-2", BOB)] {
+        office
+            .client("backend")
+            .call(&customer(reference, id_number, ""))
+            .await
+            .expect("it is applied");
+    }
+    office.done("backend", &format!("{RAISE} ANN BOB"));
+    crate::eventually("the brake holds a measure", async || {
+        let brake = owner(office.acme()).status().await.expect("it answers").brake;
+        if brake.is_some_and(|it| it.waiting == 1) {
+            Ok(())
+        } else {
+            Err("it holds none".to_owned())
+        }
+    })
+    .await;
+    let asked = office.at_terminal("review brake let-through --by desk --why checked", "y\n");
+    for shown in [asked, office.at_terminal("audit", "")] {
+        assert_has(&shown, &["-> FREEZE for 1 person"]);
+    }
 }
 
 #[tokio::test]

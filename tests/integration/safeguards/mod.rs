@@ -3,6 +3,8 @@
 mod effects;
 mod imports;
 mod methods;
+mod plans;
+mod recalls;
 
 use std::collections::BTreeMap;
 
@@ -55,8 +57,12 @@ struct Office {
 
 impl Office {
     async fn open(settings: &str) -> Self {
+        Self::with_quota(settings, "").await
+    }
+
+    async fn with_quota(settings: &str, acme: &str) -> Self {
         let quota =
-            |_: &_, member: &str| if member == "bolt" { ",quota=1/1h" } else { "" }.to_owned();
+            |_: &_, member: &str| if member == "bolt" { ",quota=1/1h" } else { acme }.to_owned();
         let consortium = Consortium::found_fully(&["acme", "bolt"], POLICY, "", quota);
         consortium.nodes[0].edit(
             "node.toml",

@@ -5,7 +5,7 @@ use interlock_wire::v1;
 use super::MAX_SUBJECTS;
 use super::write::ensure_key;
 use crate::rpc::PreviewRecall;
-use crate::view::{PublishView, RecallView, StatementEffect};
+use crate::view::{EffectView, PublishView, RecallView, StatementEffect};
 use crate::{Client, Error};
 
 /// What a recall would do; see [`Client::preview_recall`].
@@ -62,8 +62,14 @@ impl Client {
         request: &mut v1::RecallRequest,
     ) -> Result<RecallPreview, Error> {
         let (summary, replaced) = self.read_recall_preview(request).await?;
-        request.restore = summary.needs_approval && summary.can_restore;
+        request.restore = summary.needs_approval && summary.can_restore && summary.flags > 0;
         Ok(RecallPreview { summary: summary.into(), replaced })
+    }
+
+    /// What an action would do to people. `None` if the node cannot tell, because it is too old or
+    /// would refuse the action, which then fails with the cause.
+    pub async fn effect_of(&self, action: &v1::PreviewActionRequest) -> Option<EffectView> {
+        self.call(action).await.ok()?.effect.map(Into::into)
     }
 
     async fn read_recall_preview(

@@ -11,6 +11,7 @@ use super::{ActView, ChangeView, DiagnosticView, PublishView, Term};
 use crate::term::wire;
 
 const NO_CHANGES: &str = "none";
+const PARTIAL: &str = ",partial";
 
 /// What a write does to people.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -22,7 +23,7 @@ pub struct EffectView {
     pub warnings: Vec<EffectWarningView>,
     /// Whether the write achieves nothing.
     pub no_effect: bool,
-    /// Whether the write is too large to count in full, so that `measures` has lower bounds.
+    /// Whether the write was not counted in full, so that more people may be affected.
     pub partial: bool,
     /// Whether `measures` is empty because the caller may not look borrowers up.
     pub measures_hidden: bool,
@@ -54,7 +55,7 @@ pub struct WithEffect<V> {
 }
 
 /// A value for `ApproveRequest.approved_effect` that can be written as text and parsed again, such
-/// as `NONE:LOCK=40,LOCK:REVIEW=1` or `none`.
+/// as `NONE:LOCK=40,LOCK:REVIEW=1` or `none`. A partial count ends with `,partial`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ApprovedEffect(v1::EffectSummary);
 
@@ -102,8 +103,8 @@ impl From<v1::PublishResponse> for WithEffect<PublishView> {
 }
 
 impl From<v1::EffectSummary> for ApprovedEffect {
-    fn from(v1::EffectSummary { measures, .. }: v1::EffectSummary) -> Self {
-        Self(v1::EffectSummary { measures, ..Default::default() })
+    fn from(v1::EffectSummary { measures, partial, .. }: v1::EffectSummary) -> Self {
+        Self(v1::EffectSummary { measures, partial, ..Default::default() })
     }
 }
 
@@ -117,7 +118,8 @@ impl fmt::Display for ApprovedEffect {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let change = |ChangeView { from, to, subjects }| format!("{from}:{to}={subjects}");
         let parts: Vec<_> = self.0.measures.iter().map(moved).map(change).collect();
-        if parts.is_empty() { f.write_str(NO_CHANGES) } else { f.write_str(&parts.join(",")) }
+        let changes = if parts.is_empty() { NO_CHANGES } else { &parts.join(",") };
+        write!(f, "{changes}{}", if self.0.partial { PARTIAL } else { "" })
     }
 }
 
@@ -125,7 +127,9 @@ impl FromStr for ApprovedEffect {
     type Err = InvalidEffect;
 
     fn from_str(text: &str) -> Result<Self, InvalidEffect> {
-        let mut effect = v1::EffectSummary::default();
+        let mut effect =
+            v1::EffectSummary { partial: text.ends_with(PARTIAL), ..Default::default() };
+        let text = text.strip_suffix(PARTIAL).unwrap_or(text);
         if !text.eq_ignore_ascii_case(NO_CHANGES) {
             let changes: Option<_> = text.split(',').map(parse_change).collect();
             effect.measures = changes.ok_or(InvalidEffect)?;
@@ -163,7 +167,9 @@ mod tests {
 
     #[test]
     fn an_approved_effect_round_trips_through_text() {
-        for text in ["none", "NONE:LOCK=40,LOCK:UNKNOWN_99=1"] {
+        for text in
+            ["none", "none,partial", "LOCK:NONE=9,partial", "NONE:LOCK=40,LOCK:UNKNOWN_99=1"]
+        {
             assert_eq!(text.parse::<ApprovedEffect>().expect(text).to_string(), text);
         }
         for text in ["", "LOCK=1", "NONE:LOCK", "NONE:LOCKED=1", "NONE:LOCK=-1", "none,NONE:LOCK=1"]

@@ -49,7 +49,7 @@ ui_import_exceeds_approval = Import #{ $id } has stopped, because it would now d
 ui_import_resume = Rows applied so far: { $applied }. Continue the import once the new effect is approved.
 ui_change_several = Several borrowers
 ui_change_effect = If approved
-ui_change_outdated = This request can no longer be approved. Reject it, and make a new one if it is still needed.
+ui_change_outdated = This request cannot be approved now. Unless it only waits for the quota, reject it, and make a new one if it is still needed.
 ui_change_approved = The request is approved.
 ui_change_takes_effect = If nobody decides by the deadline, this dispute takes effect by itself.
 ui_change_term =
@@ -108,7 +108,7 @@ ui_change_act =
 
 ui_effect_no_changes = No borrower's measure changes.
 ui_effect_nothing = This no longer does anything.
-ui_effect_partial = This is too large to count in full, so more people may be affected.
+ui_effect_partial = The effect could not be counted in full, so more people may be affected.
 ui_effect_hidden = The effect on measures is hidden, because your role may not look borrowers up.
 ui_effect_people =
     { $count ->

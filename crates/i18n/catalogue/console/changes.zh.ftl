@@ -49,7 +49,7 @@ ui_import_exceeds_approval = 导入 #{ $id } 将超出已批准的影响范围�
 ui_import_resume = 目前已导入 { $applied } 条。新的影响获批后，请继续导入。
 ui_change_several = 多名借款人
 ui_change_effect = 批准后
-ui_change_outdated = 此申请已无法批准，请驳回。如仍有需要，请重新申请。
+ui_change_outdated = 此申请目前无法批准。若非等待配额，请驳回。如仍有需要，请重新申请。
 ui_change_approved = 申请已批准。
 ui_change_takes_effect = 如截止时仍无人处理，该异议将自动生效。
 ui_change_term =
@@ -108,7 +108,7 @@ ui_change_act =
 
 ui_effect_no_changes = 没有借款人的措施会因此改变。
 ui_effect_nothing = 此操作已不再产生任何效果。
-ui_effect_partial = 数据量过大，无法完整统计，实际受影响的人可能更多。
+ui_effect_partial = 影响未能完整统计，实际受影响的人可能更多。
 ui_effect_hidden = 您没有查询借款人的权限，因此不显示对措施的影响。
 ui_effect_people = { $count } 人
 ui_effect_change = { $from } → { $to }（{ $people }）

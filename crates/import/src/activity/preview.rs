@@ -35,6 +35,7 @@ impl Plan {
                 return Ok(());
             };
             let moved = batch.iter().zip(&previews).filter(|(_, it)| it.before != it.after);
+            self.input.note_warnings(effect.as_ref());
             match (&mut self.measures, effect) {
                 (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
                 (Some(measures), None) => measures.add_steps(
@@ -60,6 +61,7 @@ impl Plan {
         let request = v1::PreviewActivityRequest {
             record: running.iter().map(|id| self.draft(*id)).collect(),
             close: ended.iter().map(|id| self.case(*id)).collect(),
+            causes: ended.iter().filter_map(|id| self.end(*id)).map(wire).collect(),
             undo_import: self.undoes.unwrap_or_default(),
         };
         let Some(answer) = if_supported(node.call(&request).await)? else { return Ok(None) };

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
-use interlock_wire::imports::ItemTree;
+use interlock_wire::imports::{Hash, ItemTree, customer_leaves};
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -17,7 +17,7 @@ use crate::items::{ItemId, Items};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
-use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
+use crate::session::{BatchRequest as _, PendingImport, find_pending};
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
 
 /// The page size when reading the registered customers.
@@ -79,6 +79,8 @@ pub struct Plan {
     /// Rows whose effect may depend on those before them, as when a document moves between two customers.
     ordered: Vec<RangeInclusive<ItemId>>,
     removals: Vec<String>,
+    /// The Merkle leaves of the previewed customers, which are hashed while the node is busy.
+    leaves: Vec<Hash>,
     is_correction: bool,
     /// The node's warnings that are in `input`, so that applying the plan does not repeat them.
     warned: BTreeSet<String>,
@@ -137,6 +139,7 @@ impl CustomerList {
             ordered: Vec::new(),
             customers: Vec::new(),
             removals: Vec::new(),
+            leaves: Vec::new(),
             is_correction,
             warned: BTreeSet::new(),
         };
@@ -147,13 +150,14 @@ impl CustomerList {
             let this = &plan;
             let previews = send_together(batches, |batch| async move {
                 let (add, remove) = (this.batch(batch), Vec::new());
-                patient
-                    .call(&v1::PreviewCustomersRequest { add, remove, correction: is_correction })
-                    .await
+                let leaves = customer_leaves(&add, is_correction);
+                let request =
+                    v1::PreviewCustomersRequest { add, remove, correction: is_correction };
+                patient.call(&request).await.map(|preview| (preview, leaves))
             });
             let (previews, failure) = previews.await;
-            for (batch, preview) in previews {
-                plan.note_measures(&preview);
+            for (batch, (preview, leaves)) in previews {
+                plan.note_effect(&preview);
                 for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
                     plan.set(*id, RowOutcome::Unchanged, "");
                 }
@@ -162,6 +166,12 @@ impl CustomerList {
                     plan.ordered.push(batch[0]..=batch[batch.len() - 1]);
                 }
                 plan.count(batch, answer);
+                let is_kept = |id: ItemId| {
+                    plan.input.rows.fate(plan.items.get(id).row) != RowOutcome::Refused
+                };
+                plan.leaves.extend(
+                    batch.iter().zip(leaves).filter_map(|(id, leaf)| is_kept(*id).then_some(leaf)),
+                );
                 meter.advance(batch.len());
             }
             if let Some(error) = failure {
@@ -215,6 +225,7 @@ impl Plan {
         progress: OnProgress<'_>,
     ) -> Result<(), interlock_client::Error> {
         self.changes = Changes { not_removed: self.changes.not_removed, ..Changes::default() };
+        self.leaves = Vec::new();
         let (customers, removals) =
             (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
@@ -255,14 +266,11 @@ impl Plan {
         find_pending(node, || self.item_tree()).await
     }
 
+    /// A node without previews knows no imports either, so no leaf is missing where it matters.
     fn item_tree(&self) -> ItemTree {
-        let additions =
-            self.customers.chunks(MAX_BATCH).map(|batch| self.request(batch).into_batch());
-        item_tree(
-            additions.chain(
-                removal_requests(&self.removals).map(v1::RemoveCustomersRequest::into_batch),
-            ),
-        )
+        let mut leaves = self.leaves.clone();
+        leaves.extend(removal_requests(&self.removals).flat_map(|it| it.into_batch().leaves()));
+        ItemTree::new(leaves)
     }
 
     fn request(&self, batch: &[ItemId]) -> v1::AddCustomersRequest {
@@ -296,12 +304,14 @@ impl Plan {
                 v1::PreviewCustomersRequest { remove: batch.to_vec(), ..Default::default() };
             if self.measures.is_some() {
                 match node.call(&request).await {
-                    Ok(preview) => self.note_measures(&preview),
+                    Ok(preview) => self.note_effect(&preview),
                     Err(error) => self.give_up_measures(error)?,
                 }
             }
         }
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
+        self.input
+            .warn_approver("a customer who is not in the file is removed", self.changes.removed);
         self.removals = missing;
         Ok(())
     }
@@ -320,7 +330,8 @@ impl Plan {
         true
     }
 
-    fn note_measures(&mut self, preview: &v1::PreviewCustomersResponse) {
+    fn note_effect(&mut self, preview: &v1::PreviewCustomersResponse) {
+        self.input.note_warnings(preview.effect.as_ref());
         if let Some(measures) = &mut self.measures {
             let effect = preview.effect.as_ref().filter(|it| !it.measures_hidden);
             match effect {

@@ -1,5 +1,7 @@
 //! Sends a plan's reports as far as the quota allows.
 
+use std::collections::HashMap;
+
 use interlock_client::term::wire;
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::Time;
@@ -55,10 +57,24 @@ impl Plan {
         }
         let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
         let (mut postponed, mut room_at, mut is_full) = (Vec::new(), None, false);
+        let mut is_grouped = self.input.session.as_ref().is_some_and(|it| it.is_approved);
+        if is_grouped {
+            self.group_by_borrower();
+        }
         let result = loop {
+            // A repayment never waits for the quota.
+            if is_grouped && (is_full || self.fitting() < self.queue.len()) {
+                is_grouped = false;
+                self.queue.sort_unstable();
+            }
             let urgent = self.queue.iter().take(MAX_BATCH).take_while(|it| it.turn <= Turn::AtOnce);
             let fitting = if is_full { 0 } else { self.fitting_of(MAX_BATCH) };
-            let batch: Vec<_> = self.queue[..fitting.max(urgent.count())].to_vec();
+            let size = if is_grouped {
+                self.whole_borrowers(fitting)
+            } else {
+                fitting.max(urgent.count())
+            };
+            let batch = self.queue[..size].to_vec();
             if batch.is_empty() {
                 break Ok(());
             }
@@ -105,6 +121,24 @@ impl Plan {
         self.queue.sort_unstable();
         self.defer(0, now, room_at);
         if result.is_ok() && self.queue.is_empty() { self.input.close(node).await } else { result }
+    }
+
+    /// Groups each borrower's reports. Sent separately, a repayment and new arrears would
+    /// lift a measure and impose it again, which the approved plan does not show.
+    fn group_by_borrower(&mut self) {
+        let mut first = HashMap::new();
+        let place = |(index, it): (usize, &Queued)| {
+            (*first.entry(self.items.text(it.id).borrower()).or_insert(index), *it)
+        };
+        let mut placed: Vec<_> = self.queue.iter().enumerate().map(place).collect();
+        placed.sort_unstable();
+        self.queue = placed.into_iter().map(|(_, it)| it).collect();
+    }
+
+    /// The largest batch of at most this size that does not end within a borrower's reports.
+    fn whole_borrowers(&self, size: usize) -> usize {
+        let borrower = |at: usize| self.queue.get(at).map(|it| self.items.text(it.id).borrower());
+        (1..=size).rfind(|end| borrower(end - 1) != borrower(*end)).unwrap_or(size)
     }
 
     /// Whether an import of exactly these rows waits for approval. It shows an approver that

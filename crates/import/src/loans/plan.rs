@@ -167,6 +167,7 @@ impl Plan {
         if answer.measures_hidden {
             self.measures = None;
         }
+        self.input.note_warnings(answer.effect.as_ref());
         match (&mut self.measures, answer.effect) {
             (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
             (Some(measures), None) => {
@@ -181,6 +182,7 @@ impl Plan {
             (None, _) => {}
         }
         for (&id, outcome) in batch.iter().zip(outcomes) {
+            self.input.warn_approver(OTHER_BORROWER, outcome.borrower_corrected.into());
             self.enqueue(id, &outcome);
         }
         Ok(())

@@ -1,14 +1,13 @@
 //! The service for manual actions that wait for a second person. The engine decides which ones do.
 
 mod changes;
-mod effect;
 
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
-use interlock_engine::replica::{Action, Write};
+use interlock_engine::replica::{Action, Write, WriteMode};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::methods::Method;
 use interlock_wire::v1::approvals_server::Approvals;
@@ -18,7 +17,7 @@ use tonic::{Request as Call, Response, Status};
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
-use super::write::Submission;
+use super::write::{Previewed, Submission};
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
     responses,
@@ -91,9 +90,13 @@ impl Approvals for ApprovalsService {
         });
         let mut listed = listed.await?;
         if let Some(approval) = listed.approvals.iter_mut().find(|it| it.id == id) {
-            let recall = self.pending_recall(id).await?;
-            let effect = self.write.effect_of_approval(id, recall.as_ref()).await?;
-            approval.effect = effect.map(|it| self.effect(&it, false));
+            // Without a token, so that the requester can see the effect too.
+            let write = Write::Action { action: Action::Approve(id), token: None };
+            let (recall, Previewed { result, effect, .. }) = tokio::try_join!(
+                self.pending_recall(id),
+                self.write.preview(write, WriteMode::Preview)
+            )?;
+            approval.effect = result.is_ok().then(|| self.effect(&effect, false));
             if let Some(change) = &mut approval.change {
                 change.recall = recall;
             }
@@ -132,19 +135,11 @@ impl ApprovalsService {
         // A retry is the same call, even if its sender can no longer find the effect.
         let approved = request.approved_effect.take().as_ref().map(super::effect::from_wire);
         let limit = approved.as_ref().map(EffectLimit::of);
-        let scanned = match &approved {
-            Some(approved) => self.write.check_large_effect(request.id, approved).await?,
-            None => None,
-        };
         let write = Write::Action { action: action(request.id), token: origin.token_name() };
         let key = std::mem::take(&mut request.idempotency_key);
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
         let submission = Submission { write, person: Some(person), key, limit };
-        let mut response = self.write.take_action(origin, borrower, submission).await?;
-        if let Some(effect) = scanned {
-            response.get_mut().effect = Some(self.effect(&effect, false));
-        }
-        Ok(response)
+        self.write.take_action(origin, borrower, submission).await
     }
 }
 

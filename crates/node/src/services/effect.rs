@@ -3,6 +3,7 @@
 use interlock_engine::ledger::rows::{EffectRow, MeasureChangeRow};
 use interlock_engine::replica::{EffectSummary, EffectWarning, LoanCaveat, StatementOutcome};
 use interlock_wire::{sentence_and_code, v1};
+use prost::Message as _;
 
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::{ReadContext, customers, loans};
@@ -16,22 +17,32 @@ impl ReadContext {
     ) -> v1::EffectSummary {
         let mut summary = v1::EffectSummary { measures_hidden, ..to_wire(&effect.people) };
         summary.measures.retain(|_| !measures_hidden);
-        let groups = self.charters.now().newest().release_k;
-        let code = |it: &Option<v1::Diagnostic>| it.as_ref().map(|it| it.code);
-        for equal in effect.warnings.chunk_by(PartialEq::eq) {
-            let (why, why_diagnostic) = describe(&equal[0], groups);
-            let count = u32::try_from(equal.len()).unwrap_or(u32::MAX);
-            match summary
-                .warnings
-                .iter_mut()
-                .find(|it| code(&it.why_diagnostic) == code(&why_diagnostic))
-            {
-                Some(known) => known.count += count,
-                None => summary.warnings.push(v1::EffectWarning { why, why_diagnostic, count }),
-            }
+        // The stored warnings lack case numbers. An import's plan has only those.
+        if !effect.warnings.is_empty() {
+            summary.warnings = warnings(&effect.warnings, self.charters.now().newest().release_k);
         }
         summary
     }
+}
+
+fn warnings(all: &[EffectWarning], groups: u32) -> Vec<v1::EffectWarning> {
+    let mut warnings = Vec::new();
+    for equal in all.chunk_by(PartialEq::eq) {
+        let (why, why_diagnostic) = describe(&equal[0], groups);
+        let count = u32::try_from(equal.len()).unwrap_or(u32::MAX);
+        v1::EffectWarning { why, why_diagnostic, count }.add_to(&mut warnings);
+    }
+    warnings
+}
+
+pub(super) fn encode_warnings(all: &[EffectWarning], groups: u32) -> Vec<Vec<u8>> {
+    warnings(all, groups).into_iter().map(encode_warning).collect()
+}
+
+/// The audit log is permanent, so it must not keep case numbers.
+pub(super) fn encode_warning(mut warning: v1::EffectWarning) -> Vec<u8> {
+    warning.remove_cases();
+    warning.encode_to_vec()
 }
 
 pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
@@ -41,7 +52,12 @@ pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
         measures: effect.measures.iter().map(moved).collect(),
         no_effect: effect.no_effect,
         partial: effect.is_partial,
-        ..Default::default()
+        warnings: effect
+            .warnings
+            .iter()
+            .filter_map(|it| v1::EffectWarning::decode(&it[..]).ok())
+            .collect(),
+        measures_hidden: false,
     }
 }
 

@@ -1,6 +1,6 @@
 //! The service for imports. Their batches go to the usual handlers, marked with the import's id.
 
-pub(super) mod undo;
+mod undo;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{
@@ -20,6 +20,7 @@ use interlock_wire::v1::send_import_batch_response::Outcome;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
+use super::effect::encode_warning;
 use super::person::{self, ImportId, Origin};
 use super::responses::act_refused;
 use super::review::pages::ANY_PAGE;
@@ -30,6 +31,7 @@ use super::{
 use crate::access::{Caller, require_role_of};
 
 const MAX_NAME_BYTES: usize = 255;
+const MAX_WARNING_BYTES: usize = 32_768;
 
 /// The `Imports` service.
 #[derive(Clone)]
@@ -217,7 +219,7 @@ impl ReadContext {
 
     fn read_file(
         &self,
-        v1::StartImportRequest { file, items_root }: v1::StartImportRequest,
+        v1::StartImportRequest { file, items_root, warnings }: v1::StartImportRequest,
     ) -> Result<ImportFile, Status> {
         let v1::ImportFile {
             kind,
@@ -236,6 +238,10 @@ impl ReadContext {
         let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
             .flatten()
             .map(Time::micros);
+        let warnings: Vec<_> = warnings.into_iter().map(encode_warning).collect();
+        let stored = warnings.join(&b' ');
+        let measures_unknown =
+            kind != i32::from(ImportKind::Customers) && !Caller::require()?.may_look_up();
         let is_plain = !name.contains(char::is_control) && identifier_in(&name).is_none();
         for (is_valid, field, expected) in [
             (ImportKind::is_valid(kind), "file.kind", "a kind of import"),
@@ -251,6 +257,12 @@ impl ReadContext {
                 "each pair of measures once",
             ),
             (items_root.len() == 32, "items_root", "32 bytes"),
+            (
+                stored.len() <= MAX_WARNING_BYTES
+                    && identifier_in(&String::from_utf8_lossy(&stored)).is_none(),
+                "warnings",
+                "at most 32 KiB, without a borrower's identifier",
+            ),
         ] {
             if !is_valid {
                 violations.add(field, format!("expected {expected}"));
@@ -276,6 +288,8 @@ impl ReadContext {
             applied_measure,
             correction,
             backfill,
+            measures_unknown,
+            warnings,
         }))
     }
 

@@ -16,7 +16,6 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
-use interlock_engine::replica::recall_statements;
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, sentence_and_code, time, v1};
@@ -76,19 +75,9 @@ impl Platform for PlatformService {
         let recall = requests::recall(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        let (this, asked) = (self.clone(), recall.clone());
-        let statements = read_store(move || {
-            recall_statements(&this.store, &this.charters.now(), (this.me, &asked), this.now())
-        });
-        let statements = statements.await?.into_iter().enumerate();
-        let mut drafts: Vec<_> =
-            statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
         // After the approval, a retry may find nothing left to restore. It is still the same call.
-        if std::mem::take(&mut request.restore) {
-            for flag in preview_recall::restored(self, recall).await? {
-                drafts.push(Draft { index: drafts.len(), ..flag });
-            }
-        }
+        let drafts =
+            preview_recall::drafts(self, recall, std::mem::take(&mut request.restore)).await?;
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
         self.write.publish_drafts(&origin, key, drafts, person).await
     }

@@ -1,6 +1,8 @@
 //! `PreviewAction`. The request is validated like the real call, the engine runs it without committing,
 //! and the usual read paths answer from the store with those changes on top.
 
+use std::mem::take;
+
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
 use interlock_engine::replica::{Action, Published, Write, WriteMode, WriteOutcome, subject_of};
 use interlock_engine::timeline::{DisputeState, EvaluationContext, dispute_state, explain};
@@ -13,6 +15,7 @@ use tonic::{Request as Call, Response, Status};
 use super::borrower::{Borrower, Names, Usage};
 use super::casework::View;
 use super::person::{self, Origin};
+use super::platform::preview_recall;
 use super::platform::protect::no_marker;
 use super::requests::{self, Draft, FlagRules};
 use super::review::actions::ActionRequest;
@@ -36,47 +39,20 @@ impl CaseworkService {
         call: Call<v1::PreviewActionRequest>,
     ) -> Reply<v1::PreviewActionResponse> {
         let (caller, origin) = (Caller::require()?, person::origin(&call)?);
-        let v1::PreviewActionRequest { mut borrower, action, purpose, consent, erase } =
-            call.into_inner();
-        let texts = (purpose, consent);
+        let mut request = call.into_inner();
+        let texts = (take(&mut request.purpose), take(&mut request.consent));
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
         let mut violations = Violations::default();
-        let shown = match borrower.as_mut() {
+        let shown = match request.borrower.as_mut() {
             None => None,
             named => self.resolve((None, named), Usage::Read, &mut violations).await?,
         };
-        let approved =
-            if let Some(Asked::Approve(request)) = &action { Some(request.id) } else { None };
-        let Validated { write, drafts, borrower } = match (action, erase) {
-            (Some(action), None) => {
-                violations.finish(Some(()))?;
-                require_role_of(method(&action), &caller)?;
-                Box::pin(self.read_write(action, &origin)).await?
-            }
-            (None, Some(erase)) => {
-                violations.finish(Some(()))?;
-                require_role_of(Method::Erase, &caller)?;
-                self.erase_write(erase).await?
-            }
-            (action, _) => {
-                violations.add(
-                    "action",
-                    action.map_or(
-                        "required, but not given",
-                        |_| "expected an action or erase, got both",
-                    ),
-                );
-                return violations.finish(None);
-            }
-        };
+        let Validated { write, drafts, borrower } =
+            Box::pin(self.validate(request, &origin, violations)).await?;
         // There may be no activity left to dispute, which is not an error.
         let is_empty = matches!(&write, Write::Statements { drafts, .. } if drafts.is_empty());
-        let Previewed { result, mut effect, state } =
+        let Previewed { result, effect, state } =
             self.write.preview(write, WriteMode::Preview).await?;
-        if let Some(id) = approved.filter(|_| effect.people.is_partial) {
-            let recall = self.pending_recall(id).await?;
-            self.write.complete_effect(id, &mut effect.people, recall.as_ref()).await?;
-        }
         let after = self.with_store(self.store.with_changes(state.changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
         response.needs_approval = state.needs_approval;
@@ -111,6 +87,50 @@ impl CaseworkService {
             response.after = Some(decision);
         }
         Ok(Response::new(response))
+    }
+
+    async fn validate(
+        &self,
+        request: v1::PreviewActionRequest,
+        origin: &Origin,
+        mut violations: Violations,
+    ) -> Result<Validated, Status> {
+        let v1::PreviewActionRequest {
+            borrower, action, erase, recall, release, answer_brake, ..
+        } = request;
+        let given = [
+            action.as_ref().map(method),
+            erase.as_ref().map(|_| Method::Erase),
+            recall.as_ref().map(|_| Method::Recall),
+            release.as_ref().map(|_| Method::Release),
+            answer_brake.as_ref().map(|_| Method::AnswerBrake),
+        ];
+        let method = match given.into_iter().flatten().collect::<Vec<_>>()[..] {
+            [] => Err("required, but not given"),
+            [Method::Recall | Method::Release | Method::AnswerBrake] if borrower.is_some() => {
+                Err("this action is about many people, so it takes no borrower")
+            }
+            [method] => Ok(method),
+            _ => Err("expected one action, got several"),
+        };
+        let method = violations.check("action", method);
+        require_role_of(violations.finish(method)?, &Caller::require()?)?;
+        if let Some(action) = action {
+            self.read_write(action, origin).await
+        } else if let Some(erase) = erase {
+            self.erase_write(erase).await
+        } else if let Some(mut recall) = recall {
+            recall.idempotency_key.clear();
+            let drafts = preview_recall::drafts(self, requests::recall(&recall)?, recall.restore);
+            self.signed_write(drafts.await?, None)
+        } else if let Some(mut release) = release {
+            release.idempotency_key.clear();
+            self.signed_write(vec![Draft::new(0, requests::release(&release)?, Vec::new())], None)
+        } else {
+            let lets_through = answer_brake.is_some_and(|it| it.let_through);
+            let write = if lets_through { Write::ReleaseBrake } else { Write::KeepBraked };
+            Ok(Validated { write, drafts: Vec::new(), borrower: None })
+        }
     }
 
     async fn read_write(&self, action: Asked, origin: &Origin) -> Result<Validated, Status> {

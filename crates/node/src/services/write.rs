@@ -61,6 +61,7 @@ pub(super) trait Submit {
 
 /// One call's access to the writer.
 pub(super) struct Writing<'a> {
+    context: &'a WriteContext,
     handles: &'a WriteHandles,
     origin: &'a Origin,
     oversight: Oversight,
@@ -121,7 +122,13 @@ impl WriteContext {
         let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
         let (queued, closes_entries) = (self.queued_for_counter(), write.closes_entries());
         let output = write
-            .run(&Writing { handles: &self.handles, origin, oversight, now: self.now() })
+            .run(&Writing {
+                context: self,
+                handles: &self.handles,
+                origin,
+                oversight,
+                now: self.now(),
+            })
             .await?;
         match self.configured_counter.as_ref().filter(|_| !self.writer.is_mirror()) {
             Some(counter) if closes_entries => Box::pin(counter.flush(self)).await?,

@@ -1,7 +1,7 @@
 //! The writer's queue as the rest of the node sees it: what can be asked of the writer.
 
 use interlock_engine::charter::{BadCharter, SignedCharter};
-use interlock_engine::replica::{Input, WriteMode, WriteRequest, WriteResponse};
+use interlock_engine::replica::{Input, WriteRequest, WriteResponse};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 
@@ -48,9 +48,8 @@ impl Command {
         }
     }
 
-    /// Whether it previews several items, as the plan of an import does.
     pub(super) fn is_bulk_preview(&self) -> bool {
-        matches!(self, Self::Write(it, _) if it.mode != WriteMode::Commit && it.write.items() > 1)
+        matches!(self, Self::Write(it, _) if it.is_bulk_preview())
     }
 
     /// Whether it is a write whose caller has gone, as after a deadline: that one may have sent it

@@ -1,4 +1,4 @@
-//! Writes that staff make on the command line: manual actions, victim markers and recalls.
+//! Writes that staff make: manual actions, victim markers and recalls.
 
 use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, ActKind};
@@ -56,13 +56,14 @@ impl Driver<'_> {
 
     /// Recalls all arrears. The response has no measures, so the preview is compared with the model.
     pub(super) async fn recall(&self, lender: Lender) -> tonic::Result<()> {
+        let mut request = v1::RecallRequest::default();
+        request.set_reason(v1::Reason::Overdue);
+        request.set_cause(v1::WithdrawCause::SystemFault);
         // The preview counts by tag, and a rotation spreads a person's flags over several.
         if !self.cluster.is_release() && self.model.rotations == 0 {
-            let mut request = v1::RecallRequest::default();
-            request.set_reason(v1::Reason::Overdue);
-            request.set_cause(v1::WithdrawCause::SystemFault);
             let mut parts =
-                super::reports::all(self.platform(lender).preview_recall(request).await?).await?;
+                super::reports::all(self.platform(lender).preview_recall(request.clone()).await?)
+                    .await?;
             let changes = parts.pop().and_then(|it| it.summary).unwrap_or_default().changes;
             let mut before = self.before.clone();
             before.advance_to(self.model.now);
@@ -74,7 +75,7 @@ impl Driver<'_> {
                 self.compare(Check::Preview, what, &is_shown, &true);
             }
         }
-        self.cluster.cli(lender, "flag recall --reason OVERDUE --cause SYSTEM_FAULT").map(drop)
+        self.write(lender, request).await.map(drop)
     }
 
     fn command_and_action(&self, borrower: v1::Borrower, op: Op) -> (String, Action) {

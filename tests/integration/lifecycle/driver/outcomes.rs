@@ -100,10 +100,12 @@ writes! {
     CustomersClient.add_customers(AddCustomersRequest) -> AddCustomersResponse;
     CustomersClient.remove_customers(RemoveCustomersRequest) -> RemoveCustomersResponse;
     GovernanceClient.erase(EraseRequest) -> PublishResponse;
+    GovernanceClient.release(ReleaseRequest) -> PublishResponse;
     LoansClient.report_loans(ReportLoansRequest) -> ReportLoansResponse;
     PlatformClient.open_dispute(OpenDisputeRequest) -> PublishResponse;
     PlatformClient.raise_cure(RaiseCureRequest, idempotency_key) -> PublishResponse;
     PlatformClient.raise_flags(RaiseFlagsRequest, idempotency_key) -> PublishResponse;
+    PlatformClient.recall(RecallRequest) -> PublishResponse;
     PlatformClient.resolve_dispute(ResolveDisputeRequest) -> PublishResponse;
     PlatformClient.withdraw(WithdrawRequest) -> PublishResponse;
     ReviewClient.r#override(OverrideRequest) -> ActResponse;
@@ -149,17 +151,24 @@ macro_rules! manual_actions {
 
 manual_actions!(Approve(ApproveRequest), Override(OverrideRequest));
 
-impl Previewed for v1::EraseRequest {
-    async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
-        let request = v1::PreviewActionRequest { erase: Some(self), ..Default::default() };
-        let preview = CaseworkClient::new(channel).preview_action(request).await?.into_inner();
-        Ok(Outcome::of_statements(preview.outcomes, preview.effect))
-    }
+/// Statements whose preview has a field of its own.
+macro_rules! other_statements {
+    ($($field:ident($request:ident)),+) => {$(
+        impl Previewed for v1::$request {
+            async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
+                let request = v1::PreviewActionRequest { $field: Some(self), ..Default::default() };
+                let preview = CaseworkClient::new(channel).preview_action(request).await?.into_inner();
+                Ok(Outcome::of_statements(preview.outcomes, preview.effect))
+            }
 
-    fn outcome(response: &Self::Response) -> Outcome {
-        Outcome::of_statements(response.outcomes.clone(), response.effect.clone())
-    }
+            fn outcome(response: &Self::Response) -> Outcome {
+                Outcome::of_statements(response.outcomes.clone(), response.effect.clone())
+            }
+        }
+    )+};
 }
+
+other_statements!(erase(EraseRequest), recall(RecallRequest), release(ReleaseRequest));
 
 impl Previewed for v1::ReportLoansRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
@@ -230,7 +239,9 @@ impl Previewed for v1::RecordActivityRequest {
 impl Previewed for v1::CloseActivityRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
         let is_error = self.cause() == v1::WithdrawCause::Error;
-        let request = v1::PreviewActivityRequest { close: self.activities, ..Default::default() };
+        let causes = vec![self.cause; self.activities.len()];
+        let request =
+            v1::PreviewActivityRequest { close: self.activities, causes, ..Default::default() };
         let preview = ActivitiesClient::new(channel).preview_activity(request).await?.into_inner();
         let closes =
             |it: &v1::ActivityPreview| it.state() == ActivityState::Open || is_error && it.history;

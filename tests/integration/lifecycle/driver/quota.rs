@@ -45,8 +45,14 @@ impl Driver<'_> {
         if outcome.result() == LoanResult::Held {
             self.cluster.settle(self.model.now).await?;
             for other in LENDERS.into_iter().filter(|it| *it != loan.0) {
-                let record = format!("{} {}", response.feed, response.sequence);
-                self.cluster.cli(other, &format!("breaker accept {record}"))?;
+                let (member, feed) = response.feed.split_once('/').expect("a feed has a number");
+                let request = v1::ReleaseRequest {
+                    member: member.to_owned(),
+                    feed: feed.parse().expect("a number"),
+                    sequence: response.sequence,
+                    ..Default::default()
+                };
+                self.write(other, request).await?;
             }
         }
         if outcome.room_at.is_some() {

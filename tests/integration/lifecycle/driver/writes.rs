@@ -119,12 +119,12 @@ impl Driver<'_> {
         let [mut got, mut expected] = [got, expected].map(|it| it.map_err(|it| cause(&it)));
         if let Ok(expected) = &mut expected {
             if got.as_ref().is_err_and(|it| it == "APPROVAL_PENDING") {
-                // A request for approval stores its effect, without outcomes or warnings.
+                // A request for approval stores its effect, without outcomes or case numbers.
                 let stored = self.pending(lender).await?.pop().and_then(|it| it.requested_effect);
                 got = Ok(Outcome::new([], Some(stored.unwrap_or_default())));
                 expected.items.clear();
                 if let Some(effect) = &mut expected.effect {
-                    effect.warnings.clear();
+                    effect.warnings.iter_mut().for_each(v1::EffectWarning::remove_cases);
                 }
             }
             if let Ok(got) = &mut got {

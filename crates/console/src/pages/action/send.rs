@@ -60,9 +60,19 @@ impl Request {
             }
             Self::Brake(request) => {
                 let answer = client.answer_brake(v1::AnswerBrakeRequest { why, ..request }).await?;
-                msg!(ui_brake_done, count = answer.subjects)
+                // Only the audit entry has the effect.
+                let audit =
+                    client.call(&v1::ListAuditRequest { from: answer.audit, limit: 1 }).await;
+                let effect = audit.ok().and_then(|mut it| it.entries.pop()?.effect);
+                return Ok(with_effect(
+                    (Tone::Done, msg!(ui_brake_done, count = answer.subjects)),
+                    effect,
+                ));
             }
-            Self::Release(request, done) => client.release(request).await.map(|_| done)?,
+            Self::Release(request, done) => {
+                let response: v1::PublishResponse = send!(client, request);
+                return Ok(with_effect((Tone::Done, done), response.effect));
+            }
         };
         Ok((Tone::Done, done))
     }

@@ -21,9 +21,12 @@ pub struct EffectRow {
     /// Whether the write achieves nothing at all.
     #[prost(bool, tag = "2")]
     pub no_effect: bool,
-    /// Whether the write continues in later steps, so that the numbers are lower bounds.
+    /// Whether only a part of the write was counted.
     #[prost(bool, tag = "3")]
     pub is_partial: bool,
+    /// Its warnings, as the node has encoded them for the audit log.
+    #[prost(bytes = "vec", repeated, tag = "4")]
+    pub warnings: Vec<Vec<u8>>,
 }
 
 impl FromIterator<MeasureChangeRow> for EffectRow {
@@ -45,6 +48,9 @@ pub struct EffectLimit {
     /// Counted in this way, a rise in two batches equals the same rise in one.
     #[prost(uint64, repeated, tag = "1")]
     crossings: Vec<u64>,
+    /// Whether the approver knew that more people may be affected.
+    #[prost(bool, tag = "2")]
+    pub(crate) is_partial: bool,
 }
 
 impl EffectLimit {
@@ -59,7 +65,7 @@ impl EffectLimit {
                 crossing.map(|it| it.subjects).fold(0, u64::saturating_add)
             }));
         }
-        Self { crossings }
+        Self { crossings, is_partial: effect.is_partial }
     }
 
     /// Whether an effect stays within the limit.

@@ -2,6 +2,7 @@
 
 use prost::{Enumeration, Message};
 
+use super::EffectRow;
 use super::StoredRow;
 use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix, row};
 
@@ -76,6 +77,23 @@ pub struct ImportFile {
     /// Whether it is a past list of loans.
     #[prost(bool, tag = "12")]
     pub backfill: bool,
+    /// Whether the importer could not count the changes of measures.
+    #[prost(bool, tag = "13")]
+    pub measures_unknown: bool,
+    /// The plan's warnings; see [`EffectRow::warnings`].
+    #[prost(bytes = "vec", repeated, tag = "14")]
+    pub warnings: Vec<Vec<u8>>,
+}
+
+impl ImportFile {
+    /// The planned effect.
+    pub(crate) fn plan(&self) -> EffectRow {
+        EffectRow {
+            is_partial: self.measures_unknown,
+            warnings: self.warnings.clone(),
+            ..self.measures.iter().copied().collect()
+        }
+    }
 }
 
 /// How many borrowers go from one measure to another.

@@ -1,6 +1,6 @@
 //! The stored state of this member's applications and loans.
 
-use interlock_record::{Activity, ActivityKind, SubjectTag, Time};
+use interlock_record::{Activity, ActivityKind, SubjectTag, Time, WithdrawCause};
 
 use crate::ledger::LedgerError;
 use crate::replica::evidence::known::EvidenceReader;
@@ -13,7 +13,7 @@ pub enum ActivityChange {
     /// Record it.
     Record(Activity),
     /// Close those with this case number, of one kind or both.
-    Close(Option<ActivityKind>, String),
+    Close(Option<ActivityKind>, String, WithdrawCause),
 }
 
 /// The state of one of this member's applications or loans.
@@ -56,7 +56,7 @@ impl EvidenceReader<'_> {
         let history = self.history(tags)?;
         let (kind, case) = match change {
             ActivityChange::Record(it) => (Some(it.kind), it.case_ref.clone().unwrap_or_default()),
-            ActivityChange::Close(kind, case) => (*kind, case.clone()),
+            ActivityChange::Close(kind, case, _) => (*kind, case.clone()),
         };
         let mut own = Vec::new();
         for on in &history.tags {

@@ -46,21 +46,11 @@ pub(crate) fn continue_recalls(
             return Ok(true);
         }
         let from = RecallTaskRow::decode(&value)?.next;
-        match carry_out(recall_of_task(&key), &from, &mut limits, charters, work)? {
+        match run_recall(&key, &from, &mut limits, charters, work)? {
             Some(next) => work.draft.put(key, &RecallTaskRow { next }),
             None => work.draft.remove(Column::Revisits, key),
         }
     }
-}
-
-/// Carries out the recall of one task as far as `limits` allow; returns whether there is more to do.
-pub(crate) fn run_recall(
-    task: &[u8],
-    limits: &mut SearchLimits,
-    charters: &Charters,
-    work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
-    Ok(carry_out(recall_of_task(task), &[], limits, charters, work)?.is_some())
 }
 
 /// Whether a ledger has recalls that are not carried out completely.
@@ -68,16 +58,18 @@ pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool, Ledger
     Ok(!ledger.range_from(Column::Revisits, RECALL_TASKS, 1)?.is_empty())
 }
 
-/// Returns where to go on.
-fn carry_out(
-    recall: &[u8],
+/// Carries out the recall of one task as far as `limits` allow, and returns where to resume.
+pub(crate) fn run_recall(
+    task: &[u8],
     from: &[u8],
     limits: &mut SearchLimits,
     charters: &Charters,
     work: &mut Work<'_>,
 ) -> Result<Option<Vec<u8>>, LedgerError> {
     // Without the row, the recall was retracted meanwhile.
-    let Some(bytes) = work.draft.get(Column::Recalls, recall)? else { return Ok(None) };
+    let Some(bytes) = work.draft.get(Column::Recalls, recall_of_task(task))? else {
+        return Ok(None);
+    };
     let row = StatementRow::from_bytes(Column::Recalls, &bytes)?;
     let Statement::Recall(recall) = row.placed()?.statement else { return Ok(None) };
     let found = recalled_subjects((&recall, row.position), from, limits, charters, &work.draft)?;

@@ -29,7 +29,7 @@ impl ActivitiesService {
         request: v1::PreviewActivityRequest,
     ) -> Result<v1::PreviewActivityResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
-        let v1::PreviewActivityRequest { mut record, mut close, undo_import } = request;
+        let v1::PreviewActivityRequest { mut record, mut close, undo_import, causes } = request;
         let count = record.len() + close.len();
         if !(1..=MAX_ACTIVITIES).contains(&count) {
             let recorded = record.iter_mut().map(|it| (&mut it.subject, &mut it.borrower));
@@ -61,10 +61,15 @@ impl ActivitiesService {
                 });
             changes.push(violations.finish(change));
         }
+        let mut causes =
+            causes.into_iter().map(|it| v1::WithdrawCause::try_from(it).unwrap_or_default());
         for (index, case) in (0..).zip(&mut close) {
             let mut violations = Violations::default();
-            let change = OwnCase::read(&resolver, index, case, &mut violations)
-                .map(|it| (it.borrower, ActivityChange::Close(it.kind, it.case_ref)));
+            let cause = causes.next().map_or(Ok(WithdrawCause::Repaid), TryInto::try_into);
+            let cause = violations.check("causes", cause);
+            let change = OwnCase::read(&resolver, index, case, &mut violations).zip(cause).map(
+                |(it, cause)| (it.borrower, ActivityChange::Close(it.kind, it.case_ref, cause)),
+            );
             changes.push(violations.finish(change));
         }
         need_rules(resolver.rules)?;
@@ -169,13 +174,10 @@ impl ReadContext {
                     ));
                     matches!(stored.state, ActivityState::Unknown | ActivityState::Withdrawn)
                 }
-                ActivityChange::Close(kind, case_ref) => {
-                    self.add_withdrawals(
-                        OwnCase { borrower, kind, case_ref },
-                        WithdrawCause::Repaid,
-                        &mut drafts,
-                    )?;
-                    stored.state == ActivityState::Open
+                ActivityChange::Close(kind, case_ref, cause) => {
+                    let earlier = drafts.len();
+                    self.add_withdrawals(OwnCase { borrower, kind, case_ref }, cause, &mut drafts)?;
+                    drafts.len() > earlier
                 }
             };
             items.push(Item { stored, tags, is_change });

@@ -70,7 +70,7 @@ impl ReadContext {
     }
 
     /// The effect of request `id` if it is a recall, unless counting takes too long.
-    pub(in crate::services) async fn pending_recall(
+    pub(super) async fn pending_recall(
         &self,
         id: u64,
     ) -> Result<Option<v1::RecallSummary>, Status> {

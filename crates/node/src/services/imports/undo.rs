@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::ImportRow;
+use interlock_engine::ledger::rows::{EffectRow, ImportRow};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{LoanBatch, LoansReported, UndoPage, Write, WriteMode};
 use interlock_record::Statement;
@@ -11,20 +11,21 @@ use interlock_wire::v1;
 use tokio::time::Instant;
 use tonic::Status;
 
-use crate::services::responses::measure_number;
 use crate::services::{WriteContext, random_seed, read_store};
 
-/// How long a preview collects statements. Evaluating them takes about as long, and clients wait 10 s.
+/// How long a preview counts items. Counting people takes about as long, and clients wait 10 s.
 const MAX_COLLECTING: Duration = Duration::from_secs(3);
 
-pub(in crate::services) async fn preview(
+pub(super) async fn preview(
     node: &WriteContext,
     import: ImportRow,
     measures_hidden: bool,
 ) -> Result<v1::PreviewUndoResponse, Status> {
     let (undo, import, deadline) =
         (Some(import.id), Arc::new(import), Instant::now() + MAX_COLLECTING);
-    let (mut place, mut statements, mut items) = (Some(Vec::new()), Vec::new(), 0);
+    let (mut place, mut restored_flags, mut items) = (Some(Vec::new()), 0, 0);
+    // History flags have an expiry, and change no measure.
+    let is_current = |it: &&Statement| matches!(it, Statement::Flag(flag) if flag.expires_at != Some(flag.observed_at));
     while let Some(from) = place.take_if(|_| Instant::now() < deadline) {
         let (this, import) = (node.clone(), import.clone());
         let page = read_store(move || {
@@ -32,39 +33,33 @@ pub(in crate::services) async fn preview(
         });
         let UndoPage { loans, withdrawals, next } = page.await?;
         (place, items) = (next, items + (loans.len() + withdrawals.len()) as u64);
-        statements.extend(withdrawals);
         if !loans.is_empty() {
             let batch = LoanBatch { undo, ..LoanBatch::new(loans, random_seed()?, Actor::node()) };
             let preview = node.preview(Write::Loans(batch), WriteMode::PreviewWithoutQuota).await?;
             let planned: LoansReported = node.outcome(preview.result)?;
-            statements.extend(planned.outcomes.into_iter().flat_map(|it| it.statements));
+            let statements = planned.outcomes.iter().flat_map(|it| &it.statements);
+            restored_flags += statements.filter(is_current).count() as u64;
         }
     }
     let (at_counter, is_complete) = node.undone_entries(&import, deadline).await?;
-    let (items, partial) = (items + at_counter, place.is_some() || !is_complete);
     let measures_hidden = measures_hidden || import.is_at_counter;
-    // History flags have an expiry, and change no measure.
-    statements.retain(
-        |it| !matches!(it, Statement::Flag(flag) if flag.expires_at == Some(flag.observed_at)),
-    );
-    let restored_flags =
-        statements.iter().filter(|it| matches!(it, Statement::Flag(_))).count() as u64;
-    statements.retain(|_| !measures_hidden);
-    let this = node.clone();
-    let changes =
-        read_store(move || this.evidence_reader(&this.charters.now()).measure_changes(statements))
-            .await?;
-    let measures = changes.into_iter().map(|((from, to), subjects)| v1::MeasureChange {
-        from: measure_number(from),
-        to: measure_number(to),
-        subjects,
+    let mut people = EffectRow::default();
+    if !measures_hidden {
+        let preview = node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota);
+        people = preview.await?.effect.people;
+    }
+    let (items, partial) = (items + at_counter, place.is_some() || !is_complete);
+    let measures = people.measures.iter().map(|it| v1::MeasureChange {
+        from: it.from,
+        to: it.to,
+        subjects: it.subjects,
     });
     Ok(v1::PreviewUndoResponse {
         items,
         restored_flags,
         measures: measures.collect(),
         measures_hidden,
-        partial,
+        partial: partial || people.is_partial,
         kept: if !partial && import.can_undo() { import.applied.saturating_sub(items) } else { 0 },
         over_quota: 0,
     })

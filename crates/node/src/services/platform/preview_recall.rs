@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::replica::{RecallPreview, own_case_number, preview_recall};
+use interlock_engine::replica::{
+    RecallPreview, own_case_number, preview_recall, recall_statements,
+};
 use interlock_record::{Flag, Measure, Recall, StatementId};
 use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::{Stream, StreamExt as _};
@@ -13,7 +15,7 @@ use tonic::Status;
 use super::super::borrower::Names;
 use super::super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::super::requests::{self, Draft, FlagRules};
-use super::super::{ReadContext, read_for_stream, responses};
+use super::super::{ReadContext, read_for_stream, read_store, responses};
 use crate::access::Caller;
 
 type Message = v1::PreviewRecallResponse;
@@ -21,8 +23,29 @@ type Message = v1::PreviewRecallResponse;
 /// The most flags that a recall restores in its own write.
 const MAX_RESTORED: usize = 1_000;
 
+/// The statements of a recall, and of its restore if that is asked for.
+pub(in crate::services) async fn drafts(
+    context: &ReadContext,
+    recall: Recall,
+    restores: bool,
+) -> Result<Vec<Draft>, Status> {
+    let (this, asked) = (context.clone(), recall.clone());
+    let statements = read_store(move || {
+        recall_statements(&this.store, &this.charters.now(), (this.me, &asked), this.now())
+    });
+    let statements = statements.await?.into_iter().enumerate();
+    let mut drafts: Vec<_> =
+        statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
+    if restores {
+        for flag in restored(context, recall).await? {
+            drafts.push(Draft { index: drafts.len(), ..flag });
+        }
+    }
+    Ok(drafts)
+}
+
 /// The flags to raise again with a recall.
-pub(super) async fn restored(context: &ReadContext, recall: Recall) -> Result<Vec<Draft>, Status> {
+async fn restored(context: &ReadContext, recall: Recall) -> Result<Vec<Draft>, Status> {
     let (mut parts, mut flags) = (pin!(preview(context, &Caller::require()?, recall)), Vec::new());
     while let Some(part) = parts.next().await {
         flags.extend(part?.replaced);

@@ -1,20 +1,29 @@
 //! Hands a [`Write`] to the engine, to commit or to preview.
 
+use std::time::Duration;
+
 use interlock_engine::ledger::rows::EffectLimit;
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
-    CustomersChange, EffectSummary, IdempotencyKey, Oversight, Preview, Write, WriteMode,
-    WriteOutcome, WriteRequest, WriteResponse,
+    Counting, CustomersChange, EffectSummary, IdempotencyKey, Oversight, Preview, UnfinishedCount,
+    Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
 };
 use interlock_record::{Statement, WithdrawCause};
 use interlock_wire::methods::{Audit, Effect};
+use tokio::time::Instant;
 use tonic::Status;
 
 use super::{Submit, WriteContext, Writing, not_queued};
 use crate::access::Caller;
-use crate::services::ReadContext;
+use crate::services::effect::encode_warnings;
 use crate::services::person::Origin;
 use crate::services::responses::act_refused;
+use crate::services::{ReadContext, read_store};
+
+/// How long the effect of a large write is counted. It may be urgent, and clients wait 10 s.
+const MAX_COUNTING: Duration = Duration::from_secs(3);
+/// This many batches are counted however busy the node is.
+const MIN_BATCHES: u32 = 4;
 
 /// A write as a handler submits it.
 pub(in crate::services) struct Submission {
@@ -61,7 +70,7 @@ impl Submit for Box<Submission> {
     }
 
     async fn run(self, node: &Writing<'_>) -> Result<WriteResponse, Status> {
-        let response = node.handles.writer.write(self.request(node)?).await.map_err(not_queued)?;
+        let response = node.context.execute(self.request(node)?).await?;
         response.result.as_ref().map_err(|refused| act_refused(refused, node.now))?;
         Ok(response)
     }
@@ -90,7 +99,16 @@ impl Submission {
         }
         let author = person.unwrap_or_else(|| node.origin.account());
         let (oversight, mode) = (node.oversight, WriteMode::Commit);
-        Ok(Box::new(WriteRequest { write, author, oversight, key, mode, limit }))
+        Ok(Box::new(WriteRequest {
+            write,
+            author,
+            oversight,
+            key,
+            mode,
+            limit,
+            counting: Counting::ByCaller,
+            encode_warnings,
+        }))
     }
 }
 
@@ -115,12 +133,8 @@ impl WriteContext {
         write: Write,
         mode: WriteMode,
     ) -> Result<Previewed, Status> {
-        let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
-        let oversight = if may_wait { Oversight::Approval } else { Oversight::None };
-        let request =
-            Box::new(WriteRequest { oversight, mode, ..WriteRequest::new(write, Actor::node()) });
-        let WriteResponse { result, effect, preview } =
-            self.handles.writer.write(request).await.map_err(not_queued)?;
+        let request = self.preview_request(write, mode, Counting::ByCaller)?;
+        let WriteResponse { result, effect, preview, .. } = self.execute(request).await?;
         Ok(Previewed {
             result,
             effect: effect.unwrap_or_default(),
@@ -130,8 +144,53 @@ impl WriteContext {
 
     /// Whether the caller would have to wait for a second person to approve a write.
     pub(in crate::services) async fn needs_approval(&self, write: Write) -> Result<bool, Status> {
-        Ok(self.settings.strict_four_eyes
-            && self.preview(write, WriteMode::Preview).await?.state.needs_approval)
+        let request = self.preview_request(write, WriteMode::Preview, Counting::Partial)?;
+        Ok(request.oversight == Oversight::Approval
+            && self.execute(request).await?.preview.is_some_and(|it| it.needs_approval))
+    }
+
+    fn preview_request(
+        &self,
+        write: Write,
+        mode: WriteMode,
+        counting: Counting,
+    ) -> Result<Box<WriteRequest>, Status> {
+        let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
+        let oversight = if may_wait { Oversight::Approval } else { Oversight::None };
+        Ok(Box::new(WriteRequest {
+            oversight,
+            mode,
+            counting,
+            ..WriteRequest::new(write, Actor::node())
+        }))
+    }
+
+    async fn execute(&self, mut request: Box<WriteRequest>) -> Result<WriteResponse, Status> {
+        loop {
+            let unfinished = match self.handles.writer.write(request).await.map_err(not_queued)? {
+                WriteResponse { unfinished: Some(unfinished), .. } => unfinished,
+                response => return Ok(response),
+            };
+            request = Box::new(Box::pin(self.finish_count(*unfinished)).await);
+        }
+    }
+
+    /// Counts a large write's effect on a snapshot, while the writer continues.
+    async fn finish_count(
+        &self,
+        UnfinishedCount { request, job }: UnfinishedCount,
+    ) -> WriteRequest {
+        let (node, deadline, mut batches) = (self.clone(), Instant::now() + MAX_COUNTING, 0);
+        let mut may_continue = move || {
+            batches += 1;
+            batches < MIN_BATCHES || Instant::now() < deadline
+        };
+        let count = read_store(move || {
+            node.store.with_snapshot(|ledger| job(ledger, node.now(), &mut may_continue))
+        });
+        // A failure is logged, and must not prevent the write.
+        let counting = count.await.unwrap_or(Counting::Partial);
+        WriteRequest { counting, ..request }
     }
 }
 

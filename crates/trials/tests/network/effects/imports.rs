@@ -82,3 +82,12 @@ fn a_more_severe_plan_needs_a_new_approval_unless_the_approver_named_no_effect()
     assert_eq!(lender.answer(Action::Approve(import.approval()), named("wang")), Ok(()));
     assert_eq!(send(&mut lender, &import, 1, 95), None);
 }
+
+#[test]
+fn an_approver_sees_the_warnings_of_the_latest_plan() {
+    let mut lender = office(None);
+    let request = start(&mut lender, Freeze, 1).approval();
+    let file = ImportFile { warnings: vec![vec![7]], ..ImportFile::default() };
+    lender.waits(by_li(Write::StartImport(file)));
+    assert_eq!(lender.effect_of(super::approval(request)).people.warnings, [[7]]);
+}

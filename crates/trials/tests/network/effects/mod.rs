@@ -3,6 +3,7 @@
 mod brake;
 mod guard;
 mod imports;
+mod large;
 
 use interlock_engine::ledger::row;
 use interlock_engine::ledger::rows::{
@@ -186,6 +187,25 @@ fn the_withdrawal_of_a_flag_that_was_renewed_says_that_it_does_nothing() {
     lender.report(overdue(74, 19));
     let effect = lender.effect_of(approval(id));
     assert!(effect.people.no_effect && effect.warnings.len() == 1, "{effect:?}");
+}
+
+#[test]
+fn a_report_that_the_backend_has_also_sent_says_that_it_does_nothing() {
+    let mut lender = office(None);
+    let id = lender.waits(by_li(Write::Loans(batch(vec![overdue(65, 10)])))).expect("it waits");
+    lender.report(overdue(65, 10));
+    assert!(lender.effect_of(approval(id)).people.no_effect);
+}
+
+#[test]
+fn registrations_count_the_same_in_one_batch_as_in_two() {
+    let mut lender = office(None);
+    lender.report(overdue(65, 10));
+    let accounts = ["C-1", "C-2"].map(|it| customer(it, "", &[(IdNumber, 1)]));
+    let mut effect =
+        |batch: &[CustomerDraft]| lender.effect_of(by_li(register(batch.to_vec()))).people;
+    let apart: EffectRow = accounts.chunks(1).flat_map(|it| effect(it).measures).collect();
+    assert_eq!(moves(&effect(&accounts)), moves(&apart));
 }
 
 /// A request to recall a flag and restore the earlier one, whose id is returned too.

@@ -4,10 +4,11 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
-use interlock_client::view::{ChangeView, RecallView};
+use interlock_client::view::{ChangeView, EffectView, RecallView};
 use interlock_client::{Client, RestoreCounts};
 use interlock_record::{Reason, WithdrawCause};
 use interlock_wire::v1;
+use serde::Serialize;
 
 use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
 use crate::consent::Consent;
@@ -49,7 +50,7 @@ pub(crate) struct Recall {
     dry_run: bool,
     /// Afterwards, raise again the flags that the recalled flags had replaced. If the recall
     /// needs approval, one request covers both steps, for up to 1,000 restored flags.
-    #[arg(long, conflicts_with = "dry_run")]
+    #[arg(long)]
     restore: bool,
     #[command(flatten)]
     person: OptionalPersonArgs,
@@ -57,6 +58,20 @@ pub(crate) struct Recall {
     consent: Consent,
     #[command(flatten)]
     write: WriteArgs,
+}
+
+#[derive(Serialize)]
+struct Planned<'a> {
+    #[serde(flatten)]
+    summary: &'a RecallView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    effect: Option<EffectView>,
+}
+
+impl fmt::Display for Planned<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.summary.shown())
+    }
 }
 
 impl Recall {
@@ -87,12 +102,23 @@ impl Recall {
         let summary = &preview.summary;
         let (flags, borrowers) =
             (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
-        let summary = summary.shown();
-        if self.dry_run {
-            output.result(&summary)?;
-            return Ok(Exit::Done);
+        if self.dry_run || self.consent.is_asked() {
+            let recall = Some(v1::RecallRequest { restore: self.restore, ..request.clone() });
+            let effect =
+                node.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
+            let label = if self.restore { "effect with the restore" } else { "effect" };
+            let line = effect.as_ref().map(|it| format!("{label}: {}", it.shown()));
+            if self.dry_run {
+                output.result(&Planned { summary, effect })?;
+                if let Some(line) = line.filter(|_| !output.is_json()) {
+                    output.flush()?;
+                    say(&line);
+                }
+                return Ok(Exit::Done);
+            }
+            let shown = format!("{}\n{}", summary.shown(), line.unwrap_or_default());
+            self.consent.ask(shown.trim_end()).await?;
         }
-        self.consent.ask(summary).await?;
         let restores_separately = self.restore && !request.restore;
         if request.restore {
             say(&format!(
@@ -100,12 +126,22 @@ impl Recall {
                 counted(preview.summary.replaced, "earlier flag")
             ));
         }
-        let recalled = self.write.publish_as(output, request, Client::recall).await;
-        if !restores_separately {
-            return recalled;
+        // After an approval only the restore is left, and another recall might have to wait again.
+        let is_recalled = restores_separately
+            && summary.needs_approval
+            && summary.flags == 0
+            && summary.replaced > 0;
+        let mut exit = Exit::Done;
+        if is_recalled {
+            say("no matching flag counts any more, so no recall is sent");
+        } else {
+            let recalled = self.write.publish_as(output, request, Client::recall).await;
+            if !restores_separately {
+                return recalled;
+            }
+            exit = recalled.context("nothing is restored until you repeat the command")?;
+            say(&format!("{flags} on {borrowers} {}", worded("recalled", "taken back")));
         }
-        let exit = recalled.context("nothing is restored until you repeat the command")?;
-        say(&format!("{flags} on {borrowers} {}", worded("recalled", "taken back")));
         let mut restore = node.restore(&preview, &key);
         let later = "what had stood before is not raised again: repeat the command to do it";
         while let Some(written) = restore.next().await.map_err(write_failure).context(later)? {

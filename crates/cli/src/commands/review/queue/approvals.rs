@@ -116,7 +116,7 @@ impl Approvals {
             for it in &page.approvals {
                 if request.id != 0 && it.requested_effect.is_some() && it.effect.is_none() {
                     say(&format!(
-                        "{}: this request can no longer be approved: reject it",
+                        "{}: this request cannot be approved now: reject it, unless it only waits for the quota",
                         request.id
                     ));
                 } else {
@@ -138,7 +138,10 @@ impl Pending {
     }
 
     fn say_effects(&self) {
-        for (when, effect) in [("when requested", &self.requested_effect), ("now", &self.effect)] {
+        // The node does not have an import's rows yet.
+        let is_import = self.request.change.as_ref().is_some_and(|it| it.act == "IMPORT");
+        let now = if is_import { "in the importer's latest plan" } else { "now" };
+        for (when, effect) in [("when requested", &self.requested_effect), (now, &self.effect)] {
             if let Some(effect) = effect {
                 say(&format!("{}: effect {when}: {}", self.request.id, effect.shown()));
             }
@@ -151,28 +154,20 @@ impl Approve {
         let ApprovalAnswer { id, person: PersonArgs { by, why }, node } = self.answer;
         let node = node.connect().await?;
         // If the request is not pending, the node's refusal says why.
-        let v1::Approval { requested_effect, effect, change, .. } =
+        let v1::Approval { requested_effect, change, .. } =
             node.find_approval(id).await?.unwrap_or_default();
         let is_import = change.is_some_and(|it| it.act == "IMPORT");
-        let approved_effect = match (self.effect, requested_effect, effect) {
-            (Some(given), ..) => Some(given.into()),
-            // The request for a large undo or recall stores only a part of its effect.
-            (None, Some(requested), Some(current)) if requested.partial => {
-                say(&format!(
-                    "approving the current effect: {}",
-                    EffectView::from(current.clone()).shown()
-                ));
-                Some(current)
-            }
-            (None, requested, _) => requested,
-        };
+        let approved_effect = self.effect.map(Into::into).or(requested_effect);
         let mut request = v1::ApproveRequest { id, by, why, approved_effect, ..Default::default() };
         let done: WithEffect<ActView> = loop {
             request.idempotency_key = random_key()?;
             match node.write(&request, request.idempotency_key.clone()).await {
                 Err(error) if error.exceeds_approved_effect() => {
-                    let effect =
+                    let mut effect =
                         node.find_approval(id).await?.and_then(|it| it.effect).ok_or(error)?;
+                    // If the numbers are the same, the node has run out of time to confirm them.
+                    effect.partial |=
+                        request.approved_effect.is_some_and(|it| it.measures == effect.measures);
                     ask_again(id, &effect).await?;
                     request.approved_effect = Some(effect);
                 }

@@ -9,8 +9,9 @@ use serde::Serialize;
 
 use crate::client::{NodeArgs, PersonArgs};
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
+use crate::exit::Exit;
 use crate::output::{Output, people};
+use crate::view::Render as _;
 
 /// Apply or refuse all measures held by the brake.
 ///
@@ -52,7 +53,7 @@ impl Brake {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
         if self.consent.is_asked() {
-            self.consent.ask(preview(&node, self.answer).await?).await?;
+            self.consent.ask(preview(&node, self.answer).await).await?;
         }
         let request = v1::AnswerBrakeRequest {
             let_through: self.answer == Answer::LetThrough,
@@ -67,13 +68,17 @@ impl Brake {
 }
 
 /// How many people it is about.
-async fn preview(node: &Client, answer: Answer) -> Result<String, Failure> {
-    let waiting = node.status().await?.brake.map_or(0, |brake| brake.waiting);
-    let people = people(waiting);
-    Ok(match answer {
-        Answer::LetThrough => format!("The measures of {people} who wait will be applied."),
-        Answer::KeepBack => format!("The measures of {people} who wait will not be applied."),
-    })
+async fn preview(node: &Client, answer: Answer) -> String {
+    // A reviewer's token may lack the role for the status.
+    let brake = node.status().await.ok().map(|it| it.brake.map_or(0, |brake| brake.waiting));
+    let people = brake.map_or_else(|| "all people".to_owned(), people);
+    let let_through = answer == Answer::LetThrough;
+    let answer_brake = Some(v1::AnswerBrakeRequest { let_through, ..Default::default() });
+    let effect =
+        node.effect_of(&v1::PreviewActionRequest { answer_brake, ..Default::default() }).await;
+    let effect = effect.map(|it| format!("\neffect: {}", it.shown())).unwrap_or_default();
+    let will = if let_through { "will" } else { "will not" };
+    format!("The measures of {people} who wait {will} be applied.{effect}")
 }
 
 impl fmt::Display for Answered {

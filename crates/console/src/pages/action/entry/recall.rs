@@ -74,21 +74,28 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         return Err(msg!(ui_recall_nothing).into());
     }
     let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
+    let mut restore = replaced == Replaced::Restore;
     if summary.replaced > 0 {
         notes.push(msg!(
             ui_recall_earlier,
             choice = values.get("replaced"),
             count = summary.replaced
         ));
-        if replaced == Replaced::Restore && summary.needs_approval && !request.restore {
+        if restore && summary.needs_approval && summary.flags > 0 && !request.restore {
+            restore = false;
             notes.push(msg!(ui_recall_restore_later));
         }
     }
-    // The node counts the recall without its restore, and only for those who may look borrowers up.
+    let recall = Some(v1::RecallRequest { restore, ..request.clone() });
+    let whole =
+        staff.client.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
+    // Nodes up to 0.3.0 count the recall without its restore, and only for those who may look borrowers up.
     let is_counted =
         !summary.changes.is_empty() && (replaced == Replaced::Leave || summary.replaced == 0);
     let effect = Effect {
-        summary: is_counted.then(|| EffectSummary::new(&summary.changes[..])),
+        summary: whole
+            .or_else(|| is_counted.then(|| summary.changes[..].into()))
+            .map(EffectSummary::new),
         notes,
         needs_approval: summary.needs_approval,
         ..Effect::default()

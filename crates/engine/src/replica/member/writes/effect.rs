@@ -30,8 +30,10 @@ pub(crate) struct EffectNotes {
     effective: Option<usize>,
     warnings: Vec<EffectWarning>,
     /// An import's rows are not here yet, so its effect is its plan.
-    plan: Vec<MeasureChangeRow>,
+    plan: Option<EffectRow>,
     undo: Option<u64>,
+    /// A registration counts each account, so that the sum over a list does not depend on its batches.
+    counts_accounts: bool,
 }
 
 impl EffectNotes {
@@ -58,11 +60,12 @@ impl EffectNotes {
                 let request = ApprovalRow::find(&work.draft, *id, work.now)?;
                 self.borrowers.extend(request.map(|it| it.target().identifiers));
             }
-            Write::StartImport(file) => self.plan.clone_from(&file.measures),
+            Write::Customers(_) => self.counts_accounts = true,
+            Write::StartImport(file) => self.plan = Some(file.plan()),
             Write::AdmitImport(id) => {
                 let import = ImportRow::find(&work.draft, *id)?;
                 match import.filter(|it| it.state() == ImportState::Pending) {
-                    Some(import) => self.plan = import.file.measures,
+                    Some(import) => self.plan = Some(import.file.plan()),
                     None => self.effective = Some(0),
                 }
             }
@@ -103,7 +106,7 @@ impl EffectNotes {
             }
             WriteOutcome::Action(_) | WriteOutcome::Brake(_) | WriteOutcome::Import(_) => return,
         };
-        self.effective = Some(effective);
+        *self.effective.get_or_insert(0) += effective;
     }
 
     pub(super) fn summarise(
@@ -125,9 +128,9 @@ impl EffectNotes {
             let import = ImportRow::find(after.ledger, id)?;
             is_partial |= import.is_some_and(|it| it.state() == ImportState::Undoing);
         }
-        let moves = comparison.moves(&self.borrowers)?;
-        let mut people: EffectRow = moves.into_iter().chain(self.plan).collect();
-        people.is_partial = is_partial;
+        let moves = comparison.moves(&self.borrowers, self.counts_accounts)?;
+        let mut people = self.plan.unwrap_or_else(|| moves.into_iter().collect());
+        people.is_partial |= is_partial;
         people.no_effect =
             self.effective == Some(futile) && people.measures.is_empty() && !is_partial;
         Ok(EffectSummary { people, warnings: self.warnings })
@@ -152,6 +155,7 @@ impl Comparison<'_> {
     fn moves(
         &mut self,
         borrowers: &[Vec<IdentifierTags>],
+        counts_accounts: bool,
     ) -> Result<Vec<MeasureChangeRow>, LedgerError> {
         let subjects: Vec<_> = self.subjects.iter().copied().collect();
         self.before.prefetch(Column::Decisions, &subjects)?;
@@ -164,7 +168,7 @@ impl Comparison<'_> {
             let person = &profiles[usize::from(!profiles[1].tags.is_empty())];
             let documents = || person.documents().map(|it| (it.tag, moved.from, moved.to));
             moves.extend(documents().all(|it| !counted.contains(&it)).then_some(moved));
-            counted.extend(documents());
+            counted.extend(documents().filter(|_| !counts_accounts));
             Ok::<_, LedgerError>(())
         };
         for reference in self.customers {

@@ -54,7 +54,9 @@ impl Executor<'_, '_> {
                 all(customers, |it| guard.allows_registration(it, *kind))?
             }
             // Once a customer is removed, reports that name them by reference fail.
-            (Write::Customers(CustomersChange::Remove(..)), _) => trial.effect.people.no_effect,
+            (Write::Customers(CustomersChange::Remove(..)), _) => {
+                trial.count.effect.people.no_effect
+            }
             (Write::Action { action: Action::Take { target, act, .. }, .. }, _) => {
                 guard.allows_action(target, act)?
             }

@@ -43,7 +43,7 @@ impl Executor<'_, '_> {
                 }
         });
         if let Some(import) = unfinished {
-            return self.resume_import(import, &file.measures, author);
+            return self.resume_import(import, file, author);
         }
         if needs_approval
             && PendingChangeRow::pending(&self.work.draft, now)?.len() >= MAX_PENDING_APPROVALS
@@ -52,7 +52,7 @@ impl Executor<'_, '_> {
         }
         let id = audit_after(&self.work.draft)?;
         let ImportFile { name, items, changes, refused, digest, .. } = file;
-        let plan: EffectRow = file.measures.iter().copied().collect();
+        let plan = file.plan();
         let detail = AuditDetail {
             text: format!(
                 "{name:?}: {items} accepted, {changes} to change, {refused} refused, digest {}",
@@ -90,10 +90,13 @@ impl Executor<'_, '_> {
     fn resume_import(
         &mut self,
         mut import: ImportRow,
-        plan: &[MeasureChangeRow],
+        plan: &ImportFile,
         author: &Actor,
     ) -> Outcome {
-        let (outcome, total) = (WriteOutcome::Import(import.id), import.effect_with(plan));
+        let (outcome, total) =
+            (WriteOutcome::Import(import.id), import.effect_with(&plan.measures));
+        import.file.measures_unknown = plan.measures_unknown;
+        import.file.warnings.clone_from(&plan.warnings);
         match (import.state(), import.limit.as_ref().map(|it| it.covers(&total))) {
             (ImportState::Open, Some(false)) => {
                 return Ok(self.hold_import(import, total, author)?.map(|_| outcome));
@@ -115,8 +118,8 @@ impl Executor<'_, '_> {
         effect: EffectRow,
         author: &Actor,
     ) -> Outcome<u64> {
-        import.file.measures.clone_from(&effect.measures);
-        Ok(match self.hold(&Write::AdmitImport(import.id), author, None, effect)? {
+        import.file.measures = effect.measures;
+        Ok(match self.hold(&Write::AdmitImport(import.id), author, None, import.file.plan())? {
             ActionError::Pending(id) => {
                 let state = ImportState::Pending.into();
                 self.store_import(&ImportRow { state, approval: Some(id), ..import });
@@ -159,11 +162,19 @@ impl Executor<'_, '_> {
             let request = self.hold_import(import.clone(), total, &owner)?;
             return Ok(request.and_then(|id| Err(ActionError::Pending(id))));
         }
+        let answer = import.answer.map_or(Ok(None), |it| read_audit(&self.work.draft, it))?;
+        let context = AuditFacts {
+            approval: import.approval,
+            approved_by: answer.map(|it| it.person.unwrap_or(it.by)),
+            ..self.work.draft.audit_context.clone()
+        };
         let (sequence, salts) = (self.feeds.heads.sequence(self.feeds.own), activity_salts(&write));
         let records = !salts.is_empty() || matches!(&write, Write::Counter(it) if !it.closes);
         let was_unsigned = self.publisher.has_pending_record();
         self.work.affected = Some(BTreeSet::new());
+        let outer = std::mem::replace(&mut self.work.draft.audit_context, context);
         let result = self.apply(write, author, key)?;
+        self.work.draft.audit_context = outer;
         let mut import = self.work.import.take().expect("a batch keeps its import");
         let Work { affected, touched, grown, .. } = &mut *self.work;
         let affected = affected.take().unwrap_or_default();

@@ -33,7 +33,8 @@ use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{
-    Action, Oversight, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
+    Action, Counting, Oversight, UnfinishedCount, Write, WriteMode, WriteOutcome, WriteRequest,
+    WriteResponse,
 };
 use crate::replica::step::work::Work;
 
@@ -76,18 +77,43 @@ impl Executor<'_, '_> {
     fn execute(&mut self, mut request: WriteRequest) -> Result<WriteResponse, LedgerError> {
         let response = match self.admit(&mut request)? {
             Err(refused) => WriteResponse::of(Err(refused)),
-            Ok(_) if request.mode != WriteMode::Commit => self.preview(request)?,
-            Ok(needs_trial) => {
-                let WriteRequest { write, author, .. } = &request;
-                let trial =
-                    needs_trial.then(|| self.trial(write.clone(), author, WriteMode::Preview));
-                let trial = trial.transpose()?;
-                let result = self.commit(request, trial.as_ref())?;
-                WriteResponse { effect: trial.map(|it| it.effect), ..WriteResponse::of(result) }
+            Ok(false) if request.mode == WriteMode::Commit => {
+                let WriteRequest { write, author, key, .. } = request;
+                WriteResponse::of(self.apply_for_import(write, &author, key, None)?)
             }
+            Ok(_) => self.execute_after_trial(request)?,
         };
         self.work.import = None;
         Ok(response)
+    }
+
+    fn execute_after_trial(
+        &mut self,
+        mut request: WriteRequest,
+    ) -> Result<WriteResponse, LedgerError> {
+        let mut trial =
+            self.trial(request.write.clone(), &request.author, request.mode, &mut || false)?;
+        if trial.count.is_cut_short {
+            match std::mem::replace(&mut request.counting, Counting::Partial) {
+                Counting::Partial => {}
+                Counting::ByCaller => {
+                    let job = self.count_job(&request)?;
+                    let unfinished = Some(Box::new(UnfinishedCount { request, job }));
+                    return Ok(WriteResponse {
+                        unfinished,
+                        ..WriteResponse::of(Err(ActionError::Incomplete))
+                    });
+                }
+                Counting::Done(count) => trial.count = *count,
+            }
+        }
+        if request.mode != WriteMode::Commit {
+            return self.preview(&request, trial);
+        }
+        let (effect, groups) = (&mut trial.count.effect, self.feeds.charters.newest().release_k);
+        effect.people.warnings.extend((request.encode_warnings)(&effect.warnings, groups));
+        let result = self.commit(request, &trial)?;
+        Ok(WriteResponse { effect: Some(trial.count.effect), ..WriteResponse::of(result) })
     }
 
     /// Checks a write's import and idempotency key, either of which may show that it has been approved.
@@ -108,7 +134,12 @@ impl Executor<'_, '_> {
         }
         match PriorRequest::of(key.as_ref(), &self.work.draft)? {
             PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
-                return Ok(Err(acts::state(&row, self.work)?));
+                let is_other = pending::adds_restore(write, row.id, self.work)?;
+                return Ok(Err(if is_other {
+                    ActionError::KeyReused
+                } else {
+                    acts::state(&row, self.work)?
+                }));
             }
             PriorRequest::Done(row) if self.is_repeat(write, &row)? => return Ok(Ok(false)),
             PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
@@ -128,10 +159,9 @@ impl Executor<'_, '_> {
     }
 
     /// Applies a write, unless its trial shows that it needs an approval or exceeds one.
-    fn commit(&mut self, request: WriteRequest, trial: Option<&Trial>) -> Outcome {
+    fn commit(&mut self, request: WriteRequest, trial: &Trial) -> Outcome {
         let WriteRequest { write, author, oversight, key, limit, .. } = request;
-        let Some(trial) = trial else { return self.apply_for_import(write, &author, key, None) };
-        let effect = &trial.effect.people;
+        let effect = &trial.count.effect.people;
         let is_free = oversight == Oversight::None || self.is_harmless(&write, trial)?;
         let exception = match (if is_free { Oversight::None } else { oversight }, &write) {
             (Oversight::None, _) => None,
@@ -147,12 +177,17 @@ impl Executor<'_, '_> {
         let mut context = AuditFacts { effect: Some(effect.clone()), ..AuditFacts::default() };
         let mut admitted = None;
         if let Write::Action { action: Action::Approve(id), .. } = write {
-            if limit.as_ref().is_some_and(|it| !it.covers(effect)) {
+            admitted = pending::answered_by(&write, self.work)?.and_then(|it| it.change.import);
+            let is_covered = limit.as_ref().is_none_or(|limit| {
+                // Only an import is checked again later. A count that was cut short depends on timing.
+                (limit.is_partial || !effect.is_partial || admitted.is_some())
+                    && (trial.count.is_cut_short || limit.covers(effect))
+            });
+            if !is_covered {
                 return Ok(Err(ActionError::EffectChanged(id)));
             }
             context.approval = Some(id);
             context.approved_by = Some(author.person.as_deref().unwrap_or(author.by()).to_owned());
-            admitted = pending::answered_by(&write, self.work)?.and_then(|it| it.change.import);
         }
         self.work.draft.audit_context = context;
         let result = self.apply_for_import(write, &author, key, Some(effect))?;

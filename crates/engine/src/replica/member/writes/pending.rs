@@ -31,6 +31,16 @@ pub(super) fn answered_by(
     PendingChangeRow::find(&work.draft, *id, work.now)
 }
 
+/// Whether a retry of a pending recall restores flags, although the request restores none. The
+/// idempotency key cannot show that, because a retry after the approval finds nothing left to restore.
+pub(super) fn adds_restore(write: &Write, id: u64, work: &Work<'_>) -> Result<bool, LedgerError> {
+    let Write::Statements { drafts, .. } = write else { return Ok(false) };
+    let stored = PendingChangeRow::find(&work.draft, id, work.now)?
+        .and_then(|it| Statement::reread(&it.change.drafts.last()?.statement));
+    let retried = drafts.last().map(|it| &it.statement);
+    Ok(matches!((stored, retried), (Some(Statement::Recall(_)), Some(Statement::Flag(_)))))
+}
+
 impl Executor<'_, '_> {
     /// Holds a write for approval, unless its trial shows that it would not be applied whole.
     pub(super) fn request_approval(
@@ -46,7 +56,7 @@ impl Executor<'_, '_> {
         if let Some(refused) = behind.or_else(|| trial.refusal()) {
             return Ok(refused);
         }
-        let answer = self.hold(write, author, key, trial.effect.people.clone())?;
+        let answer = self.hold(write, author, key, trial.count.effect.people.clone())?;
         if let ActionError::Pending(id) = answer {
             self.link_request(id, write, trial)?;
         }
@@ -55,7 +65,7 @@ impl Executor<'_, '_> {
 
     /// Links a request to everyone whom it names or affects, except a borrower who is to be erased.
     fn link_request(&mut self, id: u64, write: &Write, trial: &Trial) -> Result<(), LedgerError> {
-        let mut tags = trial.affected.clone();
+        let mut tags = trial.count.affected.clone();
         tags.extend(self.subjects(write)?);
         if write.name() == "ERASE" { Ok(()) } else { self.link(id, tags.iter().map(|it| it.0)) }
     }
@@ -228,10 +238,14 @@ impl Executor<'_, '_> {
         };
         // Before the signer failed, the approved batch itself may have changed some of its loans.
         let is_begun = row.granted.is_some() && row.change.reports.len() > 1;
-        if !is_begun && self.basis(&change)? != row.basis {
+        let trial = self.trial(change.clone(), &requester, WriteMode::Preview, &mut || false)?;
+        // Someone else has made the same change meanwhile, so there is nothing to overwrite.
+        let is_moot = matches!(change, Write::Loans(_) | Write::Customers(_))
+            && trial.count.effect.people.no_effect
+            && trial.refusal().is_none();
+        if !is_begun && !is_moot && self.basis(&change)? != row.basis {
             return Ok(Err(ActionError::Outdated(row.id)));
         }
-        let trial = self.trial(change.clone(), &requester, WriteMode::Preview)?;
         if let Some(refused) = trial.refusal() {
             return Ok(Err(self.signing_refusal(&trial).unwrap_or(refused)));
         }
@@ -241,7 +255,7 @@ impl Executor<'_, '_> {
         let outer = self.work.draft.audit_context.clone();
         self.work.draft.audit_context = AuditFacts {
             approval: Some(row.id),
-            effect: Some(trial.effect.people),
+            effect: outer.effect.clone().or(Some(trial.count.effect.people)),
             ..outer.clone()
         };
         self.work.draft.remove(Column::Requests, row.request_key.clone().into());

@@ -1,31 +1,32 @@
 //! Applies a write to a copy of the replica's state, to learn what it does.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 use interlock_record::SubjectTag;
 
 use super::effect::{Comparison, EffectNotes};
 use super::{Executor, WriteTimers};
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, LedgerError, MetaKey, row};
 use crate::local::{ActionError, Actor};
 use crate::replica::evidence::index::SearchLimits;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::reader;
+use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::recalls::run_recall;
+use crate::replica::step::heads::Heads;
 use crate::replica::step::interface::{
-    Action, EffectSummary, EffectWarning, LoanCaveat, LoanResult, Oversight, Preview,
+    Action, Count, CountJob, Counting, EffectWarning, LoanCaveat, LoanResult, Oversight, Preview,
     PublishRefused, StatementOutcome, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
 };
+use crate::replica::step::work::Work;
 
-/// How much a trial does of the work that its write leaves to later steps: about as much as one batch.
+/// One batch of the work that a write leaves to later steps.
 const FOLLOW_UP: SearchLimits = SearchLimits { statements: 16_384, subjects: 1_024 };
 
 /// What a write did to the copy.
 pub(super) struct Trial {
     pub result: Result<WriteOutcome, ActionError>,
-    pub effect: EffectSummary,
-    /// The subjects that it has decided or registered again.
-    pub affected: BTreeSet<SubjectTag>,
+    pub count: Count,
     preview: Preview,
 }
 
@@ -53,15 +54,18 @@ impl Trial {
 }
 
 impl Executor<'_, '_> {
-    pub(super) fn preview(&mut self, request: WriteRequest) -> Result<WriteResponse, LedgerError> {
-        let WriteRequest { write, author, oversight, mode, .. } = request;
-        let guarded = (oversight == Oversight::Approval).then(|| write.clone());
-        let mut trial = self.trial(write, &author, mode)?;
-        if let Some(write) = guarded {
-            trial.preview.needs_approval |= !self.is_harmless(&write, &trial)?;
+    pub(super) fn preview(
+        &mut self,
+        request: &WriteRequest,
+        mut trial: Trial,
+    ) -> Result<WriteResponse, LedgerError> {
+        if request.oversight == Oversight::Approval {
+            trial.preview.needs_approval |= !self.is_harmless(&request.write, &trial)?;
         }
-        let refusal = self.signing_refusal(&trial);
-        let Trial { mut result, effect, preview, .. } = trial;
+        // An undo waits until the node can sign.
+        let is_undo = matches!(&request.write, Write::Loans(batch) if batch.undo.is_some());
+        let refusal = self.signing_refusal(&trial).filter(|_| !is_undo);
+        let Trial { mut result, count, preview } = trial;
         // The copy's records will never exist.
         if let Ok(WriteOutcome::Loans(reported)) = &mut result {
             reported.sequence = 0;
@@ -71,7 +75,11 @@ impl Executor<'_, '_> {
             }
         }
         let result = refusal.map_or(result, Err);
-        Ok(WriteResponse { result, effect: Some(effect), preview: Some(Box::new(preview)) })
+        Ok(WriteResponse {
+            effect: Some(count.effect),
+            preview: Some(Box::new(preview)),
+            ..WriteResponse::of(result)
+        })
     }
 
     /// A caveat without the number of a record that only the copy has signed.
@@ -96,12 +104,43 @@ impl Executor<'_, '_> {
         Some(PublishRefused::NotSigning(why.to_string()).into())
     }
 
+    /// A trial of this request that needs nothing more from the replica.
+    pub(super) fn count_job(&self, request: &WriteRequest) -> Result<CountJob, LedgerError> {
+        let WriteRequest { write, author, mode, .. } = request.clone();
+        let mut feeds = self.feeds.for_preview(&self.work.draft, mode)?;
+        let mut decisions = self.decisions.for_preview();
+        let mut publisher = self.publisher.for_preview(&feeds, self.work)?;
+        let Work { member, trusted, uses_counter, limits, now: earliest, .. } = *self.work;
+        let import = self.work.import.clone();
+        Ok(Box::new(move |ledger, now, may_continue| {
+            // The snapshot may be some steps ahead.
+            (feeds.heads, _) = Heads::read(ledger)?;
+            let counters = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
+            let work =
+                Work::new(ledger, now.max(earliest), counters, false, decisions.settings.mode);
+            let mut executor = Executor {
+                feeds: &mut feeds,
+                decisions: &mut decisions,
+                publisher: &mut publisher,
+                returned: &mut ReturnedRecords::default(),
+                timers: &mut WriteTimers::default(),
+                work: &mut Work { member, trusted, uses_counter, import, limits, ..work },
+                notes: None,
+            };
+            let Trial { result, count, .. } = executor.trial(write, &author, mode, may_continue)?;
+            // A refusal says nothing about the effect, and may be over when the write is submitted again.
+            Ok(result.map_or(Counting::Partial, |_| Counting::Done(Box::new(count))))
+        }))
+    }
+
     /// Applies a write to a copy, as if it were approved. The step's earlier writes must be decided.
+    /// Each batch after the first needs the permission of `may_continue`.
     pub(super) fn trial(
         &mut self,
         write: Write,
         author: &Actor,
         mode: WriteMode,
+        may_continue: &mut dyn FnMut() -> bool,
     ) -> Result<Trial, LedgerError> {
         let (mut work, mut notes) = (self.work.fork(), EffectNotes::default());
         work.affected = Some(BTreeSet::new());
@@ -123,7 +162,7 @@ impl Executor<'_, '_> {
             let approval = Write::Action { action: Action::Approve(*id), token: None };
             (result, needs_approval) = (copy.apply(approval, author, None)?, true);
         }
-        let is_partial = copy.follow_up()?;
+        let is_cut_short = copy.follow_up(may_continue)?;
         let affected = work.affected.take().unwrap_or_default();
         let customers = std::mem::take(&mut decisions.touched_customers);
         // Records can be dated slightly ahead of the clock.
@@ -136,7 +175,7 @@ impl Executor<'_, '_> {
             subjects: &affected,
             customers: &customers,
         };
-        let mut effect = notes.summarise(comparison, is_partial)?;
+        let mut effect = notes.summarise(comparison, is_cut_short)?;
         for warning in &mut effect.warnings {
             if let EffectWarning::Loan(caveat) = warning {
                 *caveat = self.without_copied_record(*caveat);
@@ -148,21 +187,36 @@ impl Executor<'_, '_> {
             customers,
             needs_approval,
         };
-        Ok(Trial { result, effect, affected, preview })
+        Ok(Trial { result, count: Count { effect, affected, is_cut_short }, preview })
     }
 
-    /// Decides the subjects that the write has touched or queued. Returns whether some are left.
-    fn follow_up(&mut self) -> Result<bool, LedgerError> {
-        let Self { feeds, decisions, work, .. } = self;
-        let (mut limits, mut is_partial) = (FOLLOW_UP, false);
-        for key in work.draft.written_keys(Column::Revisits) {
-            match SubjectTag::from_slice(&key) {
-                _ if limits.are_reached() => is_partial = true,
-                Some(subject) => limits.subjects -= usize::from(work.touched.insert(subject)),
-                None => is_partial |= run_recall(&key, &mut limits, &feeds.charters, work)?,
+    /// Does the work that the write has left to later steps. Returns whether some is still left.
+    fn follow_up(&mut self, may_continue: &mut dyn FnMut() -> bool) -> Result<bool, LedgerError> {
+        let queued = self.work.draft.written_keys(Column::Revisits).into_iter();
+        let mut tasks: VecDeque<_> = queued.map(|key| (key, Vec::new())).collect();
+        loop {
+            let Self { feeds, decisions, work, .. } = self;
+            let mut limits = FOLLOW_UP;
+            while !limits.are_reached()
+                && let Some((key, from)) = tasks.pop_front()
+            {
+                if let Some(subject) = SubjectTag::from_slice(&key) {
+                    limits.subjects -= usize::from(work.touched.insert(subject));
+                } else if let Some(next) =
+                    run_recall(&key, &from, &mut limits, &feeds.charters, work)?
+                {
+                    tasks.push_front((key, next));
+                }
+            }
+            decisions.decide_touched(&feeds.charters, &feeds.heads, work)?;
+            let is_undoing = self.timers.undo.has_next_page();
+            let has_more = is_undoing || !tasks.is_empty();
+            if !has_more || !may_continue() {
+                return Ok(has_more);
+            }
+            if is_undoing {
+                self.continue_undo()?;
             }
         }
-        decisions.decide_touched(&feeds.charters, &feeds.heads, work)?;
-        Ok(is_partial)
     }
 }

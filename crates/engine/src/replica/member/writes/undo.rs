@@ -1,10 +1,6 @@
 //! Undoes imports, one page in each tick. Each pass finds what is left, so a restart loses nothing.
 
-use std::collections::BTreeMap;
-
-use interlock_record::{
-    Entry, FeedId, FeedNumber, Measure, Statement, SubjectTag, Time, WithdrawCause, statement_id,
-};
+use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause, statement_id};
 
 use super::imports::salt_prefix;
 use super::{BACK_OFF, Executor, Outcome, WriteTimers};
@@ -15,8 +11,7 @@ use crate::ledger::{
     Column, LOANS, Ledger as _, LedgerError, end_of_prefix, number_key, number_of_key,
 };
 use crate::local::{ActionError, Actor, AuditDetail, AuditEntry, append_audit};
-use crate::replica::evidence::index::subject_of;
-use crate::replica::evidence::known::{EvidenceReader, TagHistory};
+use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::outbox::{acknowledge, enqueue};
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::{reader, withdrawal};
@@ -25,7 +20,6 @@ use crate::replica::step::interface::{
     LoanBatch, LoanReport, LoanResult, SaltedDraft, Write, WriteOutcome,
 };
 use crate::replica::step::work::Work;
-use crate::timeline::timeline;
 
 /// The key prefix, in the column `meta`, of the imports that are being undone.
 const QUEUE: &[u8] = b"import-undo/";
@@ -42,6 +36,12 @@ pub(super) struct UndoProgress {
     has_left_some: bool,
     /// When the last round over all queued imports ended.
     paused_at: Option<Time>,
+}
+
+impl UndoProgress {
+    pub(super) const fn has_next_page(&self) -> bool {
+        !self.from.is_empty()
+    }
 }
 
 /// Part of what is left of an import.
@@ -89,34 +89,6 @@ impl EvidenceReader<'_> {
             }
         }
         Ok(page)
-    }
-
-    /// How many subjects would go from one announced measure to another if this member signed these statements.
-    ///
-    /// # Errors
-    /// [`LedgerError`].
-    pub fn measure_changes(
-        self,
-        statements: Vec<Statement>,
-    ) -> Result<BTreeMap<(Measure, Measure), u64>, LedgerError> {
-        let mut by_tag = BTreeMap::<SubjectTag, Vec<Statement>>::new();
-        for statement in statements {
-            let target = statement.target().map(|id| subject_of(self.ledger, id)).transpose()?;
-            if let Some(tag) = target.flatten().or(statement.subject()) {
-                by_tag.entry(tag).or_default().push(statement);
-            }
-        }
-        let announced =
-            |on: &TagHistory<'_>| timeline(&self.setting(), &on.known.evidence).announced(on.at);
-        let mut changes = BTreeMap::new();
-        for (tag, statements) in by_tag {
-            let before = self.tag(tag)?;
-            *changes
-                .entry((announced(&before), announced(&before.with(statements))))
-                .or_default() += 1;
-        }
-        changes.retain(|(from, to), _| from != to);
-        Ok(changes)
     }
 
     fn imported_loans(
@@ -177,7 +149,16 @@ impl Executor<'_, '_> {
     pub(super) fn start_undo(&mut self, id: u64, author: &Actor) -> Outcome {
         let why = match ImportRow::find(&self.work.draft, id)? {
             None => "does not exist",
-            Some(import) if import.undo.is_some() => return Ok(Ok(WriteOutcome::Import(id))),
+            Some(import) if import.undo.is_some() => {
+                // A trial counts what is still to be undone.
+                if self.notes.is_some()
+                    && self.work.draft.get(Column::Meta, &queue_key(id))?.is_some()
+                {
+                    self.timers.undo.import = id;
+                    self.continue_undo()?;
+                }
+                return Ok(Ok(WriteOutcome::Import(id)));
+            }
             Some(import) if import.can_undo() => {
                 let facts = AuditFacts { import: Some(id), ..AuditFacts::default() };
                 let detail =

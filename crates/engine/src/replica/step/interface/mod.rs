@@ -2,6 +2,7 @@
 
 mod actions;
 mod claims;
+mod counting;
 mod customers;
 mod effect;
 mod ending;
@@ -18,6 +19,7 @@ pub use claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
     RequestedRange, SignedHead,
 };
+pub use counting::{Count, CountJob, Counting, UnfinishedCount};
 pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
 };

@@ -2,10 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use interlock_record::{Statement, Time};
+
 use crate::ledger::Changes;
 use crate::ledger::rows::{CounterWrite, EffectLimit, EffectRow, ImportFile};
 use crate::local::{ActionError, ActionOutcome, Actor, RegistrationWarning};
 use crate::replica::step::interface::actions::{ActRequest, Action};
+use crate::replica::step::interface::counting::{Counting, UnfinishedCount};
 use crate::replica::step::interface::customers::{
     BrakeAnswered, CustomersChange, CustomersChanged,
 };
@@ -30,13 +33,38 @@ pub struct WriteRequest {
     pub mode: WriteMode,
     /// For an approval: the effect that the approver has accepted.
     pub limit: Option<EffectLimit>,
+    /// What happens if its effect is too large to count in one step.
+    pub counting: Counting,
+    /// Encodes warnings for the audit log, given the number of groups that must accept a held record.
+    pub encode_warnings: fn(&[EffectWarning], u32) -> Vec<Vec<u8>>,
 }
 
 impl WriteRequest {
     /// A write to commit unconditionally.
     pub const fn new(write: Write, author: Actor) -> Self {
         let (oversight, mode) = (Oversight::None, WriteMode::Commit);
-        Self { write, author, oversight, key: None, mode, limit: None }
+        Self {
+            write,
+            author,
+            oversight,
+            key: None,
+            mode,
+            limit: None,
+            counting: Counting::Partial,
+            encode_warnings: |_, _| Vec::new(),
+        }
+    }
+
+    /// Whether it previews a write that may be about many people.
+    pub fn is_bulk_preview(&self) -> bool {
+        self.mode != WriteMode::Commit
+            && match &self.write {
+                Write::Action { action: Action::Take { .. }, .. } | Write::Counter(_) => false,
+                Write::Statements { drafts, .. } if drafts.len() == 1 => {
+                    matches!(drafts[0].statement, Statement::Recall(_) | Statement::Release(_))
+                }
+                other => other.items() != 1,
+            }
     }
 
     /// Whether a person waits for it. There are few such writes, and one may be what ends an overload.
@@ -193,11 +221,13 @@ pub struct WriteResponse {
     pub effect: Option<EffectSummary>,
     /// Set for previews.
     pub preview: Option<Box<Preview>>,
+    /// Set if nothing was done because of [`Counting::ByCaller`].
+    pub unfinished: Option<Box<UnfinishedCount>>,
 }
 
 impl WriteResponse {
     pub(crate) const fn of(result: Result<WriteOutcome, ActionError>) -> Self {
-        Self { result, effect: None, preview: None }
+        Self { result, effect: None, preview: None, unfinished: None }
     }
 
     /// The result, if the write was one of statements and did not have to wait.
@@ -216,7 +246,7 @@ pub struct Preview {
     /// The rows that it would change. They must never be committed.
     pub changes: Changes,
     /// When it would count from. Records can be dated slightly ahead of the clock.
-    pub at: Option<interlock_record::Time>,
+    pub at: Option<Time>,
     /// The references of the customers whose measures may change.
     pub customers: BTreeSet<String>,
     /// Whether it would wait for a second person.

@@ -212,7 +212,7 @@ impl Sharing for CounterSharing<'_> {
             ActivityChange::Record(it) => {
                 OwnCase { borrower, kind: Some(it.kind), case_ref: it.case_ref.unwrap_or_default() }
             }
-            ActivityChange::Close(kind, case_ref) => OwnCase { borrower, kind, case_ref },
+            ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
         });
         let found = self.find_cases(cases.collect()).await?;
         let undone = match undo.clone() {

@@ -1,0 +1,122 @@
+//! What an approver learns from the plan of an import or its undo.
+
+use interlock_wire::v1::Measure;
+
+use super::effects::{RAISE, approve, assert_has, moves};
+use super::imports::LIST;
+use super::methods::customer;
+use super::{ANN, BOB, Office, STRICT};
+use crate::importing::{day, person};
+
+#[tokio::test]
+async fn an_approver_sees_the_warnings_of_the_dry_run() {
+    let office = Office::open(STRICT).await;
+    for reference in ["C-1", "C-2"] {
+        office.client("backend").call(&customer(reference, ANN, "")).await.expect("it is applied");
+    }
+    office.write("customers.csv", &format!("reference,id_number\nC-1,{BOB}\n"));
+    let shown = office
+        .shown(office.request("customers import customers.csv --remove-others --why monthly"));
+    for effect in ["requested_effect", "effect"] {
+        assert_has(
+            &shown[effect].to_string(),
+            &["no earlier identity document is kept", "is removed"],
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_loan_that_a_list_moves_to_another_borrower_is_pointed_out_and_audited_with_its_approver()
+{
+    let office = Office::open(STRICT).await;
+    office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{BOB},68\n"));
+    office.request(LIST);
+    assert_has(&office.approve()["requested_effect"].to_string(), &["for another borrower before"]);
+    office.done("li", LIST);
+    let trail = office.trail(BOB).await;
+    assert!(trail.iter().any(|it| *it == ["LOAN_CORRECTED", "李娜", "Wang"]), "{trail:?}");
+}
+
+#[tokio::test]
+async fn a_plan_that_was_hidden_from_the_importer_is_not_shown_as_harmless() {
+    let mut office = Office::open(STRICT).await;
+    let token = crate::tokens::create(office.acme(), "clerk", &["--role=flag", "--person=李娜"]);
+    office.tokens.insert("li", token);
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
+    office.request(LIST);
+    assert_has(&office.at_terminal("review approvals", ""), &["effect when requested: unknown"]);
+    office.approve();
+    office.request(LIST);
+    assert_eq!(office.approve()["requested_effect"]["measures"], moves("NONE", "FREEZE", 1));
+    office.done("li", LIST);
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn a_repayment_and_new_arrears_of_one_borrower_do_not_stop_a_long_list() {
+    let office = Office::open(STRICT).await;
+    office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
+    let current: Vec<_> = (0..1_000).map(|it| format!("C-{it},{},0", person(it))).collect();
+    let list =
+        format!("loan,id_number,days_overdue\nL-1,{ANN},0\nL-2,{ANN},65\n{}\n", current.join("\n"));
+    office.write("list.csv", &list);
+    office.done("wang", &format!("{} --effect none", approve(office.request(LIST))));
+    office.done("li", LIST);
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn an_undo_of_several_pages_has_one_effect_everywhere() {
+    let office = Office::open(STRICT).await;
+    let rows: Vec<_> = (0..300).map(|it| format!("L-{it},{},95", person(it / 2))).collect();
+    office.write("list.csv", &format!("loan,id_number,days_overdue\n{}\n", rows.join("\n")));
+    let undo = format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]);
+    let planned = office.done("li", &format!("{undo} --dry-run"));
+    let id = office.request(&undo);
+    let (shown, done) = (office.shown(id), office.done("wang", &approve(id)));
+    for effect in
+        [&planned["effect"], &shown["requested_effect"], &shown["effect"], &done["effect"]]
+    {
+        assert_eq!(
+            (&effect["measures"], effect["partial"].as_bool()),
+            (&moves("LOCK", "NONE", 150), Some(false))
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_pending_undo_is_listed_while_the_node_cannot_sign() {
+    let mut office = Office::open(STRICT).await;
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
+    office.request(&format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]));
+    // After a start, a node signs nothing until a peer has answered.
+    drop(office.consortium.nodes.pop());
+    let acme = &mut office.consortium.nodes[0];
+    acme.terminate().await;
+    acme.start();
+    acme.answers().await;
+    assert_has(
+        &office.run("backend", "protect BOB --by desk --why stolen").stderr,
+        &["NOT_SIGNING"],
+    );
+    assert_eq!(
+        office.done("wang", "review approvals")["approvals"][0]["change"]["undo"]["items"],
+        1
+    );
+}
+
+#[tokio::test]
+async fn an_undo_that_has_to_wait_for_the_quota_is_approved_only_as_a_partial_count() {
+    let office = Office::with_quota(STRICT, ",quota=5/1h").await;
+    office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"));
+    let id = office
+        .request(&format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]));
+    for case in 1..=3 {
+        office.done("backend", &format!("{RAISE} BOB --case-ref B-{case}"));
+    }
+    let exact = format!("{} --effect LOCK:NONE=1", approve(id));
+    assert_has(&office.run("wang", &exact).stderr, &["--effect LOCK:NONE=1,partial"]);
+    office.done("wang", &format!("{exact},partial"));
+}

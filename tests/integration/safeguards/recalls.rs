@@ -1,0 +1,100 @@
+//! The effect of a recall, with and without its restore.
+
+use interlock_record::SubjectTag;
+use interlock_wire::v1::{self, Measure, Severity};
+
+use super::effects::{RAISE, approve, assert_has, moves};
+use super::{ANN, Office, STRICT};
+
+const RECALL: &str = "flag recall --rule-version bad --cause ERROR";
+const RESTORE: &str = "flag recall --rule-version bad --cause ERROR --restore";
+
+/// A faulty rule has replaced Ann's flag with a more severe one.
+async fn faulty(quota: &str) -> Office {
+    let office = Office::with_quota(STRICT, quota).await;
+    office.done("backend", &format!("{RAISE} ANN"));
+    office
+        .done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("HIGH", "CRITICAL")));
+    office
+}
+
+#[tokio::test]
+async fn one_approval_covers_a_recall_and_its_restore() {
+    let office = faulty("").await;
+    for (command, after) in [(RECALL, "NONE"), (RESTORE, "FREEZE")] {
+        let planned = office.done("li", &format!("{command} --dry-run"));
+        assert_eq!(planned["effect"]["measures"], moves("LOCK", after, 1));
+    }
+    let id = office.request(RESTORE);
+    assert_has(
+        &office.at_terminal(&format!("review approvals {id}"), ""),
+        &["recalls 1 flag and restores 1 earlier flag", "now: LOCK -> FREEZE for 1 person"],
+    );
+    office.done("wang", &approve(id));
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn a_retry_cannot_add_a_restore_to_a_pending_recall() {
+    let office = faulty("").await;
+    office.request(&format!("{RECALL} --idempotency-key one"));
+    assert_has(
+        &office.run("li", &format!("{RESTORE} --idempotency-key one")).stderr,
+        &["KEY_REUSED"],
+    );
+}
+
+#[tokio::test]
+async fn a_recall_does_not_wait_for_room_in_the_quota() {
+    let office = faulty(",quota=2/1h").await;
+    assert_has(&office.run("li", RESTORE).stderr, &["nothing is restored until you repeat"]);
+    assert_eq!(office.approve()["requested_effect"]["measures"], moves("LOCK", "NONE", 1));
+}
+
+#[tokio::test]
+async fn a_pending_recall_that_spares_a_victim_marker_is_shown_whole() {
+    let office = faulty("").await;
+    office.done("li", "protect BOB --by desk --why stolen");
+    let shown = office.shown(office.request("flag recall --since 1d --cause ERROR"));
+    assert_eq!(shown["change"]["item_count"], 1);
+    assert_eq!(shown["change"]["recall"]["flags"], 1);
+}
+
+#[tokio::test]
+async fn a_large_recall_is_counted_in_full_and_can_be_restored_afterwards() {
+    let office = faulty(",quota=10000/1h").await;
+    let flag = |person: u16| {
+        let mut tag = SubjectTag([7; 32]);
+        tag.0[..2].copy_from_slice(&person.to_be_bytes());
+        v1::FlagDraft {
+            rule_version: "bad".to_owned(),
+            ..crate::calls::flag(tag, Severity::Critical)
+        }
+    };
+    for first in (0..1_500).step_by(250) {
+        let request = v1::RaiseFlagsRequest {
+            flags: (first..first + 250).map(flag).collect(),
+            ..Default::default()
+        };
+        office.client("backend").call(&request).await.expect("it is applied");
+    }
+    let id = office.request(RECALL);
+    assert_eq!(
+        office.run("wang", &format!("{} --effect LOCK:NONE=1500", approve(id))).code,
+        Some(5)
+    );
+    let requested = &office.approve()["requested_effect"];
+    assert_eq!(
+        (&requested["measures"], requested["partial"].as_bool()),
+        (&moves("LOCK", "NONE", 1_501), Some(false))
+    );
+    crate::eventually("the recall is complete", async || {
+        let left = &office.done("li", &format!("{RECALL} --dry-run"))["flags"];
+        if left == 0 { Ok(()) } else { Err(left.to_string()) }
+    })
+    .await;
+
+    office.request(RESTORE);
+    assert_eq!(office.approve()["change"]["act"], "FLAG_RAISED");
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}

@@ -36,6 +36,11 @@ fn a_registration_waits_if_it_changes_whom_or_how_far_a_report_by_reference_rest
         let write = register(vec![customer(reference, "", identifiers)]);
         assert_eq!(lender.waits(by_li(write)).is_some(), waits, "{reference}: {identifiers:?}");
     }
+    for reference in ["C-5", "C-6"] {
+        let mut with_tag = customer(reference, "", &[(IdNumber, 5), (IdNumber, 1)]);
+        with_tag.identifiers[1].id_type = None;
+        assert!(lender.waits(by_li(register(vec![with_tag]))).is_some(), "{reference}");
+    }
     for (reference, waits) in [("C-1", true), ("unknown", false)] {
         let removal = CustomersChange::Remove(vec![reference.to_owned()], Actor::node());
         assert_eq!(lender.waits(by_li(Write::Customers(removal))).is_some(), waits, "{reference}");

@@ -167,7 +167,7 @@ impl Guard<'_> {
             if !keeps_identity(&old, &new) || !keeps_identity(&new, &old) {
                 return Ok(false);
             }
-        } else if identifiers.iter().filter(|it| it.is_document()).count() > 1 {
+        } else if identifiers.iter().filter(|it| it.may_be_document()).count() > 1 {
             // Each document gets the other's measures and manual actions, and one may be a stranger's.
             return Ok(false);
         }
@@ -281,14 +281,14 @@ impl Guard<'_> {
 
 /// Whether `other` has every identifier under which a report by reference may flag a customer: their
 /// documents, or all identifiers if they have none. The node cannot tell who has a loan that is yet to be
-/// reported.
+/// reported. A tag without a type may be a document too.
 fn keeps_identity(customer: &CustomerRow, other: &CustomerRow) -> bool {
     let identifiers = customer.identifier_tags(customer.epoch);
     let has_document = identifiers.iter().any(IdentifierTags::is_document);
-    let mut flagged = identifiers.iter().filter(|it| it.is_document() || !has_document);
+    let mut flagged = identifiers.iter().filter(|it| it.may_be_document() || !has_document);
     flagged.all(|it| {
         let is_kept = |tag: &SubjectTag| {
-            if has_document { other.documents().any(|it| it == *tag) } else { other.has(*tag) }
+            if it.is_document() { other.documents().any(|it| it == *tag) } else { other.has(*tag) }
         };
         it.all.iter().any(is_kept)
     })

@@ -5,8 +5,9 @@ import { test } from "node:test";
 
 import { ALL_ROLES, checkAllWidths, follow, idNumber, navigating, openPage, search, signIn, startConsortium, subject, submitAction } from "./harness/index.mjs";
 
-const [acme, bolt] = await startConsortium({
-  members: [{ id: "acme", config: "[local]\nstrict_four_eyes = true" }, { id: "bolt", name: "Bolt Finance" }],
+const config = "[local]\nstrict_four_eyes = true";
+const [acme, bolt, cove] = await startConsortium({
+  members: [{ id: "acme", config }, { id: "bolt", name: "Bolt Finance" }, { id: "cove", config, quota: "2/1h" }],
 });
 const site = await acme.startConsole();
 const li = await acme.createToken("li", ALL_ROLES, ["--person", "李娜"]);
@@ -179,6 +180,19 @@ test("an import that would now lock somebody stops, and continues after another 
   await press(clerk, "Continue");
   await press(clerk, "Apply", "Monthly list");
   await bolt.waitForMeasure(idNumber(11), "LOCK");
+});
+
+test("a recall whose restore does not fit the quota shows the effect of the recall alone", async (t) => {
+  await cove.flag(idNumber(12), { severity: "HIGH" });
+  await cove.flag(idNumber(12), { severity: "CRITICAL", ruleVersion: "v12" });
+  const page = await signIn(t, await cove.startConsole(), await cove.createToken("li", ALL_ROLES, ["--person", "李娜"]));
+  await page.goto("/recall");
+  await page.locator("[name=from]").fill("2020-01-01T00:00");
+  await page.locator("[name=rule_version]").fill("v12");
+  await page.locator("[name=cause]").selectOption("ERROR");
+  await page.locator("[name=replaced]").selectOption("RESTORE");
+  await follow(page.locator("#show-preview"));
+  assert.match(await page.locator("#preview").innerText(), /No restriction\s*1 borrower\s*Flags recalled[^]*cannot include the earlier flags/);
 });
 
 test("a backend's token does not sign in", async (t) => {

@@ -293,3 +293,25 @@ async fn an_operator_is_warned_that_a_token_and_an_account_can_count_as_two_peop
     assert_eq!(finding["state"], "WARNING");
     assert_has(&finding["what"].to_string(), &["wang (Wang)"]);
 }
+
+#[tokio::test]
+async fn a_preview_closes_activity_for_the_given_cause() {
+    let office = Office::open("").await;
+    office.done("backend", "activity record --kind GRANTED ANN --case-ref L-1");
+    let (borrower, case_ref) = (Some(by(v1::IdType::IdNumber, ANN)), "L-1".to_owned());
+    let close = vec![v1::ActivityCase { borrower, case_ref, ..Default::default() }];
+    let [repaid, error] = [v1::WithdrawCause::Repaid, v1::WithdrawCause::Error].map(i32::from);
+    let request =
+        v1::CloseActivityRequest { activities: close.clone(), cause: repaid, ..Default::default() };
+    office.client("backend").call(&request).await.expect("it is applied");
+    // A repaid loan can still be withdrawn as a mistake.
+    for (cause, no_effect) in [(repaid, true), (error, false)] {
+        let request = v1::PreviewActivityRequest {
+            close: close.clone(),
+            causes: vec![cause],
+            ..Default::default()
+        };
+        let preview = office.client("backend").call(&request).await.expect("it answers");
+        assert_eq!(preview.effect.map(|it| it.no_effect), Some(no_effect));
+    }
+}

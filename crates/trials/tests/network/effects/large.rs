@@ -1,7 +1,9 @@
 //! A write that takes many steps is counted outside the replica.
 
 use interlock_engine::local::ActionError;
-use interlock_engine::replica::{Counting, Effect, Input, UnfinishedCount, WriteRequest};
+use interlock_engine::replica::{
+    Counting, Effect, Input, UnfinishedCount, WriteMode, WriteRequest,
+};
 use interlock_record::Measure::{self, Freeze};
 use interlock_record::{Recall, Severity, Statement, WithdrawCause};
 
@@ -39,9 +41,7 @@ fn pending_recall() -> (Lender, u64) {
     (lender, id)
 }
 
-#[test]
-fn it_is_counted_in_full_although_the_feed_has_grown_meanwhile() {
-    let (mut lender, id) = pending_recall();
+fn start_approval(lender: &mut Lender, id: u64) -> UnfinishedCount {
     let step = lender
         .step(vec![Input::write(1, WriteRequest { counting: Counting::ByCaller, ..approval(id) })]);
     assert!(step.signed.is_none());
@@ -49,7 +49,13 @@ fn it_is_counted_in_full_although_the_feed_has_grown_meanwhile() {
         Effect::Written { response, .. } => response.unfinished,
         _ => None,
     });
-    let UnfinishedCount { request, job } = *unfinished.expect("it is too large for one step");
+    *unfinished.expect("it is too large for one step")
+}
+
+#[test]
+fn it_is_counted_in_full_although_the_feed_has_grown_meanwhile() {
+    let (mut lender, id) = pending_recall();
+    let UnfinishedCount { request, job } = start_approval(&mut lender, id);
     lender.publish(case_flag(1, "later", Severity::High, day(19)));
     let counting = job(&lender.lone.ledger, lender.now, &mut || true).expect("memory");
     let request = WriteRequest { counting, ..request };
@@ -66,4 +72,21 @@ fn a_partial_count_needs_the_approval_of_a_partial_count() {
     assert!(std::mem::take(&mut shown.is_partial));
     assert_eq!(lender.approve_effect(id, &shown), Err(ActionError::EffectChanged(id)));
     lender.approve_as_shown(id);
+}
+
+#[test]
+fn a_write_that_the_snapshot_refuses_is_not_counted_as_affecting_nobody() {
+    let (mut lender, id) = pending_recall();
+    let job = start_approval(&mut lender, id).job;
+    let after_expiry = job(&lender.lone.ledger, day(60), &mut || true).expect("memory");
+    assert!(matches!(after_expiry, Counting::Partial));
+}
+
+#[test]
+fn the_preview_of_an_approval_yields_to_other_writes_but_that_of_one_flag_does_not() {
+    let flag = drafts(vec![case_flag(1, "L-1", Severity::High, day(10))]).into();
+    let is_bulk = |request: WriteRequest| {
+        WriteRequest { mode: WriteMode::Preview, ..request }.is_bulk_preview()
+    };
+    assert_eq!([approval(1), flag].map(is_bulk), [true, false]);
 }

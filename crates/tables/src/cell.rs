@@ -94,6 +94,9 @@ pub(crate) fn identifier_type(text: &str) -> Option<IdType> {
     if !LENGTHS.contains(&text.len()) || !text.bytes().all(is_part) {
         return None;
     }
+    if text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+        return find_identifier(text);
+    }
     find_identifier(&plain_number(text.replace([' ', '-'], "")))
 }
 
@@ -155,7 +158,7 @@ pub fn whole_number(text: &str) -> Option<u64> {
 /// A phone or card number as it is dialled or printed, where a program has saved it as an amount: in groups (13,912,345,678),
 /// or with a decimal point (13912345678.0). Anything else stays as it is.
 pub fn plain_number(text: String) -> String {
-    if whole_number(&text).is_none() {
+    if !text.bytes().any(|byte| matches!(byte, b'.' | b',')) || whole_number(&text).is_none() {
         return text;
     }
     let whole = text.split_once('.').map_or(text.as_str(), |(whole, _)| whole);

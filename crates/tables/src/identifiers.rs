@@ -324,6 +324,9 @@ fn with_final_x(value: String) -> String {
 
 /// Whether characters of a number have been replaced to hide it. A hash is not masked.
 pub fn is_masked(value: &str) -> bool {
+    if value.bytes().all(|byte| byte.is_ascii_digit()) {
+        return false;
+    }
     value.contains(['*', '●', '•', '×'])
         || (["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it)) && !is_hashed(value))
 }

@@ -104,6 +104,8 @@ impl PendingChanges {
     }
 
     pub(super) fn finish(mut self) -> Changes {
+        // Room may have been reserved for changes that never came.
+        self.columns.retain(|_, rows| !rows.is_empty());
         for rows in self.columns.values_mut().filter(|rows| !rows.keys().is_sorted()) {
             rows.sort_unstable_keys();
         }
@@ -218,6 +220,13 @@ mod tests {
             }
             prop_assert!(changes.iter().map(|(_, key, value)| owned((key, value))).eq(model));
         }
+    }
+
+    #[test]
+    fn reserving_room_changes_nothing() {
+        let mut pending = PendingChanges::default();
+        pending.reserve(Column::Local, 3);
+        assert!(pending.finish().is_empty());
     }
 
     #[test]

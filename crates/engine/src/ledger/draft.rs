@@ -47,6 +47,11 @@ impl<'a> Draft<'a> {
         self.changes.finish()
     }
 
+    /// Makes room for this many further changes to a column.
+    pub(crate) fn reserve(&mut self, column: Column, rows: usize) {
+        self.changes.reserve(column, rows);
+    }
+
     /// Writes a row.
     pub fn put<R: StoredRow>(&mut self, key: Vec<u8>, row: &R) {
         self.changes.set(R::COLUMN, &key, Some(self.encode(row)));

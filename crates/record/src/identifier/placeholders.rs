@@ -58,13 +58,14 @@ impl Placeholders {
 
     /// Whether an identifier is nobody's.
     pub fn contains(&self, id: &Normalised) -> bool {
-        let text = compared(id);
+        let device = (id.id_type() == IdType::Device).then(|| compared(id));
+        let text = device.as_ref().map_or(id.reveal(), |it| it.as_str());
         let is_nothing = match id.id_type() {
             IdType::Device => text.bytes().all(|byte| byte == b'0'),
-            IdType::Passport | IdType::TravelPermit => repeats_one_character(&text),
+            IdType::Passport | IdType::TravelPermit => repeats_one_character(text),
             IdType::IdNumber | IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
         };
-        is_nothing || self.0.get(&id.id_type()).is_some_and(|listed| listed.contains(&*text))
+        is_nothing || self.0.get(&id.id_type()).is_some_and(|listed| listed.contains(text))
     }
 }
 

@@ -1,8 +1,6 @@
 //! This member's customers: whose identifier a subject is, by the platform's own references. Nothing of it leaves the
 //! node, and no decision of the consortium depends on it.
 
-use std::collections::BTreeSet;
-
 use interlock_record::{Measure, SubjectTag, Time};
 
 use crate::ledger::rows::{
@@ -27,8 +25,9 @@ fn prefetch(customers: &[CustomerDraft], draft: &mut Draft<'_>) -> Result<(), Le
     let keys: Vec<_> = customers.iter().map(|it| customer_key(&it.reference)).collect();
     let identifiers = customers.iter().flat_map(|it| &it.identifiers);
     let tags: Vec<_> = identifiers.flat_map(|it| &it.tags).map(|(_, tag)| *tag).collect();
-    draft.prefetch_keys(Column::Local, keys.iter().map(Vec::as_slice))?;
-    draft.prefetch(Column::Local, &tags)?;
+    draft.reserve(Column::Local, keys.len() + tags.len());
+    let local = keys.iter().map(Vec::as_slice).chain(tags.iter().map(|it| it.0.as_slice()));
+    draft.prefetch_keys(Column::Local, local)?;
     draft.prefetch(Column::Decisions, &tags)
 }
 
@@ -173,7 +172,6 @@ fn add(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let CustomerDraft { reference, group, epoch, .. } = customer;
-    let tags = tags_of(&row);
     let key = customer_key(&reference);
     let known = work.draft.row::<CustomerRow>(&key)?;
     let row = CustomerRow {
@@ -201,12 +199,11 @@ fn add(
         changed.added += 1;
     }
     decisions.count_customer(epoch, true);
-    let before = known.as_ref().map(tags_of).unwrap_or_default();
     work.draft.put(key, &row);
     let member = MembershipRow { reference, group };
-    for subject in before.union(&tags) {
-        let now = tags.contains(subject).then_some(&member);
-        set_membership(*subject, (&member.reference, now), decisions, feeds, work)?;
+    for subject in tags_of(known.iter().chain([&row])) {
+        let now = row.has(subject).then_some(&member);
+        set_membership(subject, (&member.reference, now), decisions, feeds, work)?;
     }
     Ok(())
 }
@@ -232,14 +229,18 @@ fn remove(
     if let Some((applied, subject)) = known.applied.zip(known.subjects().next()) {
         journal(subject, (reference, false, measure(applied)), work)?;
     }
-    for subject in tags_of(&known) {
+    for subject in tags_of([&known]) {
         set_membership(subject, (reference, None), decisions, feeds, work)?;
     }
     Ok(true)
 }
 
-fn tags_of(customer: &CustomerRow) -> BTreeSet<SubjectTag> {
-    customer.subjects().collect()
+/// The distinct tags of these registrations, ascending.
+fn tags_of<'a>(rows: impl IntoIterator<Item = &'a CustomerRow>) -> Vec<SubjectTag> {
+    let mut tags: Vec<_> = rows.into_iter().flat_map(CustomerRow::subjects).collect();
+    tags.sort_unstable();
+    tags.dedup();
+    tags
 }
 
 /// Notes whether a subject is an identifier of a customer, and in which group he is.

@@ -1,5 +1,6 @@
 //! This member's applications and loans: one for each case number, however often it is recorded.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use interlock_record::{
@@ -112,7 +113,7 @@ pub fn activities_of_case(
     member: MemberId,
     (subject, case): (SubjectTag, &str),
 ) -> Vec<OwnActivity> {
-    let digest = activity_case(member, subject, case);
+    let digest = LazyCell::new(|| activity_case(member, subject, case));
     let activities = known.statements.iter().filter_map(|placed| match &placed.statement {
         Statement::Activity(activity) => Some((placed, activity)),
         _ => None,
@@ -120,7 +121,7 @@ pub fn activities_of_case(
     // The evidence has them in the same order.
     let with_evidence = activities.zip(&known.evidence.activities);
     let same = with_evidence.filter(|((placed, activity), _)| {
-        placed.position.member == member && activity.case_ref.as_ref() == Some(&digest)
+        placed.position.member == member && activity.case_ref.as_ref() == Some(&*digest)
     });
     same.map(|((placed, activity), evidence)| OwnActivity {
         id: placed.id,

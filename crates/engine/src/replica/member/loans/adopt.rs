@@ -39,7 +39,7 @@ pub(super) fn adopt<'a>(
     loan.borrower.sort_by_key(IdentifierTags::rank);
     // A repayment that was itself reported is in the row, with its true date.
     let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
-    loan.erased_repayment = history.erased_repayment(number)?.filter(|_| !is_reported);
+    loan.erased_repayment = if is_reported { None } else { history.erased_repayment(number)? };
     loan.entry_upheld_at = history.entry_upheld_at(number)?;
     history.extend(loan.retracted.iter().copied())?;
     if loan.row.latest != loan.stored.latest {

@@ -120,15 +120,15 @@ pub(crate) fn report_loans(
         return Ok(Err(refused));
     }
     prefetch(batch, work)?;
-    let Plan { outcomes, writes, grants } = plan(batch, feeds, settings, reader(feeds, work))?;
+    let Plan { outcomes, mut writes, grants } = plan(batch, feeds, settings, reader(feeds, work))?;
     let mut answer = LoansReported { outcomes, sequence: 0 };
     for (id, report) in grants {
         keep_known_case(id, &batch.reports[report].loan, work)?;
     }
     let mut seed = batch.seed.clone();
     // The breaker holds whole records, so flags over the quota get their own.
-    let (held, free): (Vec<_>, Vec<_>) = writes.into_iter().partition(|write| write.is_held);
-    for mut writes in [free, held] {
+    let held = writes.extract_if(.., |write| write.is_held).collect();
+    for mut writes in [writes, held] {
         let mut drafts = Vec::new();
         for write in &writes {
             drafts.extend(write.statements.iter().map(|(_, it)| draft(it, write, &mut seed)));
@@ -164,13 +164,13 @@ pub(crate) fn report_loans(
         {
             note(write, write.report, signed, &mut answer);
         }
-        for write in writes {
+        for write in &writes {
             let number = &batch.reports[write.report].loan;
-            store(number, &write, &mut seed, feeds, work)?;
-            audit::audit(batch, &write, &answer.outcomes, work)?;
+            store(number, write, &mut seed, feeds, work)?;
+            audit::audit(batch, write, &answer.outcomes, work)?;
             if let Some(flag) = &write.simulated
                 && let Err(refused) = publisher.raise_simulated(
-                    &[draft(flag, &write, &mut seed)],
+                    &[draft(flag, write, &mut seed)],
                     None,
                     feeds,
                     work,

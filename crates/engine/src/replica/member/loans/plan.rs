@@ -80,7 +80,7 @@ pub(super) fn plan(
         reader,
         plan: Plan {
             outcomes: vec![refused; batch.reports.len()],
-            writes: Vec::new(),
+            writes: Vec::with_capacity(loans.len()),
             grants: Vec::new(),
         },
         undo: undo.as_ref().map(|import| UndoScope::new(reader.ledger, import)),

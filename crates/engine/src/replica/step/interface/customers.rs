@@ -1,7 +1,5 @@
 //! This member's customers, and the brake on measures that come to many of them at once.
 
-use std::collections::BTreeSet;
-
 use interlock_record::{IdType, SubjectTag, Time};
 
 use crate::ledger::rows::{CustomerRow, IdentifierRow};
@@ -25,7 +23,9 @@ impl CustomerDraft {
     /// The row of a new customer.
     pub fn row(&self) -> CustomerRow {
         let tags = self.identifiers.iter().flat_map(|identifier| &identifier.tags);
-        let tags: BTreeSet<SubjectTag> = tags.map(|(_, tag)| *tag).collect();
+        let mut tags: Vec<_> = tags.map(|(_, tag)| *tag).collect();
+        tags.sort_unstable();
+        tags.dedup();
         CustomerRow {
             group: self.group.clone(),
             tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
@@ -36,7 +36,7 @@ impl CustomerDraft {
     }
 }
 
-fn identifier_row(identifier: &CustomerIdentifier, all: &BTreeSet<SubjectTag>) -> IdentifierRow {
+fn identifier_row(identifier: &CustomerIdentifier, all: &[SubjectTag]) -> IdentifierRow {
     let indexed = identifier.tags.iter().filter_map(|(epoch, tag)| {
         (0..).zip(all).find(|(_, other)| *other == tag).map(|(index, _): (u32, _)| (index, *epoch))
     });

@@ -1,13 +1,12 @@
 //! The states worth testing. The shorter tiers run the model alone to choose seeds that reach them all.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use interlock_wire::v1::{Measure, Outcome};
 
 use super::cast::Person::Ann;
 use super::cast::{Group, LENDERS, Spelling};
-use super::history::{Change, Excess, Op, Status, generate};
+use super::history::{Change, Excess, Op, Status};
 use super::model::{Account, Answer, Api, Model, Sharing};
 
 pub(super) struct Step {
@@ -203,51 +202,43 @@ pub(super) const RARE_WITH_COUNTER: &[State] = &[
     }),
 ];
 
-/// The indices of the states that a history reaches.
-fn reached(ops: Vec<Op>, states: &[State]) -> BTreeSet<usize> {
-    let (mut model, mut reached) = (Model::default(), BTreeSet::new());
+/// A bit for each state that a history reaches.
+fn reached(ops: Vec<Op>, states: &[State]) -> u128 {
+    let (mut model, mut reached) = (Model::default(), 0);
     for op in ops {
         let (before, answer) = (model.clone(), model.apply(op));
         let step = Step { before, op, answer, after: model.clone() };
-        reached.extend((0..states.len()).filter(|index| states[*index].1(&step)));
+        for (index, (_, is_reached)) in states.iter().enumerate() {
+            reached |= u128::from(is_reached(&step)) << index;
+        }
     }
     reached
 }
 
-/// A few seeds of the pool that together reach all the states. Panics if there are none.
+/// A few seeds of the pool that reach all the states, together with those that run `elsewhere`. Panics if there are none.
 pub(super) fn seeds_reaching(
     states: &[State],
     pool: Range<u64>,
+    elsewhere: &[u64],
     history: impl Fn(u64, fn(Op) -> bool) -> Vec<Op>,
 ) -> Vec<u64> {
-    let pool: Vec<_> = pool.map(|seed| (seed, reached(history(seed, |_| true), states))).collect();
-    let (mut missing, mut seeds): (BTreeSet<_>, _) = ((0..states.len()).collect(), Vec::new());
-    while let Some(first) = missing.first() {
-        let useful = pool.iter().filter(|(_, reached)| reached.contains(first));
-        let best = useful.max_by_key(|(_, reached)| reached.intersection(&missing).count());
-        let (seed, reached) =
-            best.unwrap_or_else(|| panic!("no seed reaches {}", states[*first].0));
-        seeds.push(*seed);
-        missing = &missing - reached;
-    }
-    seeds
-}
-
-/// Drops each seed whose states are also reached by the remaining seeds, or by those that run `elsewhere`.
-pub(super) fn without_redundant(
-    states: &[State],
-    mut seeds: Vec<u64>,
-    elsewhere: &[u64],
-) -> Vec<u64> {
-    let of_seed = |seed: &u64| (*seed, reached(generate(*seed, |_| true), states));
-    let mut kept: BTreeMap<_, _> = seeds.iter().chain(elsewhere).map(of_seed).collect();
-    seeds.retain(|seed| {
-        let own = kept.remove(seed).unwrap_or_default();
-        let is_needed = own.iter().any(|state| kept.values().all(|it| !it.contains(state)));
-        if is_needed {
-            kept.insert(*seed, own);
+    let of_seed = |seed| reached(history(seed, |_| true), states);
+    let pool: Vec<_> = pool.map(|seed| (seed, of_seed(seed))).collect();
+    let all = (1 << states.len()) - 1;
+    let needed = elsewhere.iter().fold(all, |needed, seed| needed & !of_seed(*seed));
+    let complete = |&(first, reached): &(u64, u128)| {
+        let (mut seeds, mut missing) = (vec![first], needed & !reached);
+        while missing != 0 {
+            let useful = pool.iter().filter(|(_, reached)| reached & missing != 0);
+            let Some((seed, reached)) = useful.max_by_key(|(_, it)| (it & missing).count_ones())
+            else {
+                panic!("no seed reaches {}", states[missing.trailing_zeros() as usize].0);
+            };
+            seeds.push(*seed);
+            missing &= !reached;
         }
-        is_needed
-    });
-    seeds
+        seeds
+    };
+    // The length of a greedy choice depends on where it starts.
+    pool.iter().map(complete).min_by_key(Vec::len).expect("the pool is not empty")
 }

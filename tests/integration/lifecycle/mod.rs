@@ -35,14 +35,13 @@ async fn a_clerk_alone() {
 }
 
 mod ci {
-    use super::coverage::{RARE, seeds_reaching, without_redundant};
+    use super::coverage::{RARE, seeds_reaching};
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
     async fn random_histories() {
         super::check_seeds(super::target(), || {
-            let seeds = seeds_reaching(RARE, 20..200, super::history::generate);
-            without_redundant(RARE, seeds, &super::common_seeds())
+            seeds_reaching(RARE, 20..200, &super::common_seeds(), super::history::generate)
         })
         .await;
     }
@@ -76,7 +75,7 @@ mod full {
 }
 
 fn common_seeds() -> Vec<u64> {
-    coverage::seeds_reaching(coverage::COMMON, 0..20, history::generate)
+    coverage::seeds_reaching(coverage::COMMON, 0..20, &[], history::generate)
 }
 
 fn target() -> Target {
@@ -114,6 +113,7 @@ async fn check(
     });
     let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
     let module = if target.has_counter { "with_counter::" } else { "" };
+    println!("seeds: {seeds:?}");
     for seed in seeds {
         let command = format!(
             "{program}{SEED}={seed} scripts/test --test integration lifecycle::{module}{test}"

@@ -4,10 +4,13 @@ use super::coverage::{COMMON_WITH_COUNTER, RARE_WITH_COUNTER, seeds_reaching};
 use super::history::generate_with_counter;
 use super::{check_clerk_alone, check_seeds, target};
 
+fn common_seeds() -> Vec<u64> {
+    seeds_reaching(COMMON_WITH_COUNTER, 0..20, &[], generate_with_counter)
+}
+
 #[tokio::test]
 async fn random_histories() {
-    let seeds = || seeds_reaching(COMMON_WITH_COUNTER, 0..20, generate_with_counter);
-    check_seeds(target().with_counter(), seeds).await;
+    check_seeds(target().with_counter(), common_seeds).await;
 }
 
 #[tokio::test]
@@ -21,7 +24,8 @@ mod ci {
     #[tokio::test]
     #[ignore = "needs PostgreSQL: runs in `scripts/test ci`"]
     async fn random_histories() {
-        let seeds = || seeds_reaching(RARE_WITH_COUNTER, 20..200, generate_with_counter);
+        let seeds =
+            || seeds_reaching(RARE_WITH_COUNTER, 20..200, &common_seeds(), generate_with_counter);
         check_seeds(target().with_counter_on_postgres(), seeds).await;
     }
 }

@@ -292,6 +292,11 @@ fn bytes_for_more_flags(dead: i64, take_back: bool) -> usize {
     bytes
 }
 
+fn check_cost_after(dead: i64, take_back: bool) {
+    let [few, many] = [1_500, dead].map(|dead| bytes_for_more_flags(dead, take_back));
+    assert!(many < few * 3 / 2, "{many} bytes after {dead} dead flags, {few} after 1,500");
+}
+
 #[test]
 fn a_dispute_of_a_dead_flag_binds_the_next_one() {
     let consortium = Consortium::new(&Shape::default());
@@ -329,18 +334,20 @@ mod full {
             super::check_talk(seed)?;
         }
     }
+
+    #[test]
+    #[ignore = "slow: scripts/test full"]
+    fn a_flag_costs_no_more_after_many_replaced_or_withdrawn_ones() {
+        for take_back in [false, true] {
+            super::check_cost_after(8_000, take_back);
+        }
+    }
 }
 
 mod ci {
-    use super::bytes_for_more_flags;
-
     #[test]
     #[ignore = "slow: scripts/test ci"]
     fn a_flag_costs_no_more_because_thousands_before_it_are_dead() {
-        for take_back in [false, true] {
-            let few = bytes_for_more_flags(1_500, take_back);
-            let many = bytes_for_more_flags(8_000, take_back);
-            assert!(many < few * 3 / 2, "{many} bytes after 8,000 dead flags, {few} after 1,500");
-        }
+        super::check_cost_after(3_500, false);
     }
 }

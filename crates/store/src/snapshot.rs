@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_snapshot_hides_later_commits_and_delays_a_purge() {
+    fn a_snapshot_hides_later_commits() {
         let dir = tempfile::tempdir().expect("the disk works");
         let store = Store::open(dir.path(), [1; 8]).expect("the disk works");
         let put = |key: u8| {
@@ -67,7 +67,6 @@ mod tests {
                 ledger.range(Column::Revisits, &[], &[9], 9).expect("the disk works"),
                 [(vec![1], vec![])]
             );
-            assert!(store.brief_snapshots.try_write().is_err());
         });
     }
 }

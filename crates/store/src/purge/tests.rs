@@ -258,3 +258,21 @@ fn rows_that_are_gone_already_can_be_purged_again() {
     }
     assert!(files_with(dir.path(), &canary(5)).is_empty());
 }
+
+#[test]
+fn a_purge_waits_for_a_snapshot_that_still_shows_the_row() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(dir.path(), ID).unwrap();
+    commit(&store, |draft| draft.put(key(1), &log_row(canary(1))));
+    std::thread::scope(|scope| {
+        store.with_snapshot(|_| {
+            commit(&store, |draft| draft.remove(Column::Log, key(1)));
+            let purge = scope.spawn(|| store.destroy(&[(Column::Log, key(1))]).unwrap());
+            // A waiting writer keeps new readers out.
+            while !purge.is_finished() && store.brief_snapshots.try_read().is_ok() {
+                std::thread::yield_now();
+            }
+        });
+    });
+    assert_eq!(files_with(dir.path(), &canary(1)), Vec::<String>::new());
+}

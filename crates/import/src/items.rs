@@ -203,10 +203,10 @@ impl Text {
         plain.retain(char::is_alphanumeric);
         Some((id_type.number(), plain))
     }
+}
 
-    pub(crate) fn subjects(&self) -> impl Iterator<Item = v1::Subject> {
-        self.identifiers.iter().map(|(id_type, value)| identifier(*id_type, value))
-    }
+pub(crate) fn subjects(identifiers: Vec<Identifier>) -> impl Iterator<Item = v1::Subject> {
+    identifiers.into_iter().map(|(id_type, value)| identifier(id_type, value))
 }
 
 fn put(bytes: &mut Vec<u8>, field: &[u8]) -> Result<(), String> {
@@ -234,11 +234,16 @@ fn pack(value: &str) -> Option<Vec<u8>> {
         b'X' => Some(10),
         _ => None,
     };
-    let pairs = value.as_bytes().chunks(2);
-    pairs.map(|it| Some(nibble(&it[0])? << 4 | it.get(1).map_or(Some(PADDING), nibble)?)).collect()
+    let mut packed = Vec::with_capacity(value.len().div_ceil(2));
+    for pair in value.as_bytes().chunks(2) {
+        packed.push(nibble(&pair[0])? << 4 | pair.get(1).map_or(Some(PADDING), nibble)?);
+    }
+    Some(packed)
 }
 
 fn unpack(bytes: &[u8]) -> String {
     let nibbles = bytes.iter().flat_map(|byte| [byte >> 4, byte & PADDING]);
-    nibbles.filter_map(|it| DIGITS.get(usize::from(it)).copied().map(char::from)).collect()
+    let mut text = String::with_capacity(2 * bytes.len());
+    text.extend(nibbles.filter_map(|it| DIGITS.get(usize::from(it)).copied().map(char::from)));
+    text
 }

@@ -134,9 +134,9 @@ impl Input {
     }
 
     /// Adds a warning of the importer's own for the approver.
-    pub(crate) fn warn_approver(&mut self, why: &str, count: u32) {
+    pub(crate) fn warn_approver(&mut self, code: v1::DiagnosticCode, why: &str, count: u32) {
         if count > 0 {
-            v1::EffectWarning { why: why.to_owned(), why_diagnostic: None, count }
+            v1::EffectWarning { why: why.to_owned(), why_diagnostic: Some(code.into()), count }
                 .add_to(&mut self.effect_warnings);
         }
     }

@@ -17,7 +17,7 @@ use tonic::Code;
 
 pub(crate) use self::read::COLUMNS;
 use self::read::{Activity, ActivityReader};
-use crate::items::{ItemId, Items};
+use crate::items::{ItemId, Items, subjects};
 use crate::session::is_imported;
 use crate::status::Statuses;
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
@@ -239,7 +239,8 @@ impl Plan {
 
     fn case(&self, id: ItemId) -> v1::ActivityCase {
         let text = self.items.text(id);
-        let subjects = text.subjects().take(if self.has_borrowers { usize::MAX } else { 1 });
+        let subjects =
+            subjects(text.identifiers).take(if self.has_borrowers { usize::MAX } else { 1 });
         let (subject, borrower) = Borrower::new(subjects).into_fields();
         v1::ActivityCase {
             subject,

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 pub(crate) use self::read::COLUMNS;
 use self::read::{CustomerReader, merge, refusal};
-use crate::items::{ItemId, Items};
+use crate::items::{ItemId, Items, subjects};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
@@ -310,8 +310,11 @@ impl Plan {
             }
         }
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
-        self.input
-            .warn_approver("a customer who is not in the file is removed", self.changes.removed);
+        self.input.warn_approver(
+            v1::DiagnosticCode::ImportRemovesCustomer,
+            "a customer who is not in the file is removed",
+            self.changes.removed,
+        );
         self.removals = missing;
         Ok(())
     }
@@ -355,7 +358,7 @@ impl Plan {
         let customer = |id: &ItemId| {
             let text = merge(&self.items, group(&self.items, &self.merged, id)).unwrap_or_default();
             v1::Customer {
-                identifiers: text.subjects().collect(),
+                identifiers: subjects(text.identifiers).collect(),
                 reference: text.key,
                 group: text.note,
             }

@@ -26,7 +26,7 @@ pub(crate) use self::read::COLUMNS;
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use self::unread::UnreadColumns;
-use crate::items::{ItemId, Items};
+use crate::items::{ItemId, Items, subjects};
 use crate::status::Statuses;
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
@@ -261,7 +261,7 @@ impl Plan {
         let report = |id| {
             let (text, loan) = (self.items.text(id), self.items.get(id).data);
             v1::LoanReport {
-                borrower: Some(Borrower::new(text.subjects()).into()),
+                borrower: Some(Borrower::new(subjects(text.identifiers)).into()),
                 loan: text.key,
                 as_of: Some(timestamp(self.options.as_of)),
                 status: loan.status.into(),

@@ -182,7 +182,11 @@ impl Plan {
             (None, _) => {}
         }
         for (&id, outcome) in batch.iter().zip(outcomes) {
-            self.input.warn_approver(OTHER_BORROWER, outcome.borrower_corrected.into());
+            self.input.warn_approver(
+                DiagnosticCode::ImportMovesLoan,
+                OTHER_BORROWER,
+                outcome.borrower_corrected.into(),
+            );
             self.enqueue(id, &outcome);
         }
         Ok(())

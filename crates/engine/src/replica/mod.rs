@@ -59,15 +59,16 @@ pub use step::clock::{
 pub(crate) use step::heads::on_line;
 pub use step::heads::{frontier_digest, head_of, record_at};
 pub use step::interface::{
-    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer, Count,
-    CountJob, Counting, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
-    Destruction, Effect, EffectSummary, EffectWarning, EndCause, Ending, FrontierCompleteness,
-    HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
-    LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent, MissingHead, NoEffect,
-    OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused,
-    Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, RequestedRange,
-    RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step, UnfinishedCount, Write,
-    WriteMode, WriteOutcome, WriteRequest, WriteResponse, WriteWarning, WrongfulMeasure,
+    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
+    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
+    EffectCount, EffectCountJob, EffectCounting, EffectSummary, EffectWarning, EndCause, Ending,
+    FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome,
+    LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent, MissingHead,
+    NoEffect, OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions,
+    PublishRefused, Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated,
+    RequestedRange, RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step,
+    UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
+    WriteWarning, WrongfulMeasure,
 };
 pub use step::journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,

@@ -62,7 +62,6 @@ pub(super) trait Submit {
 /// One call's access to the writer.
 pub(super) struct Writing<'a> {
     context: &'a WriteContext,
-    handles: &'a WriteHandles,
     origin: &'a Origin,
     oversight: Oversight,
     now: Time,
@@ -121,15 +120,8 @@ impl WriteContext {
         let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
         let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
         let (queued, closes_entries) = (self.queued_for_counter(), write.closes_entries());
-        let output = write
-            .run(&Writing {
-                context: self,
-                handles: &self.handles,
-                origin,
-                oversight,
-                now: self.now(),
-            })
-            .await?;
+        let output =
+            write.run(&Writing { context: self, origin, oversight, now: self.now() }).await?;
         match self.configured_counter.as_ref().filter(|_| !self.writer.is_mirror()) {
             Some(counter) if closes_entries => Box::pin(counter.flush(self)).await?,
             Some(counter) if self.queued_for_counter() != queued => {
@@ -188,20 +180,20 @@ writes! {
     SignedCharter: Write, ByPeople, |charter, node| -> CharterResult {
         if node.origin.is_always_audited() {
             let entry = node.origin.entry("CHARTER_SUBMITTED", String::new());
-            commit(&node.handles.writer, entry.into()).await?;
+            commit(&node.context.handles.writer, entry.into()).await?;
         }
-        node.handles.writer.apply_charter(charter).await.map_err(not_queued)
+        node.context.handles.writer.apply_charter(charter).await.map_err(not_queued)
     }
     AuditedChange: Write, Audited, |change, node| -> () {
-        commit(&node.handles.writer, change.0.into()).await?;
+        commit(&node.context.handles.writer, change.0.into()).await?;
         let Some(input) = change.1 else { return Ok(()) };
-        commit(&node.handles.writer, input).await
+        commit(&node.context.handles.writer, input).await
     }
     Disclosure: Read, Audited, |disclosure, node| -> () {
-        commit(&node.handles.writer, disclosure.0.into()).await
+        commit(&node.context.handles.writer, disclosure.0.into()).await
     }
     BackupMade: Read, Audited, |made, node| -> () {
-        commit(&node.handles.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
+        commit(&node.context.handles.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
     }
 }
 
@@ -217,7 +209,7 @@ where
     }
 
     async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status> {
-        let (Self(entry, change), writer) = (self, node.handles.writer.clone());
+        let (Self(entry, change), writer) = (self, node.context.handles.writer.clone());
         // On its own task, so that the change is audited even if the caller disconnects in between.
         let task = tokio::spawn(async move {
             let result = run_blocking(change).await.map_err(|_| shutting_down())?;

@@ -5,8 +5,8 @@ use std::time::Duration;
 use interlock_engine::ledger::rows::EffectLimit;
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
-    Counting, CustomersChange, EffectSummary, IdempotencyKey, Oversight, Preview, UnfinishedCount,
-    Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
+    CustomersChange, EffectCounting, EffectSummary, IdempotencyKey, Oversight, Preview,
+    UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
 };
 use interlock_record::{Statement, WithdrawCause};
 use interlock_wire::methods::{Audit, Effect};
@@ -80,13 +80,13 @@ impl Submission {
     fn request(self, node: &Writing<'_>) -> Result<Box<WriteRequest>, Status> {
         let Self { mut write, person, key, limit } = self;
         match write {
-            Write::Statements { .. } | Write::Loans(_) => node.handles.check_can_sign()?,
+            Write::Statements { .. } | Write::Loans(_) => node.context.handles.check_can_sign()?,
             // People must be able to act while the disk is nearly full.
             Write::Action { .. }
             | Write::ReleaseBrake
             | Write::KeepBraked
             | Write::Customers(CustomersChange::Remove(..)) => {}
-            _ => node.handles.disk.check()?,
+            _ => node.context.handles.disk.check()?,
         }
         let needs_entry = person.is_some() || node.origin.is_always_audited();
         let is_error = |it: &Statement| matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::Error);
@@ -106,7 +106,7 @@ impl Submission {
             key,
             mode,
             limit,
-            counting: Counting::ByCaller,
+            counting: EffectCounting::ByCaller,
             encode_warnings,
         }))
     }
@@ -133,7 +133,7 @@ impl WriteContext {
         write: Write,
         mode: WriteMode,
     ) -> Result<Previewed, Status> {
-        let request = self.preview_request(write, mode, Counting::ByCaller)?;
+        let request = self.preview_request(write, mode, EffectCounting::ByCaller)?;
         let WriteResponse { result, effect, preview, .. } = self.execute(request).await?;
         Ok(Previewed {
             result,
@@ -144,7 +144,7 @@ impl WriteContext {
 
     /// Whether the caller would have to wait for a second person to approve a write.
     pub(in crate::services) async fn needs_approval(&self, write: Write) -> Result<bool, Status> {
-        let request = self.preview_request(write, WriteMode::Preview, Counting::Partial)?;
+        let request = self.preview_request(write, WriteMode::Preview, EffectCounting::Partial)?;
         Ok(request.oversight == Oversight::Approval
             && self.execute(request).await?.preview.is_some_and(|it| it.needs_approval))
     }
@@ -153,7 +153,7 @@ impl WriteContext {
         &self,
         write: Write,
         mode: WriteMode,
-        counting: Counting,
+        counting: EffectCounting,
     ) -> Result<Box<WriteRequest>, Status> {
         let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
         let oversight = if may_wait { Oversight::Approval } else { Oversight::None };
@@ -178,7 +178,7 @@ impl WriteContext {
     /// Counts a large write's effect on a snapshot, while the writer continues.
     async fn finish_count(
         &self,
-        UnfinishedCount { request, job }: UnfinishedCount,
+        UnfinishedEffectCount { request, job }: UnfinishedEffectCount,
     ) -> WriteRequest {
         let (node, deadline, mut batches) = (self.clone(), Instant::now() + MAX_COUNTING, 0);
         let mut may_continue = move || {
@@ -189,7 +189,7 @@ impl WriteContext {
             node.store.with_snapshot(|ledger| job(ledger, node.now(), &mut may_continue))
         });
         // A failure is logged, and must not prevent the write.
-        let counting = count.await.unwrap_or(Counting::Partial);
+        let counting = count.await.unwrap_or(EffectCounting::Partial);
         WriteRequest { counting, ..request }
     }
 }

@@ -3,7 +3,7 @@
 use interlock_record::SubjectTag;
 
 use crate::ledger::rows::{BrakeAnswerRow, RequestRow};
-use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey};
+use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey, end_of_prefix};
 use crate::local::{ActionError, Actor, AuditEntry, append_audit};
 use crate::replica::decide::Decisions;
 use crate::replica::member::acts::{audit_after, remember_audited, state};
@@ -11,9 +11,10 @@ use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{BrakeAnswered, IdempotencyKey, Repeated};
 use crate::replica::step::work::Work;
 
-/// Notes the answer. Those who wait are decided again in the next steps.
+/// Notes the answer. Up to `limit` of those who wait are decided again in the next steps.
 pub(crate) fn answer_brake(
     (lets_through, person, request): (bool, &Actor, Option<IdempotencyKey>),
+    limit: usize,
     decisions: &mut Decisions,
     work: &mut Work<'_>,
 ) -> Result<Result<BrakeAnswered, ActionError>, LedgerError> {
@@ -28,7 +29,7 @@ pub(crate) fn answer_brake(
         }
         PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
-    let waiting = work.draft.prefix(Column::Local, BRAKED)?;
+    let waiting = work.draft.range(Column::Local, BRAKED, &end_of_prefix(BRAKED), limit)?;
     if waiting.is_empty() {
         return Ok(Err(ActionError::NotBraked));
     }

@@ -50,7 +50,8 @@ impl Executor<'_, '_> {
             }
             Write::ReleaseBrake | Write::KeepBraked => {
                 let answer = (matches!(write, Write::ReleaseBrake), author, key);
-                acts::answer_brake(answer, decisions, work)?.map(WriteOutcome::Brake)
+                let limit = self.notes.as_ref().and_then(|it| it.max_queued).unwrap_or(usize::MAX);
+                acts::answer_brake(answer, limit, decisions, work)?.map(WriteOutcome::Brake)
             }
             Write::StartImport(file) => self.start_import(&file, author, false)?,
             Write::AdmitImport(id) => Ok(WriteOutcome::Import(id)),

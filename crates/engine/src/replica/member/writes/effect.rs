@@ -34,6 +34,8 @@ pub(crate) struct EffectNotes {
     undo: Option<u64>,
     /// A registration counts each account, so that the sum over a list does not depend on its batches.
     counts_accounts: bool,
+    /// The trial stops before it has decided this many subjects, so the write need not queue more.
+    pub(super) max_queued: Option<usize>,
 }
 
 impl EffectNotes {

@@ -33,8 +33,8 @@ use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{
-    Action, Counting, Oversight, UnfinishedCount, Write, WriteMode, WriteOutcome, WriteRequest,
-    WriteResponse,
+    Action, EffectCounting, Oversight, UnfinishedEffectCount, Write, WriteMode, WriteOutcome,
+    WriteRequest, WriteResponse,
 };
 use crate::replica::step::work::Work;
 
@@ -91,20 +91,19 @@ impl Executor<'_, '_> {
         &mut self,
         mut request: WriteRequest,
     ) -> Result<WriteResponse, LedgerError> {
-        let mut trial =
-            self.trial(request.write.clone(), &request.author, request.mode, &mut || false)?;
+        let mut trial = self.trial(request.write.clone(), &request.author, request.mode, None)?;
         if trial.count.is_cut_short {
-            match std::mem::replace(&mut request.counting, Counting::Partial) {
-                Counting::Partial => {}
-                Counting::ByCaller => {
+            match std::mem::replace(&mut request.counting, EffectCounting::Partial) {
+                EffectCounting::Partial => {}
+                EffectCounting::ByCaller => {
                     let job = self.count_job(&request)?;
-                    let unfinished = Some(Box::new(UnfinishedCount { request, job }));
+                    let unfinished = Some(Box::new(UnfinishedEffectCount { request, job }));
                     return Ok(WriteResponse {
                         unfinished,
                         ..WriteResponse::of(Err(ActionError::Incomplete))
                     });
                 }
-                Counting::Done(count) => trial.count = *count,
+                EffectCounting::Done(count) => trial.count = *count,
             }
         }
         if request.mode != WriteMode::Commit {
@@ -147,6 +146,7 @@ impl Executor<'_, '_> {
         }
         Ok(Ok(match write {
             Write::Action { action, .. } => !matches!(action, Action::Reject(_)),
+            Write::ReleaseBrake | Write::KeepBraked => true,
             _ => needs_trial || *oversight != Oversight::None,
         }))
     }

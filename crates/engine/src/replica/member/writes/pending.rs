@@ -238,7 +238,7 @@ impl Executor<'_, '_> {
         };
         // Before the signer failed, the approved batch itself may have changed some of its loans.
         let is_begun = row.granted.is_some() && row.change.reports.len() > 1;
-        let trial = self.trial(change.clone(), &requester, WriteMode::Preview, &mut || false)?;
+        let trial = self.trial(change.clone(), &requester, WriteMode::Preview, None)?;
         // Someone else has made the same change meanwhile, so there is nothing to overwrite.
         let is_moot = matches!(change, Write::Loans(_) | Write::Customers(_))
             && trial.count.effect.people.no_effect

@@ -15,8 +15,9 @@ use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::recalls::run_recall;
 use crate::replica::step::heads::Heads;
 use crate::replica::step::interface::{
-    Action, Count, CountJob, Counting, EffectWarning, LoanCaveat, LoanResult, Oversight, Preview,
-    PublishRefused, StatementOutcome, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
+    Action, EffectCount, EffectCountJob, EffectCounting, EffectWarning, LoanCaveat, LoanResult,
+    Oversight, Preview, PublishRefused, StatementOutcome, Write, WriteMode, WriteOutcome,
+    WriteRequest, WriteResponse,
 };
 use crate::replica::step::work::Work;
 
@@ -26,7 +27,7 @@ const FOLLOW_UP: SearchLimits = SearchLimits { statements: 16_384, subjects: 1_0
 /// What a write did to the copy.
 pub(super) struct Trial {
     pub result: Result<WriteOutcome, ActionError>,
-    pub count: Count,
+    pub count: EffectCount,
     preview: Preview,
 }
 
@@ -105,7 +106,7 @@ impl Executor<'_, '_> {
     }
 
     /// A trial of this request that needs nothing more from the replica.
-    pub(super) fn count_job(&self, request: &WriteRequest) -> Result<CountJob, LedgerError> {
+    pub(super) fn count_job(&self, request: &WriteRequest) -> Result<EffectCountJob, LedgerError> {
         let WriteRequest { write, author, mode, .. } = request.clone();
         let mut feeds = self.feeds.for_preview(&self.work.draft, mode)?;
         let mut decisions = self.decisions.for_preview();
@@ -127,22 +128,24 @@ impl Executor<'_, '_> {
                 work: &mut Work { member, trusted, uses_counter, import, limits, ..work },
                 notes: None,
             };
-            let Trial { result, count, .. } = executor.trial(write, &author, mode, may_continue)?;
+            let Trial { result, count, .. } =
+                executor.trial(write, &author, mode, Some(may_continue))?;
             // A refusal says nothing about the effect, and may be over when the write is submitted again.
-            Ok(result.map_or(Counting::Partial, |_| Counting::Done(Box::new(count))))
+            Ok(result.map_or(EffectCounting::Partial, |_| EffectCounting::Done(Box::new(count))))
         }))
     }
 
     /// Applies a write to a copy, as if it were approved. The step's earlier writes must be decided.
-    /// Each batch after the first needs the permission of `may_continue`.
+    /// It stops after one batch, unless `may_continue` permits more.
     pub(super) fn trial(
         &mut self,
         write: Write,
         author: &Actor,
         mode: WriteMode,
-        may_continue: &mut dyn FnMut() -> bool,
+        may_continue: Option<&mut dyn FnMut() -> bool>,
     ) -> Result<Trial, LedgerError> {
         let (mut work, mut notes) = (self.work.fork(), EffectNotes::default());
+        notes.max_queued = may_continue.is_none().then_some(FOLLOW_UP.subjects + 1);
         work.affected = Some(BTreeSet::new());
         let mut feeds = self.feeds.for_preview(&work.draft, mode)?;
         let mut decisions = self.decisions.for_preview();
@@ -187,11 +190,14 @@ impl Executor<'_, '_> {
             customers,
             needs_approval,
         };
-        Ok(Trial { result, count: Count { effect, affected, is_cut_short }, preview })
+        Ok(Trial { result, count: EffectCount { effect, affected, is_cut_short }, preview })
     }
 
     /// Does the work that the write has left to later steps. Returns whether some is still left.
-    fn follow_up(&mut self, may_continue: &mut dyn FnMut() -> bool) -> Result<bool, LedgerError> {
+    fn follow_up(
+        &mut self,
+        mut may_continue: Option<&mut dyn FnMut() -> bool>,
+    ) -> Result<bool, LedgerError> {
         let queued = self.work.draft.written_keys(Column::Revisits).into_iter();
         let mut tasks: VecDeque<_> = queued.map(|key| (key, Vec::new())).collect();
         loop {
@@ -211,7 +217,7 @@ impl Executor<'_, '_> {
             decisions.decide_touched(&feeds.charters, &feeds.heads, work)?;
             let is_undoing = self.timers.undo.has_next_page();
             let has_more = is_undoing || !tasks.is_empty();
-            if !has_more || !may_continue() {
+            if !has_more || !may_continue.as_mut().is_some_and(|it| it()) {
                 return Ok(has_more);
             }
             if is_undoing {

@@ -10,18 +10,18 @@ use crate::replica::step::interface::writes::{EffectSummary, WriteRequest};
 
 /// What happens if a write's effect is too large to count in one step.
 #[derive(Debug, Clone)]
-pub enum Counting {
+pub enum EffectCounting {
     /// The effect is marked as partial.
     Partial,
-    /// The write is returned to the caller, in an [`UnfinishedCount`].
+    /// The write is returned to the caller, in an [`UnfinishedEffectCount`].
     ByCaller,
     /// The caller has counted it.
-    Done(Box<Count>),
+    Done(Box<EffectCount>),
 }
 
 /// What a write did to a copy of the state.
 #[derive(Debug, Clone)]
-pub struct Count {
+pub struct EffectCount {
     pub(crate) effect: EffectSummary,
     /// The subjects that it has decided or registered again.
     pub(crate) affected: BTreeSet<SubjectTag>,
@@ -31,22 +31,22 @@ pub struct Count {
 
 /// Applies a write to a snapshot of the ledger at the given time, and discards the changes. After each
 /// batch, it asks the last argument whether it may continue.
-pub type CountJob = Box<
-    dyn FnOnce(&dyn Ledger, Time, &mut dyn FnMut() -> bool) -> Result<Counting, LedgerError>
+pub type EffectCountJob = Box<
+    dyn FnOnce(&dyn Ledger, Time, &mut dyn FnMut() -> bool) -> Result<EffectCounting, LedgerError>
         + Send
         + Sync,
 >;
 
 /// A write to submit again with the result of the job.
-pub struct UnfinishedCount {
+pub struct UnfinishedEffectCount {
     /// The write.
     pub request: WriteRequest,
     /// Counts its effect, on any thread.
-    pub job: CountJob,
+    pub job: EffectCountJob,
 }
 
-impl fmt::Debug for UnfinishedCount {
+impl fmt::Debug for UnfinishedEffectCount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("UnfinishedCount").finish_non_exhaustive()
+        f.debug_struct("UnfinishedEffectCount").finish_non_exhaustive()
     }
 }

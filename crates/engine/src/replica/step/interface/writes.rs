@@ -8,7 +8,7 @@ use crate::ledger::Changes;
 use crate::ledger::rows::{CounterWrite, EffectLimit, EffectRow, ImportFile};
 use crate::local::{ActionError, ActionOutcome, Actor, RegistrationWarning};
 use crate::replica::step::interface::actions::{ActRequest, Action};
-use crate::replica::step::interface::counting::{Counting, UnfinishedCount};
+use crate::replica::step::interface::counting::{EffectCounting, UnfinishedEffectCount};
 use crate::replica::step::interface::customers::{
     BrakeAnswered, CustomersChange, CustomersChanged,
 };
@@ -34,7 +34,7 @@ pub struct WriteRequest {
     /// For an approval: the effect that the approver has accepted.
     pub limit: Option<EffectLimit>,
     /// What happens if its effect is too large to count in one step.
-    pub counting: Counting,
+    pub counting: EffectCounting,
     /// Encodes warnings for the audit log, given the number of groups that must accept a held record.
     pub encode_warnings: fn(&[EffectWarning], u32) -> Vec<Vec<u8>>,
 }
@@ -50,7 +50,7 @@ impl WriteRequest {
             key: None,
             mode,
             limit: None,
-            counting: Counting::Partial,
+            counting: EffectCounting::Partial,
             encode_warnings: |_, _| Vec::new(),
         }
     }
@@ -221,8 +221,8 @@ pub struct WriteResponse {
     pub effect: Option<EffectSummary>,
     /// Set for previews.
     pub preview: Option<Box<Preview>>,
-    /// Set if nothing was done because of [`Counting::ByCaller`].
-    pub unfinished: Option<Box<UnfinishedCount>>,
+    /// Set if nothing was done because of [`EffectCounting::ByCaller`].
+    pub unfinished: Option<Box<UnfinishedEffectCount>>,
 }
 
 impl WriteResponse {

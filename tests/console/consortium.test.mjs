@@ -3,19 +3,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { checkAllWidths, idNumber, navigating, signIn, startConsortium, subject } from "./harness/index.mjs";
+import { checkAllWidths, eventually, follow, idNumber, navigating, signIn, startConsortium, subject } from "./harness/index.mjs";
 
 const HOSTILE = '</text><img src=x onerror="alert(1)">';
 const [acme, bolt, cedar, dune] = await startConsortium({
   members: [
     { id: "acme", name: "Acme Credit", quota: "100000/1h" },
-    { id: "bolt", name: "Bolt Finance" },
+    { id: "bolt", name: "Bolt Finance", config: "brake = { customers = 1, within = '1h' }" },
     { id: "cedar", name: "Cedar Loans" },
     { id: "dune", name: HOSTILE, quota: "1/1h" },
   ],
 });
 const site = await acme.startConsole();
 const token = await acme.createToken("li");
+const boltSite = await bolt.startConsole();
 
 async function openConsortium(t, withToken = token, options = {}) {
   const page = await signIn(t, site, withToken, options);
@@ -77,6 +78,7 @@ test("a held record is accepted, and its issuer's hostile name stays text", asyn
   await navigating(page, () => page.getByRole("link", { name: "Accept held flags" }).click());
   await page.getByText("One more independent member must also accept").waitFor();
   assert.match(await page.locator(".facts").innerText(), /Overdue payment: 1\s+Our customers affected\s+0/);
+  assert.match(await page.locator(".effect-summary").innerText(), /No .*measure/);
   await page.getByLabel("Reason").fill("Confirmed by phone");
   await checkAllWidths(page);
   await navigating(page, () => page.getByRole("button", { name: "Accept held flags" }).click());
@@ -84,8 +86,15 @@ test("a held record is accepted, and its issuer's hostile name stays text", asyn
   assert.equal(await page.getByRole("link", { name: "Accept held flags" }).count(), 0);
   assert.equal(await acme.measure(idNumber(4)), "NONE");
 
-  const [{ member, feed, sequence }] = (await acme.call("Governance/ListHeld")).records;
-  await bolt.call("Governance/Release", { member, feed, sequence });
+  await eventually("Bolt has our acceptance", async () => (await bolt.call("Governance/ListHeld")).records?.[0].releasedBy?.length);
+  const last = await signIn(t, boltSite, await bolt.createToken("sun", ["govern", "lookup"], ["--person", "孙丽"]));
+  await last.goto("/consortium");
+  await follow(last.getByRole("link", { name: "Accept held flags" }));
+  const effect = /No restriction\s*→\s*Reduced limit\s*(for )?1 borrower/;
+  assert.match(await last.locator(".effect-summary").innerText(), effect);
+  await last.getByLabel("Reason").fill("Confirmed by phone");
+  await follow(last.getByRole("button", { name: "Accept held flags" }));
+  assert.match(await last.locator("#flash").innerText(), effect);
   await acme.waitForMeasure(idNumber(4), "REDUCE_LIMIT");
   await page.reload();
   await page.locator("#held").getByText("Accepted: the flags count").waitFor();
@@ -100,6 +109,29 @@ test("each role sees what its calls allow", async (t) => {
   const operator = await openConsortium(t, await acme.createToken("zhao", ["operate"]));
   assert.equal(await operator.locator("#cascade, .quota").count(), 2);
   assert.equal((await operator.goto("/consortium/held/dune/1/2")).status(), 403);
+});
+
+test("the brake's form and its confirmation show the same effect", async (t) => {
+  const people = [7001, 7002].map(idNumber);
+  const customers = people.map((it, n) => ({ reference: `C-${n}`, identifiers: [subject(it)] }));
+  await bolt.call("Customers/AddCustomers", { customers });
+  for (const person of people) {
+    for (const member of [bolt, cedar]) await member.flag(person, { severity: "CRITICAL" });
+  }
+  await eventually("the brake holds a measure", async () => Number((await bolt.call("Casework/GetOverview")).braked));
+  const page = await signIn(t, boltSite, await bolt.createToken("qian"));
+  await page.goto("/queues");
+  await follow(page.getByRole("link", { name: "Measures held by the brake" }));
+  await checkAllWidths(page);
+  const [enforce, refuse] = await page.locator(".effect-summary").allInnerTexts();
+  const effect = /→\s*Lock\w*\s*(for )?1 borrower/;
+  assert.match(enforce, effect);
+  assert.doesNotMatch(refuse, /Lock/);
+  await page.getByLabel("Enforce all").check();
+  await page.getByLabel("Reason").fill("A fraud ring");
+  await follow(page.locator("main button.primary"));
+  assert.match(await page.locator("#flash").innerText(), effect);
+  for (const person of people) await bolt.waitForMeasure(person, "LOCK");
 });
 
 test("a burst is summarised", async (t) => {

@@ -1,11 +1,11 @@
 //! What a write does to people, as every page shows it.
 
 use askama::Template;
-use interlock_client::diagnostic;
 use interlock_client::view::{ChangeView, EffectView};
+use interlock_client::{Client, diagnostic, v1};
 use interlock_i18n::{Message, msg};
 
-use crate::{filters, words};
+use crate::{filters, problem, words};
 
 /// The people by measure before and after, and the warnings.
 #[derive(PartialEq, Template)]
@@ -34,6 +34,21 @@ impl EffectSummary {
             msg!(ui_effect_warning, why, count = (it.count > 1).then_some(it.count))
         }));
         Self { measures: effect.measures, absence, warnings }
+    }
+
+    /// Asks the node; `None` if it is too old. A failure is only shown, because the write may be urgent.
+    pub(crate) async fn preview(client: &Client, action: v1::PreviewActionRequest) -> Option<Self> {
+        match client.effect_of(&action).await {
+            Ok(effect) => effect.map(Self::new),
+            Err(error) => {
+                let warning = msg!(
+                    ui_sentences,
+                    first = msg!(ui_effect_unknown),
+                    next = problem::describe(&error)
+                );
+                Some(Self { measures: Vec::new(), absence: None, warnings: vec![warning] })
+            }
+        }
     }
 
     /// For a place that explains the write's outcome itself.

@@ -182,7 +182,7 @@ impl Method {
             Self::Reject             => (Write,   Leader,        Keyed,  Audited,   Roles(&[Review])),
 
             // It also requires the role of the previewed call.
-            Self::PreviewAction      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag, Protect])),
+            Self::PreviewAction      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag, Protect, Govern])),
             Self::GetCaller          => (Read,    Current,       Safe,   Unaudited, AnyToken),
             Self::GetOverview        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
             // Staff can look people up while there is no leader.

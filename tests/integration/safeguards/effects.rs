@@ -315,3 +315,27 @@ async fn a_preview_closes_activity_for_the_given_cause() {
         assert_eq!(preview.effect.map(|it| it.no_effect), Some(no_effect));
     }
 }
+
+#[tokio::test]
+async fn a_governor_sees_the_effect_of_a_release_but_not_which_customers_exist() {
+    let mut office = Office::open("").await;
+    for (name, roles) in [("wang", "--role=govern,lookup"), ("li", "--role=govern")] {
+        let token = crate::tokens::create(office.acme(), &format!("{name}-governor"), &[roles]);
+        office.tokens.insert(name, token);
+    }
+    office.bolt_flags_ann().await;
+    let bolt = office.consortium.nodes[1].api();
+    let held = office.run("", &format!("{RAISE} BOB --node {bolt}")).json;
+    office.consortium.agreed().await;
+    let asked = office.at_terminal(&format!("breaker accept bolt/1 {}", held["sequence"]), "n\n");
+    assert_has(&asked, &["Of 2 groups", "effect: no measure changes"]);
+
+    let borrower = Some(v1::Borrower { customer: "C-1".to_owned(), ..Default::default() });
+    let request = v1::PreviewActionRequest { borrower, ..Default::default() };
+    let refusal = async || {
+        office.client("li").call(&request).await.expect_err("it has no action").to_string()
+    };
+    let unknown = refusal().await;
+    office.client("backend").call(&customer("C-1", ANN, "")).await.expect("it is applied");
+    assert_eq!(refusal().await, unknown);
+}

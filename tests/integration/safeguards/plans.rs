@@ -1,6 +1,6 @@
 //! What an approver learns from the plan of an import or its undo.
 
-use interlock_wire::v1::Measure;
+use interlock_wire::v1::{self, Measure};
 
 use super::effects::{RAISE, approve, assert_has, moves};
 use super::imports::LIST;
@@ -20,7 +20,7 @@ async fn an_approver_sees_the_warnings_of_the_dry_run() {
     for effect in ["requested_effect", "effect"] {
         assert_has(
             &shown[effect].to_string(),
-            &["no earlier identity document is kept", "is removed"],
+            &["no earlier identity document is kept", "IMPORT_REMOVES_CUSTOMER"],
         );
     }
 }
@@ -32,7 +32,7 @@ async fn a_loan_that_a_list_moves_to_another_borrower_is_pointed_out_and_audited
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
     office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{BOB},68\n"));
     office.request(LIST);
-    assert_has(&office.approve()["requested_effect"].to_string(), &["for another borrower before"]);
+    assert_has(&office.approve()["requested_effect"].to_string(), &["IMPORT_MOVES_LOAN"]);
     office.done("li", LIST);
     let trail = office.trail(BOB).await;
     assert!(trail.iter().any(|it| *it == ["LOAN_CORRECTED", "李娜", "Wang"]), "{trail:?}");
@@ -86,7 +86,7 @@ async fn an_undo_of_several_pages_has_one_effect_everywhere() {
 }
 
 #[tokio::test]
-async fn a_pending_undo_is_listed_while_the_node_cannot_sign() {
+async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_preview() {
     let mut office = Office::open(STRICT).await;
     office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
     office.request(&format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]));
@@ -104,6 +104,9 @@ async fn a_pending_undo_is_listed_while_the_node_cannot_sign() {
         office.done("wang", "review approvals")["approvals"][0]["change"]["undo"]["items"],
         1
     );
+    let planned = office.run("li", "flag recall --since 1d --cause ERROR --dry-run");
+    assert_eq!(planned.code, Some(0));
+    assert_has(&planned.stderr, &["effect: unknown", "NOT_SIGNING"]);
 }
 
 #[tokio::test]
@@ -119,4 +122,27 @@ async fn an_undo_that_has_to_wait_for_the_quota_is_approved_only_as_a_partial_co
     let exact = format!("{} --effect LOCK:NONE=1", approve(id));
     assert_has(&office.run("wang", &exact).stderr, &["--effect LOCK:NONE=1,partial"]);
     office.done("wang", &format!("{exact},partial"));
+}
+
+#[tokio::test]
+async fn the_warnings_of_a_plan_are_limited_and_may_not_name_a_borrower() {
+    let office = Office::open(STRICT).await;
+    let start = async |why: String, count| {
+        let request = v1::StartImportRequest {
+            file: Some(v1::ImportFile {
+                kind: v1::ImportKind::Loans.into(),
+                digest: vec![1; 32],
+                items: 1,
+                ..Default::default()
+            }),
+            items_root: vec![2; 32],
+            warnings: vec![v1::EffectWarning { why, count: 1, ..Default::default() }; count],
+        };
+        office.client("backend").call(&request).await
+    };
+    for (why, count) in [(format!("check {ANN} again"), 1), ("w".repeat(100), 400)] {
+        let refused = start(why, count).await.expect_err("it is invalid");
+        assert_has(&refused.to_string(), &["warnings", "at most 32 KiB"]);
+    }
+    start("w".repeat(100), 200).await.expect("it starts");
 }

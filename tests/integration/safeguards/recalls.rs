@@ -4,7 +4,7 @@ use interlock_record::SubjectTag;
 use interlock_wire::v1::{self, Measure, Severity};
 
 use super::effects::{RAISE, approve, assert_has, moves};
-use super::{ANN, Office, STRICT};
+use super::{ANN, BOB, Office, STRICT};
 
 const RECALL: &str = "flag recall --rule-version bad --cause ERROR";
 const RESTORE: &str = "flag recall --rule-version bad --cause ERROR --restore";
@@ -16,6 +16,22 @@ async fn faulty(quota: &str) -> Office {
     office
         .done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("HIGH", "CRITICAL")));
     office
+}
+
+async fn flag_strangers(office: &Office, count: u16, rule_version: &str) {
+    let flag = |person: u16| {
+        let mut tag = SubjectTag([7; 32]);
+        tag.0[..2].copy_from_slice(&person.to_be_bytes());
+        v1::FlagDraft {
+            rule_version: rule_version.to_owned(),
+            ..crate::calls::flag(tag, Severity::Critical)
+        }
+    };
+    for first in (0..count).step_by(250) {
+        let flags = (first..count.min(first + 250)).map(flag).collect();
+        let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
+        office.client("backend").call(&request).await.expect("it is applied");
+    }
 }
 
 #[tokio::test]
@@ -47,6 +63,9 @@ async fn a_retry_cannot_add_a_restore_to_a_pending_recall() {
 #[tokio::test]
 async fn a_recall_does_not_wait_for_room_in_the_quota() {
     let office = faulty(",quota=2/1h").await;
+    let planned = office.done("li", &format!("{RESTORE} --dry-run"));
+    assert_eq!(planned["effect_includes_restore"], false);
+    assert_eq!(planned["effect"]["measures"], moves("LOCK", "NONE", 1));
     assert_has(&office.run("li", RESTORE).stderr, &["nothing is restored until you repeat"]);
     assert_eq!(office.approve()["requested_effect"]["measures"], moves("LOCK", "NONE", 1));
 }
@@ -63,21 +82,7 @@ async fn a_pending_recall_that_spares_a_victim_marker_is_shown_whole() {
 #[tokio::test]
 async fn a_large_recall_is_counted_in_full_and_can_be_restored_afterwards() {
     let office = faulty(",quota=10000/1h").await;
-    let flag = |person: u16| {
-        let mut tag = SubjectTag([7; 32]);
-        tag.0[..2].copy_from_slice(&person.to_be_bytes());
-        v1::FlagDraft {
-            rule_version: "bad".to_owned(),
-            ..crate::calls::flag(tag, Severity::Critical)
-        }
-    };
-    for first in (0..1_500).step_by(250) {
-        let request = v1::RaiseFlagsRequest {
-            flags: (first..first + 250).map(flag).collect(),
-            ..Default::default()
-        };
-        office.client("backend").call(&request).await.expect("it is applied");
-    }
+    flag_strangers(&office, 1_500, "bad").await;
     let id = office.request(RECALL);
     assert_eq!(
         office.run("wang", &format!("{} --effect LOCK:NONE=1500", approve(id))).code,
@@ -97,4 +102,66 @@ async fn a_large_recall_is_counted_in_full_and_can_be_restored_afterwards() {
     office.request(RESTORE);
     assert_eq!(office.approve()["change"]["act"], "FLAG_RAISED");
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn a_dry_run_with_too_many_flags_to_restore_shows_the_recall_alone() {
+    let office = Office::with_quota("", ",quota=10000/1h").await;
+    for version in ["good", "bad"] {
+        flag_strangers(&office, 1_001, version).await;
+    }
+    assert_has(
+        &office.at_terminal(&format!("{RESTORE} --dry-run"), ""),
+        &["effect before the restore: LOCK -> NONE for 1"],
+    );
+}
+
+#[tokio::test]
+async fn flags_that_no_longer_count_are_still_recalled_before_a_restore() {
+    let office = faulty(",quota=10000/1h").await;
+    office.done("backend", RECALL);
+    // So many that the recall needs approval, although all of them have been replaced.
+    for version in ["bad", "good"] {
+        flag_strangers(&office, 300, version).await;
+    }
+    let planned = office.done("li", &format!("{RESTORE} --dry-run"));
+    assert_eq!([&planned["flags"], &planned["replaced"]], [0, 1]);
+    office.request(RESTORE);
+    assert_eq!(office.approve()["change"]["act"], "RECALL");
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn a_harmless_recall_waits_with_a_restore_that_is_not_harmless() {
+    let office = Office::open(STRICT).await;
+    office.done("backend", &format!("{RAISE} ANN"));
+    office.done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("LOCK", "OBSERVE")));
+    let waits =
+        |command| office.done("li", &format!("{command} --dry-run"))["needs_approval"] == true;
+    assert_eq!([RECALL, RESTORE].map(waits), [false, true]);
+    office.request(RESTORE);
+    assert_eq!(office.approve()["change"]["act"], "RECALL");
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+}
+
+#[tokio::test]
+async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
+    let mut office = Office::open("local.require_notice = false\n").await;
+    office.done("backend", &format!("{RAISE} ANN --notice-ref N-17"));
+    office.done("backend", &format!("{RAISE} BOB"));
+    office.done(
+        "backend",
+        &format!("{} ANN BOB --rule-version bad", RAISE.replace("HIGH", "CRITICAL")),
+    );
+    let acme = &mut office.consortium.nodes[0];
+    acme.terminate().await;
+    acme.edit("node.toml", "require_notice = false", "require_notice = true");
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    assert_has(&office.at_terminal(RESTORE, "y\n"), &["LOCK -> FREEZE for 2 people"]);
+    for person in [ANN, BOB] {
+        assert_eq!(office.announced(person).await, Measure::Freeze);
+    }
+    assert_eq!(office.done("li", "explain ANN").to_string().matches("N-17").count(), 2);
 }

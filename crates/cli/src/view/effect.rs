@@ -2,11 +2,21 @@
 
 use std::fmt;
 
+use interlock_client::Error;
 use interlock_client::view::{ChangeView, EffectView};
 
 use super::Render;
 use crate::output::{people, printable};
 use crate::times::localised;
+
+/// The answer of `Client::effect_of`. A failed preview must not prevent a write, which may be urgent.
+pub(crate) fn previewed(effect: &Result<Option<EffectView>, Error>) -> String {
+    match effect {
+        Ok(Some(effect)) => effect.shown().to_string(),
+        Ok(None) => "unknown, because the node is too old".to_owned(),
+        Err(error) => format!("unknown: {}", printable(&error.to_string())),
+    }
+}
 
 impl Render for EffectView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -22,6 +22,7 @@ use serde::Serialize;
 pub(crate) use activity::{ActivityTable, SharedTables};
 pub(crate) use arithmetic::{Arithmetic, standing_name};
 pub(crate) use cluster::seconds;
+pub(crate) use effect::previewed;
 pub(crate) use interlock_wire::timestamp;
 pub(crate) use publish::warnings;
 pub(crate) use storage::lost_data;

@@ -1,12 +1,13 @@
 //! Previewing a recall, and restoring the flags that the recalled ones had replaced.
 
 use interlock_wire::v1;
+use tonic::Code;
 
 use super::MAX_SUBJECTS;
 use super::write::ensure_key;
 use crate::rpc::PreviewRecall;
 use crate::view::{EffectView, PublishView, RecallView, StatementEffect};
-use crate::{Client, Error};
+use crate::{Client, Error, Refusal};
 
 /// What a recall would do; see [`Client::preview_recall`].
 #[derive(Debug, Clone)]
@@ -15,6 +16,32 @@ pub struct RecallPreview {
     pub summary: RecallView,
     /// The earlier flags that the recalled ones had replaced.
     pub replaced: Vec<v1::FlagDraft>,
+}
+
+/// How to recall flags and restore the replaced ones; see [`Client::prepare_restore`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RestorePlan {
+    /// What to send.
+    pub order: RestoreOrder,
+    /// Whether any of that would wait for a second person.
+    pub needs_approval: bool,
+    /// Whether the restore fits in one write and in the quota, so that a preview can include it.
+    pub fits: bool,
+}
+
+/// When replaced flags are restored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RestoreOrder {
+    /// Send the recall. One request for approval covers both steps.
+    WithRecall,
+    /// Send the recall, and then call [`Client::restore`].
+    AfterRecall,
+    /// Send the recall, and start again once it is approved.
+    AfterApproval,
+    /// Only call [`Client::restore`], because the flags have already been recalled.
+    WithoutRecall,
 }
 
 /// Raises replaced flags again in batches; see [`Client::restore`].
@@ -51,25 +78,53 @@ impl Client {
         Ok(RecallPreview { summary: summary.into(), replaced })
     }
 
-    /// Previews a recall whose replaced flags are to be restored. If it needs approval and one
-    /// request can cover both steps, this sets `request.restore`. Otherwise, call [`Self::restore`]
-    /// after the recall.
+    /// Previews a recall whose replaced flags are to be restored, and sets `request.restore` if
+    /// the order is [`RestoreOrder::WithRecall`].
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn prepare_restore(
         &self,
         request: &mut v1::RecallRequest,
-    ) -> Result<RecallPreview, Error> {
-        let (summary, replaced) = self.read_recall_preview(request).await?;
-        request.restore = summary.needs_approval && summary.can_restore && summary.flags > 0;
-        Ok(RecallPreview { summary: summary.into(), replaced })
+    ) -> Result<(RecallPreview, RestorePlan), Error> {
+        let asked = v1::RecallRequest { restore: true, ..request.clone() };
+        let (summary, replaced) = self.read_recall_preview(&asked).await?;
+        let is_recalled =
+            summary.already_recalled.unwrap_or(summary.flags == 0) && !replaced.is_empty();
+        let needs_approval =
+            summary.restore_needs_approval || (summary.needs_approval && !is_recalled);
+        let order = if is_recalled {
+            RestoreOrder::WithoutRecall
+        } else if needs_approval && summary.can_restore {
+            RestoreOrder::WithRecall
+        } else if summary.needs_approval {
+            RestoreOrder::AfterApproval
+        } else {
+            RestoreOrder::AfterRecall
+        };
+        request.restore = order == RestoreOrder::WithRecall;
+        let plan = RestorePlan { order, needs_approval, fits: summary.can_restore };
+        Ok((RecallPreview { summary: summary.into(), replaced }, plan))
     }
 
-    /// What an action would do to people. `None` if the node cannot tell, because it is too old or
-    /// would refuse the action, which then fails with the cause.
-    pub async fn effect_of(&self, action: &v1::PreviewActionRequest) -> Option<EffectView> {
-        self.call(action).await.ok()?.effect.map(Into::into)
+    /// What an action would do to people; `None` if the node is too old to tell.
+    ///
+    /// # Errors
+    /// When the node would refuse the action, or is unavailable.
+    pub async fn effect_of(
+        &self,
+        action: &v1::PreviewActionRequest,
+    ) -> Result<Option<EffectView>, Error> {
+        // An older node ignores the actions that it does not know, and so finds none.
+        let is_too_old = |it: &Refusal| {
+            let is_missing =
+                |(field, why): &(String, String)| field == "action" && why.starts_with("required");
+            it.code == Code::Unimplemented || it.violations.iter().any(is_missing)
+        };
+        match self.call(action).await {
+            Err(error) if error.refusal().is_some_and(is_too_old) => Ok(None),
+            response => Ok(response?.effect.map(Into::into)),
+        }
     }
 
     async fn read_recall_preview(

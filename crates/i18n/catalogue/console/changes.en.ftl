@@ -108,6 +108,7 @@ ui_change_act =
 
 ui_effect_no_changes = No borrower's measure changes.
 ui_effect_nothing = This no longer does anything.
+ui_effect_unknown = The effect cannot be shown.
 ui_effect_partial = The effect could not be counted in full, so more people may be affected.
 ui_effect_hidden = The effect on measures is hidden, because your role may not look borrowers up.
 ui_effect_people =

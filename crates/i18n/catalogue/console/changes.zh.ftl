@@ -108,6 +108,7 @@ ui_change_act =
 
 ui_effect_no_changes = 没有借款人的措施会因此改变。
 ui_effect_nothing = 此操作已不再产生任何效果。
+ui_effect_unknown = 无法显示影响。
 ui_effect_partial = 影响未能完整统计，实际受影响的人可能更多。
 ui_effect_hidden = 您没有查询借款人的权限，因此不显示对措施的影响。
 ui_effect_people = { $count } 人

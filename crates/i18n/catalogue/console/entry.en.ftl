@@ -74,6 +74,7 @@ ui_recall_replaced =
        *[LEAVE] Do not raise them again
     }
 ui_recall_restore_later = This request cannot include the earlier flags. To raise them, repeat the recall after its approval.
+ui_recall_restore_uncounted = The recall takes effect first. The earlier flags follow separately, and are not counted in this preview.
 ui_recall_nothing = None of our flags match, or they have already been recalled.
 ui_recall_count = Flags recalled: { $flags }. Identifiers affected: { $subjects }.
 ui_recall_earlier =

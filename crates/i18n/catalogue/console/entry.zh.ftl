@@ -74,6 +74,7 @@ ui_recall_replaced =
        *[LEAVE] 不再报送
     }
 ui_recall_restore_later = 本次申请无法包含旧标记。请在召回获批后再操作一次，以重新报送。
+ui_recall_restore_uncounted = 召回将先行生效。旧标记随后另行报送，未计入本次预览。
 ui_recall_nothing = 没有符合条件的本机构标记，或已全部召回。
 ui_recall_count = 将召回 { $flags } 个标记，涉及 { $subjects } 个身份标识。
 ui_recall_earlier =

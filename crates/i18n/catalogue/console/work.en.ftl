@@ -231,7 +231,7 @@ ui_approval_request = { $action } until { $until }
 ui_approval_detail = { $by }: “{ $why }”
 ui_approval_own = Your request
 ui_brake = Measures held by the brake: { $count }
-ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one below, or all at once here. Enforcing all also suspends the brake for one period.
+ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one in the queue, or all at once here. Enforcing all also suspends the brake for one period.
 ui_brake_choice =
     { $choice ->
         [YES] Enforce all { $count } here

@@ -231,7 +231,7 @@ ui_approval_request = { $action }，至 { $until }
 ui_approval_detail = { $by }：“{ $why }”
 ui_approval_own = 您的申请
 ui_brake = { $count } 项措施被批量暂缓
-ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在下方逐项处理，也可在此一并处理。全部执行后，批量暂缓会停用一个周期。
+ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在队列中逐项处理，也可在此一并处理。全部执行后，批量暂缓会停用一个周期。
 ui_brake_choice =
     { $choice ->
         [YES] 在本机构执行全部 { $count } 项

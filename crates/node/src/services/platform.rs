@@ -16,10 +16,9 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
-use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, sentence_and_code, time, v1};
-use tokio_stream::{Stream, StreamExt as _};
+use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status, Streaming};
 
 pub(super) use self::borrower_part::remove_reporters;
@@ -89,17 +88,7 @@ impl Platform for PlatformService {
         &self,
         call: Call<v1::RecallRequest>,
     ) -> Reply<Self::PreviewRecallStream> {
-        let recall = requests::recall(call.get_ref())?;
-        let draft = Draft::new(0, Statement::Recall(recall.clone()), Vec::new());
-        let needs_approval =
-            self.write.needs_approval(self.write.statements(None, &[draft])?).await?;
-        let parts = preview_recall::preview(self, &Caller::require()?, recall);
-        Ok(Response::new(Box::pin(parts.map(move |mut part| {
-            if let Ok(v1::PreviewRecallResponse { summary: Some(summary), .. }) = &mut part {
-                summary.needs_approval = needs_approval;
-            }
-            part
-        }))))
+        Ok(Response::new(Box::pin(self.recall_preview(call.get_ref()).await?)))
     }
 
     async fn open_dispute(&self, call: Call<v1::OpenDisputeRequest>) -> Reply<v1::PublishResponse> {

@@ -8,6 +8,7 @@ use interlock_engine::replica::{Action, Published, Write, WriteMode, WriteOutcom
 use interlock_engine::timeline::{DisputeState, EvaluationContext, dispute_state, explain};
 use interlock_record::{Statement, StatementId, SubjectTag, Time};
 use interlock_wire::methods::Method;
+use interlock_wire::v1::Role;
 use interlock_wire::v1::preview_action_request::Action as Asked;
 use interlock_wire::{Violations, time, v1};
 use tonic::{Request as Call, Response, Status};
@@ -47,6 +48,11 @@ impl CaseworkService {
             None => None,
             named => self.resolve((None, named), Usage::Read, &mut violations).await?,
         };
+        if !caller.has_any(&[Role::Lookup, Role::Review, Role::Dispute, Role::Flag, Role::Protect])
+        {
+            // The role `govern` must not reveal which customers exist.
+            violations = Violations::default();
+        }
         let Validated { write, drafts, borrower } =
             Box::pin(self.validate(request, &origin, violations)).await?;
         // There may be no activity left to dispute, which is not an error.

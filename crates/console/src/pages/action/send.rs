@@ -2,7 +2,7 @@
 
 use interlock_client::v1::preview_action_request::Action;
 use interlock_client::view::{ActView, EffectView, LoanOutcomeView, PublishView, WithEffect};
-use interlock_client::{Client, Error, v1};
+use interlock_client::{Client, Error, RestoreOrder, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::StatementId;
 
@@ -123,11 +123,16 @@ async fn recall(
     if replaced == Replaced::Leave || request.restore {
         return Ok(published(send!(client, request)));
     }
-    let (preview, key) = (client.preview_recall(&request).await?, request.idempotency_key.clone());
-    // After an approval only the restore is left, and another recall would have to wait again.
+    // The request stays as it was previewed.
+    let (preview, plan) = client.prepare_restore(&mut request.clone()).await?;
+    let key = request.idempotency_key.clone();
     // The recall's effect is not shown, because the restore changes it.
-    let (tone, result) = match preview.summary.flags {
-        0 => (Tone::Done, msg!(ui_done_published)),
+    let (tone, result) = match plan.order {
+        RestoreOrder::WithoutRecall => (Tone::Done, msg!(ui_done_published)),
+        // A form that is sent twice finds nothing left to do.
+        _ if preview.summary.flags == 0 && preview.replaced.is_empty() => {
+            (Tone::Done, msg!(ui_done_published))
+        }
         _ => outcome(&client.recall(request).await?),
     };
     let mut restore = client.restore(&preview, &key);

@@ -12,6 +12,7 @@ use interlock_i18n::{Message, msg};
 use interlock_record::{FeedId, FeedNumber};
 use serde::Deserialize;
 
+use crate::effect::EffectSummary;
 use crate::layout::{Section, Tone};
 use crate::pages::action::{self, Request};
 use crate::problem::{Page, Problem};
@@ -51,6 +52,7 @@ enum Standing {
 #[template(path = "consortium/accept.html")]
 struct AcceptPage {
     row: Row,
+    effect: Option<EffectSummary>,
     key: String,
 }
 
@@ -135,7 +137,12 @@ impl Row {
 
 /// Says what accepting does.
 pub(super) async fn confirm(staff: Staff, place: Place) -> Page {
-    let page = AcceptPage { row: Row::find(&staff, &place).await?, key: session::secret() };
+    let row = Row::find(&staff, &place).await?;
+    let Path((member, feed, sequence)) = place;
+    let release = Some(v1::ReleaseRequest { member, feed, sequence, ..Default::default() });
+    let action = v1::PreviewActionRequest { release, ..Default::default() };
+    let effect = EffectSummary::preview(&staff.client, action).await;
+    let page = AcceptPage { row, effect, key: session::secret() };
     Ok(staff.page(Section::Consortium, &msg!(ui_held_accept), &page))
 }
 

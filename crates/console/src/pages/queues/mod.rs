@@ -1,5 +1,6 @@
 //! The queues of reviews, disputes and approvals, and "submit and next".
 
+mod brake;
 mod claims;
 mod list;
 mod position;
@@ -9,8 +10,8 @@ use std::sync::Mutex;
 use askama::Template;
 use axum::extract::Query;
 use axum::response::{IntoResponse as _, Redirect};
-use axum::routing::{get, post};
-use axum::{Extension, Form, Router};
+use axum::routing::get;
+use axum::{Extension, Router};
 use interlock_client::v1::{self, Role};
 use interlock_client::{Measure, Reason};
 use interlock_i18n::{Message, msg};
@@ -19,11 +20,11 @@ use serde::Deserialize;
 pub(crate) use self::claims::Claims;
 pub(crate) use self::list::List;
 pub(crate) use self::position::{Position, Queue};
-use super::action::{self, Request, Task};
+use super::action::Task;
 use crate::filters;
-use crate::layout::{Section, Tone};
+use crate::layout::Section;
 use crate::problem::{Page, Problem};
-use crate::session::{lock, secret};
+use crate::session::lock;
 use crate::staff::Staff;
 
 const PAGE_SIZE: u32 = 25;
@@ -38,7 +39,7 @@ pub(super) fn routes() -> Router {
         .into_iter()
         .fold(Router::new(), |router, queue| router.route(queue.path(), list(queue)))
         .route("/queues/next", get(next))
-        .route("/queues/brake", post(answer_brake))
+        .route("/queues/brake", get(brake::show).post(brake::answer))
 }
 
 /// The items that "next" has passed on the session's request, until it opens a list again.
@@ -51,15 +52,6 @@ struct Skip {
     skip: Option<String>,
 }
 
-#[derive(Deserialize)]
-struct BrakeAnswer {
-    choice: String,
-    why: String,
-    key: String,
-    /// How many measures the form said that the brake holds.
-    count: u64,
-}
-
 #[derive(Template)]
 #[template(path = "queues/page.html")]
 struct QueuesPage {
@@ -69,7 +61,6 @@ struct QueuesPage {
     terms: Vec<(&'static str, Message)>,
     list: List,
     braked: u64,
-    key: String,
 }
 
 async fn show(staff: Staff, queue: Queue, Query(position): Query<Position>) -> Page {
@@ -108,7 +99,7 @@ async fn show(staff: Staff, queue: Queue, Query(position): Query<Position>) -> P
     };
     let braked = if queue == Queue::Reviews { overview.braked } else { 0 };
     let tabs = tabs.into_iter().flatten().collect();
-    let page = QueuesPage { tabs, position, terms, list, braked, key: secret() };
+    let page = QueuesPage { tabs, position, terms, list, braked };
     Ok(staff.page(Section::Queues, &msg!(ui_queue, queue = queue.code()), &page))
 }
 
@@ -149,27 +140,6 @@ async fn next(
     }
     let list = start.first_page().list_path().ok_or(Problem::NotFound)?;
     Ok(Redirect::to(&list).into_response())
-}
-
-async fn answer_brake(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Page {
-    staff.require(&[Role::Review])?;
-    let back = |tone, notice| Ok(staff.redirect(Queue::Reviews.path(), tone, notice));
-    let why = match action::reason(&answer.why) {
-        Ok(why) => why,
-        Err(error) => return back(Tone::Warning, error),
-    };
-    let let_through = match answer.choice.as_str() {
-        "YES" => true,
-        "NO" => false,
-        _ => return back(Tone::Warning, msg!(ui_action_needs_choice)),
-    };
-    if staff.client.call(&v1::GetOverviewRequest {}).await?.braked != answer.count {
-        return back(Tone::Warning, msg!(ui_brake_changed));
-    }
-    let request =
-        v1::AnswerBrakeRequest { let_through, idempotency_key: answer.key, ..Default::default() };
-    let (tone, notice) = Request::Brake(request).send(&staff, &why).await?;
-    back(tone, notice)
 }
 
 impl QueuesPage {

@@ -33,6 +33,8 @@ pub struct RecallPreview {
     pub flags: u64,
     /// On how many subjects.
     pub subjects: u64,
+    /// Whether it would change any evidence, including flags that no longer count.
+    pub changes_evidence: bool,
     /// How many subjects would go from one announced measure to another.
     pub changes: BTreeMap<(Measure, Measure), u64>,
     /// Flags that had stood before those that it takes back, are still true, and whose place nobody would take.
@@ -148,6 +150,7 @@ impl RecallPreview {
             held: false,
         }));
         let (after, _) = assemble(&statements);
+        self.changes_evidence |= after != known.evidence;
         let before = timeline(&setting, &known.evidence).announced(at.time);
         let after = timeline(&setting, &after).announced(at.time);
         *self.changes.entry((before, after)).or_default() += 1;

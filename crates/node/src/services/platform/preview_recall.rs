@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::replica::{
-    RecallPreview, own_case_number, preview_recall, recall_statements,
+    RecallPreview, notice_ref, own_case_number, preview_recall, recall_statements,
 };
-use interlock_record::{Flag, Measure, Recall, StatementId};
+use interlock_record::{Flag, Measure, Recall, Statement, StatementId};
 use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
@@ -16,12 +17,15 @@ use super::super::borrower::Names;
 use super::super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::super::requests::{self, Draft, FlagRules};
 use super::super::{ReadContext, read_for_stream, read_store, responses};
+use super::PlatformService;
 use crate::access::Caller;
 
 type Message = v1::PreviewRecallResponse;
 
 /// The most flags that a recall restores in its own write.
 const MAX_RESTORED: usize = 1_000;
+/// Lets a client restore a flag that was raised before notices were required.
+const NO_NOTICE: &str = "none (restored flag)";
 
 /// The statements of a recall, and of its restore if that is asked for.
 pub(in crate::services) async fn drafts(
@@ -37,29 +41,74 @@ pub(in crate::services) async fn drafts(
     let mut drafts: Vec<_> =
         statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
     if restores {
-        for flag in restored(context, recall).await? {
+        let flags = first_replaced(context, recall, MAX_RESTORED + 1).await?;
+        if flags.len() > MAX_RESTORED {
+            let mut violations = Violations::default();
+            let why = format!(
+                "expected at most {MAX_RESTORED} flags to restore: recall a shorter period"
+            );
+            violations.add("restore", why);
+            return violations.finish(None);
+        }
+        for flag in restored(context, flags).await? {
             drafts.push(Draft { index: drafts.len(), ..flag });
         }
     }
     Ok(drafts)
 }
 
-/// The flags to raise again with a recall.
-async fn restored(context: &ReadContext, recall: Recall) -> Result<Vec<Draft>, Status> {
-    let (mut parts, mut flags) = (pin!(preview(context, &Caller::require()?, recall)), Vec::new());
-    while let Some(part) = parts.next().await {
-        flags.extend(part?.replaced);
-        if flags.len() > MAX_RESTORED {
-            let mut violations = Violations::default();
-            violations.add(
-                "restore",
-                format!(
-                    "expected at most {MAX_RESTORED} flags to restore: recall a shorter period"
-                ),
-            );
-            return violations.finish(None);
+impl PlatformService {
+    pub(super) async fn recall_preview(
+        &self,
+        request: &v1::RecallRequest,
+    ) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
+        let recall = requests::recall(request)?;
+        let draft = Draft::new(0, Statement::Recall(recall.clone()), Vec::new());
+        let needs_approval = self.would_wait(&[draft]).await?;
+        let mut restore_needs_approval = false;
+        if request.restore && self.settings.strict_four_eyes {
+            let flags = first_replaced(self, recall.clone(), MAX_RESTORED).await?;
+            restore_needs_approval = self.would_wait(&restored(self, flags).await?).await?;
         }
+        let needs_notice = self.needs_notice;
+        Ok(preview(self, &Caller::require()?, recall).map(move |part| {
+            let mut part = part?;
+            if let Some(summary) = &mut part.summary {
+                summary.needs_approval = needs_approval;
+                summary.restore_needs_approval = restore_needs_approval;
+            }
+            for flag in
+                part.replaced.iter_mut().filter(|it| needs_notice && it.notice_ref.is_empty())
+            {
+                flag.notice_ref.push_str(NO_NOTICE);
+            }
+            Ok(part)
+        }))
     }
+
+    async fn would_wait(&self, drafts: &[Draft]) -> Result<bool, Status> {
+        Ok(!drafts.is_empty()
+            && self.write.needs_approval(self.write.statements(None, drafts)?).await?)
+    }
+}
+
+async fn first_replaced(
+    context: &ReadContext,
+    recall: Recall,
+    limit: usize,
+) -> Result<Vec<v1::FlagDraft>, Status> {
+    let (mut parts, mut flags) = (pin!(preview(context, &Caller::require()?, recall)), Vec::new());
+    while flags.len() < limit
+        && let Some(part) = parts.next().await
+    {
+        flags.extend(part?.replaced);
+    }
+    flags.truncate(limit);
+    Ok(flags)
+}
+
+/// The statements that raise replaced flags again.
+async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Vec<Draft>, Status> {
     if flags.is_empty() {
         return Ok(Vec::new());
     }
@@ -107,7 +156,11 @@ async fn send(
             Ok(((found, replaced), seen))
         })
         .await?;
-        let (RecallPreview { flags, subjects, changes: more, next, .. }, replaced) = part;
+        let (
+            RecallPreview { flags, subjects, changes_evidence, changes: more, next, .. },
+            replaced,
+        ) = part;
+        *summary.already_recalled.get_or_insert(true) &= !changes_evidence;
         summary.flags += flags;
         summary.subjects += subjects;
         summary.replaced += replaced.len() as u64;
@@ -142,6 +195,7 @@ impl ReadContext {
     fn again(&self, id: StatementId, flag: &Flag) -> Result<v1::FlagDraft, LedgerError> {
         let signed = flag.case_ref.clone().unwrap_or_default();
         let case = own_case_number(&self.store, id)?;
+        let local = self.row::<LocalRow>(flag.subject)?.unwrap_or_default();
         Ok(v1::FlagDraft {
             subject: Some(v1::Subject { by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())) }),
             id_type: v1::IdType::from(flag.id_type).into(),
@@ -156,7 +210,7 @@ impl ReadContext {
             case_ref: case.unwrap_or(signed),
             derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),
             is_new: false,
-            notice_ref: String::new(),
+            notice_ref: notice_ref(&self.store, &local, id)?.unwrap_or_default(),
         })
     }
 }

@@ -10,6 +10,7 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::term;
+use crate::view::previewed;
 
 /// Accept the flags of a held record: they count once enough groups have accepted them.
 ///
@@ -35,29 +36,31 @@ pub(crate) struct Accept {
 
 impl Accept {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        if self.consent.is_asked() {
-            self.consent.ask(self.preview().await?).await?;
-        }
         let request = |idempotency_key| v1::ReleaseRequest {
             member: self.feed.member.to_string(),
             feed: self.feed.number.0,
             sequence: self.sequence,
             idempotency_key,
         };
+        if self.consent.is_asked() {
+            self.consent.ask(self.preview(request(String::new())).await?).await?;
+        }
         self.write.publish(output, request, Client::release).await
     }
 
-    /// What the record holds, and how many groups have accepted it.
-    async fn preview(&self) -> Result<String, Failure> {
+    /// What the record holds, how many groups have accepted it, and the effect of accepting it.
+    async fn preview(&self, release: v1::ReleaseRequest) -> Result<String, Failure> {
         let node = self.write.connect().await?;
+        let action = v1::PreviewActionRequest { release: Some(release), ..Default::default() };
         Ok(match node.held_record(self.feed, self.sequence).await? {
             Some(record) => format!(
-                "Record {} of {} has {}. Of {} that must accept it, {} did.",
+                "Record {} of {} has {}. Of {} that must accept it, {} did.\neffect: {}",
                 self.sequence,
                 self.feed,
                 counted(record.flags, "flag"),
                 counted(record.needed, "group"),
-                record.released_by.len()
+                record.released_by.len(),
+                previewed(&node.effect_of(&action).await)
             ),
             None => format!("The breaker holds no record {} of {}.", self.sequence, self.feed),
         })

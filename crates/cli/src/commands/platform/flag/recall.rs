@@ -5,7 +5,7 @@ use std::fmt;
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
 use interlock_client::view::{ChangeView, EffectView, RecallView};
-use interlock_client::{Client, RestoreCounts};
+use interlock_client::{Client, RestoreCounts, RestoreOrder};
 use interlock_record::{Reason, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -18,7 +18,7 @@ use crate::screen::worded;
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, Moment};
-use crate::view::{Render, timestamp};
+use crate::view::{Render, previewed, timestamp};
 
 /// Withdraw all of this member's earlier flags that match every given filter, in one record.
 #[derive(Debug, Args)]
@@ -48,8 +48,8 @@ pub(crate) struct Recall {
     /// between measures.
     #[arg(long)]
     dry_run: bool,
-    /// Afterwards, raise again the flags that the recalled flags had replaced. If the recall
-    /// needs approval, one request covers both steps, for up to 1,000 restored flags.
+    /// Afterwards, raise again the flags that the recalled flags had replaced. If either step
+    /// needs approval, one request covers both, for up to 1,000 restored flags.
     #[arg(long)]
     restore: bool,
     #[command(flatten)]
@@ -66,6 +66,9 @@ struct Planned<'a> {
     summary: &'a RecallView,
     #[serde(skip_serializing_if = "Option::is_none")]
     effect: Option<EffectView>,
+    /// Set with `--restore`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    effect_includes_restore: Option<bool>,
 }
 
 impl fmt::Display for Planned<'_> {
@@ -94,30 +97,38 @@ impl Recall {
             return self.write.publish_as(output, request, Client::recall).await;
         }
         let node = self.write.connect().await?;
-        let preview = if self.restore {
-            node.prepare_restore(&mut request).await?
+        let (preview, plan) = if self.restore {
+            node.prepare_restore(&mut request).await.map(|(preview, plan)| (preview, Some(plan)))?
         } else {
-            node.preview_recall(&request).await?
+            (node.preview_recall(&request).await?, None)
         };
         let summary = &preview.summary;
         let (flags, borrowers) =
             (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
         if self.dry_run || self.consent.is_asked() {
-            let recall = Some(v1::RecallRequest { restore: self.restore, ..request.clone() });
+            let effect_includes_restore = plan.map(|it| it.fits);
+            let (restore, label) = match effect_includes_restore {
+                None => (false, "effect"),
+                Some(true) => (true, "effect with the restore"),
+                Some(false) => (false, "effect before the restore"),
+            };
+            let recall = Some(v1::RecallRequest { restore, ..request.clone() });
             let effect =
                 node.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
-            let label = if self.restore { "effect with the restore" } else { "effect" };
-            let line = effect.as_ref().map(|it| format!("{label}: {}", it.shown()));
+            let line = format!("{label}: {}", previewed(&effect));
             if self.dry_run {
-                output.result(&Planned { summary, effect })?;
-                if let Some(line) = line.filter(|_| !output.is_json()) {
+                let effect = effect.ok().flatten();
+                let is_printed = output.is_json() && effect.is_some();
+                let needs_approval = plan.map_or(summary.needs_approval, |it| it.needs_approval);
+                let summary = &RecallView { needs_approval, ..summary.clone() };
+                output.result(&Planned { summary, effect, effect_includes_restore })?;
+                if !is_printed {
                     output.flush()?;
                     say(&line);
                 }
                 return Ok(Exit::Done);
             }
-            let shown = format!("{}\n{}", summary.shown(), line.unwrap_or_default());
-            self.consent.ask(shown.trim_end()).await?;
+            self.consent.ask(format!("{}\n{line}", summary.shown())).await?;
         }
         let restores_separately = self.restore && !request.restore;
         if request.restore {
@@ -126,14 +137,11 @@ impl Recall {
                 counted(preview.summary.replaced, "earlier flag")
             ));
         }
-        // After an approval only the restore is left, and another recall might have to wait again.
-        let is_recalled = restores_separately
-            && summary.needs_approval
-            && summary.flags == 0
-            && summary.replaced > 0;
         let mut exit = Exit::Done;
-        if is_recalled {
-            say("no matching flag counts any more, so no recall is sent");
+        // Scripts expect the recall's result, so it is repeated unless that would have to wait again.
+        if plan.is_some_and(|it| it.order == RestoreOrder::WithoutRecall) && summary.needs_approval
+        {
+            say("the flags have already been recalled, so only the restore is sent");
         } else {
             let recalled = self.write.publish_as(output, request, Client::recall).await;
             if !restores_separately {

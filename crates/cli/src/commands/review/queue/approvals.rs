@@ -163,11 +163,9 @@ impl Approve {
             request.idempotency_key = random_key()?;
             match node.write(&request, request.idempotency_key.clone()).await {
                 Err(error) if error.exceeds_approved_effect() => {
-                    let mut effect =
+                    let current =
                         node.find_approval(id).await?.and_then(|it| it.effect).ok_or(error)?;
-                    // If the numbers are the same, the node has run out of time to confirm them.
-                    effect.partial |=
-                        request.approved_effect.is_some_and(|it| it.measures == effect.measures);
+                    let effect = effect_to_offer(current, request.approved_effect.as_ref());
                     ask_again(id, &effect).await?;
                     request.approved_effect = Some(effect);
                 }
@@ -182,6 +180,15 @@ impl Approve {
         }
         Ok(Exit::Done)
     }
+}
+
+/// If the node has refused the very numbers that it lists, it has run out of time to confirm them.
+fn effect_to_offer(
+    mut current: v1::EffectSummary,
+    refused: Option<&v1::EffectSummary>,
+) -> v1::EffectSummary {
+    current.partial |= refused.is_some_and(|it| it.measures == current.measures);
+    current
 }
 
 /// Shows a request's new effect, and fails unless a person at a terminal approves it.
@@ -335,4 +342,19 @@ fn describe(it: &PendingItemView) -> String {
     ];
     let given = fields.iter().filter(|(_, value)| !value.is_empty());
     given.map(|(label, value)| format!("{label}{value}")).collect::<Vec<_>>().join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refused_effect_is_never_offered_again() {
+        let effect = |text: &str| {
+            v1::EffectSummary::from(text.parse::<ApprovedEffect>().expect("it is valid"))
+        };
+        let offer = |current| effect_to_offer(effect(current), Some(&effect("LOCK:NONE=9")));
+        assert_eq!(offer("LOCK:NONE=9"), effect("LOCK:NONE=9,partial"));
+        assert_eq!(offer("LOCK:NONE=10"), effect("LOCK:NONE=10"));
+    }
 }

@@ -11,7 +11,7 @@ use crate::client::{NodeArgs, PersonArgs};
 use crate::consent::Consent;
 use crate::exit::Exit;
 use crate::output::{Output, people};
-use crate::view::Render as _;
+use crate::view::previewed;
 
 /// Apply or refuse all measures held by the brake.
 ///
@@ -76,9 +76,8 @@ async fn preview(node: &Client, answer: Answer) -> String {
     let answer_brake = Some(v1::AnswerBrakeRequest { let_through, ..Default::default() });
     let effect =
         node.effect_of(&v1::PreviewActionRequest { answer_brake, ..Default::default() }).await;
-    let effect = effect.map(|it| format!("\neffect: {}", it.shown())).unwrap_or_default();
     let will = if let_through { "will" } else { "will not" };
-    format!("The measures of {people} who wait {will} be applied.{effect}")
+    format!("The measures of {people} who wait {will} be applied.\neffect: {}", previewed(&effect))
 }
 
 impl fmt::Display for Answered {

@@ -3,7 +3,7 @@
 use axum::Form;
 use interlock_client::term::wire;
 use interlock_client::v1::{self, Role};
-use interlock_client::{Reason, timestamp};
+use interlock_client::{Reason, RestoreOrder, timestamp};
 use interlock_i18n::msg;
 use interlock_record::WithdrawCause;
 
@@ -66,38 +66,42 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         idempotency_key: values.get("key").to_owned(),
         ..Default::default()
     };
-    let summary = match replaced {
-        Replaced::Restore => staff.client.prepare_restore(&mut request).await?.summary,
-        Replaced::Leave => staff.client.preview_recall(&request).await?.summary,
+    let client = &staff.client;
+    let (preview, plan) = match replaced {
+        Replaced::Restore => client
+            .prepare_restore(&mut request)
+            .await
+            .map(|(preview, plan)| (preview, Some(plan)))?,
+        Replaced::Leave => (client.preview_recall(&request).await?, None),
     };
+    let (restore, summary) = (plan.is_some_and(|it| it.fits), preview.summary);
     if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
         return Err(msg!(ui_recall_nothing).into());
     }
     let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
-    let mut restore = replaced == Replaced::Restore;
     if summary.replaced > 0 {
         notes.push(msg!(
             ui_recall_earlier,
             choice = values.get("replaced"),
             count = summary.replaced
         ));
-        if restore && summary.needs_approval && summary.flags > 0 && !request.restore {
-            restore = false;
+        if plan.is_some_and(|it| it.order == RestoreOrder::AfterApproval) {
             notes.push(msg!(ui_recall_restore_later));
+        } else if plan.is_some_and(|it| !it.fits) {
+            notes.push(msg!(ui_recall_restore_uncounted));
         }
     }
     let recall = Some(v1::RecallRequest { restore, ..request.clone() });
     let whole =
-        staff.client.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
+        EffectSummary::preview(client, v1::PreviewActionRequest { recall, ..Default::default() })
+            .await;
     // Nodes up to 0.3.0 count the recall without its restore, and only for those who may look borrowers up.
     let is_counted =
         !summary.changes.is_empty() && (replaced == Replaced::Leave || summary.replaced == 0);
     let effect = Effect {
-        summary: whole
-            .or_else(|| is_counted.then(|| summary.changes[..].into()))
-            .map(EffectSummary::new),
+        summary: whole.or_else(|| is_counted.then(|| EffectSummary::new(&summary.changes[..]))),
         notes,
-        needs_approval: summary.needs_approval,
+        needs_approval: plan.map_or(summary.needs_approval, |it| it.needs_approval),
         ..Effect::default()
     };
     Ok(Plan { request: Request::Recall(request, replaced), effect, size: summary.flags })

@@ -78,7 +78,7 @@ test("a held record is accepted, and its issuer's hostile name stays text", asyn
   await navigating(page, () => page.getByRole("link", { name: "Accept held flags" }).click());
   await page.getByText("One more independent member must also accept").waitFor();
   assert.match(await page.locator(".facts").innerText(), /Overdue payment: 1\s+Our customers affected\s+0/);
-  assert.match(await page.locator(".effect-summary").innerText(), /No .*measure/);
+  assert.equal(await page.locator(".effect-summary").count(), 0);
   await page.getByLabel("Reason").fill("Confirmed by phone");
   await checkAllWidths(page);
   await navigating(page, () => page.getByRole("button", { name: "Accept held flags" }).click());

@@ -309,7 +309,7 @@ async fn a_recall_is_previewed_and_restores_what_had_stood() {
         "--node",
         &node,
     ]);
-    assert!(text.contains("NONE -> REVIEW"), "{text}");
+    assert_eq!(text.matches("1 statement in record 3").count(), 2, "{text}");
     for (subject, expected) in [(1, Measure::Review), (2, Measure::None), (3, Measure::None)] {
         let what = format!("{subject} is at {expected:?}");
         crate::eventually(&what, async || {

@@ -33,6 +33,28 @@ impl Consent {
         }
         confirm(&format!("{preview}\nThis cannot be undone. Continue?")).await
     }
+
+    /// As [`Self::ask`], and asks again if the preview has changed by the time of the answer. It does
+    /// that only once, because a faulty job may never stop.
+    ///
+    /// # Errors
+    /// As [`Self::ask`], or when the preview fails.
+    pub(crate) async fn ask_about(
+        self,
+        preview: impl AsyncFn() -> Result<String, Failure>,
+    ) -> Result<(), Failure> {
+        if !self.is_asked() {
+            return Ok(());
+        }
+        let shown = preview().await?;
+        self.ask(&shown).await?;
+        let current = preview().await?;
+        if current != shown {
+            self.ask(format!("This has changed meanwhile, and may change further:\n{current}"))
+                .await?;
+        }
+        Ok(())
+    }
 }
 
 /// Whether a person at a terminal can answer a prompt.

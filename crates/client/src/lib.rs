@@ -47,8 +47,8 @@ pub use interlock_i18n::Language;
 pub use interlock_record::{ActivityKind, IdType, Measure, Reason, Severity, Time};
 pub use interlock_wire::{timestamp, v1};
 pub use methods::{
-    KnownRules, MAX_SUBJECTS, RecallPreview, Restore, RestoreCounts, RestoreOrder, RestorePlan,
-    identifier, random_key,
+    KnownRules, MAX_SUBJECTS, RecallPreview, Recalled, Restore, RestoreCounts, RestoreOrder,
+    RestorePlan, identifier, random_key,
 };
 pub use paging::{Paged, Pages};
 pub use rpc::{PreviewLoans, Rpc};

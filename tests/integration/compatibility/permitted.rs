@@ -50,6 +50,15 @@ pub(super) const PERMITTED: &[Permitted] = &[
         extent: Extent::RestOfRun,
     },
     Permitted {
+        corrects: "Justified locks ended between the records of a recall and of its restore.",
+        run: "recalls.*",
+        call: "* flag recall * --restore *",
+        path: "/stdout/*",
+        released: "*<flag *.000001Z*",
+        today: "*<flag *",
+        extent: Extent::RestOfRun,
+    },
+    Permitted {
         corrects: "A borrower's second activity was previewed with another measure than its write returns.",
         run: "activity.*",
         call: "* PreviewActivity *",

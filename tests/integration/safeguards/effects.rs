@@ -33,11 +33,15 @@ impl Office {
 
     /// What Wang sees at a terminal while typing `input`.
     pub(super) fn at_terminal(&self, command: &str, input: &str) -> String {
+        typing(self.terminal(command), input).stdout
+    }
+
+    pub(super) fn terminal(&self, command: &str) -> std::process::Command {
         let mut program = terminal(&command.split(' ').collect::<Vec<_>>());
         program
             .env("INTERLOCK_TOKEN", &self.tokens["wang"])
             .env("INTERLOCK_NODE", self.acme().api());
-        typing(program, input).stdout
+        program
     }
 
     async fn bolt_flags_ann(&self) {
@@ -328,7 +332,7 @@ async fn a_governor_sees_the_effect_of_a_release_but_not_which_customers_exist()
     let held = office.run("", &format!("{RAISE} BOB --node {bolt}")).json;
     office.consortium.agreed().await;
     let asked = office.at_terminal(&format!("breaker accept bolt/1 {}", held["sequence"]), "n\n");
-    assert_has(&asked, &["Of 2 groups", "effect: no measure changes"]);
+    assert_has(&asked, &["Of 2 groups", "no further group accepts it: no measure changes"]);
 
     let borrower = Some(v1::Borrower { customer: "C-1".to_owned(), ..Default::default() });
     let request = v1::PreviewActionRequest { borrower, ..Default::default() };

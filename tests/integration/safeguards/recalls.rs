@@ -1,5 +1,8 @@
 //! The effect of a recall, with and without its restore.
 
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::Stdio;
+
 use interlock_record::SubjectTag;
 use interlock_wire::v1::{self, Measure, Severity};
 
@@ -16,6 +19,15 @@ async fn faulty(quota: &str) -> Office {
     office
         .done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("HIGH", "CRITICAL")));
     office
+}
+
+async fn reconfigure(office: &mut Office, setting: &str) {
+    let acme = &mut office.consortium.nodes[0];
+    acme.terminate().await;
+    acme.edit("node.toml", "[api]", &format!("{setting}\n[api]"));
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
 }
 
 async fn flag_strangers(office: &Office, count: u16, rule_version: &str) {
@@ -112,7 +124,7 @@ async fn a_dry_run_with_too_many_flags_to_restore_shows_the_recall_alone() {
     }
     assert_has(
         &office.at_terminal(&format!("{RESTORE} --dry-run"), ""),
-        &["effect before the restore: LOCK -> NONE for 1"],
+        &["has to follow separately: LOCK -> NONE for 1"],
     );
 }
 
@@ -146,22 +158,104 @@ async fn a_harmless_recall_waits_with_a_restore_that_is_not_harmless() {
 
 #[tokio::test]
 async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
-    let mut office = Office::open("local.require_notice = false\n").await;
+    let mut office = Office::open("").await;
     office.done("backend", &format!("{RAISE} ANN --notice-ref N-17"));
     office.done("backend", &format!("{RAISE} BOB"));
     office.done(
         "backend",
         &format!("{} ANN BOB --rule-version bad", RAISE.replace("HIGH", "CRITICAL")),
     );
-    let acme = &mut office.consortium.nodes[0];
-    acme.terminate().await;
-    acme.edit("node.toml", "require_notice = false", "require_notice = true");
-    acme.start();
-    acme.answers().await;
-    acme.signs().await;
+    reconfigure(&mut office, "local.require_notice = true").await;
     assert_has(&office.at_terminal(RESTORE, "y\n"), &["LOCK -> FREEZE for 2 people"]);
     for person in [ANN, BOB] {
         assert_eq!(office.announced(person).await, Measure::Freeze);
     }
-    assert_eq!(office.done("li", "explain ANN").to_string().matches("N-17").count(), 2);
+    let borrower = Some(crate::approvals::by(v1::IdType::IdNumber, ANN));
+    let explained =
+        office.client("li").call(&v1::ExplainRequest { borrower, ..Default::default() }).await;
+    let flags = explained.expect("it answers").flags;
+    assert_eq!(flags.iter().map(|it| &it.notice_ref).collect::<Vec<_>>(), ["N-17", "", "N-17"]);
+}
+
+#[tokio::test]
+async fn a_restore_without_approval_leaves_no_gap_in_a_measure() {
+    let office = Office::open("").await;
+    for version in ["good", "bad"] {
+        office.done("backend", &format!("{RAISE} ANN --rule-version {version}"));
+    }
+    let effective = async || {
+        let own = office.decision(ANN).await.own.unwrap_or_default();
+        (own.effective(), own.since)
+    };
+    let frozen = crate::eventually("the freeze applies", async || match effective().await {
+        frozen @ (Measure::Freeze, _) => Ok(frozen),
+        other => Err(format!("{other:?}")),
+    })
+    .await;
+    assert_has(
+        &office.at_terminal(RESTORE, "y\n"),
+        &["effect: no measure changes", "1 flag that had stood before raised again"],
+    );
+    assert_eq!(effective().await, frozen);
+}
+
+#[tokio::test]
+async fn a_flag_whose_reason_is_now_simulated_does_not_hold_up_the_recall() {
+    let mut office = faulty("").await;
+    office.acme().edit("node.toml", STRICT, "");
+    reconfigure(&mut office, "local.simulated_reasons = ['OVERDUE']").await;
+    assert_has(
+        &office.at_terminal(RESTORE, "y\n"),
+        &["follow separately: LOCK -> NONE", "raised again"],
+    );
+}
+
+#[tokio::test]
+async fn an_approval_does_not_restore_a_flag_that_was_recalled_or_superseded_meanwhile() {
+    let office = Office::open(STRICT).await;
+    office.done("backend", &format!("{RAISE} ANN --rule-version doubtful"));
+    office.done("backend", &format!("{RAISE} BOB"));
+    office.done(
+        "backend",
+        &format!("{} ANN BOB --rule-version bad", RAISE.replace("HIGH", "CRITICAL")),
+    );
+    let id = office.request(RESTORE);
+    office.done("backend", "flag recall --rule-version doubtful --cause ERROR");
+    office.done("backend", &format!("{} BOB", RAISE.replace("HIGH", "LOW")));
+    assert_eq!(office.shown(id)["effect"]["measures"], moves("LOCK", "NONE", 1));
+    office.done("wang", &format!("{} --effect LOCK:NONE=1", approve(id)));
+    for person in [ANN, BOB] {
+        assert_eq!(office.announced(person).await, Measure::None);
+    }
+}
+
+#[tokio::test]
+async fn a_recall_that_has_grown_during_its_prompt_is_confirmed_again() {
+    let office = faulty("").await;
+    let mut command = office.terminal(RECALL);
+    let mut child =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
+    let mut screen = BufReader::new(child.stdout.take().expect("it is piped"));
+    let mut keys = child.stdin.take().expect("it is piped");
+    screen.skip_until(b'?').expect("it asks");
+    office.done("backend", &format!("{RAISE} BOB --rule-version bad"));
+    keys.write_all(b"y\nn\n").expect("it reads");
+    let rest = std::io::read_to_string(screen).expect("it is text");
+    child.wait().expect("it ends");
+    assert_has(&rest, &["has changed meanwhile", "2 flags", "nothing was done"]);
+}
+
+#[tokio::test]
+async fn a_separate_restore_needs_no_notice_for_an_older_flag() {
+    let mut office = faulty("").await;
+    office.done("backend", RECALL);
+    reconfigure(&mut office, "local.require_notice = true").await;
+    let request = v1::RecallRequest {
+        rule_version: "bad".to_owned(),
+        cause: v1::WithdrawCause::Error.into(),
+        ..Default::default()
+    };
+    let (_, counts) =
+        office.client("backend").recall_and_restore(request).await.expect("it is restored");
+    assert_eq!((counts.raised, office.announced(ANN).await), (1, Measure::Freeze));
 }

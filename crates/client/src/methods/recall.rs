@@ -34,7 +34,7 @@ pub struct RestorePlan {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RestoreOrder {
-    /// Send the recall. One request for approval covers both steps.
+    /// Call [`Client::send_recall`], which does both in one write.
     WithRecall,
     /// Send the recall, and then call [`Client::restore`].
     AfterRecall,
@@ -42,6 +42,32 @@ pub enum RestoreOrder {
     AfterApproval,
     /// Only call [`Client::restore`], because the flags have already been recalled.
     WithoutRecall,
+}
+
+/// The result of [`Client::send_recall`].
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Recalled {
+    /// The recall itself.
+    pub recall: PublishView,
+    /// The flags that the same write has restored, if any.
+    pub restored: Option<PublishView>,
+    /// Their totals.
+    pub counts: RestoreCounts,
+    /// The effect of both, for a person's call.
+    pub effect: Option<EffectView>,
+}
+
+impl From<v1::PublishResponse> for Recalled {
+    fn from(mut response: v1::PublishResponse) -> Self {
+        let (effect, count) = (response.effect.take().map(Into::into), response.restored as usize);
+        let (mut recall, mut counts) = (PublishView::from(response), RestoreCounts::default());
+        let statements = recall.statements.split_off(recall.statements.len().saturating_sub(count));
+        let outcomes = recall.outcomes.split_off(recall.outcomes.len().saturating_sub(count));
+        let restored = PublishView { statements, outcomes, ..recall.clone() };
+        counts.add(&restored);
+        Self { recall, restored: (count > 0).then_some(restored), counts, effect }
+    }
 }
 
 /// Raises replaced flags again in batches; see [`Client::restore`].
@@ -95,7 +121,7 @@ impl Client {
             summary.restore_needs_approval || (summary.needs_approval && !is_recalled);
         let order = if is_recalled {
             RestoreOrder::WithoutRecall
-        } else if needs_approval && summary.can_restore {
+        } else if summary.can_restore {
             RestoreOrder::WithRecall
         } else if summary.needs_approval {
             RestoreOrder::AfterApproval
@@ -144,21 +170,33 @@ impl Client {
         Err(Error::IncompletePreview(None))
     }
 
-    /// Recalls flags, then raises the flags that they had replaced. To ask for confirmation or show
-    /// progress, use [`Self::preview_recall`], [`Self::recall`] and [`Self::restore`] instead.
+    /// As [`Self::recall`], but separates the recall from the flags that `request.restore` adds.
     ///
     /// # Errors
-    /// When a step fails. The steps are not atomic: call it again with a new or empty key to finish.
+    /// As [`Self::recall`].
+    pub async fn send_recall(&self, mut request: v1::RecallRequest) -> Result<Recalled, Error> {
+        let key = ensure_key(&mut request.idempotency_key)?;
+        self.write(&request, key).await
+    }
+
+    /// Recalls flags and raises the flags that they had replaced, in one write if they fit. To ask
+    /// for confirmation or show progress, start with [`Self::prepare_restore`] instead.
+    ///
+    /// # Errors
+    /// When a write fails. Call it again with a new or empty key to finish.
     pub async fn recall_and_restore(
         &self,
         mut request: v1::RecallRequest,
     ) -> Result<(PublishView, RestoreCounts), Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
-        let preview = self.preview_recall(&request).await?;
-        let recalled = self.recall(request).await?;
+        let (preview, plan) = self.prepare_restore(&mut request).await?;
+        let Recalled { recall, counts, .. } = self.send_recall(request).await?;
+        if plan.order == RestoreOrder::WithRecall {
+            return Ok((recall, counts));
+        }
         let mut restore = self.restore(&preview, &key);
         while restore.next().await?.is_some() {}
-        Ok((recalled, restore.counts()))
+        Ok((recall, restore.counts()))
     }
 
     /// Restores the preview's replaced flags, after the recall with idempotency key `key`.

@@ -16,6 +16,7 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
+use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, sentence_and_code, time, v1};
 use tokio_stream::Stream;
@@ -78,7 +79,11 @@ impl Platform for PlatformService {
         let drafts =
             preview_recall::drafts(self, recall, std::mem::take(&mut request.restore)).await?;
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
-        self.write.publish_drafts(&origin, key, drafts, person).await
+        let recalls = drafts.partition_point(|it| matches!(it.statement, Statement::Recall(_)));
+        let mut response = self.write.publish_drafts(&origin, key, drafts, person).await?;
+        let restored = response.get_ref().statements.len().saturating_sub(recalls);
+        response.get_mut().restored = u32::try_from(restored).unwrap_or(u32::MAX);
+        Ok(response)
     }
 
     type PreviewRecallStream =

@@ -162,6 +162,7 @@ impl ReadContext {
             quota,
             measures_hidden,
             effect: None,
+            restored: 0,
         }))
     }
 

@@ -2,7 +2,7 @@
 
 use interlock_client::v1::preview_action_request::Action;
 use interlock_client::view::{ActView, EffectView, LoanOutcomeView, PublishView, WithEffect};
-use interlock_client::{Client, Error, RestoreOrder, v1};
+use interlock_client::{Client, Error, RestoreCounts, RestoreOrder, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::StatementId;
 
@@ -120,14 +120,18 @@ async fn recall(
     request: v1::RecallRequest,
     replaced: Replaced,
 ) -> Result<Notice, Error> {
-    if replaced == Replaced::Leave || request.restore {
+    if replaced == Replaced::Leave {
         return Ok(published(send!(client, request)));
+    }
+    if request.restore {
+        let done = client.send_recall(request).await?;
+        return Ok(with_effect(restored(outcome(&done.recall), done.counts), done.effect));
     }
     // The request stays as it was previewed.
     let (preview, plan) = client.prepare_restore(&mut request.clone()).await?;
     let key = request.idempotency_key.clone();
     // The recall's effect is not shown, because the restore changes it.
-    let (tone, result) = match plan.order {
+    let recalled = match plan.order {
         RestoreOrder::WithoutRecall => (Tone::Done, msg!(ui_done_published)),
         // A form that is sent twice finds nothing left to do.
         _ if preview.summary.flags == 0 && preview.replaced.is_empty() => {
@@ -137,10 +141,13 @@ async fn recall(
     };
     let mut restore = client.restore(&preview, &key);
     while restore.next().await?.is_some() {}
-    let restored = restore.counts();
+    Ok(restored(recalled, restore.counts()))
+}
+
+fn restored((tone, result): Notice, restored: RestoreCounts) -> Notice {
     let refused = (restored.refused > 0).then_some(restored.refused);
     let tone = if refused.is_some() { Tone::Warning } else { tone };
-    Ok((tone, msg!(ui_done_restored, result, count = restored.raised, refused)))
+    (tone, msg!(ui_done_restored, result, count = restored.raised, refused))
 }
 
 /// Adds a write's effect to its confirmation. One that is already a warning gets no further ones.

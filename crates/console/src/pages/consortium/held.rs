@@ -141,7 +141,9 @@ pub(super) async fn confirm(staff: Staff, place: Place) -> Page {
     let Path((member, feed, sequence)) = place;
     let release = Some(v1::ReleaseRequest { member, feed, sequence, ..Default::default() });
     let action = v1::PreviewActionRequest { release, ..Default::default() };
-    let effect = EffectSummary::preview(&staff.client, action).await;
+    // Before the last acceptance, "no measure changes" would be true but misleading.
+    let effect =
+        if row.missing == 1 { EffectSummary::preview(&staff.client, action).await } else { None };
     let page = AcceptPage { row, effect, key: session::secret() };
     Ok(staff.page(Section::Consortium, &msg!(ui_held_accept), &page))
 }

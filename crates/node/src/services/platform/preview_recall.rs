@@ -143,7 +143,7 @@ async fn send(
     sender: &MessageSender<Message>,
 ) -> Result<(), Status> {
     let (mut summary, mut changes) = (v1::RecallSummary::default(), BTreeMap::new());
-    let (mut from, mut seen) = (Vec::new(), BTreeSet::new());
+    let (mut from, mut seen, mut has_simulated) = (Vec::new(), BTreeSet::new(), false);
     loop {
         let (this, recall) = (context.clone(), recall.clone());
         let part;
@@ -156,6 +156,8 @@ async fn send(
             Ok(((found, replaced), seen))
         })
         .await?;
+        has_simulated |=
+            part.0.replaced.iter().any(|(_, it)| context.settings.simulates(it.reason));
         let (
             RecallPreview { flags, subjects, changes_evidence, changes: more, next, .. },
             replaced,
@@ -182,7 +184,7 @@ async fn send(
     };
     // A request is applied whole, and the recall must not wait for room in the quota.
     let room = context.quota().await?.map_or(u64::MAX, |it| it.flags.saturating_sub(it.used));
-    summary.can_restore = summary.replaced <= room.min(MAX_RESTORED as u64);
+    summary.can_restore = !has_simulated && summary.replaced <= room.min(MAX_RESTORED as u64);
     if shows_measures {
         summary.changes = changes.into_iter().map(change).collect();
     }

@@ -42,9 +42,7 @@ impl Accept {
             sequence: self.sequence,
             idempotency_key,
         };
-        if self.consent.is_asked() {
-            self.consent.ask(self.preview(request(String::new())).await?).await?;
-        }
+        self.consent.ask_about(async || self.preview(request(String::new())).await).await?;
         self.write.publish(output, request, Client::release).await
     }
 
@@ -54,7 +52,7 @@ impl Accept {
         let action = v1::PreviewActionRequest { release: Some(release), ..Default::default() };
         Ok(match node.held_record(self.feed, self.sequence).await? {
             Some(record) => format!(
-                "Record {} of {} has {}. Of {} that must accept it, {} did.\neffect: {}",
+                "Record {} of {} has {}. Of {} that must accept it, {} did.\neffect if no further group accepts it: {}",
                 self.sequence,
                 self.feed,
                 counted(record.flags, "flag"),

@@ -11,8 +11,8 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
-use crate::consent::Consent;
-use crate::exit::{Exit, say};
+use crate::consent::{Consent, is_interactive};
+use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
 use crate::screen::worded;
 use crate::table::Table;
@@ -48,8 +48,8 @@ pub(crate) struct Recall {
     /// between measures.
     #[arg(long)]
     dry_run: bool,
-    /// Afterwards, raise again the flags that the recalled flags had replaced. If either step
-    /// needs approval, one request covers both, for up to 1,000 restored flags.
+    /// Also raise again the flags that the recalled flags had replaced. Up to 1,000 of them are
+    /// part of the same write, and of the same request for approval.
     #[arg(long)]
     restore: bool,
     #[command(flatten)]
@@ -61,17 +61,46 @@ pub(crate) struct Recall {
 }
 
 #[derive(Serialize)]
-struct Planned<'a> {
+struct Planned {
     #[serde(flatten)]
-    summary: &'a RecallView,
+    summary: RecallView,
     #[serde(skip_serializing_if = "Option::is_none")]
     effect: Option<EffectView>,
     /// Set with `--restore`.
     #[serde(skip_serializing_if = "Option::is_none")]
     effect_includes_restore: Option<bool>,
+    #[serde(skip)]
+    effect_line: String,
 }
 
-impl fmt::Display for Planned<'_> {
+impl Planned {
+    async fn read(
+        node: &Client,
+        mut request: v1::RecallRequest,
+        restores: bool,
+    ) -> Result<Self, Failure> {
+        let (summary, effect_includes_restore) = if restores {
+            let (preview, plan) = node.prepare_restore(&mut request).await?;
+            (RecallView { needs_approval: plan.needs_approval, ..preview.summary }, Some(plan.fits))
+        } else {
+            (node.preview_recall(&request).await?.summary, None)
+        };
+        let (restore, label) = match effect_includes_restore {
+            None => (false, "effect"),
+            Some(true) => (true, "effect with the restore"),
+            Some(false) => (false, "effect before the restore, which has to follow separately"),
+        };
+        let recall = Some(v1::RecallRequest { restore, ..request });
+        let effect =
+            node.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
+        let approval =
+            if summary.needs_approval { "; a second person must approve it" } else { "" };
+        let effect_line = format!("{label}: {}{approval}", previewed(&effect));
+        Ok(Self { summary, effect: effect.ok().flatten(), effect_includes_restore, effect_line })
+    }
+}
+
+impl fmt::Display for Planned {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.summary.shown())
     }
@@ -80,85 +109,93 @@ impl fmt::Display for Planned<'_> {
 impl Recall {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (by, why) = self.person.into_fields();
-        let key = self.write.key()?;
-        let mut request = v1::RecallRequest {
+        let request = v1::RecallRequest {
             from: self.from.map(|from| timestamp(from.told("--since"))),
             to: self.to.map(|to| timestamp(to.told("--until"))),
             rule_version: self.rule_version.unwrap_or_default(),
             reason: self.reason.map_or(0, wire),
             cause: wire(self.cause),
-            idempotency_key: key.clone(),
+            idempotency_key: self.write.key()?,
             restore: false,
             by,
             why,
         };
-        if !self.dry_run && !self.restore && !self.consent.is_asked() {
-            // A preview of very many flags takes its time, and a recall may be urgent.
-            return self.write.publish_as(output, request, Client::recall).await;
-        }
         let node = self.write.connect().await?;
-        let (preview, plan) = if self.restore {
-            node.prepare_restore(&mut request).await.map(|(preview, plan)| (preview, Some(plan)))?
+        // A preview of very many flags takes its time, so an urgent recall with --yes has none.
+        let plan = || Planned::read(&node, request.clone(), self.restore);
+        if self.dry_run {
+            let planned = plan().await?;
+            output.result(&planned)?;
+            if !output.is_json() || planned.effect.is_none() {
+                output.flush()?;
+                say(&planned.effect_line);
+            }
+            return Ok(Exit::Done);
+        }
+        self.consent
+            .ask_about(async || plan().await.map(|it| format!("{it}\n{}", it.effect_line)))
+            .await?;
+        if self.restore {
+            return recall_and_restore(&node, request, output).await;
+        }
+        send(&node, request, output).await?;
+        Ok(Exit::Done)
+    }
+}
+
+/// Sends a recall and prints its result. Returns what the same write has restored.
+async fn send(
+    node: &Client,
+    request: v1::RecallRequest,
+    output: &mut Output,
+) -> anyhow::Result<RestoreCounts> {
+    let done = node.send_recall(request).await.map_err(write_failure)?;
+    for written in [done.recall].iter().chain(&done.restored) {
+        show_written(output, written)?;
+    }
+    if let Some(effect) = done.effect.filter(|_| !output.is_json() && is_interactive()) {
+        output.flush()?;
+        say(&format!("effect: {}", effect.shown()));
+    }
+    Ok(done.counts)
+}
+
+async fn recall_and_restore(
+    node: &Client,
+    mut request: v1::RecallRequest,
+    output: &mut Output,
+) -> anyhow::Result<Exit> {
+    let (preview, plan) = node.prepare_restore(&mut request).await?;
+    let (summary, key, is_one_write) =
+        (&preview.summary, request.idempotency_key.clone(), request.restore);
+    if is_one_write && plan.needs_approval {
+        say(&format!("the request also restores {}", counted(summary.replaced, "earlier flag")));
+    }
+    let mut restored = RestoreCounts::default();
+    // Scripts expect the recall's result, so it is repeated unless that would have to wait again.
+    if plan.order == RestoreOrder::WithoutRecall && summary.needs_approval {
+        say("the flags have already been recalled, so only the restore is sent");
+    } else {
+        let sent = send(node, request, output).await;
+        restored = if is_one_write && plan.needs_approval {
+            sent?
         } else {
-            (node.preview_recall(&request).await?, None)
+            sent.context("nothing is restored until you repeat the command")?
         };
-        let summary = &preview.summary;
         let (flags, borrowers) =
             (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
-        if self.dry_run || self.consent.is_asked() {
-            let effect_includes_restore = plan.map(|it| it.fits);
-            let (restore, label) = match effect_includes_restore {
-                None => (false, "effect"),
-                Some(true) => (true, "effect with the restore"),
-                Some(false) => (false, "effect before the restore"),
-            };
-            let recall = Some(v1::RecallRequest { restore, ..request.clone() });
-            let effect =
-                node.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
-            let line = format!("{label}: {}", previewed(&effect));
-            if self.dry_run {
-                let effect = effect.ok().flatten();
-                let is_printed = output.is_json() && effect.is_some();
-                let needs_approval = plan.map_or(summary.needs_approval, |it| it.needs_approval);
-                let summary = &RecallView { needs_approval, ..summary.clone() };
-                output.result(&Planned { summary, effect, effect_includes_restore })?;
-                if !is_printed {
-                    output.flush()?;
-                    say(&line);
-                }
-                return Ok(Exit::Done);
-            }
-            self.consent.ask(format!("{}\n{line}", summary.shown())).await?;
-        }
-        let restores_separately = self.restore && !request.restore;
-        if request.restore {
-            say(&format!(
-                "the request also restores {}",
-                counted(preview.summary.replaced, "earlier flag")
-            ));
-        }
-        let mut exit = Exit::Done;
-        // Scripts expect the recall's result, so it is repeated unless that would have to wait again.
-        if plan.is_some_and(|it| it.order == RestoreOrder::WithoutRecall) && summary.needs_approval
-        {
-            say("the flags have already been recalled, so only the restore is sent");
-        } else {
-            let recalled = self.write.publish_as(output, request, Client::recall).await;
-            if !restores_separately {
-                return recalled;
-            }
-            exit = recalled.context("nothing is restored until you repeat the command")?;
-            say(&format!("{flags} on {borrowers} {}", worded("recalled", "taken back")));
-        }
+        say(&format!("{flags} on {borrowers} {}", worded("recalled", "taken back")));
+    }
+    if !is_one_write {
         let mut restore = node.restore(&preview, &key);
         let later = "what had stood before is not raised again: repeat the command to do it";
         while let Some(written) = restore.next().await.map_err(write_failure).context(later)? {
             show_written(output, &written).context(later)?;
         }
-        let restored = restore.counts();
-        say(&restored.shown().to_string());
-        Ok(if restored.refused > 0 { Exit::Refused } else { exit })
+        restored = restore.counts();
     }
+    say(&restored.shown().to_string());
+    Ok(if restored.refused > 0 { Exit::Refused } else { Exit::Done })
 }
 
 impl Render for RestoreCounts {

@@ -52,9 +52,7 @@ struct Answered {
 impl Brake {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        if self.consent.is_asked() {
-            self.consent.ask(preview(&node, self.answer).await).await?;
-        }
+        self.consent.ask_about(async || Ok(preview(&node, self.answer).await)).await?;
         let request = v1::AnswerBrakeRequest {
             let_through: self.answer == Answer::LetThrough,
             by: self.person.by,

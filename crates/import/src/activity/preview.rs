@@ -9,6 +9,7 @@ use interlock_wire::v1::{self, ActivityState, subject::By};
 use super::{NO_MATCH, OTHER_BORROWER, Plan};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, one_each, refused_cell};
+use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
@@ -24,39 +25,36 @@ impl Plan {
     ) -> Result<(), Error> {
         let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
         self.changes.known = self.repeats;
-        for mut batch in self.items.batches_by_borrower(self.selected.iter().copied()) {
+        let mut batches = self.items.batches_by_borrower(self.selected.iter().copied());
+        for batch in &mut batches {
             batch.sort_by_key(|id| self.end(*id).is_some());
-            let Some((previews, effect)) = self.ask(node, &batch).await? else {
+        }
+        let batches: Vec<_> = batches.iter().map(Vec::as_slice).collect();
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), self.selected.len()));
+        for group in batches.chunks(MAX_GROUP) {
+            let (answers, failure) = send_together(group, |batch| self.ask(patient, batch)).await;
+            if if_supported(failure.map_or(Ok(()), Err))?.is_none() {
                 let closed = self.selected.iter().filter(|id| self.end(**id).is_some()).count();
                 self.changes.closed = closed as u64;
                 self.changes.recorded = (self.selected.len() - closed) as u64;
                 self.measures = None;
                 self.input.warnings.push(NO_PREVIEW.to_owned());
                 return Ok(());
-            };
-            let moved = batch.iter().zip(&previews).filter(|(_, it)| it.before != it.after);
-            self.input.note_warnings(effect.as_ref());
-            match (&mut self.measures, effect) {
-                (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
-                (Some(measures), None) => measures.add_steps(
-                    moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
-                ),
-                (None, _) => {}
             }
-            for (id, preview) in batch.iter().zip(previews) {
-                self.note(*id, preview);
+            for (batch, answer) in answers {
+                self.add_preview(batch, answer);
+                meter.advance(batch.len());
             }
-            meter.advance(batch.len());
         }
         Ok(())
     }
 
-    /// Previews a batch whose running items come first. An older node gives `None`.
+    /// Previews a batch whose running items come first.
     pub(super) async fn ask(
-        &mut self,
+        &self,
         node: &Client,
         batch: &[ItemId],
-    ) -> Result<Option<(Vec<v1::ActivityPreview>, Option<v1::EffectSummary>)>, Error> {
+    ) -> Result<v1::PreviewActivityResponse, interlock_client::Error> {
         let (running, ended) = batch.split_at(batch.partition_point(|id| self.end(*id).is_none()));
         let request = v1::PreviewActivityRequest {
             record: running.iter().map(|id| self.draft(*id)).collect(),
@@ -64,11 +62,26 @@ impl Plan {
             causes: ended.iter().filter_map(|id| self.end(*id)).map(wire).collect(),
             undo_import: self.undoes.unwrap_or_default(),
         };
-        let Some(answer) = if_supported(node.call(&request).await)? else { return Ok(None) };
-        if answer.measures_hidden {
-            self.measures = None;
+        let mut answer = node.call(&request).await?;
+        answer.previews = one_each(answer.previews, batch.len())?;
+        Ok(answer)
+    }
+
+    fn add_preview(&mut self, batch: &[ItemId], answer: v1::PreviewActivityResponse) {
+        let v1::PreviewActivityResponse { previews, measures_hidden, effect } = answer;
+        self.measures.take_if(|_| measures_hidden);
+        let moved = batch.iter().zip(&previews).filter(|(_, it)| it.before != it.after);
+        self.input.note_warnings(effect.as_ref());
+        match (&mut self.measures, effect) {
+            (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
+            (Some(measures), None) => measures.add_steps(
+                moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
+            ),
+            (None, _) => {}
         }
-        Ok(Some((one_each(answer.previews, batch.len())?, answer.effect)))
+        for (id, preview) in batch.iter().zip(previews) {
+            self.note(*id, preview);
+        }
     }
 
     fn note(&mut self, id: ItemId, preview: v1::ActivityPreview) {

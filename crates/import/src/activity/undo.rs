@@ -16,7 +16,7 @@ use super::apply::NEW_PER_CALL;
 use super::preview::STAYS_ENDED;
 use super::{Book, Plan};
 use crate::items::ItemId;
-use crate::node::MAX_BATCH;
+use crate::node::{MAX_BATCH, if_supported};
 use crate::progress::Meter;
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
@@ -80,8 +80,9 @@ impl Plan {
         let (mut records, mut open, mut kept) =
             (BTreeMap::<Time, Recorded>::new(), Vec::new(), Vec::new());
         for batch in self.selected.clone().chunks(MAX_BATCH) {
-            let Some((previews, _)) = self.ask(node, batch).await? else { return Ok(false) };
-            for (&id, preview) in batch.iter().zip(previews) {
+            let Some(answer) = if_supported(self.ask(node, batch).await)? else { return Ok(false) };
+            self.measures.take_if(|_| answer.measures_hidden);
+            for (&id, preview) in batch.iter().zip(answer.previews) {
                 let at = preview.recorded_at.and_then(|at| time(&at).ok());
                 if let Some(at) = at {
                     let record =

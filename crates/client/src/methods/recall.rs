@@ -9,6 +9,9 @@ use crate::rpc::PreviewRecall;
 use crate::view::{EffectView, PublishView, RecallView, StatementEffect};
 use crate::{Client, Error, Refusal};
 
+/// How many timeouts a call with `restore` gets, because the node first searches all recalled flags.
+const RESTORE_TIMEOUTS: u32 = 30;
+
 /// What a recall would do; see [`Client::preview_recall`].
 #[derive(Debug, Clone)]
 pub struct RecallPreview {
@@ -153,11 +156,16 @@ impl Client {
         }
     }
 
+    fn for_recall(&self, request: &v1::RecallRequest) -> Self {
+        let timeouts = if request.restore { RESTORE_TIMEOUTS } else { 1 };
+        self.with_timeout(self.timeout().saturating_mul(timeouts))
+    }
+
     async fn read_recall_preview(
         &self,
         request: &v1::RecallRequest,
     ) -> Result<(v1::RecallSummary, Vec<v1::FlagDraft>), Error> {
-        let mut stream = self.call(&PreviewRecall(request.clone())).await?;
+        let mut stream = self.for_recall(request).call(&PreviewRecall(request.clone())).await?;
         let broken = |status| Error::IncompletePreview(Some(Box::new(status)));
         let mut replaced = Vec::new();
         // No timeout: the node may scan many flags between two messages.
@@ -176,7 +184,7 @@ impl Client {
     /// As [`Self::recall`].
     pub async fn send_recall(&self, mut request: v1::RecallRequest) -> Result<Recalled, Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
-        self.write(&request, key).await
+        self.for_recall(&request).write(&request, key).await
     }
 
     /// Recalls flags and raises the flags that they had replaced, in one write if they fit. To ask

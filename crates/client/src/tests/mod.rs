@@ -181,3 +181,14 @@ async fn nothing_is_recalled_after_an_incomplete_preview() {
     assert!(matches!(result, Err(Error::IncompletePreview(None))));
     assert_eq!(node.calls().len(), 1);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_restore_gives_the_node_time_to_search_a_large_recall() {
+    for (restore, seconds) in [(false, 10), (true, 300)] {
+        let (node, client) = Node::start([Reply::Silence]);
+        let request = v1::RecallRequest { restore, ..Default::default() };
+        let begun = tokio::time::Instant::now();
+        assert!(matches!(client.send_recall(request).await, Err(Error::Unconfirmed { .. })));
+        assert_eq!((node.calls().len(), begun.elapsed().as_secs()), (1, seconds));
+    }
+}

@@ -162,10 +162,9 @@ impl<'a> Cluster<'a> {
 
     /// Whether the nodes run any of the released programs.
     pub(super) fn is_release(&self) -> bool {
-        self.target
-            .program
-            .file_name()
-            .is_some_and(|it| it.to_string_lossy().starts_with("interlock-"))
+        let name = self.target.program.file_name().unwrap_or_default().to_string_lossy();
+        let commit = name.strip_prefix("interlock-");
+        commit.is_some_and(|it| it.bytes().all(|byte| byte.is_ascii_hexdigit()))
     }
 
     pub(super) async fn require_four_eyes(&mut self, lender: Lender) {

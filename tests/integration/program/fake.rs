@@ -49,6 +49,8 @@ pub(crate) struct Memory {
     pub(crate) unavailable: u64,
     /// So many writes are refused until a little later.
     pub(crate) busy: u64,
+    /// Whether streams of decisions send heartbeats without a pause.
+    pub(crate) is_flooding: bool,
     /// So often somebody began to follow a node.
     pub(crate) watches: u64,
     /// The number of backups whose caller waited for the end of the stream.
@@ -344,7 +346,7 @@ async fn tell(
         if sender.send(Ok(message)).await.is_err() {
             return;
         }
-        if idle {
+        if idle && !shared.memory().is_flooding {
             heartbeat.tick().await;
         }
     }

@@ -67,6 +67,18 @@ async fn an_accelerated_replay_takes_its_time() {
 }
 
 #[tokio::test]
+async fn a_replay_that_exits_while_messages_arrive_reports_no_lost_node() {
+    let shared = Shared::default();
+    shared.memory().is_flooding = true;
+    let a = FakeNode::start(&shared, "a").await;
+    for _ in 0..10 {
+        replay(&[("a", &a)], "time,issuer,op,subject\n2026-01-01T00:00:00Z,a,add,s\n", &[])
+            .await
+            .ended(0);
+    }
+}
+
+#[tokio::test]
 async fn nothing_is_sent_of_a_file_with_a_mistake() {
     let shared = Shared::default();
     let a = FakeNode::start(&shared, "a").await;

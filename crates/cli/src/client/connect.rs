@@ -37,6 +37,8 @@ pub(crate) async fn next_message<W: Watch>(
         say(&match next {
             Followed::Message(message) => return Ok(message),
             Followed::Disconnected => {
+                // The runtime's shutdown also closes the connection. A cancelled task ends here.
+                tokio::task::yield_now().await;
                 format!("interlock: lost the node at {address}, trying until it is back")
             }
             Followed::Reconnected if *address != before => {

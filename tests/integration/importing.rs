@@ -358,6 +358,21 @@ async fn an_undo_withdraws_only_what_the_latest_import_added() {
 }
 
 #[tokio::test]
+async fn an_undo_finds_all_batches_of_a_file_that_was_saved_again() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let book = |loans| {
+        (0..loans).fold("loan no,id_number,loan date\n".to_owned(), |text, it| {
+            text + &format!("L{it},#{},@50\n", it % 600)
+        })
+    };
+    import(acme, "activity import", &book(10));
+    assert_eq!(rows(&import(acme, "activity import", &book(2_100))), (0, [2_090, 10, 0, 0]));
+    let saved = book(2_100).replace("loan no", "loan");
+    assert_eq!(rows(&import(acme, "activity import --undo", &saved)), (0, [2_090, 0, 10, 0]));
+}
+
+#[tokio::test]
 async fn an_undo_withdraws_loans_that_were_repaid_since() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];

@@ -119,6 +119,15 @@ impl Input {
     pub(crate) async fn earlier_imports(&self, node: &Client) -> Result<Vec<v1::Import>, Error> {
         let request =
             v1::ListImportsRequest { file_digest: self.source.digest()?, ..Default::default() };
+        self.list_imports(node, request).await
+    }
+
+    /// The matching imports of this file's kind, newest first.
+    pub(crate) async fn list_imports(
+        &self,
+        node: &Client,
+        request: v1::ListImportsRequest,
+    ) -> Result<Vec<v1::Import>, Error> {
         let (mut pages, mut imports) = (node.pages(request), Vec::new());
         while let Some(page) = if_supported(pages.next().await)?.flatten() {
             imports.extend(page.imports);

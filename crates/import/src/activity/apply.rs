@@ -11,6 +11,7 @@ use tonic::Code;
 use super::{Changes, NO_MATCH, Plan};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
+use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};
@@ -46,8 +47,15 @@ impl Plan {
             selected.chunk_by(|a, b| step(a) == step(b)).map(|ids| (step(&ids[0]), ids)).collect();
         let mut meter = Meter::start(Stage::Applying, selected.len(), progress);
         for ((end, is_new), ids) in steps {
-            for batch in ids.chunks(if end.is_none() && is_new { NEW_PER_CALL } else { MAX_BATCH })
-            {
+            let size = if end.is_none() && is_new { NEW_PER_CALL } else { MAX_BATCH };
+            let mut batches: Vec<_> = ids.chunks(size).collect();
+            // The undo of an unknown file needs the last batch last, and at a node of 0.2.0 all in order.
+            if end.is_none() && self.input.import_id().is_some() {
+                let last = batches.pop();
+                batches = self.record_together(node, &batches, &mut meter).await?;
+                batches.extend(last);
+            }
+            for batch in batches {
                 let mut pending = vec![batch];
                 while let Some(part) = pending.pop() {
                     match end {
@@ -79,6 +87,33 @@ impl Plan {
         v1::CloseActivityRequest { activities, cause: wire(cause), ..Default::default() }
     }
 
+    /// Records several batches at a time. Returns those that an invalid row has held up.
+    async fn record_together<'a>(
+        &mut self,
+        node: &Client,
+        batches: &[&'a [ItemId]],
+        meter: &mut Meter<'_>,
+    ) -> Result<Vec<&'a [ItemId]>, Error> {
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), batches.len() * MAX_BATCH));
+        let mut unsent = Vec::new();
+        for group in batches.chunks(MAX_GROUP) {
+            let this = &*self;
+            let answers = send_together(group, |batch| async move {
+                this.input.send(patient, this.record_request(batch)).await
+            });
+            let (answers, failure) = answers.await;
+            unsent.extend(
+                group.iter().copied().filter(|batch| answers.iter().all(|it| it.0 != *batch)),
+            );
+            for (batch, answer) in answers {
+                self.note_recorded(batch, answer)?;
+                meter.advance(batch.len());
+            }
+            failure.filter(|it| it.code() != Some(Code::InvalidArgument)).map_or(Ok(()), Err)?;
+        }
+        Ok(unsent)
+    }
+
     async fn record<'a>(
         &mut self,
         node: &Client,
@@ -87,6 +122,14 @@ impl Plan {
     ) -> Result<(), Error> {
         let request = self.record_request(batch);
         let Some(answer) = self.send(node, request, batch, pending).await? else { return Ok(()) };
+        self.note_recorded(batch, answer)
+    }
+
+    fn note_recorded(
+        &mut self,
+        batch: &[ItemId],
+        answer: v1::PublishResponse,
+    ) -> Result<(), Error> {
         if answer.simulated {
             for id in batch {
                 self.set(*id, RowOutcome::Skipped, "a node in simulated mode records no activity");

@@ -2,7 +2,8 @@
 //!
 //! The node knows a file's imports by its digest. Those made with 0.2.0 left no trace, but they sent
 //! their new rows in file order, and every call but the last filled one record. So the latest of them
-//! is the latest record, and the full records that lead up to it.
+//! is the latest record, and the full records that lead up to it. The same rule finds the import of a
+//! file that was edited since, except that a registered import may send its full records in any order.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,7 @@ use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
 use interlock_record::{Span, Time, WithdrawCause};
 use interlock_wire::time;
-use interlock_wire::v1::ActivityState;
+use interlock_wire::v1::{self, ActivityState};
 
 use super::apply::NEW_PER_CALL;
 use super::preview::STAYS_ENDED;
@@ -73,7 +74,7 @@ impl Plan {
     async fn skip_earlier_imports(
         &mut self,
         node: &Client,
-        since: Option<Time>,
+        mut since: Option<Time>,
         progress: OnProgress<'_>,
     ) -> Result<bool, Error> {
         let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
@@ -108,8 +109,12 @@ impl Plan {
             }
             meter.advance(batch.len());
         }
-        let since =
-            since.or_else(|| start_of_latest_import(&records).filter(|_| self.undoes.is_none()));
+        if since.is_none() && self.undoes.is_none() {
+            let imports = self.input.list_imports(node, v1::ListImportsRequest::default()).await?;
+            let starts: Vec<_> =
+                imports.into_iter().filter_map(|it| time(&it.started?.at?).ok()).collect();
+            since = start_of_latest_import(&records, &starts);
+        }
         open.retain(|(_, at)| *at < since);
         kept.append(&mut open);
         if let Some(earliest) = kept.iter().filter_map(|(_, at)| *at).min() {
@@ -124,12 +129,15 @@ impl Plan {
     }
 }
 
-fn start_of_latest_import(records: &BTreeMap<Time, Recorded>) -> Option<Time> {
+/// `starts` has the start times of the registered imports.
+fn start_of_latest_import(records: &BTreeMap<Time, Recorded>, starts: &[Time]) -> Option<Time> {
+    let import_of = |record: Time| starts.iter().filter(|it| **it <= record).max();
     let mut records = records.iter().rev();
     let mut start = records.next()?;
     for (at, record) in records {
+        let is_same_import = import_of(*at).is_some_and(|it| Some(it) == import_of(*start.0));
         if record.count < NEW_PER_CALL
-            || record.last > start.1.first
+            || (record.last > start.1.first && !is_same_import)
             || start.0.since(*at) > MAX_PAUSE
         {
             break;
@@ -137,4 +145,19 @@ fn start_of_latest_import(records: &BTreeMap<Time, Recorded>) -> Option<Time> {
         start = (at, record);
     }
     Some(*start.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_registered_import_may_have_its_records_out_of_order() {
+        let at = |micros| Time::from_micros(micros).expect("a time");
+        let full = |first| Recorded { count: NEW_PER_CALL, first, last: first + 250 };
+        let records = [(at(10), full(251)), (at(20), full(0)), (at(30), full(502))].into();
+        for (starts, expected) in [(vec![], 20), (vec![at(5)], 10), (vec![at(15), at(5)], 20)] {
+            assert_eq!(start_of_latest_import(&records, &starts), Some(at(expected)));
+        }
+    }
 }

@@ -55,6 +55,7 @@ pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Ve
 /// Keeps the case numbers of the activities in a record that this node has signed and accepted.
 pub(super) fn keep_cases(
     record: &VerifiedRecord,
+    ids: &[StatementId],
     cases: &SealedCases,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
@@ -64,11 +65,11 @@ pub(super) fn keep_cases(
     let header = record.header();
     let index = work.draft.row::<IndexRow>(&index_key(header.feed, header.sequence))?;
     let Some(IndexRow { arrival, .. }) = index else { return Ok(()) };
-    for (index, entry) in (0..).zip(&record.signed().body) {
+    for ((index, entry), id) in (0..).zip(&record.signed().body).zip(ids) {
         let Entry::Kept { salt, statement } = entry else { continue };
         let is_activity = Statement::is_activity_bytes(statement);
         let Some(case) = is_activity.then(|| cases.get(salt)).flatten() else { continue };
-        let key = target_key(statement_id(&record.id(), index), arrival, index);
+        let key = target_key(*id, arrival, index);
         if work.draft.get(Column::Targets, &key)?.is_some() {
             work.draft.put_bytes(Column::Targets, key, case.clone());
         }

@@ -52,7 +52,7 @@ pub(crate) struct PendingSignature {
     batch: SigningBatch,
     /// The batch's entries for the audit log.
     attestations: Vec<Attestation>,
-    /// The effect and the approval for those entries. A restart loses them.
+    /// The effect and the approval for those entries.
     context: AuditFacts,
 }
 
@@ -226,11 +226,14 @@ fn accept_signed(
         let next = head.next(record).expect("it was sealed on this very head");
         let cases = flag_cases(record, &batch.cases);
         let Acceptance { held, day_before } = feeds.accept_record(record, next, cases, work)?;
-        keep_cases(record, &batch.cases, work)?;
+        let ids: Vec<_> = (0..record.header().statements)
+            .map(|index| statement_id(&record.id(), index))
+            .collect();
+        keep_cases(record, &ids, &batch.cases, work)?;
         let sequence = record.header().sequence;
         work.signed = Some(SignedHead { sequence, id: record.id() });
         let limits = feeds.charters.limits_at(record.header().time);
-        for index in 0..record.header().statements {
+        for (index, id) in (0..).zip(ids) {
             let is_activity = Statement::is_activity_bytes(content(record, index));
             let a_day =
                 if is_activity { limits.activities_a_day() } else { limits.statements_a_day };
@@ -241,7 +244,7 @@ fn accept_signed(
             } else {
                 StatementOutcome::InEffect
             };
-            places.push(((statement_id(&record.id(), index), outcome), record.header()));
+            places.push(((id, outcome), record.header()));
         }
         work.effects.push(Effect::Push(Arc::new(record.signed().encode())));
     }

@@ -47,7 +47,7 @@ pub use interlock_i18n::Language;
 pub use interlock_record::{ActivityKind, IdType, Measure, Reason, Severity, Time};
 pub use interlock_wire::{timestamp, v1};
 pub use methods::{
-    KnownRules, MAX_SUBJECTS, RecallPreview, Recalled, Restore, RestoreCounts, RestoreOrder,
+    KnownRules, MAX_SUBJECTS, RecallPreview, RecallResult, Restore, RestoreCounts, RestoreOrder,
     RestorePlan, identifier, random_key,
 };
 pub use paging::{Paged, Pages};

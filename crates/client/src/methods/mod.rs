@@ -15,7 +15,7 @@ use interlock_record::IdType;
 use interlock_wire::v1::{self, subject::By};
 
 pub use operator::KnownRules;
-pub use recall::{RecallPreview, Recalled, Restore, RestoreCounts, RestoreOrder, RestorePlan};
+pub use recall::{RecallPreview, RecallResult, Restore, RestoreCounts, RestoreOrder, RestorePlan};
 pub use write::random_key;
 
 use crate::term::wire;

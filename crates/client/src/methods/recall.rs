@@ -50,7 +50,7 @@ pub enum RestoreOrder {
 /// The result of [`Client::send_recall`].
 #[derive(Debug, Clone)]
 #[non_exhaustive]
-pub struct Recalled {
+pub struct RecallResult {
     /// The recall itself.
     pub recall: PublishView,
     /// The flags that the same write has restored, if any.
@@ -61,7 +61,7 @@ pub struct Recalled {
     pub effect: Option<EffectView>,
 }
 
-impl From<v1::PublishResponse> for Recalled {
+impl From<v1::PublishResponse> for RecallResult {
     fn from(mut response: v1::PublishResponse) -> Self {
         let (effect, count) = (response.effect.take().map(Into::into), response.restored as usize);
         let (mut recall, mut counts) = (PublishView::from(response), RestoreCounts::default());
@@ -150,7 +150,8 @@ impl Client {
                 |(field, why): &(String, String)| field == "action" && why.starts_with("required");
             it.code == Code::Unimplemented || it.violations.iter().any(is_missing)
         };
-        match self.call(action).await {
+        let patient = action.recall.as_ref().map(|it| self.for_recall(it));
+        match patient.as_ref().unwrap_or(self).call(action).await {
             Err(error) if error.refusal().is_some_and(is_too_old) => Ok(None),
             response => Ok(response?.effect.map(Into::into)),
         }
@@ -182,7 +183,7 @@ impl Client {
     ///
     /// # Errors
     /// As [`Self::recall`].
-    pub async fn send_recall(&self, mut request: v1::RecallRequest) -> Result<Recalled, Error> {
+    pub async fn send_recall(&self, mut request: v1::RecallRequest) -> Result<RecallResult, Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
         self.for_recall(&request).write(&request, key).await
     }
@@ -198,7 +199,7 @@ impl Client {
     ) -> Result<(PublishView, RestoreCounts), Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
         let (preview, plan) = self.prepare_restore(&mut request).await?;
-        let Recalled { recall, counts, .. } = self.send_recall(request).await?;
+        let RecallResult { recall, counts, .. } = self.send_recall(request).await?;
         if plan.order == RestoreOrder::WithRecall {
             return Ok((recall, counts));
         }

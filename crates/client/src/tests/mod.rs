@@ -192,3 +192,13 @@ async fn a_restore_gives_the_node_time_to_search_a_large_recall() {
         assert_eq!((node.calls().len(), begun.elapsed().as_secs()), (1, seconds));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_effect_of_a_restore_gets_the_same_time() {
+    let (_node, client) = Node::start([Reply::Silence]);
+    let recall = Some(v1::RecallRequest { restore: true, ..Default::default() });
+    let begun = tokio::time::Instant::now();
+    let effect = client.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
+    assert!(matches!(effect, Err(Error::TimedOut { .. })), "{effect:?}");
+    assert_eq!(begun.elapsed().as_secs(), 300);
+}

@@ -177,7 +177,7 @@ async fn recall_and_restore(
         say("the flags have already been recalled, so only the restore is sent");
     } else {
         let sent = send(node, request, output).await;
-        restored = if is_one_write && plan.needs_approval {
+        restored = if is_one_write {
             sent?
         } else {
             sent.context("nothing is restored until you repeat the command")?

@@ -82,3 +82,19 @@ impl EffectSummary {
             .fold(notice, |first, next| msg!(ui_sentences, first, next))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use interlock_client::Options;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_failed_preview_warns_and_does_not_say_that_nothing_changes() {
+        let node = "unix:missing.sock".parse().expect("a valid address");
+        let client =
+            Client::connect_lazy(&node, Options::default()).expect("it does not connect yet");
+        let shown = EffectSummary::preview(&client, v1::PreviewActionRequest::default()).await;
+        assert!(shown.is_some_and(|it| it.has_warnings() && it.absence.is_none()));
+    }
+}

@@ -26,6 +26,7 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::NothingCorrected => msg!(node_nothing_corrected),
         Code::DisputeMoot => msg!(node_dispute_moot),
         Code::ImportRemovesCustomer => msg!(node_import_removes_customer),
+        Code::MeasureInterrupted => msg!(node_measure_interrupted),
         Code::ImportMovesLoan => msg!(node_import_moves_loan),
         Code::OldPepperMissing => msg!(node_old_pepper_missing, epoch = diagnostic.arg("epoch")?),
         _ => return None,

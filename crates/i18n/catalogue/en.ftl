@@ -899,6 +899,7 @@ node_borrower_unverified = the disputed record is on none of the identifiers giv
 node_nothing_corrected = nothing was corrected, so the flag counts again as it was, if only as history: withdraw or replace it if it is wrong
 node_import_removes_customer = a customer who is not in the file is removed
 node_import_moves_loan = a loan was reported for another borrower before, and those reports are withdrawn as mistakes
+node_measure_interrupted = a measure ends and is announced again, so it does not apply until a new notice delay has passed
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
 node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
 node_peer_feed_retired = the charter has retired the feed that the peer uses

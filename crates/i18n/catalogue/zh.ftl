@@ -879,6 +879,7 @@ node_borrower_unverified = 被异议的记录不在所提供的任何身份标�
 node_nothing_corrected = 该标记未作任何更正，将按原样恢复计入（已结束的仍计入历史记录）；如其有误，请撤回或重新报送
 node_import_removes_customer = 不在文件中的客户将被移除
 node_import_moves_loan = 贷款此前报送在另一借款人名下，原报送将按错误撤回
+node_measure_interrupted = 措施将先解除再重新发出，在新的预告期结束前不生效
 node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机构答复前，异议仍处于待处理状态
 node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
 node_peer_feed_retired = 章程已停用对方所用的签名序列

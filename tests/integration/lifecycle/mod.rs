@@ -113,7 +113,6 @@ async fn check(
     });
     let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
     let module = if target.has_counter { "with_counter::" } else { "" };
-    println!("seeds: {seeds:?}");
     for seed in seeds {
         let command = format!(
             "{program}{SEED}={seed} scripts/test --test integration lifecycle::{module}{test}"

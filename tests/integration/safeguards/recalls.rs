@@ -23,11 +23,8 @@ async fn faulty(quota: &str) -> Office {
 
 async fn reconfigure(office: &mut Office, setting: &str) {
     let acme = &mut office.consortium.nodes[0];
-    acme.terminate().await;
     acme.edit("node.toml", "[api]", &format!("{setting}\n[api]"));
-    acme.start();
-    acme.answers().await;
-    acme.signs().await;
+    acme.restart().await;
 }
 
 async fn flag_strangers(office: &Office, count: u16, rule_version: &str) {
@@ -70,6 +67,14 @@ async fn a_retry_cannot_add_a_restore_to_a_pending_recall() {
         &office.run("li", &format!("{RESTORE} --idempotency-key one")).stderr,
         &["KEY_REUSED"],
     );
+}
+
+#[tokio::test]
+async fn the_error_of_a_single_write_does_not_claim_that_a_restore_is_missing() {
+    let office = faulty("").await;
+    office.done("backend", &format!("{RESTORE} --idempotency-key one").replace("bad", "other"));
+    let stderr = office.run("backend", &format!("{RESTORE} --idempotency-key one")).stderr;
+    assert!(stderr.contains("KEY_REUSED") && !stderr.contains("nothing is restored"), "{stderr}");
 }
 
 #[tokio::test]
@@ -124,7 +129,7 @@ async fn a_dry_run_with_too_many_flags_to_restore_shows_the_recall_alone() {
     }
     assert_has(
         &office.at_terminal(&format!("{RESTORE} --dry-run"), ""),
-        &["has to follow separately: LOCK -> NONE for 1"],
+        &["has to follow separately: LOCK -> NONE for 1001 people"],
     );
 }
 
@@ -175,6 +180,18 @@ async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
         office.client("li").call(&v1::ExplainRequest { borrower, ..Default::default() }).await;
     let flags = explained.expect("it answers").flags;
     assert_eq!(flags.iter().map(|it| &it.notice_ref).collect::<Vec<_>>(), ["N-17", "", "N-17"]);
+}
+
+#[tokio::test]
+async fn the_prompt_of_a_large_restore_warns_of_interrupted_measures() {
+    let office = Office::with_quota("", ",quota=10000/1h").await;
+    for version in ["good", "bad"] {
+        flag_strangers(&office, 300, version).await;
+    }
+    let warning = &office.done("li", &format!("{RESTORE} --dry-run"))["effect"]["warnings"][0];
+    assert_eq!(warning["count"], 45);
+    assert_has(&warning.to_string(), &["MEASURE_INTERRUPTED"]);
+    assert_has(&office.at_terminal(RESTORE, "n\n"), &["announced again", "nothing was done"]);
 }
 
 #[tokio::test]

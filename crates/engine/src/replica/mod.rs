@@ -61,7 +61,7 @@ pub use step::heads::{frontier_digest, head_of, record_at};
 pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
     CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
-    EffectCount, EffectCountJob, EffectCounting, EffectSummary, EffectWarning, EndCause, Ending,
+    EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause, Ending,
     FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome,
     LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent, MissingHead,
     NoEffect, OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions,

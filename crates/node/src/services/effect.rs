@@ -77,6 +77,10 @@ fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnos
             sentence_and_code(NotCounted::of(*outcome, groups, 0).as_ref())
         }
         EffectWarning::Shortfall(it) => sentence_and_code(Some(&NotAchieved(it.clone()))),
+        EffectWarning::Interrupted => {
+            let why = "a measure ends and is announced again, so it does not apply until a new notice delay has passed";
+            (why.to_owned(), Some(v1::DiagnosticCode::MeasureInterrupted.into()))
+        }
         EffectWarning::Loan(caveat) => loans::describe(*caveat, groups),
         EffectWarning::Registration(it) => sentence_and_code(Some(&customers::Described(*it))),
     }

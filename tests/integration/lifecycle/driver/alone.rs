@@ -144,7 +144,21 @@ impl Driver<'_> {
             &(counting.collect(), self.pending(lender).await?.len()),
             &(vec![Severity::High], waiting),
         );
-        Ok(())
+
+        // A backend needs no approval.
+        let (case_ref, rule_version) = ("L-restored".to_owned(), "faulty".to_owned());
+        let draft = v1::FlagDraft {
+            case_ref,
+            rule_version: rule_version.clone(),
+            ..flag(tag(50), Severity::Low)
+        };
+        self.write(lender, raising(draft)).await?;
+        self.cluster.settle(now + 6).await?;
+        let cause = v1::WithdrawCause::SystemFault.into();
+        let recall = v1::RecallRequest { rule_version, cause, restore: true, ..Default::default() };
+        let restored = self.write(lender, recall).await?.restored;
+        self.compare(Check::FourEyes, "the flags that a backend restores", &restored, &1);
+        self.cluster.settle(now + 7).await
     }
 
     /// Compares every kind of request with its preview. Many conflict with earlier ones, and then the
@@ -153,7 +167,7 @@ impl Driver<'_> {
         let mut approved = 0;
         for request in self.pending(lender).await?.iter().rev() {
             approved += usize::from(self.approve(lender, request.id).await.is_ok());
-            self.cluster.settle(self.model.now + 5).await?;
+            self.cluster.settle(self.model.now + 7).await?;
         }
         self.compare(Check::FourEyes, "whether any request is approved", &(approved > 0), &true);
         Ok(())

@@ -10,7 +10,7 @@ use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::publish::Publisher;
 use crate::replica::publish::pack::Caller;
-use crate::replica::step::interface::{Repeated, SaltedDraft};
+use crate::replica::step::interface::{Repeated, SaltedDraft, StatementOutcome};
 use crate::replica::step::work::Work;
 
 /// A person's request to publish, for the audit log: it is written there once the statements are
@@ -43,7 +43,10 @@ impl Publisher {
                 Some(target) => subject_of(&work.draft, target)?,
                 None => statement.subject(),
             };
-            if subjects.insert(subject) {
+            // Which of a subject's flags a recall restores is not known yet.
+            let is_restored =
+                subject.is_some() && matches!(statements[0].statement, Statement::Recall(_));
+            if subjects.insert(subject) || is_restored {
                 let (act, detail) = (audit_name(statement), detail(statement));
                 let person = person.clone();
                 self.attestations.push(Attestation { number, index, person, act, subject, detail });
@@ -54,6 +57,7 @@ impl Publisher {
 
     /// Writes an audit entry for every person's request that was published in this step.
     pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        let (mut recall, mut restored) = (None, BTreeSet::new());
         for attestation in std::mem::take(&mut self.attestations) {
             let Attestation { number, index, person, act, subject, detail } = attestation;
             let published = work.published.get(&number).and_then(|it| it.as_ref().ok());
@@ -61,6 +65,15 @@ impl Publisher {
             let Some(&id) = written.and_then(|it| it.statements.get(index as usize)) else {
                 continue;
             };
+            let outcome = written.and_then(|it| it.outcomes.get(index as usize));
+            if act == "RECALL" {
+                recall = Some(number);
+            } else if recall == Some(number) {
+                let is_skipped = matches!(outcome, Some(StatementOutcome::NoEffect { .. }));
+                if is_skipped || !restored.insert((number, subject)) {
+                    continue;
+                }
+            }
             let facts = AuditFacts { statement: id.0.to_vec(), ..AuditFacts::default() };
             let detail = AuditDetail { text: format!("{detail}, statement {id}"), facts };
             let entry = AuditEntry { person: &person, act: &act, subject, detail };

@@ -15,6 +15,7 @@ use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
 use crate::replica::publish::fan_out::is_at_most;
+use crate::replica::publish::preview::restores;
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::replica::step::interface::{
     NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome,
@@ -52,13 +53,15 @@ pub(crate) fn without_effect(
                 if let Some(other) = last.get(&identity) {
                     Some((AnswerTarget::Other(*other), NoEffect::Repeated, None))
                 } else {
-                    let found = flag_in_vain(flag, draft, &recalls, reader)?;
+                    let found = flag_in_vain(flag, draft, &recalls, reader)?
+                        .or(outdated_restore(flag, draft, &recalls, reader)?);
                     if found.is_none() {
                         last.insert(identity, index);
                     }
                     found
                 }
             }
+            Statement::Flag(echo) => outdated_restore(echo, draft, &recalls, reader)?,
             Statement::Activity(activity) => {
                 match identity_of(activity).map(|identity| activities.entry(identity)) {
                     None => None,
@@ -90,6 +93,30 @@ pub(crate) fn without_effect(
 }
 
 type InVain = Option<(AnswerTarget, NoEffect, Option<StatementId>)>;
+
+/// A flag to restore that was superseded or ended after it was selected.
+fn outdated_restore(
+    flag: &Flag,
+    draft: &SaltedDraft,
+    recalls: &[&Recall],
+    reader: EvidenceReader<'_>,
+) -> Result<InVain, LedgerError> {
+    let recall = recalls.iter().find(|it| it.reason.is_none_or(|it| it == flag.reason));
+    let Some(recall) = recall else { return Ok(None) };
+    if restores(recall, flag, draft.tags(), reader)? {
+        return Ok(None);
+    }
+    let history = reader.history(draft.tags())?;
+    let newer = history
+        .own_flags(|it| it.is_replaced_by(flag) && it.is_live() && !it.is_recalled_by(recall));
+    Ok(Some(match newer.last().map(|it| it.placed.id) {
+        Some(id) => (AnswerTarget::Statement(id), NoEffect::Older, Some(id)),
+        None if flag.expires_at.is_some_and(|end| end <= reader.now) => {
+            (AnswerTarget::Nothing, NoEffect::Expired, None)
+        }
+        None => (AnswerTarget::Nothing, NoEffect::TakenBack, None),
+    }))
+}
 
 /// A flag that would end a live one without taking its place, or that reports again what is settled.
 fn flag_in_vain(

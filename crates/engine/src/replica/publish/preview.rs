@@ -16,7 +16,6 @@ use crate::replica::evidence::index::{
 };
 use crate::replica::evidence::known::{EvidenceReader, KnownFlag};
 use crate::replica::publish::own_case_number;
-use crate::replica::step::interface::SaltedDraft;
 use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
 /// How much one call looks at.
@@ -90,33 +89,26 @@ pub fn recall_statements(
     Ok(vec![Statement::Recall(recall.clone())])
 }
 
-/// Removes the flags that a write's recall would no longer restore, for example because a newer one has been raised.
-pub(crate) fn drop_outdated_restores(
-    drafts: &mut Vec<SaltedDraft>,
+/// Whether a recall, if it were signed now, would restore this flag on one of these tags.
+pub(super) fn restores(
+    recall: &Recall,
+    flag: &Flag,
+    tags: impl Iterator<Item = SubjectTag>,
     reader: EvidenceReader<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<bool, LedgerError> {
     let EvidenceReader { ledger, charters, member, now } = reader;
-    let mut recalls: Vec<Recall> = Vec::new();
-    for draft in std::mem::take(drafts) {
-        if let Statement::Recall(recall) = &draft.statement {
-            recalls.push(recall.clone());
-        } else if let Statement::Flag(flag) = &draft.statement
-            && let Some(recall) =
-                recalls.iter().find(|it| it.reason.is_none_or(|it| it == flag.reason))
-        {
-            let (mut preview, mut is_restored) = (RecallPreview::default(), false);
-            preview.add(ledger, charters, (recall, Position::last(member, now)), flag.subject)?;
-            for (id, old) in preview.replaced {
-                is_restored |= (old.reason, old.observed_at) == (flag.reason, flag.observed_at)
-                    && own_case_number(ledger, id)?.or(old.case_ref) == flag.case_ref;
-            }
-            if !is_restored {
-                continue;
-            }
-        }
-        drafts.push(draft);
+    let mut preview = RecallPreview::default();
+    for tag in tags.collect::<BTreeSet<_>>() {
+        preview.add(ledger, charters, (recall, Position::last(member, now)), tag)?;
     }
-    Ok(())
+    for (id, old) in preview.replaced {
+        if (old.reason, old.observed_at) == (flag.reason, flag.observed_at)
+            && own_case_number(ledger, id)?.or(old.case_ref) == flag.case_ref
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// One recall for each reason that the caller means: victim markers have to be named.

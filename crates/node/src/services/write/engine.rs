@@ -5,7 +5,7 @@ use std::time::Duration;
 use interlock_engine::ledger::rows::EffectLimit;
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
-    CustomersChange, EffectCounting, EffectSummary, IdempotencyKey, Oversight, Preview,
+    CustomersChange, EffectCountMode, EffectSummary, IdempotencyKey, Oversight, Preview,
     UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
 };
 use interlock_record::{Statement, WithdrawCause};
@@ -106,7 +106,7 @@ impl Submission {
             key,
             mode,
             limit,
-            counting: EffectCounting::ByCaller,
+            counting: EffectCountMode::ByCaller,
             encode_warnings,
         }))
     }
@@ -133,7 +133,7 @@ impl WriteContext {
         write: Write,
         mode: WriteMode,
     ) -> Result<Previewed, Status> {
-        let request = self.preview_request(write, mode, EffectCounting::ByCaller)?;
+        let request = self.preview_request(write, mode, EffectCountMode::ByCaller)?;
         let WriteResponse { result, effect, preview, .. } = self.execute(request).await?;
         Ok(Previewed {
             result,
@@ -144,7 +144,7 @@ impl WriteContext {
 
     /// Whether the caller would have to wait for a second person to approve a write.
     pub(in crate::services) async fn needs_approval(&self, write: Write) -> Result<bool, Status> {
-        let request = self.preview_request(write, WriteMode::Preview, EffectCounting::Partial)?;
+        let request = self.preview_request(write, WriteMode::Preview, EffectCountMode::Partial)?;
         Ok(request.oversight == Oversight::Approval
             && self.execute(request).await?.preview.is_some_and(|it| it.needs_approval))
     }
@@ -153,7 +153,7 @@ impl WriteContext {
         &self,
         write: Write,
         mode: WriteMode,
-        counting: EffectCounting,
+        counting: EffectCountMode,
     ) -> Result<Box<WriteRequest>, Status> {
         let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
         let oversight = if may_wait { Oversight::Approval } else { Oversight::None };
@@ -189,7 +189,7 @@ impl WriteContext {
             node.store.with_snapshot(|ledger| job(ledger, node.now(), &mut may_continue))
         });
         // A failure is logged, and must not prevent the write.
-        let counting = count.await.unwrap_or(EffectCounting::Partial);
+        let counting = count.await.unwrap_or(EffectCountMode::Partial);
         WriteRequest { counting, ..request }
     }
 }

@@ -3,7 +3,7 @@
 use interlock_engine::ledger::Column;
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
-    Effect, EffectCounting, Input, UnfinishedEffectCount, Write, WriteMode, WriteRequest,
+    Effect, EffectCountMode, Input, UnfinishedEffectCount, Write, WriteMode, WriteRequest,
 };
 use interlock_record::Measure::{self, Freeze};
 use interlock_record::{IdType, Recall, Severity, Statement, WithdrawCause};
@@ -47,7 +47,7 @@ fn pending_recall() -> (Lender, u64) {
 }
 
 fn start(lender: &mut Lender, request: WriteRequest) -> UnfinishedEffectCount {
-    let request = WriteRequest { counting: EffectCounting::ByCaller, ..request };
+    let request = WriteRequest { counting: EffectCountMode::ByCaller, ..request };
     let step = lender.step(vec![Input::write(1, request)]);
     assert!(step.signed.is_none());
     let unfinished = step.effects.into_iter().find_map(|effect| match effect {
@@ -84,7 +84,7 @@ fn a_write_that_the_snapshot_refuses_is_not_counted_as_affecting_nobody() {
     let (mut lender, id) = pending_recall();
     let job = start(&mut lender, approval(id)).job;
     let after_expiry = job(&lender.lone.ledger, day(60), &mut || true).expect("memory");
-    assert!(matches!(after_expiry, EffectCounting::Partial));
+    assert!(matches!(after_expiry, EffectCountMode::Partial));
 }
 
 #[test]

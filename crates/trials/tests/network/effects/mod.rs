@@ -4,6 +4,7 @@ mod brake;
 mod guard;
 mod imports;
 mod large;
+mod restores;
 
 use interlock_engine::ledger::row;
 use interlock_engine::ledger::rows::{
@@ -18,13 +19,13 @@ use interlock_engine::replica::{
 };
 use interlock_record::IdType::{self, IdNumber, Phone};
 use interlock_record::Measure::{self, Freeze, Lock};
-use interlock_record::{Recall, Severity, Span, Statement, StatementId, WithdrawCause};
+use interlock_record::Span;
 use interlock_trials::random_statements::subject;
 
 use crate::network::changes::named;
-use crate::network::lender::{self, Lender, batch, case_flag, day, numbered, overdue, report};
+use crate::network::lender::{self, Lender, batch, numbered, overdue, report};
 use crate::network::publishing::response;
-use crate::network::world::{drafts, withdraw};
+use crate::network::world::withdraw;
 
 /// A loan freezes at 65 days, and proposes a lock at 95.
 const MEASURES: &str = r#"
@@ -206,33 +207,4 @@ fn registrations_count_the_same_in_one_batch_as_in_two() {
         |batch: &[CustomerDraft]| lender.effect_of(by_li(register(batch.to_vec()))).people;
     let apart: EffectRow = accounts.chunks(1).flat_map(|it| effect(it).measures).collect();
     assert_eq!(moves(&effect(&accounts)), moves(&apart));
-}
-
-/// A request to recall a flag and restore the earlier one, whose id is returned too.
-fn pending_restore() -> (Lender, StatementId, u64) {
-    let mut lender = office(None);
-    let earlier = case_flag(1, "L-1", Severity::High, day(10));
-    let replaced = lender.publish(earlier.clone()).statements[0];
-    let from = Some(lender.now);
-    lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
-    lender.settle();
-    let recall =
-        Recall { from, to: None, rule_version: None, reason: None, cause: WithdrawCause::Error };
-    let drafts = drafts(vec![Statement::Recall(recall), earlier]);
-    let id = lender.waits(by_li(Write::Statements { drafts, is_audited: true })).expect("it waits");
-    (lender, replaced, id)
-}
-
-#[test]
-fn a_recall_and_its_restore_are_one_request_that_lifts_no_justified_freeze() {
-    let (mut lender, _, id) = pending_restore();
-    assert_eq!(lender.approve_as_shown(id), [(Lock, Freeze, 1)]);
-    assert_eq!((lender.flags(1), lender.applied_to(1)), (vec![Severity::High], Freeze));
-}
-
-#[test]
-fn a_flag_that_was_withdrawn_meanwhile_is_not_restored() {
-    let (mut lender, earlier, id) = pending_restore();
-    lender.publish(withdraw(earlier));
-    assert_eq!(lender.change(approval(id), Vec::new()).err(), Some(ActionError::Outdated(id)));
 }

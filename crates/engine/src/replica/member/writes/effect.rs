@@ -1,16 +1,11 @@
-//! The effect summary: compares people's measures before and after a trial, and collects its warnings.
+//! The effect summary of a trial: the people who move between measures, and the warnings.
 
-use std::collections::BTreeSet;
+use interlock_record::Statement;
 
-use interlock_record::{Measure, Statement, SubjectTag};
-
-use crate::ledger::rows::{
-    ApprovalRow, DecisionRow, EffectRow, ImportRow, ImportState, LocalRow, MeasureChangeRow,
-};
-use crate::ledger::{Column, Draft, LedgerError};
-use crate::local::{ApplyInputs, IdentifierTags, LEAST_GUARDED, LocalSettings, Mode, Profile};
-use crate::policy::Schedule;
-use crate::replica::evidence::known::EvidenceReader;
+use super::comparison::Comparison;
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
+use crate::local::IdentifierTags;
 use crate::replica::step::interface::{
     Action, EffectSummary, EffectWarning, LoanResult, SaltedDraft, StatementOutcome, Write,
     WriteOutcome, WriteWarning,
@@ -130,121 +125,11 @@ impl EffectNotes {
             let import = ImportRow::find(after.ledger, id)?;
             is_partial |= import.is_some_and(|it| it.state() == ImportState::Undoing);
         }
-        let moves = comparison.moves(&self.borrowers, self.counts_accounts)?;
+        let moves = comparison.moves(&self.borrowers, self.counts_accounts, &mut self.warnings)?;
         let mut people = self.plan.unwrap_or_else(|| moves.into_iter().collect());
         people.is_partial |= is_partial;
         people.no_effect =
             self.effective == Some(futile) && people.measures.is_empty() && !is_partial;
         Ok(EffectSummary { people, warnings: self.warnings })
-    }
-}
-
-/// The state before and after a trial.
-pub(super) struct Comparison<'a> {
-    pub before: Draft<'a>,
-    pub after: EvidenceReader<'a>,
-    /// This member's own policies.
-    pub policies: &'a Schedule,
-    pub settings: &'a LocalSettings,
-    /// The subjects and customers whose measures may differ.
-    pub subjects: &'a BTreeSet<SubjectTag>,
-    pub customers: &'a BTreeSet<String>,
-}
-
-impl Comparison<'_> {
-    /// One move for each person whose measure differs. Registrations say best which tags are one
-    /// person's, then the write's own `borrowers`, and then the links between the flags of a case.
-    fn moves(
-        &mut self,
-        borrowers: &[Vec<IdentifierTags>],
-        counts_accounts: bool,
-    ) -> Result<Vec<MeasureChangeRow>, LedgerError> {
-        let subjects: Vec<_> = self.subjects.iter().copied().collect();
-        self.before.prefetch(Column::Decisions, &subjects)?;
-        self.before.prefetch(Column::Local, &subjects)?;
-        let (mut moves, mut seen, mut counted) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
-        // A person with several accounts or loans counts once, unless they move differently.
-        let mut count = |profiles: [Profile; 2]| {
-            let Some(moved) = self.compare(&profiles)? else { return Ok(()) };
-            // A customer who is removed has documents only before.
-            let person = &profiles[usize::from(!profiles[1].tags.is_empty())];
-            let documents = || person.documents().map(|it| (it.tag, moved.from, moved.to));
-            moves.extend(documents().all(|it| !counted.contains(&it)).then_some(moved));
-            counted.extend(documents().filter(|_| !counts_accounts));
-            Ok::<_, LedgerError>(())
-        };
-        for reference in self.customers {
-            count(self.profiles(&[], Some(reference), &mut seen)?)?;
-        }
-        for identifiers in borrowers {
-            let mut tags = identifiers.iter().flat_map(|it| &it.all);
-            if tags.any(|tag| self.subjects.contains(tag) && !seen.contains(tag)) {
-                count(self.profiles(identifiers, None, &mut seen)?)?;
-            }
-        }
-        for tag in subjects {
-            if !seen.contains(&tag) {
-                let links = self.before.row::<LocalRow>(&tag.0)?.unwrap_or_default().case_links;
-                let linked = links.iter().filter_map(|it| SubjectTag::from_slice(&it.other));
-                let tags = linked.filter(|it| self.subjects.contains(it) && !seen.contains(it));
-                let tags: Vec<_> =
-                    tags.chain([tag]).map(|it| IdentifierTags::of_tag(it, None)).collect();
-                count(self.profiles(&tags, None, &mut seen)?)?;
-            }
-        }
-        Ok(moves)
-    }
-
-    /// Reads a person before and after, and adds their tags to `seen`.
-    fn profiles(
-        &self,
-        identifiers: &[IdentifierTags],
-        customer: Option<&str>,
-        seen: &mut BTreeSet<SubjectTag>,
-    ) -> Result<[Profile; 2], LedgerError> {
-        let epoch = self.after.charters.at(self.after.now).pepper_epoch;
-        let before = Profile::read(&self.before, identifiers, customer, epoch)?;
-        let after = Profile::read(self.after.ledger, identifiers, customer, epoch)?;
-        seen.extend(before.tags.iter().chain(&after.tags).map(|it| it.tag));
-        Ok([before, after])
-    }
-
-    /// The consortium's measure reaches every lender, so its change is preferred to that of the applied
-    /// measure, unless only the latter is severe.
-    fn compare(
-        &self,
-        [before, after]: &[Profile; 2],
-    ) -> Result<Option<MeasureChangeRow>, LedgerError> {
-        let announced = |row: Option<&DecisionRow>| {
-            let scope = row.and_then(|it| it.consortium.as_ref());
-            scope.map_or(Measure::None, |it| it.announced(self.after.now))
-        };
-        // On the same tags, because a registration changes nothing for other lenders.
-        let mut shared = (Measure::None, Measure::None);
-        for rows in &after.tags {
-            shared.0 = shared.0.max(announced(self.before.row(&rows.tag.0)?.as_ref()));
-            shared.1 = shared.1.max(announced(rows.decision.as_deref()));
-        }
-        let changes = [shared, (self.applied(before), self.applied(after))].into_iter();
-        let change = changes
-            .filter(|(from, to)| from != to)
-            .min_by_key(|(from, to)| *from.max(to) < LEAST_GUARDED);
-        Ok(change.map(|(from, to)| MeasureChangeRow {
-            from: from.number().into(),
-            to: to.number().into(),
-            subjects: 1,
-        }))
-    }
-
-    /// What this member applies to a person once the notice delay is over.
-    fn applied(&self, person: &Profile) -> Measure {
-        let tags = person.tags.iter().filter(|_| self.settings.mode == Mode::Real);
-        let measures = tags.map(|rows| {
-            let local = person.local(rows, self.settings);
-            let inputs =
-                ApplyInputs { scope: rows.scope(), policies: self.policies, local: &local };
-            inputs.apply_at_once(self.after.now).measure
-        });
-        measures.max().unwrap_or(Measure::None)
     }
 }

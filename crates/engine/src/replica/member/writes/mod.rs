@@ -2,6 +2,7 @@
 //! and the four-eyes guard learn it from a `trial`, which applies the write to a copy of the state.
 
 mod apply;
+mod comparison;
 mod counter;
 mod effect;
 mod guard;
@@ -33,7 +34,7 @@ use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{
-    Action, EffectCounting, Oversight, UnfinishedEffectCount, Write, WriteMode, WriteOutcome,
+    Action, EffectCountMode, Oversight, UnfinishedEffectCount, Write, WriteMode, WriteOutcome,
     WriteRequest, WriteResponse,
 };
 use crate::replica::step::work::Work;
@@ -93,9 +94,9 @@ impl Executor<'_, '_> {
     ) -> Result<WriteResponse, LedgerError> {
         let mut trial = self.trial(request.write.clone(), &request.author, request.mode, None)?;
         if trial.count.is_cut_short {
-            match std::mem::replace(&mut request.counting, EffectCounting::Partial) {
-                EffectCounting::Partial => {}
-                EffectCounting::ByCaller => {
+            match std::mem::replace(&mut request.counting, EffectCountMode::Partial) {
+                EffectCountMode::Partial => {}
+                EffectCountMode::ByCaller => {
                     let job = self.count_job(&request)?;
                     let unfinished = Some(Box::new(UnfinishedEffectCount { request, job }));
                     return Ok(WriteResponse {
@@ -103,7 +104,7 @@ impl Executor<'_, '_> {
                         ..WriteResponse::of(Err(ActionError::Incomplete))
                     });
                 }
-                EffectCounting::Done(count) => trial.count = *count,
+                EffectCountMode::Done(count) => trial.count = *count,
             }
         }
         if request.mode != WriteMode::Commit {

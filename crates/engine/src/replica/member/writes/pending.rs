@@ -11,8 +11,6 @@ use crate::local::{
     MAX_PENDING_APPROVALS, append_audit,
 };
 use crate::replica::member::acts::{self, audit_answer, read_audit, remember_unapproved};
-use crate::replica::publish::preview::drop_outdated_restores;
-use crate::replica::publish::reader;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{
@@ -234,16 +232,13 @@ impl Executor<'_, '_> {
                 .change(row.id, requester.clone(), seed)
                 .ok_or(ActionError::NotPending(row.id))
         });
-        let mut change = match change {
+        let change = match change {
             Ok(change) => change,
             Err(refused) => return Ok(Err(refused)),
         };
         // Before the signer failed, the approved batch itself may have changed some of its loans.
         let is_begun = row.granted.is_some() && row.change.reports.len() > 1;
         let is_outdated = !is_begun && self.basis(&change)? != row.basis;
-        if let Write::Statements { drafts, .. } = &mut change {
-            drop_outdated_restores(drafts, reader(self.feeds, self.work))?;
-        }
         let trial = self.trial(change.clone(), &requester, WriteMode::Preview, None)?;
         // Someone else has made the same change meanwhile, so there is nothing to overwrite.
         let is_moot = matches!(change, Write::Loans(_) | Write::Customers(_))

@@ -4,7 +4,8 @@ use std::collections::{BTreeSet, VecDeque};
 
 use interlock_record::SubjectTag;
 
-use super::effect::{Comparison, EffectNotes};
+use super::comparison::Comparison;
+use super::effect::EffectNotes;
 use super::{Executor, WriteTimers};
 use crate::ledger::{Column, LedgerError, MetaKey, row};
 use crate::local::{ActionError, Actor};
@@ -15,7 +16,7 @@ use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::recalls::run_recall;
 use crate::replica::step::heads::Heads;
 use crate::replica::step::interface::{
-    Action, EffectCount, EffectCountJob, EffectCounting, EffectWarning, LoanCaveat, LoanResult,
+    Action, EffectCount, EffectCountJob, EffectCountMode, EffectWarning, LoanCaveat, LoanResult,
     Oversight, Preview, PublishRefused, StatementOutcome, Write, WriteMode, WriteOutcome,
     WriteRequest, WriteResponse,
 };
@@ -131,7 +132,7 @@ impl Executor<'_, '_> {
             let Trial { result, count, .. } =
                 executor.trial(write, &author, mode, Some(may_continue))?;
             // A refusal says nothing about the effect, and may be over when the write is submitted again.
-            Ok(result.map_or(EffectCounting::Partial, |_| EffectCounting::Done(Box::new(count))))
+            Ok(result.map_or(EffectCountMode::Partial, |_| EffectCountMode::Done(Box::new(count))))
         }))
     }
 
@@ -173,6 +174,7 @@ impl Executor<'_, '_> {
         let comparison = Comparison {
             before: self.work.draft.fork(),
             after: EvidenceReader { now, ..reader(&feeds, &work) },
+            start: work.now,
             policies: &decisions.own_policies(&feeds.charters),
             settings: &decisions.settings,
             subjects: &affected,

@@ -10,7 +10,7 @@ use crate::replica::step::interface::writes::{EffectSummary, WriteRequest};
 
 /// What happens if a write's effect is too large to count in one step.
 #[derive(Debug, Clone)]
-pub enum EffectCounting {
+pub enum EffectCountMode {
     /// The effect is marked as partial.
     Partial,
     /// The write is returned to the caller, in an [`UnfinishedEffectCount`].
@@ -32,7 +32,7 @@ pub struct EffectCount {
 /// Applies a write to a snapshot of the ledger at the given time, and discards the changes. After each
 /// batch, it asks the last argument whether it may continue.
 pub type EffectCountJob = Box<
-    dyn FnOnce(&dyn Ledger, Time, &mut dyn FnMut() -> bool) -> Result<EffectCounting, LedgerError>
+    dyn FnOnce(&dyn Ledger, Time, &mut dyn FnMut() -> bool) -> Result<EffectCountMode, LedgerError>
         + Send
         + Sync,
 >;

@@ -19,7 +19,7 @@ pub use claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
     RequestedRange, SignedHead,
 };
-pub use counting::{EffectCount, EffectCountJob, EffectCounting, UnfinishedEffectCount};
+pub use counting::{EffectCount, EffectCountJob, EffectCountMode, UnfinishedEffectCount};
 pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
 };

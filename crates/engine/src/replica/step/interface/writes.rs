@@ -8,7 +8,7 @@ use crate::ledger::Changes;
 use crate::ledger::rows::{CounterWrite, EffectLimit, EffectRow, ImportFile};
 use crate::local::{ActionError, ActionOutcome, Actor, RegistrationWarning};
 use crate::replica::step::interface::actions::{ActRequest, Action};
-use crate::replica::step::interface::counting::{EffectCounting, UnfinishedEffectCount};
+use crate::replica::step::interface::counting::{EffectCountMode, UnfinishedEffectCount};
 use crate::replica::step::interface::customers::{
     BrakeAnswered, CustomersChange, CustomersChanged,
 };
@@ -34,7 +34,7 @@ pub struct WriteRequest {
     /// For an approval: the effect that the approver has accepted.
     pub limit: Option<EffectLimit>,
     /// What happens if its effect is too large to count in one step.
-    pub counting: EffectCounting,
+    pub counting: EffectCountMode,
     /// Encodes warnings for the audit log, given the number of groups that must accept a held record.
     pub encode_warnings: fn(&[EffectWarning], u32) -> Vec<Vec<u8>>,
 }
@@ -50,7 +50,7 @@ impl WriteRequest {
             key: None,
             mode,
             limit: None,
-            counting: EffectCounting::Partial,
+            counting: EffectCountMode::Partial,
             encode_warnings: |_, _| Vec::new(),
         }
     }
@@ -221,7 +221,7 @@ pub struct WriteResponse {
     pub effect: Option<EffectSummary>,
     /// Set for previews.
     pub preview: Option<Box<Preview>>,
-    /// Set if nothing was done because of [`EffectCounting::ByCaller`].
+    /// Set if nothing was done because of [`EffectCountMode::ByCaller`].
     pub unfinished: Option<Box<UnfinishedEffectCount>>,
 }
 
@@ -273,4 +273,6 @@ pub enum EffectWarning {
     Loan(LoanCaveat),
     /// A registration changes documents or manual actions.
     Registration(RegistrationWarning),
+    /// A person's measure ends and starts again, which the measures before and after do not show.
+    Interrupted,
 }

@@ -87,7 +87,7 @@ impl Plan {
         v1::CloseActivityRequest { activities, cause: wire(cause), ..Default::default() }
     }
 
-    /// Records several batches at a time. Returns those that an invalid row has held up.
+    /// Records several batches at a time. Returns those that have to be sent one by one instead.
     async fn record_together<'a>(
         &mut self,
         node: &Client,
@@ -95,13 +95,20 @@ impl Plan {
         meter: &mut Meter<'_>,
     ) -> Result<Vec<&'a [ItemId]>, Error> {
         let patient = &node.with_timeout(batch_timeout(node.timeout(), batches.len() * MAX_BATCH));
-        let mut unsent = Vec::new();
-        for group in batches.chunks(MAX_GROUP) {
+        let (mut unsent, mut is_in_feed) = (Vec::new(), true);
+        let (first, rest) = batches.split_at(batches.len().min(1));
+        for group in [first].into_iter().chain(rest.chunks(MAX_GROUP)) {
+            // A counter would regroup concurrent batches, and an undo could no longer recognise them.
+            if !is_in_feed {
+                unsent.extend(group);
+                continue;
+            }
             let this = &*self;
             let answers = send_together(group, |batch| async move {
                 this.input.send(patient, this.record_request(batch)).await
             });
             let (answers, failure) = answers.await;
+            is_in_feed = answers.iter().any(|(_, it)| it.sequence > 0);
             unsent.extend(
                 group.iter().copied().filter(|batch| answers.iter().all(|it| it.0 != *batch)),
             );

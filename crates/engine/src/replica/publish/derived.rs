@@ -1,5 +1,7 @@
 //! Signs statements that the engine has derived itself, and whose effect it has already checked.
 
+use std::ops::Range;
+
 use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 
 use crate::ledger::rows::{DisputeRow, StoredRow as _};
@@ -64,7 +66,7 @@ impl Publisher {
             let Some(seed) = &mut self.seed else { return Ok(()) };
             let copies = copies_of_dispute(&dispute, reader(feeds, work))?.into_iter();
             let drafts: Vec<_> = copies.map(|copy| SaltedDraft::new(seed.bytes(), copy)).collect();
-            if self.sign_derived(&drafts, feeds, work)?.is_err() {
+            if self.sign_derived(&drafts, Vec::new(), feeds, work)?.is_err() {
                 self.disputes.insert(flag, dispute);
                 self.disputes_failed_at = Some(work.now);
                 break;
@@ -73,10 +75,12 @@ impl Publisher {
         Ok(())
     }
 
-    /// Signs all of the statements or none. Call [`Self::check_up_to_date`] first.
+    /// Signs all of the statements or none, and each range of `atomic` in one record.
+    /// Call [`Self::check_up_to_date`] first.
     pub(crate) fn sign_derived(
         &mut self,
         drafts: &[SaltedDraft],
+        atomic: Vec<Range<usize>>,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
     ) -> Result<Result<Signed, PublishRefused>, LedgerError> {
@@ -90,10 +94,11 @@ impl Publisher {
             Err(refused) => return Ok(Err(refused)),
         };
         let mut pack = Pack::default();
+        pack.atomic = atomic;
         pack.cases = seal_cases(&mut statements, true, feeds, work)?;
         seal_notices(drafts, &statements, work)?;
-        let records =
-            (feeds.heads.sequence(feeds.own) + 1..).zip(split_into_bodies(statements.clone()));
+        let records = (feeds.heads.sequence(feeds.own) + 1..)
+            .zip(split_into_bodies(statements.clone(), &pack.atomic));
         let sequences =
             records.flat_map(|(sequence, body)| std::iter::repeat_n(sequence, body.len()));
         let number = self.next_number();

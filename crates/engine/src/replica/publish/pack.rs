@@ -2,6 +2,7 @@
 //! serve them all.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Time};
 
@@ -18,6 +19,8 @@ use crate::replica::step::interface::{IdempotencyKey, OBSERVED_WHEN_SIGNED, Salt
 #[derive(Default)]
 pub(crate) struct Pack {
     pub statements: Vec<SaltedStatement>,
+    /// Ranges of the statements that must take effect at one instant, and so share a record.
+    pub atomic: Vec<Range<usize>>,
     /// Size of the statements with their salts.
     bytes: usize,
     pub callers: Vec<Caller>,
@@ -119,14 +122,23 @@ fn size((salt, statement): &SaltedStatement) -> usize {
     salt.len() + statement.len()
 }
 
-/// Splits statements into bodies within the limits of a record.
-pub(crate) fn split_into_bodies(statements: Vec<SaltedStatement>) -> Vec<Vec<SaltedStatement>> {
+/// Splits statements into bodies within the limits of a record. Each of the ascending ranges `atomic` stays
+/// in one body, unless it is too large for any.
+pub(crate) fn split_into_bodies(
+    statements: Vec<SaltedStatement>,
+    atomic: &[Range<usize>],
+) -> Vec<Vec<SaltedStatement>> {
+    let sizes: Vec<_> = statements.iter().map(size).collect();
     let mut bodies: Vec<Vec<SaltedStatement>> = Vec::new();
-    let mut bytes = 0;
-    for statement in statements {
-        let more = size(&statement);
+    let (mut bytes, mut atomic) = (0, atomic.iter().peekable());
+    for (index, statement) in statements.into_iter().enumerate() {
+        let end = atomic.next_if(|it| it.start == index).map_or(index + 1, |it| it.end);
+        let (more, together) = (sizes[index], &sizes[index..end]);
         match bodies.last_mut() {
-            Some(body) if body.len() < MAX_STATEMENTS && bytes + more <= MAX_BODY_BYTES => {
+            Some(body)
+                if body.len() + together.len() <= MAX_STATEMENTS
+                    && bytes + together.iter().sum::<usize>() <= MAX_BODY_BYTES =>
+            {
                 bytes += more;
                 body.push(statement);
             }

@@ -84,7 +84,7 @@ impl Publisher {
             cases: pack.cases,
             head: feeds.heads.state(feeds.own),
             sealed: Vec::new(),
-            rest: split_into_bodies(pack.statements).into(),
+            rest: split_into_bodies(pack.statements, &pack.atomic).into(),
         };
         self.sign_batch(batch, None, feeds, work)
     }

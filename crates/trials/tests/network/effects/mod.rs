@@ -208,3 +208,18 @@ fn registrations_count_the_same_in_one_batch_as_in_two() {
     let apart: EffectRow = accounts.chunks(1).flat_map(|it| effect(it).measures).collect();
     assert_eq!(moves(&effect(&accounts)), moves(&apart));
 }
+
+#[test]
+fn a_correction_at_the_end_of_a_record_interrupts_no_measure() {
+    let mut lender = office(None);
+    lender.submit(batch((2..=200).map(|person| of(person, overdue(95, 19))).collect()));
+    lender.settle();
+    // One new loan puts a withdrawal in the record's last place.
+    let correction = |person| LoanReport { correction: person > 1, ..of(person, overdue(65, 19)) };
+    let corrections = batch((1..=200).map(correction).collect());
+    assert_eq!(lender.effect_of(corrections.clone().into()).warnings, []);
+    let outcomes = lender.submit(corrections);
+    assert_eq!([0, 1].map(|it| outcomes[it].ids.len()), [1, 2]);
+    lender.step(vec![Input::Tick]);
+    assert!((2..=200).all(|person| lender.applied_to(person) == Freeze));
+}

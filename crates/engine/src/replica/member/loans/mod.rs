@@ -129,11 +129,15 @@ pub(crate) fn report_loans(
     // The breaker holds whole records, so flags over the quota get their own.
     let held = writes.extract_if(.., |write| write.is_held).collect();
     for mut writes in [writes, held] {
-        let mut drafts = Vec::new();
+        let (mut drafts, mut atomic) = (Vec::new(), Vec::new());
         for write in &writes {
+            // A measure would end between a withdrawal and the flag that corrects it.
+            if write.statements.iter().any(|(_, it)| matches!(it, Statement::Withdraw(_))) {
+                atomic.push(drafts.len()..drafts.len() + write.statements.len());
+            }
             drafts.extend(write.statements.iter().map(|(_, it)| draft(it, write, &mut seed)));
         }
-        let mut signed = match publisher.sign_derived(&drafts, feeds, work)? {
+        let mut signed = match publisher.sign_derived(&drafts, atomic, feeds, work)? {
             Ok(signed) => signed.into_iter(),
             Err(refused) => return Ok(Err(refused)),
         };
@@ -155,7 +159,7 @@ pub(crate) fn report_loans(
                 );
             }
         }
-        let signed = match publisher.sign_derived(&ends, feeds, work)? {
+        let signed = match publisher.sign_derived(&ends, Vec::new(), feeds, work)? {
             Ok(signed) => signed,
             Err(refused) => return Ok(Err(refused)),
         };

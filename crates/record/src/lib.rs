@@ -65,4 +65,4 @@ pub use terms::{
     UnknownTerm, WithdrawCause,
 };
 pub use time::{BadSpan, BadTime, Span, Time};
-pub use verified::{VerifiedRecord, verify, verify_header};
+pub use verified::{StoredEntry, VerifiedRecord, verify, verify_header};

@@ -1,7 +1,9 @@
 //! Records as they are sent and stored, before anything in them has been verified.
 
 use prost::Message as _;
-use prost::encoding::{WireType, encode_key, encode_varint, encoded_len_varint};
+use prost::encoding::{
+    DecodeContext, WireType, decode_key, encode_key, encode_varint, encoded_len_varint, skip_field,
+};
 use sha2::{Digest as _, Sha256};
 
 use crate::limits::{
@@ -203,6 +205,23 @@ impl SignedRecord {
                 entry_from_proto(entry).ok_or(RecordError::BadEntry { index })
             });
         Ok(Self { header: message.header, signature, body: body.collect::<Result<_, _>>()? })
+    }
+
+    /// As [`Self::decode`], but the body has only the entry at `index`, if there is one.
+    pub(crate) fn decode_one(mut bytes: &[u8], index: u32) -> Result<Self, RecordError> {
+        let undecodable = |_| RecordError::Undecodable { what: "record" };
+        let (mut selected, mut entries) = (Vec::new(), 0..);
+        while !bytes.is_empty() {
+            let field = bytes;
+            let (number, wire_type) = decode_key(&mut bytes).map_err(undecodable)?;
+            skip_field(wire_type, number, &mut bytes, DecodeContext::default())
+                .map_err(undecodable)?;
+            // Field 3 is `entries`.
+            if number != 3 || entries.next() == Some(index) {
+                selected.extend_from_slice(&field[..field.len() - bytes.len()]);
+            }
+        }
+        Self::decode(&selected)
     }
 
     /// The sum of salt and statement over the entries that were not erased, in bytes.

@@ -78,6 +78,36 @@ fn check_statement_count(header: &Header, record: &SignedRecord) -> Result<(), R
     }
 }
 
+const fn position(header: &Header, index: u32) -> Position {
+    let Header { time, feed, sequence, .. } = *header;
+    Position { time, member: feed.member, feed: feed.number, sequence, index }
+}
+
+/// One entry of a stored record.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoredEntry {
+    /// The statement's id.
+    pub id: StatementId,
+    /// Its place in the order of statements.
+    pub position: Position,
+    /// Its content.
+    pub entry: Entry,
+}
+
+impl StoredEntry {
+    /// Reads one entry from a record's bytes without decoding the others. As with
+    /// [`VerifiedRecord::from_trusted_store`], they must have been verified before they were written.
+    ///
+    /// # Errors
+    /// When the bytes are damaged.
+    pub fn from_trusted_store(bytes: &[u8], index: u32) -> Result<Option<Self>, RecordError> {
+        let mut record = SignedRecord::decode_one(bytes, index)?;
+        let (id, position) =
+            (statement_id(&id_of(&record), index), position(&peek_header(&record)?, index));
+        Ok(record.body.pop().map(|entry| Self { id, position, entry }))
+    }
+}
+
 impl VerifiedRecord {
     /// A record that `seal` has just signed.
     pub(crate) fn sealed(header: Header, signed: SignedRecord) -> Self {
@@ -117,13 +147,7 @@ impl VerifiedRecord {
 
     /// Where the statement at `index` stands in the order of statements.
     pub const fn position(&self, index: u32) -> Position {
-        Position {
-            time: self.header.time,
-            member: self.header.feed.member,
-            feed: self.header.feed.number,
-            sequence: self.header.sequence,
-            index,
-        }
+        position(&self.header, index)
     }
 
     /// Erases the statement at `index`: salt and bytes go, the leaf hash stays. Nothing happens

@@ -7,7 +7,7 @@ use crate::limits::{MAX_BODY_BYTES, MAX_RECORD_BYTES, MAX_STATEMENT_BYTES, SALT_
 use crate::{
     ConsortiumId, Cure, CureKind, Domain, Entry, FeedHead, FeedId, FeedNumber, Flag, Header,
     IdType, Inert, Measure, Reason, RecordError, SealContext, SealError, Severity, SignedRecord,
-    SigningKey, Statement, SubjectTag, Time, VerifiedRecord, seal, verify,
+    SigningKey, Statement, StoredEntry, SubjectTag, Time, VerifiedRecord, seal, verify,
 };
 
 const CONSORTIUM: ConsortiumId = ConsortiumId([0xc0; 32]);
@@ -70,6 +70,20 @@ fn generated(record: &SignedRecord) -> Vec<u8> {
     });
     let (header, signature) = (record.header.clone(), record.signature.0.to_vec());
     proto::Record { header, signature, entries: entries.collect() }.encode_to_vec()
+}
+
+#[test]
+fn one_entry_is_read_as_it_is_in_the_whole_record() {
+    let mut record = sealed();
+    record.erase(1);
+    // The last field is unknown.
+    let bytes = [record.signed().encode(), vec![9 << 3, 1]].concat();
+    for ((index, id, _), entry) in record.statements(1).zip(record.signed().body.clone()) {
+        let expected = StoredEntry { id, position: record.position(index), entry };
+        assert_eq!(StoredEntry::from_trusted_store(&bytes, index), Ok(Some(expected)));
+    }
+    assert_eq!(StoredEntry::from_trusted_store(&bytes, record.header().statements), Ok(None));
+    assert!(StoredEntry::from_trusted_store(&bytes[..bytes.len() - 3], 0).is_err());
 }
 
 #[test]

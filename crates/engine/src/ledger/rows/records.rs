@@ -1,6 +1,6 @@
 //! Rows of records, their index, and the proofs and branches of forked feeds.
 
-use interlock_record::{SignedRecord, VerifiedRecord};
+use interlock_record::{SignedRecord, StoredEntry, VerifiedRecord};
 use prost::Message;
 
 use super::corrupt;
@@ -42,6 +42,12 @@ impl LogRow {
     pub fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
         SignedRecord::decode(&self.record)
             .and_then(VerifiedRecord::from_trusted_store)
+            .map_err(|error| corrupt(Column::Log, &error))
+    }
+
+    /// One entry of the record, which is much quicker to read than all of them.
+    pub(crate) fn entry(&self, index: u32) -> Result<Option<StoredEntry>, LedgerError> {
+        StoredEntry::from_trusted_store(&self.record, index)
             .map_err(|error| corrupt(Column::Log, &error))
     }
 }

@@ -140,7 +140,7 @@ pub fn own_case_number(
             let mut case = flag_case_number(&known, &local);
             if case.is_none() && may_have_number(ledger, &local, signed)? {
                 // The number may be sealed under another flag of the case, usually the last.
-                let member = known.record.header().feed.member;
+                let member = known.position.member;
                 let mut rows = evidence_of(ledger, flag.subject)?.unwrap_or_default().statements;
                 rows.retain(|row| row.position.member == member && row.id != id);
                 while case.is_none()
@@ -201,7 +201,7 @@ fn activity_number(
     salt: &[u8; SALT_BYTES],
     activity: &Activity,
 ) -> Option<String> {
-    opened(&known.value, salt, known.record.header().feed.member, activity)
+    opened(&known.value, salt, known.position.member, activity)
 }
 
 fn opened(

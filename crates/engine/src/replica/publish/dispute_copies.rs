@@ -134,7 +134,8 @@ impl EvidenceReader<'_> {
             Some(Statement::Flag(flag)) => Some(flag),
             _ => None,
         };
-        let (before, rest) = known.record.signed().body.split_at(known.index as usize);
+        let record = known.log.verified()?;
+        let (before, rest) = record.signed().body.split_at(known.position.index as usize);
         let before = before.iter().rev().filter_map(as_flag).take(MAX_NEIGHBOURS);
         let after = rest.iter().skip(1).filter_map(as_flag).take(MAX_NEIGHBOURS);
         // Two ID numbers in a list are nearly always two people.

@@ -2,8 +2,8 @@
 //! read from its record, so that erasing it there is enough.
 
 use interlock_record::{
-    Entry, FeedId, NEWEST_RULES, Position, SALT_BYTES, Statement, StatementId, SubjectTag,
-    VerifiedRecord,
+    Entry, FeedId, NEWEST_RULES, Position, SALT_BYTES, Statement, StatementId, StoredEntry,
+    SubjectTag,
 };
 
 use crate::ledger::rows::{LogRow, MissingContentRow};
@@ -49,17 +49,15 @@ impl Target {
 /// # Errors
 /// [`LedgerError`].
 pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>, LedgerError> {
-    let Some(KnownStatement { key, value, record, index, .. }) = known_statement(ledger, id)?
+    let Some(KnownStatement { key, value, position, entry, .. }) = known_statement(ledger, id)?
     else {
         return Ok(None);
     };
-    let position = record.position(index);
-    let content = record.signed().body.get(index as usize).and_then(Entry::statement);
-    let (kind, subject) = if let Some(statement) = content {
+    let (kind, subject) = if let Some(statement) = entry.statement() {
         of_content(statement, position, &value)
     } else {
-        let header = record.header();
-        let hole = hole_key(header.feed, header.sequence, index);
+        let feed = FeedId { member: position.member, number: position.feed };
+        let hole = hole_key(feed, position.sequence, position.index);
         let missing = row::<MissingContentRow>(ledger, &hole)?.is_some();
         (if missing { TargetKind::Missing } else { TargetKind::Destroyed }, None)
     };
@@ -81,19 +79,23 @@ pub(crate) fn salt_of(
 pub(crate) struct KnownStatement {
     pub key: Vec<u8>,
     pub value: Vec<u8>,
-    pub record: VerifiedRecord,
-    pub index: u32,
-    /// Its element of [`LogRow::cases`]; empty if there is none.
-    pub sealed_case: Vec<u8>,
+    pub position: Position,
+    entry: Entry,
+    pub log: LogRow,
 }
 
 impl KnownStatement {
     /// The salt and the bytes, unless they are missing or destroyed.
     pub(crate) fn kept(&self) -> Option<([u8; SALT_BYTES], &[u8])> {
-        match self.record.signed().body.get(self.index as usize) {
-            Some(Entry::Kept { salt, statement }) => Some((*salt, statement)),
-            _ => None,
+        match &self.entry {
+            Entry::Kept { salt, statement } => Some((*salt, statement)),
+            Entry::Erased { .. } => None,
         }
+    }
+
+    /// Its element of [`LogRow::cases`]; empty if there is none.
+    pub(crate) fn sealed_case(&self) -> &[u8] {
+        self.log.cases.get(self.position.index as usize).map_or(&[], Vec::as_slice)
     }
 }
 
@@ -105,11 +107,10 @@ pub(crate) fn known_statement(
     for (key, value) in ledger.prefix(Column::Targets, target_prefix(&id))? {
         let Some((arrival, index)) = place_of_target(&key) else { continue };
         let Some(log) = row::<LogRow>(ledger, &number_key(arrival))? else { continue };
-        let record = log.verified()?;
+        let Some(StoredEntry { id: found, position, entry }) = log.entry(index)? else { continue };
         // Another statement may have an id with the same prefix.
-        if interlock_record::statement_id(&record.id(), index) == id {
-            let sealed_case = log.cases.into_iter().nth(index as usize).unwrap_or_default();
-            return Ok(Some(KnownStatement { key, value, record, index, sealed_case }));
+        if found == id {
+            return Ok(Some(KnownStatement { key, value, position, entry, log }));
         }
     }
     Ok(None)

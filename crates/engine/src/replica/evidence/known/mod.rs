@@ -63,11 +63,19 @@ impl<'a> EvidenceReader<'a> {
         Ok(row.filter(|row| self.now < row.expires_at(retention)))
     }
 
+    /// The statement with this id, unless its content is missing or destroyed.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn statement(self, id: StatementId) -> Result<Option<Statement>, LedgerError> {
+        Ok(known_statement(self.ledger, id)?.and_then(|it| Statement::reread(it.kept()?.1)))
+    }
+
     /// The flags of the same case that this member raised in one record with the flag `id`, under other
     /// types of identifier: an ID number and a phone, say.
     pub(crate) fn siblings(self, id: StatementId, case: &str) -> Result<Vec<Flag>, LedgerError> {
         let known = known_statement(self.ledger, id)?;
-        let Some(known) = known.filter(|it| it.record.header().feed.member == self.member) else {
+        let Some(known) = known.filter(|it| it.position.member == self.member) else {
             return Ok(Vec::new());
         };
         let as_flag = |bytes: &[u8]| match Statement::reread(bytes) {
@@ -77,8 +85,14 @@ impl<'a> EvidenceReader<'a> {
         let Some(flag) = known.kept().and_then(|(_, bytes)| as_flag(bytes)) else {
             return Ok(Vec::new());
         };
-        let mut flags: Vec<_> =
-            known.record.signed().body.iter().filter_map(|it| as_flag(it.statement()?)).collect();
+        let mut flags: Vec<_> = known
+            .log
+            .verified()?
+            .signed()
+            .body
+            .iter()
+            .filter_map(|it| as_flag(it.statement()?))
+            .collect();
         if flags.iter().all(|it| it.id_type == flag.id_type) {
             return Ok(Vec::new());
         }

@@ -19,7 +19,7 @@ use crate::local::{
 };
 use crate::policy::{PeerReceipts, Policy};
 use crate::replica::evidence::index::{
-    SearchLimits, TargetKind, known_statement, recalled_subjects, subjects_flagged_in, target,
+    SearchLimits, TargetKind, recalled_subjects, subjects_flagged_in, target,
 };
 use crate::replica::evidence::known::{EvidenceReader, KnownFlag};
 use crate::replica::member::acts;
@@ -120,7 +120,7 @@ impl Guard<'_> {
             // A dispute also covers the case's later flags, and its issuer extends it to identifiers
             // that this node cannot link.
             Statement::Dispute(dispute) => !self.has_severe_reason(dispute.flag)?,
-            Statement::Resolve(resolve) => match self.content(resolve.flag)? {
+            Statement::Resolve(resolve) => match self.reader.statement(resolve.flag)? {
                 Some(Statement::Activity(loan)) if loan.kind == ActivityKind::Granted => {
                     resolve.outcome != Outcome::Upheld || !self.is_severe_reason(Reason::Overdue)
                 }
@@ -257,12 +257,8 @@ impl Guard<'_> {
     /// Whether a statement is a flag whose reason can support FREEZE or more.
     fn has_severe_reason(&self, id: StatementId) -> Result<bool, LedgerError> {
         Ok(
-            matches!(self.content(id)?, Some(Statement::Flag(flag)) if self.is_severe_reason(flag.reason)),
+            matches!(self.reader.statement(id)?, Some(Statement::Flag(flag)) if self.is_severe_reason(flag.reason)),
         )
-    }
-
-    fn content(&self, id: StatementId) -> Result<Option<Statement>, LedgerError> {
-        Ok(known_statement(self.reader.ledger, id)?.and_then(|it| Statement::reread(it.kept()?.1)))
     }
 
     fn allows_recall(&self, recall: &Recall) -> Result<bool, LedgerError> {

@@ -86,6 +86,18 @@ async fn an_undo_of_several_pages_has_one_effect_everywhere() {
 }
 
 #[tokio::test]
+async fn the_dry_run_of_an_undo_has_the_warnings_of_its_request() {
+    let office = Office::open(STRICT).await;
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"));
+    let undo = format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]);
+    let flag = &office.done("backend", "flag list")["flags"][0]["statement"];
+    office.done("backend", &format!("dispute open {}", flag.as_str().expect("it is an id")));
+    assert_has(&office.at_terminal(&format!("{undo} --dry-run"), ""), &["Warning: "]);
+    let planned = office.done("li", &format!("{undo} --dry-run"));
+    assert_eq!(planned["warnings"], office.shown(office.request(&undo))["effect"]["warnings"]);
+}
+
+#[tokio::test]
 async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_preview() {
     let mut office = Office::open(STRICT).await;
     office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use interlock_client::Error;
-use interlock_client::view::{ChangeView, EffectView};
+use interlock_client::view::{ChangeView, EffectView, EffectWarningView};
 
 use super::Render;
 use crate::output::{people, printable};
@@ -35,11 +35,15 @@ impl Render for EffectView {
         if self.partial {
             f.write_str(" (not counted in full: more people may be affected)")?;
         }
-        for warning in &self.warnings {
-            write!(f, "; warning: {}", printable(&localised(&warning.why)))?;
-            if warning.count > 1 {
-                write!(f, " (and {} more like it)", warning.count - 1)?;
-            }
+        self.warnings.iter().try_for_each(|it| write!(f, "; warning: {}", it.shown()))
+    }
+}
+
+impl Render for EffectWarningView {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", printable(&localised(&self.why)))?;
+        if self.count > 1 {
+            write!(f, " (and {} more like it)", self.count - 1)?;
         }
         Ok(())
     }

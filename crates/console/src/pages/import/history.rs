@@ -7,7 +7,7 @@ use axum::routing::get;
 use axum::{Form, Router};
 use interlock_client::v1;
 use interlock_client::view::{
-    ImportEventView, ImportKind, ImportState, ImportView, UndoPreviewView,
+    EffectView, ImportEventView, ImportKind, ImportState, ImportView, UndoPreviewView,
 };
 use interlock_i18n::{Message, msg};
 use serde::Deserialize;
@@ -110,17 +110,22 @@ impl ImportDetails {
         import: ImportView,
         previews_undo: bool,
     ) -> Result<Self, Problem> {
-        let mut undo: Option<UndoPreviewView> = None;
+        let (mut undo, mut undo_effect) = (None, None);
         if previews_undo && import.can_undo {
-            undo = Some(staff.client.call(&v1::PreviewUndoRequest { id: import.id }).await?.into());
+            let mut preview = staff.client.call(&v1::PreviewUndoRequest { id: import.id }).await?;
+            let warnings = EffectView::from(preview.effect.take().unwrap_or_default()).warnings;
+            let view = undo.insert(UndoPreviewView::from(preview));
+            let mut effect = EffectView::from(view.measures.as_deref().unwrap_or_default());
+            effect.warnings = warnings;
+            let effect = EffectSummary::new(effect);
+            // The page itself says why measures are hidden.
+            undo_effect =
+                if view.measures.is_some() { Some(effect) } else { effect.beyond(|_| false) };
         }
         let planned = Some(&import.file.measures[..]).filter(|it| !it.is_empty());
         Ok(Self {
             planned_effect: planned.map(EffectSummary::new),
-            undo_effect: undo
-                .as_ref()
-                .and_then(|it| it.measures.as_deref())
-                .map(EffectSummary::new),
+            undo_effect,
             hidden_effect: hidden_effect(staff, import.file.kind.name()),
             as_of: import.file.as_of.map(|at| staff.locale.date(at)),
             import,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{EffectRow, ImportRow};
+use interlock_engine::ledger::rows::ImportRow;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{LoanBatch, LoansReported, UndoPage, Write, WriteMode};
 use interlock_record::Statement;
@@ -43,24 +43,27 @@ pub(super) async fn preview(
     }
     let (at_counter, is_complete) = node.undone_entries(&import, deadline).await?;
     let measures_hidden = measures_hidden || import.is_at_counter;
-    let mut people = EffectRow::default();
-    if !measures_hidden {
-        let preview = node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota);
-        people = preview.await?.effect.people;
-    }
+    let preview =
+        node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota).await?;
+    let mut effect = node.effect(&preview.effect, measures_hidden);
     let (items, partial) = (items + at_counter, place.is_some() || !is_complete);
-    let measures = people.measures.iter().map(|it| v1::MeasureChange {
+    if import.is_at_counter {
+        // The engine only queues such an undo.
+        (effect.partial, effect.no_effect) = (partial, items == 0 && !partial);
+    }
+    let measures = effect.measures.iter().map(|it| v1::MeasureChange {
         from: it.from,
         to: it.to,
-        subjects: it.subjects,
+        subjects: it.people,
     });
     Ok(v1::PreviewUndoResponse {
         items,
         restored_flags,
         measures: measures.collect(),
         measures_hidden,
-        partial: partial || people.is_partial,
+        partial: partial || (effect.partial && !measures_hidden),
         kept: if !partial && import.can_undo() { import.applied.saturating_sub(items) } else { 0 },
         over_quota: 0,
+        effect: Some(effect),
     })
 }

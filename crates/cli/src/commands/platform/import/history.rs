@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use interlock_client::Client;
-use interlock_client::view::{ChangeView, ImportKind, ImportState, ImportView, UndoPreviewView};
+use interlock_client::view::{
+    ChangeView, EffectView, EffectWarningView, ImportKind, ImportState, ImportView, UndoPreviewView,
+};
 use interlock_import::Source;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -80,6 +82,7 @@ struct Listed {
 struct Undone {
     import: ImportView,
     effect: UndoPreviewView,
+    warnings: Vec<EffectWarningView>,
     dry_run: bool,
 }
 
@@ -122,8 +125,14 @@ impl List {
 impl Undo {
     async fn run(self) -> anyhow::Result<Undone> {
         let (node, id) = (self.reason.attach(&self.node.connect().await?), self.id);
-        let effect = node.call(&v1::PreviewUndoRequest { id }).await?.into();
-        let planned = Undone { import: find(&node, id).await?, effect, dry_run: self.dry_run };
+        let mut preview = node.call(&v1::PreviewUndoRequest { id }).await?;
+        let warnings = EffectView::from(preview.effect.take().unwrap_or_default()).warnings;
+        let planned = Undone {
+            import: find(&node, id).await?,
+            effect: preview.into(),
+            warnings,
+            dry_run: self.dry_run,
+        };
         if self.dry_run {
             return Ok(planned);
         }
@@ -192,8 +201,12 @@ impl fmt::Display for Listed {
 
 impl fmt::Display for Undone {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { import: ImportView { id, file, state, irreversible, .. }, effect, dry_run } =
-            self;
+        let Self {
+            import: ImportView { id, file, state, irreversible, .. },
+            effect,
+            warnings,
+            dry_run,
+        } = self;
         let verb = if *state == ImportState::Undone {
             "is undone: removed"
         } else {
@@ -208,6 +221,7 @@ impl fmt::Display for Undone {
             counted(effect.items, item)
         )?;
         effect.render(f)?;
+        warnings.iter().try_for_each(|it| write!(f, "\nWarning: {}", it.shown()))?;
         if *irreversible > 0 {
             write!(
                 f,

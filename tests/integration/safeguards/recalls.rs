@@ -53,7 +53,7 @@ async fn one_approval_covers_a_recall_and_its_restore() {
     let id = office.request(RESTORE);
     assert_has(
         &office.at_terminal(&format!("review approvals {id}"), ""),
-        &["recalls 1 flag and restores 1 earlier flag", "now: LOCK -> FREEZE for 1 person"],
+        &["recalls 1 flag and restores up to 1 earlier flag", "now: LOCK -> FREEZE for 1 person"],
     );
     office.done("wang", &approve(id));
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
@@ -184,13 +184,16 @@ async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
 
 #[tokio::test]
 async fn the_prompt_of_a_large_restore_warns_of_interrupted_measures() {
-    let office = Office::with_quota("", ",quota=10000/1h").await;
+    let mut office = Office::with_quota("", ",quota=10000/1h").await;
     for version in ["good", "bad"] {
         flag_strangers(&office, 300, version).await;
     }
     let warning = &office.done("li", &format!("{RESTORE} --dry-run"))["effect"]["warnings"][0];
     assert_eq!(warning["count"], 45);
     assert_has(&warning.to_string(), &["MEASURE_INTERRUPTED"]);
+    office.tokens.insert("blind", crate::tokens::create(office.acme(), "blind", &["--role=flag"]));
+    let hidden = &office.done("blind", &format!("{RESTORE} --dry-run"))["effect"];
+    assert_eq!(hidden["warnings"], serde_json::json!([]));
     assert_has(&office.at_terminal(RESTORE, "n\n"), &["announced again", "nothing was done"]);
 }
 
@@ -240,6 +243,8 @@ async fn an_approval_does_not_restore_a_flag_that_was_recalled_or_superseded_mea
     office.done("backend", "flag recall --rule-version doubtful --cause ERROR");
     office.done("backend", &format!("{} BOB", RAISE.replace("HIGH", "LOW")));
     assert_eq!(office.shown(id)["effect"]["measures"], moves("LOCK", "NONE", 1));
+    let warning = &office.shown(id)["effect"]["warnings"][0];
+    assert_has(&warning.to_string(), &["FLAG_NOT_RESTORED", r#""count":2"#]);
     office.done("wang", &format!("{} --effect LOCK:NONE=1", approve(id)));
     for person in [ANN, BOB] {
         assert_eq!(office.announced(person).await, Measure::None);
@@ -275,4 +280,25 @@ async fn a_separate_restore_needs_no_notice_for_an_older_flag() {
     let (_, counts) =
         office.client("backend").recall_and_restore(request).await.expect("it is restored");
     assert_eq!((counts.raised, office.announced(ANN).await), (1, Measure::Freeze));
+}
+
+#[tokio::test]
+async fn a_retry_and_the_audit_log_show_which_flags_were_restored() {
+    let office = Office::with_quota("", ",quota=5/1h").await;
+    for version in ["good", "bad"] {
+        flag_strangers(&office, 2, version).await;
+    }
+    let request = v1::RecallRequest {
+        rule_version: "bad".to_owned(),
+        cause: v1::WithdrawCause::Error.into(),
+        idempotency_key: "one".to_owned(),
+        restore: true,
+        ..Default::default()
+    };
+    for _ in 0..2 {
+        let counts =
+            office.client("li").send_recall(request.clone()).await.expect("it is applied").counts;
+        assert_eq!((counts.raised, counts.refused), (1, 1));
+    }
+    assert_eq!(office.acts().await, ["RECALL", "FLAG_RAISED"]);
 }

@@ -21,6 +21,8 @@ impl ReadContext {
         if !effect.warnings.is_empty() {
             summary.warnings = warnings(&effect.warnings, self.charters.now().newest().release_k);
         }
+        let interrupted = Some(v1::DiagnosticCode::MeasureInterrupted.into());
+        summary.warnings.retain(|it| !measures_hidden || it.why_diagnostic != interrupted);
         summary
     }
 }
@@ -78,8 +80,12 @@ fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnos
         }
         EffectWarning::Shortfall(it) => sentence_and_code(Some(&NotAchieved(it.clone()))),
         EffectWarning::Interrupted => {
-            let why = "a measure ends and is announced again, so it does not apply until a new notice delay has passed";
+            let why = "a measure ends and is announced again, so its notice delay restarts, and a manual measure must be confirmed again";
             (why.to_owned(), Some(v1::DiagnosticCode::MeasureInterrupted.into()))
+        }
+        EffectWarning::NotRestored => {
+            let why = "an earlier flag is not restored, because it has ended or a newer flag has superseded it";
+            (why.to_owned(), Some(v1::DiagnosticCode::FlagNotRestored.into()))
         }
         EffectWarning::Loan(caveat) => loans::describe(*caveat, groups),
         EffectWarning::Registration(it) => sentence_and_code(Some(&customers::Described(*it))),

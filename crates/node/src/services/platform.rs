@@ -16,6 +16,7 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
+use interlock_engine::replica::Repeated;
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, sentence_and_code, time, v1};
@@ -75,12 +76,21 @@ impl Platform for PlatformService {
         let recall = requests::recall(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        // After the approval, a retry may find nothing left to restore. It is still the same call.
-        let drafts =
-            preview_recall::drafts(self, recall, std::mem::take(&mut request.restore)).await?;
+        // A retry may find nothing left to restore. It is still the same call.
+        let restores = std::mem::take(&mut request.restore);
+        let mut drafts = preview_recall::drafts(self, recall, restores).await?;
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
-        let recalls = drafts.partition_point(|it| matches!(it.statement, Statement::Recall(_)));
-        let mut response = self.write.publish_drafts(&origin, key, drafts, person).await?;
+        let mut recalls = drafts.partition_point(|it| matches!(it.statement, Statement::Recall(_)));
+        let (published, effect) = self.write.write_drafts(&origin, key, &drafts, person).await?;
+        if restores && published.repeated == Repeated::Yes {
+            (drafts, recalls) = preview_recall::first_attempt(
+                self,
+                drafts.swap_remove(0).statement,
+                published.clone(),
+            )
+            .await?;
+        }
+        let mut response = self.write.respond(drafts, published, effect).await?;
         let restored = response.get_ref().statements.len().saturating_sub(recalls);
         response.get_mut().restored = u32::try_from(restored).unwrap_or(u32::MAX);
         Ok(response)

@@ -49,6 +49,16 @@ impl WriteContext {
         person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
         let (published, effect) = self.write_drafts(origin, request, &statements, person).await?;
+        self.respond(statements, published, effect).await
+    }
+
+    /// The response for the result of [`Self::write_drafts`].
+    pub(super) async fn respond(
+        &self,
+        statements: Vec<Draft>,
+        published: Published,
+        effect: Option<EffectSummary>,
+    ) -> Reply<v1::PublishResponse> {
         let mut response =
             self.publish_response(statements, published, self.writer.last_commit()).await?;
         let answer = response.get_mut();

@@ -69,7 +69,10 @@ impl Publisher {
             if act == "RECALL" {
                 recall = Some(number);
             } else if recall == Some(number) {
-                let is_skipped = matches!(outcome, Some(StatementOutcome::NoEffect { .. }));
+                let is_skipped = matches!(
+                    outcome,
+                    Some(StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. })
+                );
                 if is_skipped || !restored.insert((number, subject)) {
                     continue;
                 }

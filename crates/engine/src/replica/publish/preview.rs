@@ -102,9 +102,8 @@ pub(super) fn restores(
         preview.add(ledger, charters, (recall, Position::last(member, now)), tag)?;
     }
     for (id, old) in preview.replaced {
-        if (old.reason, old.observed_at) == (flag.reason, flag.observed_at)
-            && own_case_number(ledger, id)?.or(old.case_ref) == flag.case_ref
-        {
+        let case_ref = own_case_number(ledger, id)?.or_else(|| old.case_ref.clone());
+        if (Flag { subject: flag.subject, id_type: flag.id_type, case_ref, ..old }) == *flag {
             return Ok(true);
         }
     }

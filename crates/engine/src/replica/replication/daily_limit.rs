@@ -44,7 +44,10 @@ impl FlagsToday {
         (feed, now): (FeedId, Time),
         ledger: &dyn Ledger,
     ) -> Result<Result<(), PublishRefused>, LedgerError> {
-        if self.is_unlimited {
+        // A recall must not fail because the flags that it recalls have used up the limit.
+        let is_restore =
+            drafts.first().is_some_and(|it| matches!(it.statement, Statement::Recall(_)));
+        if self.is_unlimited || is_restore {
             return Ok(Ok(()));
         }
         let mut requested = PendingFlags::new();

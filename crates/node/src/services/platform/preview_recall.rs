@@ -6,7 +6,8 @@ use std::pin::pin;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::replica::{
-    RecallPreview, notice_ref, own_case_number, preview_recall, recall_statements,
+    Published, RecallPreview, StatementOutcome, notice_ref, own_case_number, preview_recall,
+    recall_statements,
 };
 use interlock_record::{Flag, Measure, Recall, Statement, StatementId};
 use interlock_wire::{Violations, timestamp, v1};
@@ -55,6 +56,35 @@ pub(in crate::services) async fn drafts(
         }
     }
     Ok(drafts)
+}
+
+/// The statements of a retried recall's first attempt, and how many of them precede the restored flags.
+pub(super) async fn first_attempt(
+    context: &ReadContext,
+    recall: Statement,
+    first: Published,
+) -> Result<(Vec<Draft>, usize), Status> {
+    use StatementOutcome::{NoEffect, OverQuota};
+    let this = context.clone();
+    read_store(move || {
+        let (charters, mut drafts, mut restored) = (this.charters.now(), Vec::new(), Vec::new());
+        for (index, id) in first.statements.iter().enumerate() {
+            let flag = this
+                .evidence_reader(&charters)
+                .statement(*id)?
+                .filter(|it| matches!(it, Statement::Flag(_)));
+            let is_skipped =
+                matches!(first.outcomes.get(index), Some(NoEffect { .. } | OverQuota { .. }));
+            restored.extend((flag.is_some() || is_skipped).then_some(index));
+            // The recall also stands in for a flag that was not written, because it names nobody.
+            drafts.push(Draft::new(index, flag.unwrap_or_else(|| recall.clone()), Vec::new()));
+        }
+        // The statements that the engine has added come last.
+        drafts.truncate(restored.last().map_or(usize::MAX, |last| last + 1));
+        let recalls = restored.first().copied().unwrap_or(drafts.len());
+        Ok((drafts, recalls))
+    })
+    .await
 }
 
 impl PlatformService {

@@ -1,17 +1,20 @@
 //! A recall that restores the replaced flags in the same write.
 
-use interlock_engine::local::ActionError;
+use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::replica::StatementOutcome::InEffect;
 use interlock_engine::replica::{
-    EffectWarning, Input, NoEffect, StatementOutcome, Write, WriteRequest,
+    EffectWarning, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, StatementOutcome, Write,
+    WriteRequest,
 };
 use interlock_record::Measure::{self, Freeze, Lock};
-use interlock_record::{Recall, Severity, Statement, StatementId, Time, WithdrawCause};
+use interlock_record::{
+    Erase, EraseGround, Flag, Recall, Severity, Span, Statement, StatementId, Time, WithdrawCause,
+};
 use interlock_trials::random_statements::subject;
 
-use super::{approval, by_li, moves, office};
+use super::{approval, by_li, moves, of, office};
 use crate::network::changes::named;
-use crate::network::lender::{Lender, case_flag, day};
+use crate::network::lender::{Lender, case_flag, day, report};
 use crate::network::publishing::done;
 use crate::network::world::{drafts, withdraw};
 
@@ -46,10 +49,23 @@ fn a_recall_and_its_restore_are_one_request_that_lifts_no_justified_freeze() {
 }
 
 #[test]
-fn a_flag_that_was_withdrawn_meanwhile_is_not_restored() {
-    let (mut lender, earlier, id) = pending_restore();
-    lender.publish(withdraw(earlier));
-    assert_eq!(lender.change(approval(id), Vec::new()).err(), Some(ActionError::Outdated(id)));
+fn a_flag_that_has_ended_before_the_approval_is_left_out_with_a_warning() {
+    let ends: [fn(&mut Lender, StatementId); 2] = [
+        |lender, id| drop(lender.publish(withdraw(id))),
+        |lender, _| drop(lender.report(of(1, report(LoanStatus::Settled, 20)))),
+    ];
+    for (index, end) in ends.into_iter().enumerate() {
+        let (mut lender, earlier, id) = pending_restore();
+        end(&mut lender, earlier);
+        assert_eq!(
+            lender.effect_of(approval(id)).warnings,
+            [EffectWarning::NotRestored],
+            "{index}"
+        );
+        lender.approve_as_shown(id);
+        lender.settle();
+        assert_eq!(lender.applied_to(1), Measure::None);
+    }
 }
 
 #[test]
@@ -100,4 +116,55 @@ fn a_restore_of_several_records_warns_of_exactly_the_measures_that_it_interrupts
     assert_eq!(unrestricted(&lender), 22);
     lender.settle();
     assert_eq!(unrestricted(&lender), 0);
+}
+
+#[test]
+fn an_expired_flag_and_a_withdrawn_echo_are_not_restored() {
+    let mut lender = office(None);
+    let Statement::Flag(flag) = case_flag(1, "L-1", Severity::High, day(10)) else {
+        unreachable!()
+    };
+    let expiring = Statement::Flag(Flag {
+        expires_at: Some(lender.now.plus(Span::from_secs(60))),
+        ..flag.clone()
+    });
+    let derived_from = lender.publish(expiring.clone()).statements;
+    let echo = Statement::Flag(Flag { subject: subject(2), derived_from, ..flag });
+    let id = lender.publish(echo.clone()).statements[0];
+    lender.publish(withdraw(id));
+    let from = lender.now;
+    lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
+    lender.settle();
+    let step =
+        lender.step(vec![Input::publish(1, drafts(vec![recall(from), expiring, echo]), None)]);
+    let skipped = [NoEffect::Expired, NoEffect::TakenBack]
+        .map(|why| StatementOutcome::NoEffect { why, stands: None });
+    assert_eq!(done(&step, 1).outcomes[1..], skipped);
+}
+
+#[test]
+fn a_rule_that_has_used_up_the_daily_limit_of_a_subject_can_be_recalled() {
+    let mut lender = office(None);
+    let earlier = case_flag(1, "L-0", Severity::High, day(10));
+    lender.publish(earlier.clone());
+    let from = lender.now;
+    let faulty = (0..MAX_FLAGS_ON_SUBJECT_A_DAY - 1)
+        .map(|it| case_flag(1, &format!("L-{it}"), Severity::Low, day(19)));
+    done(&lender.step(vec![Input::publish(1, drafts(faulty.collect()), None)]), 1);
+    let step = lender.step(vec![Input::publish(1, drafts(vec![recall(from), earlier]), None)]);
+    assert_eq!(done(&step, 1).outcomes, [InEffect; 2]);
+}
+
+#[test]
+fn an_erased_flag_is_not_restored_in_place_of_another_of_its_date() {
+    let mut lender = Lender::with(3, None, "min_keep = '1d'");
+    lender.publish(case_flag(1, "L-1", Severity::Low, day(10)));
+    let earlier = case_flag(1, "L-1", Severity::High, day(10));
+    let statement = lender.publish(earlier.clone()).statements[0];
+    let from = lender.now;
+    lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
+    lender.now = day(25);
+    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Error }));
+    let step = lender.step(vec![Input::publish(1, drafts(vec![recall(from), earlier]), None)]);
+    assert!(matches!(done(&step, 1).outcomes[1], StatementOutcome::NoEffect { .. }));
 }

@@ -285,7 +285,11 @@ fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView)
             .recall
             .as_ref()
             .map_or_else(|| "flags".to_owned(), |it| counted(it.flags, "flag"));
-        write!(f, "\n{id}: recalls {recalled} and restores {}", counted(restored, "earlier flag"))?;
+        write!(
+            f,
+            "\n{id}: recalls {recalled} and restores up to {}",
+            counted(restored, "earlier flag")
+        )?;
     } else if let Some(recall) = &change.recall {
         write!(f, "\n{id}: {}", recall.shown())?;
     } else if change.act == "RECALL" {

@@ -21,6 +21,7 @@ pub(crate) struct EffectNotes {
     doubtful: Vec<(usize, SaltedDraft)>,
     /// How many statements were requested. Their copies follow them in the outcome.
     statements: Option<usize>,
+    restores_flags: bool,
     /// How many items changed something; `None` if the write has no items.
     effective: Option<usize>,
     warnings: Vec<EffectWarning>,
@@ -38,6 +39,7 @@ impl EffectNotes {
         match write {
             Write::Statements { drafts, .. } => {
                 self.statements = Some(drafts.len());
+                self.restores_flags = write.restores_flags();
                 for (index, draft) in drafts.iter().enumerate() {
                     self.borrowers.push(draft.borrower.clone());
                     if let Statement::Cure(_) | Statement::Withdraw(_) | Statement::Recall(_) =
@@ -79,7 +81,12 @@ impl EffectNotes {
                 let outcomes =
                     published.outcomes.iter().take(self.statements.unwrap_or(usize::MAX));
                 let unusual = outcomes.clone().filter(|it| **it != InEffect);
-                self.warnings.extend(unusual.copied().map(EffectWarning::Statement));
+                self.warnings.extend(unusual.map(|outcome| match outcome {
+                    StatementOutcome::NoEffect { .. } if self.restores_flags => {
+                        EffectWarning::NotRestored
+                    }
+                    other => EffectWarning::Statement(*other),
+                }));
                 self.doubtful
                     .retain(|(index, _)| published.outcomes.get(*index) == Some(&InEffect));
                 outcomes.filter(|it| matches!(it, InEffect | Held)).count()

@@ -16,6 +16,13 @@ use crate::replica::publish::{audit_name, reader, with_copies};
 use crate::replica::step::interface::{Action, CustomersChange, Write};
 
 impl Write {
+    /// Whether it is a recall that is followed by the flags to restore.
+    pub(super) fn restores_flags(&self) -> bool {
+        let Self::Statements { drafts, .. } = self else { return false };
+        let ends = [drafts.first(), drafts.last()].map(|it| it.map(|it| &it.statement));
+        matches!(ends, [Some(Statement::Recall(_)), Some(Statement::Flag(_))])
+    }
+
     /// A stable name.
     pub fn name(&self) -> String {
         let name = match self {
@@ -67,21 +74,10 @@ impl Executor<'_, '_> {
         let (reader, mut hash) = (reader(self.feeds, self.work), Sha256::new());
         let mut references = Vec::new();
         match change {
+            // Restored flags are checked when they are signed. Older nodes cannot do that, so their digest must differ.
+            Write::Statements { .. } if change.restores_flags() => hash.update("restore"),
             Write::Statements { drafts, .. } => {
-                let is_recall = change.name() == "RECALL";
                 for statement in with_copies(drafts, reader)? {
-                    // A flag to restore may have been withdrawn or erased since, or its case closed.
-                    if let (Statement::Flag(flag), true) = (&statement, is_recall) {
-                        for it in reader.history([flag.subject])?.own_statements() {
-                            match &it.statement {
-                                Statement::Withdraw(_) => hash.update(it.id.0),
-                                Statement::Flag(old) if old.observed_at == flag.observed_at => {
-                                    hash.update(it.id.0);
-                                }
-                                _ => {}
-                            }
-                        }
-                    }
                     if let Statement::Flag(Flag {
                         reason: Reason::Overdue,
                         case_ref: Some(number),

@@ -34,11 +34,9 @@ pub(super) fn answered_by(
 /// Whether a retry of a pending recall restores flags, although the request restores none. The
 /// idempotency key cannot show that, because a retry after the approval finds nothing left to restore.
 pub(super) fn adds_restore(write: &Write, id: u64, work: &Work<'_>) -> Result<bool, LedgerError> {
-    let Write::Statements { drafts, .. } = write else { return Ok(false) };
     let stored = PendingChangeRow::find(&work.draft, id, work.now)?
         .and_then(|it| Statement::reread(&it.change.drafts.last()?.statement));
-    let retried = drafts.last().map(|it| &it.statement);
-    Ok(matches!((stored, retried), (Some(Statement::Recall(_)), Some(Statement::Flag(_)))))
+    Ok(write.restores_flags() && matches!(stored, Some(Statement::Recall(_))))
 }
 
 impl Executor<'_, '_> {

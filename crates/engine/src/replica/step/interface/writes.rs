@@ -275,4 +275,6 @@ pub enum EffectWarning {
     Registration(RegistrationWarning),
     /// A person's measure ends and starts again, which the measures before and after do not show.
     Interrupted,
+    /// A flag that a recall was to restore has ended or been superseded.
+    NotRestored,
 }

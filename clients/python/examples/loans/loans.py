@@ -1,217 +1,166 @@
-"""What a small lender does with an Interlock node: checks applicants, reports loans, and applies and lifts locks."""
+"""The loan book. Each state of a loan is stored before it is reported, so a repeated report is always identical."""
 
 from __future__ import annotations
 
 import logging
-import uuid
-from collections.abc import Iterator
-from contextlib import contextmanager
-from datetime import datetime, timezone
-from pathlib import Path
-from typing import Any
-from urllib.parse import unquote, urlsplit
+from collections import Counter
+from datetime import datetime
+from typing import Any, NamedTuple
 
-import psycopg
-import pymysql
+from customers import identifiers_of
+from storage import BATCH, Database, NotFoundError, from_micros, now, to_micros
 
-from interlock_client import (
-    Change,
-    Client,
-    Customer,
-    CustomerRef,
-    Follower,
-    Identifier,
-    LoanReport,
-    LoansNotApplied,
-    LoanStatus,
-    Measure,
-    Mirror,
-    device,
-    id_number,
-    phone,
-)
+from interlock_client import Client, LoanOutcome, LoanReport, LoanResult, LoanStatus, Measure, OverQuota
 
-NO_CREDIT_FROM = Measure.ZERO_LIMIT
-PERSON_DECIDES_FROM = Measure.REVIEW
 # This lender gives no credit to a customer with such a loan, and reports that as the measure it applied.
 IN_ARREARS = frozenset({"OVERDUE", "WRITTEN_OFF"})
+# A write-off is still owed. If its reports stopped, its flag would decay as if it had been repaid.
+OUTSTANDING = IN_ARREARS | {"CURRENT"}
+
+STATUSES = "SELECT loan, status FROM loans JOIN loan_states USING (loan, as_of) WHERE reference = %s"
+STATES = (
+    "SELECT loan, s.as_of, status, days_overdue, buyer, is_reported, granted_at, id_number, phone, device"
+    " FROM loan_states s JOIN loans l USING (loan) JOIN accounts USING (reference)"
+)
 
 
-class UnknownCustomerError(Exception):
-    """There is no account with that reference."""
+class State(NamedTuple):
+    """A row of the query `STATES`."""
+
+    loan: str
+    as_of: int
+    status: str
+    days_overdue: int
+    buyer: str
+    is_reported: bool
+    granted_at: int
+    id_number: str
+    phone: str
+    device: str
+
+    def aged(self, midnight: datetime) -> State:
+        """The state on a later day, if nothing has been paid since."""
+        days = (midnight.date() - from_micros(self.as_of).date()).days if self.status == "OVERDUE" else 0
+        return self._replace(as_of=to_micros(midnight), days_overdue=self.days_overdue + days)
+
+    def report(self) -> LoanReport:
+        """The report for the node."""
+        return LoanReport(
+            self.loan,
+            identifiers_of((self.id_number, self.phone, self.device)),
+            from_micros(self.as_of),
+            LoanStatus[self.status],
+            days_overdue=self.days_overdue,
+            applied_measure=Measure.LOCK if self.status in IN_ARREARS else None,
+            buyer=self.buyer,
+            record_activity=True,
+            granted_at=from_micros(self.granted_at),
+        )
 
 
 class Loans:
-    """Accounts and loans, in PostgreSQL or MariaDB."""
+    """Stores and reports the states of loans."""
 
-    def __init__(self, client: Client, database: str) -> None:
+    def __init__(self, client: Client, database: Database) -> None:
         self._client = client
-        self._database = urlsplit(database)
-        with self.transaction() as cursor:
-            for command in (Path(__file__).parent / "schema.sql").read_text().split(";\n"):
-                if command.strip():
-                    cursor.execute(command)
-        self.follower = Follower(client, self.connect, enforce, name="loans")
-        self._mirror = Mirror("loans")
-
-    def connect(self) -> Any:
-        """Opens a connection to the database."""
-        url = self._database
-        if url.scheme == "postgresql":
-            return psycopg.connect(url.geturl())
-        return pymysql.connect(
-            host=url.hostname,
-            port=url.port or 3306,
-            user=unquote(url.username or ""),
-            password=unquote(url.password or ""),
-            database=url.path.strip("/"),
-        )
-
-    @contextmanager
-    def transaction(self) -> Iterator[Any]:
-        """Gives a cursor, and commits if nothing is raised."""
-        connection = self.connect()
-        try:
-            with connection.cursor() as cursor:
-                yield cursor
-            connection.commit()
-        finally:
-            connection.close()
-
-    def open_account(self, reference: str, identifiers: dict[str, str]) -> None:
-        """Adds a customer. `tell_node` tells the node, now or when it can be reached."""
-        values = (reference, identifiers["id_number"], identifiers["phone"], identifiers["device"], False, "NONE")
-        with self.transaction() as cursor:
-            cursor.execute("INSERT INTO accounts VALUES (%s, %s, %s, %s, %s, %s)", values)
-
-    def tell_node(self) -> None:
-        """Names new customers to the node, so that the follower hears of them."""
-        with self.transaction() as cursor:
-            cursor.execute("SELECT reference, id_number, phone, device FROM accounts WHERE NOT is_known")
-            accounts = cursor.fetchall()
-        if not accounts:
-            return
-        self._client.add_customers(Customer(account[0], identifiers_of(account)) for account in accounts)
-        with self.transaction() as cursor:
-            for account in accounts:
-                cursor.execute("UPDATE accounts SET is_known = TRUE WHERE reference = %s", (account[0],))
-
-    def measure(self, reference: str) -> Measure:
-        """What is enforced for a customer."""
-        with self.transaction() as cursor:
-            cursor.execute("SELECT measure FROM accounts WHERE reference = %s", (reference,))
-            row = cursor.fetchone()
-        if row is None:
-            raise UnknownCustomerError(reference)
-        return Measure.parse(row[0])
-
-    def may_borrow(self, reference: str, measure: Measure) -> bool:
-        """Whether both the consortium's measure and the customer's loans here allow more credit."""
-        return measure < NO_CREDIT_FROM and IN_ARREARS.isdisjoint(self.statuses(reference).values())
-
-    def request_loan(self, reference: str, amount: int) -> str:
-        """Decides on a loan, and returns GRANTED, REVIEW or REFUSED."""
-        with self.transaction() as cursor:
-            cursor.execute(
-                "SELECT reference, id_number, phone, device FROM accounts WHERE reference = %s", (reference,)
-            )
-            account = cursor.fetchone()
-        if account is None:
-            raise UnknownCustomerError(reference)
-        # The client answers REVIEW if the node does not.
-        answer = self._client.lookup_applicant(identifiers_of(account), purpose="loan application", partial=True)
-        with self.transaction() as cursor:
-            # The row's lock puts this loan before or after a change that the follower is told, never beside it.
-            cursor.execute("SELECT measure FROM accounts WHERE reference = %s FOR UPDATE", (reference,))
-            measure = max(answer.apply, Measure.parse(cursor.fetchone()[0]))
-            if not self.may_borrow(reference, measure):
-                state = "REFUSED"
-            elif measure >= PERSON_DECIDES_FROM or answer.verify_identity or not answer.complete or answer.is_degraded:
-                state = "REVIEW"
-            else:
-                state = "GRANTED"
-            loan, now = uuid.uuid4().hex, datetime.now(timezone.utc).isoformat()
-            cursor.execute("INSERT INTO loans VALUES (%s, %s, %s, %s)", (loan, reference, amount, state))
-            if state == "GRANTED":
-                cursor.execute(
-                    "INSERT INTO loan_states VALUES (%s, %s, 'CURRENT', 0, %s, %s, NULL)", (loan, reference, now, now)
-                )
-        return state
+        self._database = database
 
     def statuses(self, reference: str) -> dict[str, str]:
-        """The status of each loan granted to a customer."""
-        with self.transaction() as cursor:
-            cursor.execute("SELECT loan, status FROM loan_states WHERE reference = %s", (reference,))
-            return dict(cursor.fetchall())
+        """The status of each of a customer's loans."""
+        return dict(self._database.execute(STATUSES, reference))
 
-    def set_status(self, loan: str, status: LoanStatus, days_overdue: int) -> bool:
-        """Stores a loan's new status for `report_loans` to send. Returns whether the loan exists."""
-        with self.transaction() as cursor:
-            cursor.execute(
-                "UPDATE loan_states SET status = %s, days_overdue = %s, as_of = %s, result = NULL WHERE loan = %s",
-                (status.name, days_overdue, datetime.now(timezone.utc).isoformat(), loan),
+    def set_status(self, loan: str, status: LoanStatus, days_overdue: int = 0, buyer: str = "") -> None:
+        """Stores a loan's new state, for `report_due` to send."""
+        with self._database.transaction() as cursor:
+            cursor.execute("SELECT loan, as_of FROM loans WHERE loan = %s FOR UPDATE", (loan,))
+            if (row := cursor.fetchone()) is None:
+                raise NotFoundError(loan)
+            # The latest `as_of` wins at the node, so it must increase even if the clock goes back.
+            as_of = max(to_micros(now()), row[1] + 1)
+            _store(cursor, [(row[0], as_of, status.name, days_overdue, buyer)], send_at=as_of)
+
+    def report_due(self) -> None:
+        """Sends a batch of changes, and of reports that have waited for the quota."""
+        query = f"{STATES} WHERE send_at <= %s ORDER BY send_at LIMIT %s"
+        self._send([State(*row) for row in self._database.execute(query, to_micros(now()), BATCH)])
+
+    def report_book(self, midnight: datetime) -> tuple[Counter[str], int]:
+        """Reports every outstanding loan, and every closed one whose last report has not succeeded.
+
+        Returns the number of reports with each result, and how many of them failed.
+        """
+        results: Counter[str] = Counter()
+        failed, last = 0, ""
+        while states := self._age_batch(last, midnight):
+            outcomes = self._send([state for state in states if state.status in OUTSTANDING or not state.is_reported])
+            results.update(outcome.result.name for outcome in outcomes)
+            failed += sum(not outcome.ok for outcome in outcomes)
+            last = states[-1].loan
+        return results, failed
+
+    def delete_past_states(self, before: datetime) -> None:
+        """Deletes old states that are neither current nor waiting to be sent."""
+        self._database.execute(
+            "DELETE FROM loan_states WHERE as_of < %s AND send_at IS NULL"
+            " AND as_of < (SELECT as_of FROM loans WHERE loans.loan = loan_states.loan)",
+            to_micros(before),
+        )
+
+    def _age_batch(self, after: str, midnight: datetime) -> list[State]:
+        """Returns the next loans' current states, after bringing the outstanding ones forward to `midnight`."""
+        with self._database.transaction() as cursor:
+            # Without the lock, aged arrears could replace a repayment that arrives meanwhile.
+            cursor.execute("SELECT loan FROM loans WHERE loan > %s ORDER BY loan LIMIT %s FOR UPDATE", (after, BATCH))
+            if not (locked := [loan for (loan,) in cursor.fetchall()]):
+                return []
+            placeholders = ", ".join(["%s"] * len(locked))
+            cursor.execute(f"{STATES} WHERE loan IN ({placeholders}) AND s.as_of = l.as_of ORDER BY loan", locked)
+            states = [State(*row) for row in cursor.fetchall()]
+            aged = {
+                state.loan: state.aged(midnight)
+                for state in states
+                if state.status in OUTSTANDING and state.as_of < to_micros(midnight)
+            }
+            _store(cursor, [state[:5] for state in aged.values()], send_at=None)
+        return [aged.get(state.loan, state) for state in states]
+
+    def _send(self, states: list[State]) -> list[LoanOutcome]:
+        if not states:
+            return []
+        # Every result is allowed, because each outcome is handled below.
+        outcomes = self._client.report_loans(
+            [state.report() for state in states], over_quota=OverQuota.REFUSE, allow=tuple(LoanResult)
+        )
+        updates = []
+        for state, outcome in zip(states, outcomes):
+            # A successful report can carry a warning too.
+            if outcome.why or not outcome.ok:
+                logging.log(logging.WARNING if outcome.ok else logging.ERROR, "loan %s: %s", state.loan, outcome)
+            send_at = to_micros(outcome.room_at) if outcome.room_at else None
+            updates.append((outcome.ok, send_at, state.loan, state.as_of))
+        with self._database.transaction() as cursor:
+            cursor.executemany(
+                "UPDATE loan_states SET is_reported = %s, send_at = %s WHERE loan = %s AND as_of = %s", updates
             )
-            return bool(cursor.rowcount)
-
-    def report_loans(self) -> None:
-        """Reports the loans that have changed. After a crash it sends some again, which is harmless."""
-        with self.transaction() as cursor:
-            cursor.execute(
-                "SELECT loan, reference, status, days_overdue, granted_at, as_of"
-                " FROM loan_states JOIN accounts USING (reference) WHERE result IS NULL AND is_known"
-            )
-            reports = [report_of(row) for row in cursor.fetchall()]
-        if not reports:
-            return
-        try:
-            outcomes = self._client.report_loans(reports)
-        except LoansNotApplied as error:
-            outcomes = error.outcomes
-            for outcome in error.failed:
-                logging.warning("loan %s needs attention: %s", outcome.loan, outcome)
-        with self.transaction() as cursor:
-            for report, outcome in zip(reports, outcomes):
-                # A loan that changed in the meantime has another as_of, and stays pending.
-                cursor.execute(
-                    "UPDATE loan_states SET result = %s WHERE loan = %s AND as_of = %s",
-                    (outcome.result.name, report.loan, report.as_of.isoformat()),
-                )
-
-    def mirror_age(self) -> float | None:
-        """How many seconds old the mirror is; None: it has never been complete."""
-        connection = self.connect()
-        try:
-            age = self._mirror.age(connection)
-        finally:
-            connection.close()
-        return None if age is None else age.total_seconds()
+        return outcomes
 
 
-def identifiers_of(account: tuple[str, ...]) -> list[Identifier]:
-    """All identifiers of an account's row."""
-    return [id_number(account[1]), phone(account[2]), device(account[3])]
+def add_loan(cursor: Any, loan: str, reference: str, granted_at: datetime) -> None:
+    """Adds a loan to the book, in the transaction that pays it out."""
+    as_of = to_micros(granted_at)
+    cursor.execute("INSERT INTO loans VALUES (%s, %s, %s, %s)", (loan, reference, as_of, as_of))
+    _store(cursor, [(loan, as_of, "CURRENT", 0, "")], send_at=as_of)
 
 
-def report_of(row: tuple[Any, ...]) -> LoanReport:
-    """The report for a row of `loan_states`."""
-    loan, reference, status, days_overdue, granted_at, as_of = row
-    return LoanReport(
-        loan,
-        CustomerRef(reference),
-        datetime.fromisoformat(as_of),
-        LoanStatus[status],
-        days_overdue=days_overdue,
-        applied_measure=Measure.LOCK if status in IN_ARREARS else None,
-        record_activity=True,
-        granted_at=datetime.fromisoformat(granted_at),
+def has_arrears(cursor: Any, reference: str) -> bool:
+    """Whether any of the customer's loans is overdue or written off."""
+    cursor.execute(STATUSES, (reference,))
+    return any(status in IN_ARREARS for _, status in cursor.fetchall())
+
+
+def _store(cursor: Any, states: list[tuple[str, int, str, int, str]], send_at: int | None) -> None:
+    """Makes each (loan, as_of, status, days_overdue, buyer) the current state of its loan."""
+    cursor.executemany(
+        "INSERT INTO loan_states VALUES (%s, %s, %s, %s, %s, %s, FALSE)", [(*state, send_at) for state in states]
     )
-
-
-def enforce(connection: Any, change: Change) -> None:
-    """Enforces a change, in the transaction in which the follower notes it: neither happens without the other."""
-    with connection.cursor() as cursor:
-        cursor.execute("UPDATE accounts SET measure = %s WHERE reference = %s", (change.after.name, change.reference))
-        was_open, is_open = change.before < NO_CREDIT_FROM, change.after < NO_CREDIT_FROM
-        if was_open != is_open:
-            subject = "your credit is open again" if is_open else "your credit is locked"
-            cursor.execute("INSERT INTO letters VALUES (%s, %s, %s)", (uuid.uuid4().hex, change.reference, subject))
+    cursor.executemany("UPDATE loans SET as_of = %s WHERE loan = %s", [(as_of, loan) for loan, as_of, *_ in states])

@@ -1,27 +1,42 @@
 -- The tables of the loan service, for PostgreSQL and MariaDB. The client adds its own two (docs/guides/python.md).
+-- Times are Unix microseconds.
 CREATE TABLE IF NOT EXISTS accounts (
     reference  VARCHAR(64) NOT NULL PRIMARY KEY,
     id_number  VARCHAR(32) NOT NULL,
     phone      VARCHAR(32) NOT NULL,
     device     VARCHAR(64) NOT NULL,
-    is_known   BOOLEAN     NOT NULL,    -- whether the node knows that he is a customer
+    is_new     BOOLEAN     NOT NULL,    -- whether it has yet to be sent to the node
     measure    VARCHAR(32) NOT NULL     -- what is enforced now
 );
-CREATE TABLE IF NOT EXISTS loans (
+CREATE INDEX IF NOT EXISTS new_accounts ON accounts (is_new);
+CREATE TABLE IF NOT EXISTS applications (
     id         VARCHAR(32) NOT NULL PRIMARY KEY,
     reference  VARCHAR(64) NOT NULL,
-    amount     BIGINT      NOT NULL,    -- in fen
-    state      VARCHAR(16) NOT NULL     -- GRANTED, REVIEW or REFUSED
+    requested  BIGINT      NOT NULL,    -- in fen
+    applied_at BIGINT      NOT NULL,
+    state      VARCHAR(16) NOT NULL,    -- APPROVED, REVIEW, VERIFY_IDENTITY, REFUSED or PAID
+    offered    BIGINT      NOT NULL,
+    check_at   BIGINT                   -- when to repeat a check that the node did not record
 );
+CREATE INDEX IF NOT EXISTS due_checks ON applications (check_at);
+CREATE TABLE IF NOT EXISTS loans (
+    loan       VARCHAR(32) NOT NULL PRIMARY KEY,    -- the ID of its application
+    reference  VARCHAR(64) NOT NULL,
+    granted_at BIGINT      NOT NULL,
+    as_of      BIGINT      NOT NULL                 -- identifies its current row in loan_states
+);
+CREATE INDEX IF NOT EXISTS loans_by_customer ON loans (reference);
 CREATE TABLE IF NOT EXISTS loan_states (
-    loan         VARCHAR(32) NOT NULL PRIMARY KEY,
-    reference    VARCHAR(64) NOT NULL,
+    loan         VARCHAR(32) NOT NULL,
+    as_of        BIGINT      NOT NULL,
     status       VARCHAR(32) NOT NULL,  -- a LoanStatus
     days_overdue INTEGER     NOT NULL,
-    granted_at   VARCHAR(32) NOT NULL,  -- ISO 8601
-    as_of        VARCHAR(32) NOT NULL,  -- when the status last changed
-    result       VARCHAR(32)            -- a LoanResult, or NULL until this state is reported
+    buyer        VARCHAR(64) NOT NULL,
+    send_at      BIGINT,                -- when the service should send it
+    is_reported  BOOLEAN     NOT NULL,  -- whether its report has succeeded
+    PRIMARY KEY (loan, as_of)
 );
+CREATE INDEX IF NOT EXISTS due_reports ON loan_states (send_at);
 CREATE TABLE IF NOT EXISTS letters (
     id         VARCHAR(32) NOT NULL PRIMARY KEY,
     reference  VARCHAR(64) NOT NULL,

@@ -6,12 +6,16 @@ import argparse
 import json
 import logging
 import threading
+from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, Callable
 
-from loans import Loans, UnknownCustomerError
+from applications import Applications
+from customers import NO_CREDIT_FROM, Customers, enforce
+from loans import IN_ARREARS, Loans
+from storage import Database, NotFoundError
 
-from interlock_client import Client, InterlockError, LoanStatus, Measure
+from interlock_client import Client, Follower, InterlockError, LoanStatus, Mirror
 
 LARGEST_REQUEST = 64 << 10
 OLDEST_MIRROR = 30
@@ -22,11 +26,15 @@ class BadRequestError(Exception):
 
 
 class Server(ThreadingHTTPServer):
-    """Has the loans for its handlers."""
+    """Holds the parts of the service for its handlers."""
 
-    def __init__(self, port: int, loans: Loans) -> None:
+    def __init__(self, port: int, client: Client, database: Database) -> None:
         super().__init__(("127.0.0.1", port), Handler)
-        self.loans = loans
+        self.database = database
+        self.customers = Customers(client, database)
+        self.applications = Applications(client, database)
+        self.loans = Loans(client, database)
+        self.follower = Follower(client, database.connect, enforce, name="loans")
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -42,35 +50,46 @@ class Handler(BaseHTTPRequestHandler):
             self._answer(self._customer)
 
     def do_POST(self) -> None:
-        """Takes /customers, /loans and /loans/status."""
-        routes = {"/customers": self._open_account, "/loans": self._request_loan, "/loans/status": self._set_status}
+        """Handles the requests that write."""
+        routes = {
+            "/customers": self._open_account,
+            "/applications": self._apply,
+            "/payouts": self._pay_out,
+            "/loans/status": self._set_status,
+            "/loans/sale": self._sell,
+        }
         self._answer(routes.get(self.path, self._nothing))
 
     def _health(self) -> tuple[int, Any]:
-        age = self.server.loans.mirror_age()
-        is_well = age is not None and age < OLDEST_MIRROR
-        return 200 if is_well else 503, {"follower": self.server.loans.follower.state.value, "mirror_age": age}
+        mirror = Mirror("loans")
+        with closing(self.server.database.connect()) as connection:
+            age, is_degraded = mirror.age(connection), mirror.status(connection).is_degraded
+        seconds = None if age is None else age.total_seconds()
+        is_well = seconds is not None and seconds < OLDEST_MIRROR and not is_degraded
+        health = {"follower": self.server.follower.state.value, "mirror_age": seconds, "degraded": is_degraded}
+        return 200 if is_well else 503, health
 
     def _customer(self) -> tuple[int, Any]:
         start, _, reference = self.path[1:].partition("/")
         if start != "customers" or not reference:
             return self._nothing()
-        loans = self.server.loans
-        measure = loans.measure(reference)
-        return 200, {
-            "measure": measure.name,
-            "may_borrow": loans.may_borrow(reference, measure),
-            "loans": loans.statuses(reference),
-        }
+        measure, loans = self.server.customers.measure(reference), self.server.loans.statuses(reference)
+        may_borrow = measure < NO_CREDIT_FROM and IN_ARREARS.isdisjoint(loans.values())
+        return 200, {"measure": measure.name, "may_borrow": may_borrow, "loans": loans}
 
     def _open_account(self) -> tuple[int, Any]:
-        fields = self._fields(reference=str, id_number=str, phone=str, device=str)
-        self.server.loans.open_account(fields.pop("reference"), fields)
+        self.server.customers.open_account(**self._fields(reference=str, id_number=str, phone=str, device=str))
         return 201, {}
 
-    def _request_loan(self) -> tuple[int, Any]:
+    def _apply(self) -> tuple[int, Any]:
         fields = self._fields(reference=str, amount=int)
-        return 200, {"state": self.server.loans.request_loan(fields["reference"], fields["amount"])}
+        if fields["amount"] < 1:
+            raise BadRequestError("expected an amount of at least 1")
+        application, decision = self.server.applications.apply(**fields)
+        return 200, {"application": application, **decision._asdict()}
+
+    def _pay_out(self) -> tuple[int, Any]:
+        return 200, self.server.applications.pay_out(**self._fields(application=str))._asdict()
 
     def _set_status(self) -> tuple[int, Any]:
         fields = self._fields(loan=str, status=str, days_overdue=int)
@@ -78,7 +97,14 @@ class Handler(BaseHTTPRequestHandler):
         if not status or days < 0 or (days > 0) != (status is LoanStatus.OVERDUE):
             message = "expected OVERDUE with days_overdue of at least 1, or another loan status with 0"
             raise BadRequestError(message)
-        return (200, {}) if self.server.loans.set_status(fields["loan"], status, days) else self._nothing()
+        if status is LoanStatus.SOLD:
+            raise BadRequestError("a sale needs its buyer: use /loans/sale")
+        self.server.loans.set_status(fields["loan"], status, days)
+        return 200, {}
+
+    def _sell(self) -> tuple[int, Any]:
+        self.server.loans.set_status(status=LoanStatus.SOLD, **self._fields(loan=str, buyer=str))
+        return 200, {}
 
     def _nothing(self) -> tuple[int, Any]:
         return 404, {"problem": "there is nothing here"}
@@ -105,8 +131,10 @@ class Handler(BaseHTTPRequestHandler):
             status, answer = method()
         except BadRequestError as error:
             status, answer = 400, {"problem": str(error)}
-        except UnknownCustomerError:
-            status, answer = 404, {"problem": "there is no such customer"}
+        except NotFoundError:
+            status, answer = self._nothing()
+        except InterlockError as error:
+            status, answer = 400 if error.fields else 503, {"problem": str(error)}
         except Exception:
             logging.exception("a request fails")
             status, answer = 500, {"problem": "the service has a fault"}
@@ -121,12 +149,11 @@ class Handler(BaseHTTPRequestHandler):
         """Logs no requests: their paths have references."""
 
 
-def tell_node(loans: Loans, stopping: threading.Event) -> None:
-    """Sends new customers and changed loans to the node, retrying while it is unavailable."""
+def repeat(task: Callable[[], None], stopping: threading.Event) -> None:
+    """Keeps running a task that sends pending work to the node."""
     while not stopping.wait(0.2):
         try:
-            loans.tell_node()
-            loans.report_loans()
+            task()
         except InterlockError as error:
             logging.warning("cannot update the node: %s", error)
         except Exception:
@@ -141,15 +168,16 @@ def main() -> None:
     options = parser.parse_args()
     logging.basicConfig(level=logging.INFO)
     stopping = threading.Event()
-    with Client(on_unavailable=Measure.REVIEW) as client:
-        loans = Loans(client, options.database)
-        with loans.follower, Server(options.port, loans) as server:
-            threading.Thread(target=tell_node, args=(loans, stopping), daemon=True).start()
-            print(f"http://127.0.0.1:{server.server_port}", flush=True)
-            try:
-                server.serve_forever()
-            except KeyboardInterrupt:
-                stopping.set()
+    database = Database(options.database)
+    database.create_tables()
+    with Client() as client, Server(options.port, client, database) as server, server.follower:
+        for task in (server.customers.register_new, server.loans.report_due, server.applications.repeat_check):
+            threading.Thread(target=repeat, args=(task, stopping), daemon=True).start()
+        print(f"http://127.0.0.1:{server.server_port}", flush=True)
+        try:
+            server.serve_forever()
+        except KeyboardInterrupt:
+            stopping.set()
 
 
 if __name__ == "__main__":

@@ -59,6 +59,12 @@ class Service:
             with error:
                 return error.code, json.load(error)
 
+    def borrow(self, reference: str) -> str:
+        """Applies, asks for the payout, and returns the application's state."""
+        status, answer = self.call("/applications", reference=reference, amount=100_000)
+        assert status == 200, answer
+        return str(self.call("/payouts", application=answer["application"])[1]["state"])
+
     def may_borrow(self, reference: str) -> bool:
         status, answer = self.call(f"/customers/{reference}")
         assert status == 200, answer
@@ -103,16 +109,16 @@ def lock(consortium: Consortium, name: str) -> list[InEffect]:
 
 def test_a_lock_is_enforced_and_opens_again(consortium: Consortium, service: Service) -> None:
     name = open_account(service, "C-1")
-    assert service.call("/loans", reference="C-1", amount=100_000) == (200, {"state": "GRANTED"})
+    assert service.borrow("C-1") == "PAID"
     flags = lock(consortium, name)
     until(lambda: not service.may_borrow("C-1"), "the lock is enforced")
     assert flags[1].in_force_at
     print(f"enforced {time.time() - flags[1].in_force_at.timestamp():.3f} s after it came into force")
-    assert service.call("/loans", reference="C-1", amount=100_000) == (200, {"state": "REFUSED"})
+    assert service.borrow("C-1") == "REFUSED"
     for member, flag in zip(("lender-2", "lender-3"), flags):
         consortium.clients[member].withdraw(flag.statement, WithdrawCause.REPAID)
     until(lambda: service.may_borrow("C-1"), "the account is open again")
-    until(lambda: service.call("/loans", reference="C-1", amount=1)[1] == {"state": "GRANTED"}, "he gets a loan again")
+    until(lambda: service.borrow("C-1") == "PAID", "he gets a loan again")
 
 
 def test_without_the_node_a_person_decides(consortium: Consortium, service: Service) -> None:
@@ -120,12 +126,10 @@ def test_without_the_node_a_person_decides(consortium: Consortium, service: Serv
     consortium.kill(OWN)
     try:
         open_account(service, "C-2")
-        assert service.call("/loans", reference="C-2", amount=1) == (200, {"state": "REVIEW"})
+        assert service.borrow("C-2") == "REVIEW"
     finally:
         consortium.start(OWN)
-    until(
-        lambda: service.call("/loans", reference="C-2", amount=1)[1] == {"state": "GRANTED"}, "the node is asked again"
-    )
+    until(lambda: service.borrow("C-2") == "PAID", "the node is asked again")
 
 
 def test_loan_statuses_reach_the_node(consortium: Consortium, service: Service) -> None:
@@ -133,13 +137,14 @@ def test_loan_statuses_reach_the_node(consortium: Consortium, service: Service) 
         return consortium.clients[OWN].lookup_applicant(CustomerRef("C-1")).apply
 
     open_account(service, "C-1")
-    assert service.call("/loans", reference="C-1", amount=1) == (200, {"state": "GRANTED"})
+    assert service.borrow("C-1") == "PAID"
     [loan] = service.call("/customers/C-1")[1]["loans"]
     until(lambda: loan in consortium.clients[OWN].get_loans([loan]), "the loan is reported")
     assert service.call("/loans/status", loan=loan, status="OVERDUE", days_overdue=0)[0] == 400
     assert service.call("/loans/status", loan="unknown", status="SETTLED", days_overdue=0)[0] == 404
     assert service.call("/loans/status", loan=loan, status="OVERDUE", days_overdue=95)[0] == 200
     assert not service.may_borrow("C-1")
+    assert service.borrow("C-1") == "REFUSED"
     until(lambda: applied() == Measure.REDUCE_LIMIT, "the arrears count")
     consortium.kill(OWN)
     try:
@@ -151,11 +156,15 @@ def test_loan_statuses_reach_the_node(consortium: Consortium, service: Service) 
 
 
 def test_wrong_requests_are_refused(service: Service) -> None:
-    assert service.call("/loans", reference="C-9", amount=1)[0] == 404
-    assert service.call("/loans", reference="C-9", amount="much") == (
+    assert service.call("/applications", reference="C-9", amount=1)[0] == 404
+    assert service.call("/applications", reference="C-9", amount="much") == (
         400,
         {"problem": "expected an object with reference (str), amount (int)"},
     )
+    assert service.call("/applications", reference="C-9", amount=0)[0] == 400
+    assert service.call("/payouts", application="unknown")[0] == 404
+    assert service.call("/loans/status", loan="unknown", status="SOLD", days_overdue=0)[0] == 400
+    assert service.call("/loans/sale", loan="unknown", buyer="lender-2")[0] == 404
     assert service.call("/nothing")[0] == 404
 
 

@@ -1,0 +1,206 @@
+"""Applications and the nightly job, at a sandbox with a counter."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+from unittest.mock import patch
+
+import nightly
+import pytest
+from applications import Applications, decide
+from customers import Customers
+from databases import connector
+from loans import Loans, add_loan
+from poll import until
+from storage import Database, now
+
+from interlock_client import (
+    Client,
+    Flag,
+    LoanOutcome,
+    LoanResult,
+    LoanStatus,
+    Measure,
+    Reason,
+    Severity,
+    Unavailable,
+    device,
+    id_number,
+)
+
+DAY = timedelta(days=1)
+TODAY = now()
+
+
+class Lender:
+    """The parts of the service without its threads, so that a test decides when each one runs."""
+
+    def __init__(self, client: Client, database: Database) -> None:
+        self.client, self.database = client, database
+        self.customers = Customers(client, database)
+        self.applications = Applications(client, database)
+        self.loans = Loans(client, database)
+
+    def open(self, person: int, device: str = "", phone: str = "") -> str:
+        reference = f"C-{person}"
+        self.customers.open_account(reference, document(person), phone or f"+999{person:08}", device or f"dev-{person}")
+        return reference
+
+    def lend(self, person: int, status: LoanStatus, days_overdue: int = 0, buyer: str = "") -> str:
+        """Adds a two-year-old loan whose status last changed ten days ago."""
+        loan, reference = f"L-{person}", self.open(person)
+        with self.database.transaction() as cursor:
+            add_loan(cursor, loan, reference, now() - 730 * DAY)
+        with patch("loans.now", return_value=TODAY - 10 * DAY):
+            self.loans.set_status(loan, status, days_overdue, buyer)
+        self.loans.report_due()
+        return loan
+
+    def run_nightly(self) -> int:
+        return nightly.run(self.client, self.database, TODAY)
+
+
+def document(person: int) -> str:
+    """An identity number. People 1 to 12 are the rows of the sandbox's table."""
+    digits = f"99999919900101{person:03}"
+    return digits + "10X98765432"[sum(int(digit) << (17 - place) for place, digit in enumerate(digits)) % 11]
+
+
+@pytest.fixture(params=["postgres", pytest.param("mariadb", marks=pytest.mark.long)], scope="module")
+def database(request: pytest.FixtureRequest) -> str:
+    return str(request.param)
+
+
+@pytest.fixture(scope="module")
+def sandbox(database: str) -> Iterator[str]:  # noqa: ARG001
+    """The address of a new sandbox for each kind of database."""
+    command = [os.environ["INTERLOCK"], "dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
+        try:
+            assert process.stdout
+            yield json.loads(process.stdout.readline())["socket"]
+        finally:
+            process.terminate()
+
+
+@pytest.fixture
+def lender(sandbox: str, database: str, tmp_path: Path) -> Iterator[Lender]:
+    connector(database, tmp_path)  # empties it
+    tables = Database(os.environ[f"INTERLOCK_{database.upper()}"])
+    tables.create_tables()
+    with Client(sandbox, deadline=30) as client:
+        yield Lender(client, tables)
+
+
+@pytest.mark.parametrize(
+    ("person", "name", "expected"),
+    [
+        (1, "dev-locked", ("REFUSED", 0)),
+        (2, "dev-review", ("REVIEW", 1000)),
+        (4, "dev-waits", ("REFUSED", 0)),
+        (8, "dev-asks", ("REVIEW", 1000)),
+        (9, "dev-owes", ("REVIEW", 500)),
+        (10, "dev-ring", ("REVIEW", 1000)),
+        (11, "dev-family", ("PAID", 1000)),
+        (12, "dev-outage", ("REVIEW", 1000)),
+    ],
+)
+def test_the_people_of_the_sandbox(lender: Lender, person: int, name: str, expected: tuple[str, int]) -> None:
+    reference = lender.open(person, name)
+    application, _ = lender.applications.apply(reference, 1000)
+    assert lender.applications.pay_out(application) == expected
+    assert lender.applications.pay_out(application) == expected
+    assert len(lender.loans.statuses(reference)) == (1 if expected[0] == "PAID" else 0)
+
+
+def test_every_measure_and_every_doubtful_answer(lender: Lender) -> None:
+    clear = lender.client.check_application([id_number(document(100))], "A-100")
+    expected = [*2 * [("APPROVED", 10)], ("REVIEW", 10), ("REVIEW", 5), *4 * [("REFUSED", 0)]]
+    assert [decide(replace(clear, apply=measure), Measure.NONE, 10) for measure in Measure] == expected
+    assert [decide(clear, measure, 10) for measure in Measure] == expected
+    with patch.object(type(clear), "is_degraded", new=True):
+        assert decide(clear, Measure.NONE, 10).state == "REVIEW"
+
+
+def test_a_payout_stops_if_a_ring_has_used_the_device_since(lender: Lender) -> None:
+    application, decision = lender.applications.apply(lender.open(110), 1000)
+    assert decision.state == "APPROVED"
+    for person in range(111, 118):
+        lender.client.check_application([id_number(document(person)), device("dev-110")], f"A-{person}")
+    assert lender.applications.pay_out(application).state == "REVIEW"
+    assert lender.loans.statuses("C-110") == {}
+
+
+def test_a_victim_of_identity_theft_is_verified(lender: Lender) -> None:
+    victim = id_number(document(120))
+    lender.client.raise_flags([Flag(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)])
+    until(lambda: lender.client.lookup_applicant(victim).verify_identity, "the marker is in force")
+    assert lender.applications.apply(lender.open(120), 1000)[1].state == "VERIFY_IDENTITY"
+
+
+def test_a_mistyped_phone_gets_no_loan_and_blocks_nobody_else(lender: Lender) -> None:
+    references = [lender.open(130, phone="139"), lender.open(131)]
+    lender.customers.register_new()
+    assert [known.reference for known in lender.client.list_customers(references)] == ["C-131"]
+    assert lender.applications.apply("C-130", 1000)[1].state == "REVIEW"
+
+
+def test_an_application_during_an_outage_is_recorded_later(lender: Lender, tmp_path: Path) -> None:
+    with Client(f"unix:{tmp_path}/absent", deadline=0.05) as absent:
+        application, decision = Applications(absent, lender.database).apply(lender.open(140), 1000)
+    assert decision.state == "REVIEW"
+    with patch("applications.now", return_value=now() + DAY):
+        lender.applications.repeat_check()
+    assert lender.client.check_application([id_number(document(140))], application).is_repeated
+    assert lender.database.execute("SELECT check_at FROM applications") == [(None,)]
+
+
+def test_the_nightly_job_reports_the_whole_book(lender: Lender, capsys: pytest.CaptureFixture[str]) -> None:
+    loans = [
+        lender.lend(150, LoanStatus.SETTLED),
+        lender.lend(151, LoanStatus.SOLD, buyer="a collector"),
+        lender.lend(152, LoanStatus.CURRENT),
+        lender.lend(153, LoanStatus.OVERDUE, 25),
+        lender.lend(154, LoanStatus.WRITTEN_OFF),
+    ]
+    with patch("loans.BATCH", 2):
+        with patch.object(lender.client, "report_loans", side_effect=Unavailable("down")), pytest.raises(Unavailable):
+            lender.run_nightly()
+        assert [lender.run_nightly(), lender.run_nightly()] == [0, 0]
+    assert capsys.readouterr().out == "3 APPLIED\n3 UNCHANGED\n"
+    stored = lender.client.get_loans(loans).values()
+    assert [(loan.status.name, loan.days_overdue, (TODAY - loan.as_of).days) for loan in stored] == [
+        ("SETTLED", 0, 10),
+        ("SOLD", 0, 10),
+        ("CURRENT", 0, 0),
+        ("OVERDUE", 35, 0),
+        ("WRITTEN_OFF", 0, 0),
+    ]
+
+    lender.loans.set_status("L-153", LoanStatus.SETTLED)
+    assert lender.run_nightly() == 0
+    assert lender.client.get_loans(["L-153"])["L-153"].status is LoanStatus.SETTLED
+    lender.loans.delete_past_states(now())
+    assert len(lender.database.execute("SELECT loan FROM loan_states")) == len(loans)
+
+
+def test_a_report_over_the_quota_fails_the_job_and_is_sent_later(
+    lender: Lender, caplog: pytest.LogCaptureFixture
+) -> None:
+    loan, room_at = lender.lend(160, LoanStatus.OVERDUE, 25), now() + DAY
+    refused = LoanOutcome(
+        loan, LoanResult.REFUSED, "no room", (), None, None, borrower_corrected=False, room_at=room_at
+    )
+    with patch.object(lender.client, "report_loans", return_value=[refused]):
+        assert lender.run_nightly() == 1
+    assert "loan L-160: REFUSED: no room" in caplog.text
+    for time, days_overdue in [(now(), 25), (room_at, 35)]:
+        with patch("loans.now", return_value=time):
+            lender.loans.report_due()
+        assert lender.client.get_loans([loan])[loan].days_overdue == days_overdue

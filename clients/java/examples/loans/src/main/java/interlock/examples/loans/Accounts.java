@@ -1,123 +1,110 @@
 package interlock.examples.loans;
 
+import interlock.client.AddedCustomers;
 import interlock.client.Change;
+import interlock.client.Customer;
+import interlock.client.InterlockClient;
 import interlock.client.Measure;
+import interlock.client.Subject;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The lender's own tables. */
-final class Accounts {
-  private final DataSource database;
+/** Opens accounts, registers them with the node, and enforces the follower's changes. */
+record Accounts(InterlockClient node, DataSource database) {
+  private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
-  Accounts(DataSource database) {
-    this.database = database;
-  }
+  /** A customer's account. */
+  record Account(String customer, String idNumber, String device, Measure measure) {
+    static Account read(ResultSet row) throws SQLException {
+      return new Account(
+          row.getString("customer"),
+          row.getString("id_number"),
+          row.getString("device"),
+          Measure.valueOf(row.getString("measure")));
+    }
 
-  /** A customer's account. {@code isOpen}: the node knows him, so that locks on him arrive. */
-  record Account(String customer, String idNumber, String device, boolean isOpen, Measure measure) {
-    boolean mayDraw() {
-      return isOpen && !measure.atLeast(Measure.FREEZE);
+    List<Subject> identifiers() {
+      return List.of(Subject.idNumber(idNumber), Subject.device(device));
+    }
+
+    Customer registration() {
+      return Customer.of(customer, identifiers());
     }
   }
 
-  void createTables() throws SQLException {
-    try (Connection connection = database.getConnection();
-        var statement = connection.createStatement()) {
-      statement.execute(
-          """
-          CREATE TABLE IF NOT EXISTS account (
-            customer VARCHAR(64) NOT NULL PRIMARY KEY,
-            id_number VARCHAR(32) NOT NULL,
-            device VARCHAR(128) NOT NULL,
-            is_open BOOLEAN NOT NULL,
-            measure VARCHAR(32) NOT NULL)""");
-      statement.execute(
-          """
-          CREATE TABLE IF NOT EXISTS account_history (
-            customer VARCHAR(64) NOT NULL,
-            measure_before VARCHAR(32) NOT NULL,
-            measure_after VARCHAR(32) NOT NULL,
-            why VARCHAR(32) NOT NULL)""");
+  /** Opens an account. If the node is unavailable, the caller repeats the request. */
+  void open(String customer, String idNumber, String device) throws SQLException {
+    // The row must exist before the node knows the customer, or the follower could not lock it.
+    Account account =
+        Sql.transaction(
+            database,
+            sql -> {
+              String find = "SELECT * FROM account WHERE customer = ?";
+              if (sql.query(find, Account::read, customer).isEmpty()) {
+                sql.update(
+                    "INSERT INTO account VALUES (?, ?, ?, FALSE, 'NONE')",
+                    customer,
+                    idNumber,
+                    device);
+              }
+              return sql.one(find, Account::read, customer);
+            });
+    if (!account.idNumber().equals(idNumber) || !account.device().equals(device)) {
+      throw new IllegalArgumentException("this customer exists with other identifiers");
     }
+    String refusal = register(List.of(account)).refused().get(0);
+    if (refusal != null) {
+      Sql.transaction(
+          database,
+          sql -> sql.update("DELETE FROM account WHERE customer = ? AND NOT is_open", customer));
+      throw new IllegalArgumentException(refusal);
+    }
+    Sql.transaction(
+        database,
+        sql -> sql.update("UPDATE account SET is_open = TRUE WHERE customer = ?", customer));
   }
 
-  void add(String customer, String idNumber, String device) throws SQLException {
-    if (find(customer).isPresent()) {
-      return;
-    }
-    try (Connection connection = database.getConnection();
-        PreparedStatement insert =
-            connection.prepareStatement("INSERT INTO account VALUES (?, ?, ?, FALSE, 'NONE')")) {
-      insert.setString(1, customer);
-      insert.setString(2, idNumber);
-      insert.setString(3, device);
-      insert.executeUpdate();
-    }
-  }
-
-  void open(String customer) throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement update =
-            connection.prepareStatement("UPDATE account SET is_open = TRUE WHERE customer = ?")) {
-      update.setString(1, customer);
-      update.executeUpdate();
-    }
-  }
-
-  Optional<Account> find(String customer) throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement query =
-            connection.prepareStatement("SELECT * FROM account WHERE customer = ?")) {
-      query.setString(1, customer);
-      return read(query).stream().findFirst();
-    }
+  /** Returns an open account. */
+  Account get(String customer) throws SQLException {
+    return Sql.transaction(
+        database,
+        sql ->
+            sql.one(
+                "SELECT * FROM account WHERE customer = ? AND is_open", Account::read, customer));
   }
 
   List<Account> all() throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement query = connection.prepareStatement("SELECT * FROM account")) {
-      return read(query);
-    }
+    return Sql.transaction(database, sql -> sql.query("SELECT * FROM account", Account::read));
   }
 
-  private static List<Account> read(PreparedStatement query) throws SQLException {
-    List<Account> accounts = new ArrayList<>();
-    try (ResultSet rows = query.executeQuery()) {
-      while (rows.next()) {
-        accounts.add(
-            new Account(
-                rows.getString("customer"),
-                rows.getString("id_number"),
-                rows.getString("device"),
-                rows.getBoolean("is_open"),
-                Measure.valueOf(rows.getString("measure"))));
-      }
-    }
-    return accounts;
+  AddedCustomers register(List<Account> accounts) {
+    AddedCustomers added = node.addCustomers(accounts.stream().map(Account::registration).toList());
+    added
+        .refused()
+        .forEach((i, why) -> LOG.error("customer {}: {}", accounts.get(i).customer(), why));
+    added
+        .warnings()
+        .forEach((i, why) -> LOG.warn("customer {}: {}", accounts.get(i).customer(), why));
+    return added;
   }
 
   /** Enforces a change, in the transaction of the follower. */
   static void enforce(Connection connection, Change change) throws SQLException {
-    try (PreparedStatement update =
-        connection.prepareStatement("UPDATE account SET measure = ? WHERE customer = ?")) {
-      update.setString(1, change.after().name());
-      update.setString(2, change.reference());
-      update.executeUpdate();
-    }
-    try (PreparedStatement insert =
-        connection.prepareStatement("INSERT INTO account_history VALUES (?, ?, ?, ?)")) {
-      insert.setString(1, change.reference());
-      insert.setString(2, change.before().name());
-      insert.setString(3, change.after().name());
-      insert.setString(
-          4, change.ended().map(ending -> ending.because().name()).orElse(change.because().name()));
-      insert.executeUpdate();
-    }
+    Sql sql = new Sql(connection);
+    String after = change.after().name();
+    String why =
+        change.ended().map(ending -> ending.because().name()).orElse(change.because().name());
+    sql.update("UPDATE account SET measure = ? WHERE customer = ?", after, change.reference());
+    sql.update(
+        "INSERT INTO account_history VALUES (?, ?, ?, ?)",
+        change.reference(),
+        change.before().name(),
+        after,
+        why);
   }
 }

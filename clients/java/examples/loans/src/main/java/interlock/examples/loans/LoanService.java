@@ -3,20 +3,12 @@ package interlock.examples.loans;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.zaxxer.hikari.HikariDataSource;
-import interlock.client.ApplicantAnswer;
-import interlock.client.Borrower;
 import interlock.client.Customer;
 import interlock.client.Follower;
 import interlock.client.FollowerStatus;
 import interlock.client.InterlockClient;
 import interlock.client.InterlockException;
-import interlock.client.LoanOptions;
-import interlock.client.LoanReport;
 import interlock.client.LoanStatus;
-import interlock.client.LoansNotAppliedException;
-import interlock.client.LookupOptions;
-import interlock.client.Measure;
-import interlock.client.Subject;
 import interlock.client.Tables;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,36 +16,43 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.Clock;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * A lender's backend: {@code POST /applications} checks an applicant and opens an account, {@code
- * POST /drawdowns} pays out unless the account is locked, {@code POST /loans} reports a state from
- * the loan ledger, {@code GET /health} says whether locks arrive.
- */
+/** Serves a small lender's backend over HTTP. README.md lists the requests. */
 public final class LoanService implements AutoCloseable {
-  private static final LookupOptions APPLICATION =
-      LookupOptions.defaults().purpose("loan application").onUnavailable(Measure.REVIEW);
+  /** Has the time zone in which this lender counts days. */
+  static final Clock CLOCK = Clock.system(ZoneId.of("Asia/Shanghai"));
 
-  private final InterlockClient node;
+  private static final Logger LOG = LoggerFactory.getLogger(LoanService.class);
+
   private final Accounts accounts;
+  private final Applications applications;
+  private final LoanBook book;
   private final Follower follower;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newFixedThreadPool(8);
+  private final ScheduledExecutorService background = Executors.newScheduledThreadPool(2);
 
   /** Starts it on this machine; with port 0 on any free one. */
   public LoanService(InterlockClient node, DataSource database, int port)
       throws IOException, SQLException {
-    this.node = node;
-    this.accounts = new Accounts(database);
-    accounts.createTables();
+    this.accounts = new Accounts(node, database);
+    this.applications = new Applications(node, database, CLOCK);
+    this.book = new LoanBook(node, database, CLOCK);
+    Sql.createTables(database);
     Tables.DEFAULT.create(database);
     this.follower =
         Follower.builder(node, database, Accounts::enforce)
@@ -63,14 +62,17 @@ public final class LoanService implements AutoCloseable {
     this.server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.setExecutor(threads);
+    server.createContext("/customers", exchange -> answer(exchange, this::open));
     server.createContext("/applications", exchange -> answer(exchange, this::apply));
-    server.createContext("/drawdowns", exchange -> answer(exchange, this::draw));
-    server.createContext("/loans", exchange -> answer(exchange, this::report));
+    server.createContext("/payouts", exchange -> answer(exchange, this::payOut));
+    server.createContext("/loans/status", exchange -> answer(exchange, this::setStatus));
     server.createContext("/health", exchange -> answer(exchange, form -> health()));
     server.start();
+    repeat(book::reportDue);
+    repeat(applications::repeatCheck);
   }
 
-  /** Settings: INTERLOCK_NODE, INTERLOCK_TOKEN, LOANS_DATABASE (a URL of JDBC) and LOANS_PORT. */
+  /** Settings: INTERLOCK_NODE, INTERLOCK_TOKEN, LOANS_DATABASE (a JDBC URL) and LOANS_PORT. */
   public static void main(String[] arguments) throws Exception {
     HikariDataSource database = new HikariDataSource();
     database.setJdbcUrl(System.getenv("LOANS_DATABASE"));
@@ -86,16 +88,27 @@ public final class LoanService implements AutoCloseable {
 
   private List<Customer> customers() {
     try {
-      return accounts.all().stream().map(LoanService::customer).toList();
+      return accounts.all().stream().map(Accounts.Account::registration).toList();
     } catch (SQLException failed) {
       throw new IllegalStateException(failed);
     }
   }
 
-  private static Customer customer(Accounts.Account account) {
-    return Customer.of(
-        account.customer(),
-        List.of(Subject.idNumber(account.idNumber()), Subject.device(account.device())));
+  private interface Task {
+    void run() throws SQLException;
+  }
+
+  /** Keeps running a task that sends pending work to the node. */
+  private void repeat(Task task) {
+    Runnable logged =
+        () -> {
+          try {
+            task.run();
+          } catch (SQLException | RuntimeException failed) {
+            LOG.warn("cannot update the node: {}", failed.toString());
+          }
+        };
+    background.scheduleWithFixedDelay(logged, 0, 200, TimeUnit.MILLISECONDS);
   }
 
   private record Reply(int status, String text) {}
@@ -104,58 +117,30 @@ public final class LoanService implements AutoCloseable {
     Reply run(Map<String, String> form) throws SQLException;
   }
 
-  private Reply apply(Map<String, String> form) throws SQLException {
-    String customer = form.get("customer");
-    Subject idNumber = Subject.idNumber(form.get("id_number"));
-    Subject device = Subject.device(form.get("device"));
-    ApplicantAnswer answer = node.lookupApplicant(List.of(idNumber, device), APPLICATION);
-    if (answer.apply().atLeast(Measure.FREEZE)) {
-      return new Reply(403, "refused");
-    } else if (answer.apply().atLeast(Measure.REVIEW)
-        || answer.verifyIdentity()
-        || answer.isDegraded()
-        || !answer.isComplete()) {
-      // Also when the node is away: a person looks at it.
-      return new Reply(202, "in review");
-    }
-    // The account is there before the node knows of it: so a lock finds it. If the node is away,
-    // the applicant tries again.
-    accounts.add(customer, form.get("id_number"), form.get("device"));
-    node.addCustomers(List.of(Customer.of(customer, List.of(idNumber, device))));
-    accounts.open(customer);
+  private Reply open(Map<String, String> form) throws SQLException {
+    accounts.open(
+        required(form, "customer"), required(form, "id_number"), required(form, "device"));
     return new Reply(201, "open");
   }
 
-  private Reply draw(Map<String, String> form) throws SQLException {
-    boolean mayDraw =
-        accounts.find(form.get("customer")).filter(Accounts.Account::mayDraw).isPresent();
-    return mayDraw ? new Reply(200, "paid out") : new Reply(403, "locked");
+  private Reply apply(Map<String, String> form) throws SQLException {
+    String id = UUID.randomUUID().toString();
+    long amount = Long.parseLong(required(form, "amount"));
+    return new Reply(200, id + " " + applications.apply(id, required(form, "customer"), amount));
   }
 
-  /**
-   * The ledger retries after a 503. Duplicates and late arrivals are harmless: the latest as_of
-   * wins.
-   */
-  private Reply report(Map<String, String> form) {
-    LoanReport report;
-    try {
-      report =
-          LoanReport.of(
-                  required(form, "loan"),
-                  Borrower.customer(required(form, "customer")),
-                  Instant.parse(required(form, "as_of")),
-                  LoanStatus.valueOf(required(form, "status")))
-              .daysOverdue(Integer.parseInt(required(form, "days_overdue")))
-              .appliedMeasure(Measure.valueOf(required(form, "applied_measure")));
-    } catch (IllegalArgumentException | DateTimeParseException invalid) {
-      return new Reply(400, invalid.getMessage());
-    }
-    try {
-      return new Reply(
-          200, node.reportLoans(List.of(report), LoanOptions.defaults()).get(0).toString());
-    } catch (LoansNotAppliedException error) {
-      return new Reply(422, error.failed().get(0).toString());
-    }
+  private Reply payOut(Map<String, String> form) throws SQLException {
+    Decision decision = applications.payOut(required(form, "application"));
+    return new Reply(decision.state() == Decision.State.PAID ? 200 : 403, decision.toString());
+  }
+
+  private Reply setStatus(Map<String, String> form) throws SQLException {
+    book.setStatus(
+        required(form, "loan"),
+        LoanStatus.valueOf(required(form, "status")),
+        Integer.parseInt(required(form, "days_overdue")),
+        form.getOrDefault("buyer", ""));
+    return new Reply(200, "stored");
   }
 
   private static String required(Map<String, String> form, String field) {
@@ -180,7 +165,12 @@ public final class LoanService implements AutoCloseable {
         reply = action.run(form(exchange));
       } catch (InterlockException failed) {
         reply = new Reply(failed.fields().isEmpty() ? 503 : 400, failed.getMessage());
+      } catch (IllegalArgumentException invalid) {
+        reply = new Reply(400, invalid.getMessage());
+      } catch (NoSuchElementException unknown) {
+        reply = new Reply(404, "there is no such customer, application or loan");
       } catch (SQLException | RuntimeException failed) {
+        LOG.error("a request failed", failed);
         reply = new Reply(500, "failed");
       }
       byte[] text = (reply.text() + "\n").getBytes(StandardCharsets.UTF_8);
@@ -206,6 +196,7 @@ public final class LoanService implements AutoCloseable {
   public void close() {
     server.stop(0);
     threads.shutdown();
+    background.shutdownNow();
     follower.close();
   }
 }

@@ -22,7 +22,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -90,10 +89,14 @@ class LoanServiceTest {
   }
 
   private int post(String path, String form) throws Exception {
+    return send(path, form).statusCode();
+  }
+
+  private HttpResponse<String> send(String path, String form) throws Exception {
     URI place = URI.create("http://127.0.0.1:" + service.port() + path);
     HttpRequest request =
         HttpRequest.newBuilder(place).POST(HttpRequest.BodyPublishers.ofString(form)).build();
-    return http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode();
+    return http.send(request, HttpResponse.BodyHandlers.ofString());
   }
 
   private static Subject device(int customer) {
@@ -108,7 +111,7 @@ class LoanServiceTest {
           "customer=K-" + customer + "&id_number=11010519491231002X&device=device-" + customer;
       // A shared identity number would lock all of them together.
       String own = form.replace("11010519491231002X", IdNumbers.number(customer));
-      assertEquals(201, post("/applications", own));
+      assertEquals(201, post("/customers", own));
     }
   }
 
@@ -126,14 +129,22 @@ class LoanServiceTest {
     nodes.get(3).withdraw(flags.get(1), WithdrawCause.ERROR, ANY);
   }
 
-  private int draw(int customer) throws Exception {
-    return post("/drawdowns", "customer=K-" + customer);
+  private String apply(int customer) throws Exception {
+    return send("/applications", "amount=1000&customer=K-" + customer).body().split(" ")[0];
+  }
+
+  private int borrow(int customer) throws Exception {
+    return post("/payouts", "application=" + apply(customer));
+  }
+
+  private Measure enforced(int customer) throws Exception {
+    return new Accounts(nodes.get(1), source).get("K-" + customer).measure();
   }
 
   /** What the node says, the mirror and the lender's own table are the same in the end. */
   private void awaitAgreement(Map<Integer, List<String>> locked) throws Exception {
     Mirror mirror = Mirror.of(source, "loans");
-    Accounts accounts = new Accounts(source);
+    Accounts accounts = new Accounts(nodes.get(1), source);
     Eventually.holds(
         "the mirror equals the node",
         () -> {
@@ -147,6 +158,7 @@ class LoanServiceTest {
           }
           Map<String, Measure> own = new TreeMap<>();
           accounts.all().forEach(account -> own.put(account.customer(), account.measure()));
+          own.keySet().retainAll(node.keySet());
           Map<String, Measure> mirrored = new TreeMap<>(mirror.measures());
           node.keySet().forEach(customer -> mirrored.putIfAbsent(customer, Measure.NONE));
           return node.equals(own) && node.equals(mirrored);
@@ -164,53 +176,55 @@ class LoanServiceTest {
   void enforcesALockAndOpensAgain(Database database) throws Exception {
     serve(database);
     openAccounts();
-    assertEquals(200, draw(3));
+    Eventually.holds("the node records applications", () -> borrow(3) == 200);
+    String approved = apply(3);
     List<String> flags = lock(3);
-    Eventually.holds("the account is locked", () -> draw(3) == 403);
-    assertEquals(200, draw(4));
+    Eventually.holds("the account is locked", () -> enforced(3) == Measure.LOCK);
+    assertEquals(403, post("/payouts", "application=" + approved));
+    assertEquals(200, borrow(4));
     // Locked for everybody who has the device.
-    assertEquals(
-        403,
-        post(
-            "/applications",
-            "customer=K-99&id_number=" + IdNumbers.number(99) + "&device=device-3"));
+    String sharing = "customer=K-99&id_number=" + IdNumbers.number(99) + "&device=device-3";
+    assertEquals(201, post("/customers", sharing));
+    assertEquals(403, borrow(99));
 
     // The node is away while the flags are withdrawn.
     consortium.kill(1);
     open(flags);
-    assertEquals(403, draw(3));
+    assertEquals(Measure.LOCK, enforced(3));
     consortium.start(1);
-    Eventually.holds("the account is open", () -> draw(3) == 200);
+    Eventually.holds("the account is open", () -> enforced(3) == Measure.NONE && borrow(3) == 200);
     awaitAgreement(Map.of());
 
     // A new node in place of the old one learns all decisions from the others, and the customers
     // from the service.
     List<String> again = lock(5);
-    Eventually.holds("the account is locked", () -> draw(5) == 403);
+    Eventually.holds("the account is locked", () -> enforced(5) == Measure.LOCK);
     consortium.kill(1);
     consortium.deleteData(1);
     consortium.start(1);
     awaitAgreement(Map.of(5, again, 6, lock(6)));
+    // That node is degraded, so its NONE is not enough for a loan.
+    assertEquals(403, borrow(4));
   }
 
   @Test
-  void reportsLoanStatesInAnyOrder() throws Exception {
+  void reportsLoanStates() throws Exception {
     serve(Database.POSTGRES);
     openAccounts();
-    Accounts accounts = new Accounts(source);
-    Instant now = Instant.now();
-    String form = "customer=K-1&loan=L-1&as_of=%s&status=%s&days_overdue=%d&applied_measure=%s";
-    String late = form.formatted(now.minusSeconds(120), "OVERDUE", 95, "LOCK");
-    assertEquals(200, post("/loans", late));
-    Eventually.holds(
-        "the arrears count",
-        () -> accounts.find("K-1").orElseThrow().measure() == Measure.REDUCE_LIMIT);
-    assertEquals(200, post("/loans", form.formatted(now.minusSeconds(60), "SETTLED", 0, "NONE")));
-    assertEquals(200, post("/loans", late));
-    assertEquals(
-        Measure.NONE, nodes.get(1).lookupApplicant(Subject.idNumber(IdNumbers.number(1))).apply());
-    assertEquals(422, post("/loans", late.replace("K-1", "K-99")));
-    assertEquals(400, post("/loans", "loan=L-1"));
+    Eventually.holds("the node records applications", () -> borrow(0) == 200);
+    String loan = apply(1);
+    assertEquals(200, post("/payouts", "application=" + loan));
+    String form = "loan=%s&status=%s&days_overdue=%d";
+    assertEquals(200, post("/loans/status", form.formatted(loan, "OVERDUE", 95)));
+    assertEquals(403, borrow(1));
+    Eventually.holds("the arrears count", () -> enforced(1) == Measure.REDUCE_LIMIT);
+    assertEquals(200, post("/loans/status", form.formatted(loan, "SETTLED", 0)));
+    Eventually.holds("the repayment counts", () -> enforced(1) == Measure.NONE);
+    assertEquals(404, post("/loans/status", form.formatted("unknown", "SETTLED", 0)));
+    assertEquals(400, post("/loans/status", form.formatted(loan, "OVERDUE", 0)));
+    assertEquals(400, post("/loans/status", form.formatted(loan, "SOLD", 0)));
+    assertEquals(400, post("/customers", "customer=K-98&id_number=12&device=device-98"));
+    assertEquals(404, post("/applications", "customer=K-98&amount=1"));
   }
 
   /** Nodes are killed, connections dropped and the service started anew, a hundred times in all. */

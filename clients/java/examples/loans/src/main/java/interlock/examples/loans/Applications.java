@@ -1,0 +1,117 @@
+package interlock.examples.loans;
+
+import interlock.client.Application;
+import interlock.client.ApplicationAnswer;
+import interlock.client.InterlockClient;
+import interlock.client.LookupOptions;
+import interlock.client.Measure;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Clock;
+import java.time.Instant;
+import javax.sql.DataSource;
+
+/** Checks applications, and checks them again before paying out. */
+record Applications(InterlockClient node, DataSource database, Clock clock) {
+  private static final LookupOptions OPTIONS =
+      LookupOptions.defaults().purpose("loan application").onUnavailable(Measure.REVIEW);
+  private static final long RETRY_AFTER_MS = 60_000;
+  private static final String FIND = "SELECT * FROM application WHERE id = ?";
+
+  private record Stored(
+      String id, String customer, long requested, Instant appliedAt, Decision decision) {
+    static Stored read(ResultSet row) throws SQLException {
+      return new Stored(
+          row.getString("id"),
+          row.getString("customer"),
+          row.getLong("requested"),
+          Instant.ofEpochMilli(row.getLong("applied_at")),
+          new Decision(Decision.State.valueOf(row.getString("state")), row.getLong("offered")));
+    }
+  }
+
+  /** Checks and stores an application under a new ID. */
+  Decision apply(String id, String customer, long amount) throws SQLException {
+    if (amount < 1) {
+      throw new IllegalArgumentException("expected an amount of at least 1");
+    }
+    long now = clock.millis();
+    ApplicationAnswer answer = node.checkApplication(application(id, customer), OPTIONS);
+    Long checkAt = answer.fallback().isPresent() ? now + RETRY_AFTER_MS : null;
+    return Sql.transaction(
+        database,
+        sql -> {
+          Decision decision = Decision.of(answer, lockAccount(sql, customer), amount);
+          sql.update(
+              "INSERT INTO application VALUES (?, ?, ?, ?, ?, ?, ?)",
+              id,
+              customer,
+              amount,
+              now,
+              decision.state().name(),
+              decision.amount(),
+              checkAt);
+          return decision;
+        });
+  }
+
+  /** Pays out an approved application, at most once, if it passes a second check. */
+  Decision payOut(String id) throws SQLException {
+    Stored stored = Sql.transaction(database, sql -> sql.one(FIND, Stored::read, id));
+    // Others may have lent since the first check. The same ID is not counted twice.
+    ApplicationAnswer answer =
+        node.checkApplication(application(stored.id(), stored.customer()), OPTIONS);
+    return Sql.transaction(
+        database,
+        sql -> {
+          Measure enforced = lockAccount(sql, stored.customer());
+          Decision earlier = sql.one(FIND, Stored::read, id).decision();
+          if (earlier.state() != Decision.State.APPROVED) {
+            return earlier;
+          }
+          Decision decision = Decision.of(answer, enforced, stored.requested());
+          if (decision.state() == Decision.State.APPROVED) {
+            // Your payment order belongs in this transaction.
+            LoanBook.add(sql, stored.id(), stored.customer(), clock.millis());
+            decision = new Decision(Decision.State.PAID, decision.amount());
+          }
+          sql.update(
+              "UPDATE application SET state = ?, offered = ? WHERE id = ?",
+              decision.state().name(),
+              decision.amount(),
+              id);
+          return decision;
+        });
+  }
+
+  /** Repeats one check that the node did not record, so that other lenders count it. */
+  void repeatCheck() throws SQLException {
+    String due = "SELECT * FROM application WHERE check_at <= ? ORDER BY check_at LIMIT 1";
+    for (Stored stored :
+        Sql.transaction(database, sql -> sql.query(due, Stored::read, clock.millis()))) {
+      // Postpone it first, so that a check that keeps failing does not block the others.
+      scheduleCheck(stored.id(), clock.millis() + RETRY_AFTER_MS);
+      Application original =
+          application(stored.id(), stored.customer()).observedAt(stored.appliedAt());
+      if (node.checkApplication(original, OPTIONS).fallback().isEmpty()) {
+        scheduleCheck(stored.id(), null);
+      }
+    }
+  }
+
+  private void scheduleCheck(String id, Long time) throws SQLException {
+    Sql.transaction(
+        database, sql -> sql.update("UPDATE application SET check_at = ? WHERE id = ?", time, id));
+  }
+
+  private Application application(String id, String customer) throws SQLException {
+    return Application.of(id, new Accounts(node, database).get(customer).identifiers());
+  }
+
+  /** Returns the account's measure. The follower and other payouts wait for the transaction. */
+  private static Measure lockAccount(Sql sql, String customer) throws SQLException {
+    String lock = "SELECT * FROM account WHERE customer = ? FOR UPDATE";
+    Measure measure = sql.one(lock, Accounts.Account::read, customer).measure();
+    return LoanBook.hasArrears(sql, customer) ? measure.graver(Measure.LOCK) : measure;
+  }
+}

@@ -1,0 +1,43 @@
+-- The tables of the loan service, for PostgreSQL, MariaDB and MySQL. Times are Unix milliseconds.
+-- The UNIQUE constraints only create indexes, in a syntax that all three accept.
+CREATE TABLE IF NOT EXISTS account (
+    customer  VARCHAR(64)  NOT NULL PRIMARY KEY,
+    id_number VARCHAR(32)  NOT NULL,
+    device    VARCHAR(128) NOT NULL,
+    is_open   BOOLEAN      NOT NULL,    -- whether the node has accepted the customer
+    measure   VARCHAR(32)  NOT NULL     -- what is enforced now
+);
+CREATE TABLE IF NOT EXISTS account_history (
+    customer       VARCHAR(64) NOT NULL,
+    measure_before VARCHAR(32) NOT NULL,
+    measure_after  VARCHAR(32) NOT NULL,
+    why            VARCHAR(32) NOT NULL
+);
+CREATE TABLE IF NOT EXISTS application (
+    id         VARCHAR(36) NOT NULL PRIMARY KEY,
+    customer   VARCHAR(64) NOT NULL,
+    requested  BIGINT      NOT NULL,    -- in fen
+    applied_at BIGINT      NOT NULL,
+    state      VARCHAR(16) NOT NULL,
+    offered    BIGINT      NOT NULL,
+    check_at   BIGINT,                  -- when to repeat a check that the node did not record
+    UNIQUE (check_at, id)
+);
+CREATE TABLE IF NOT EXISTS loan (
+    id         VARCHAR(36) NOT NULL PRIMARY KEY,    -- the ID of its application
+    customer   VARCHAR(64) NOT NULL,
+    granted_at BIGINT      NOT NULL,
+    as_of      BIGINT      NOT NULL,                -- identifies its current row in loan_state
+    UNIQUE (customer, id)
+);
+CREATE TABLE IF NOT EXISTS loan_state (
+    id           VARCHAR(36) NOT NULL,
+    as_of        BIGINT      NOT NULL,
+    status       VARCHAR(32) NOT NULL,  -- a LoanStatus
+    days_overdue INTEGER     NOT NULL,
+    buyer        VARCHAR(64) NOT NULL,
+    send_at      BIGINT,                -- when the service should send it
+    is_reported  BOOLEAN     NOT NULL,  -- whether its report has succeeded
+    PRIMARY KEY (id, as_of),
+    UNIQUE (send_at, id, as_of)
+);

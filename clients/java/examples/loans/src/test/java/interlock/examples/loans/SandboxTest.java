@@ -1,0 +1,194 @@
+package interlock.examples.loans;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import interlock.client.Application;
+import interlock.client.Borrower;
+import interlock.client.Database;
+import interlock.client.Eventually;
+import interlock.client.Flag;
+import interlock.client.InterlockClient;
+import interlock.client.LoanOptions;
+import interlock.client.LoanReport;
+import interlock.client.LoanResult;
+import interlock.client.LoanStatus;
+import interlock.client.LookupOptions;
+import interlock.client.Measure;
+import interlock.client.Reason;
+import interlock.client.Severity;
+import interlock.client.Subject;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Applications and the nightly job, at a sandbox with a counter. */
+class SandboxTest {
+  private static Process sandbox;
+  private static InterlockClient node;
+
+  private final Clock today = Clock.fixed(Instant.now(), LoanService.CLOCK.getZone());
+  private DataSource database;
+  private Applications applications;
+
+  @BeforeAll
+  static void start() throws Exception {
+    String program = System.getenv("INTERLOCK");
+    assumeTrue(program != null, "INTERLOCK is not set: run clients/java/test");
+    sandbox =
+        new ProcessBuilder(program, "dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json")
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String target = sandbox.inputReader().readLine().replaceAll(".*\"(unix:[^\"]*)\".*", "$1");
+    node = InterlockClient.builder().target(target).deadline(Duration.ofSeconds(60)).build();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (node != null) {
+      node.close();
+    }
+    if (sandbox != null) {
+      sandbox.destroy();
+      sandbox.waitFor();
+    }
+  }
+
+  private void use(Database kind) throws Exception {
+    database = kind.newSchema();
+    Sql.createTables(database);
+    applications = new Applications(node, database, today);
+  }
+
+  private Clock day(int offset) {
+    return Clock.offset(today, Duration.ofDays(offset));
+  }
+
+  private static Subject document(int person) {
+    return Subject.idNumber(IdNumbers.number(person));
+  }
+
+  private String open(int person, String device) throws Exception {
+    new Accounts(node, database).open("K-" + person, IdNumbers.number(person), device);
+    return "K-" + person;
+  }
+
+  private String apply(int person, String device) throws Exception {
+    return applications.apply("A-" + person, open(person, device), 1000).toString();
+  }
+
+  /** Adds a two-year-old loan whose status last changed ten days ago. */
+  private String lend(int person, LoanStatus status, int daysOverdue) throws Exception {
+    String loan = "L-" + person;
+    String customer = open(person, "dev-" + person);
+    Sql.transaction(database, sql -> LoanBook.add(sql, loan, customer, day(-730).millis()));
+    LoanBook book = new LoanBook(node, database, day(-10));
+    book.setStatus(loan, status, daysOverdue, "");
+    book.reportDue();
+    return loan;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, dev-locked, REFUSED 0",
+    "2, dev-review, REVIEW 1000",
+    "4, dev-waits, REFUSED 0",
+    "8, dev-asks, REVIEW 1000",
+    "9, dev-owes, REVIEW 500",
+    "10, dev-ring, REVIEW 1000",
+    "11, dev-family, PAID 1000",
+    "12, dev-outage, REVIEW 1000"
+  })
+  void decidesOnThePeopleOfTheSandbox(int person, String device, String expected) throws Exception {
+    use(Database.POSTGRES);
+    assertEquals(expected.replace("PAID", "APPROVED"), apply(person, device));
+    assertEquals(expected, applications.payOut("A-" + person).toString());
+    assertEquals(expected, applications.payOut("A-" + person).toString());
+  }
+
+  @Test
+  void stopsAPayoutIfARingHasUsedTheDeviceSince() throws Exception {
+    use(Database.POSTGRES);
+    assertEquals("APPROVED 1000", apply(110, "dev-110"));
+    for (int person = 111; person < 118; person++) {
+      List<Subject> applicant = List.of(document(person), Subject.device("dev-110"));
+      node.checkApplication(Application.of("A-" + person, applicant), LookupOptions.defaults());
+    }
+    assertEquals("REVIEW 1000", applications.payOut("A-110").toString());
+  }
+
+  @Test
+  void verifiesAVictimOfIdentityTheft() throws Exception {
+    use(Database.POSTGRES);
+    node.raiseFlag(
+        Flag.on(document(120), Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW));
+    Eventually.holds(
+        "the marker is in force", () -> node.lookupApplicant(document(120)).verifyIdentity());
+    assertEquals("VERIFY_IDENTITY 1000", apply(120, "dev-120"));
+  }
+
+  @Test
+  void recordsAnApplicationAfterAnOutage(@TempDir Path directory) throws Exception {
+    use(Database.POSTGRES);
+    var builder = InterlockClient.builder().target("unix:" + directory.resolve("absent"));
+    try (InterlockClient absent = builder.deadline(Duration.ofMillis(50)).build()) {
+      Applications cutOff = new Applications(absent, database, day(-1));
+      assertEquals("REVIEW 1000", cutOff.apply("A-140", open(140, "dev-140"), 1000).toString());
+    }
+    applications.repeatCheck();
+    Application same = Application.of("A-140", List.of(document(140)));
+    assertTrue(node.checkApplication(same, LookupOptions.defaults()).isRepeated());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void reportsTheWholeBook(Database kind) throws Exception {
+    use(kind);
+    int first = 200 + 10 * kind.ordinal();
+    List<String> loans =
+        List.of(
+            lend(first, LoanStatus.SETTLED, 0),
+            lend(first + 1, LoanStatus.CURRENT, 0),
+            lend(first + 2, LoanStatus.OVERDUE, 25),
+            lend(first + 3, LoanStatus.WRITTEN_OFF, 0));
+    LoanBook book = new LoanBook(node, database, today);
+    assertEquals(Map.of(LoanResult.APPLIED, 3), book.reportAll(1));
+    assertEquals(Map.of(LoanResult.UNCHANGED, 3), book.reportAll(3));
+    assertEquals(35, node.getLoans(loans).get(loans.get(2)).daysOverdue());
+    assertEquals(midnight(), node.getLoans(loans).get(loans.get(3)).asOf());
+
+    book.setStatus(loans.get(2), LoanStatus.SOLD, 0, "a collector");
+    assertEquals(0, NightlyJob.run(node, database, today));
+    assertEquals(LoanStatus.SOLD, node.getLoans(loans).get(loans.get(2)).status());
+    assertEquals(4, book.deletePastStates(Duration.ZERO));
+  }
+
+  @Test
+  void failsTheJobButContinuesAfterARefusedReport() throws Exception {
+    use(Database.POSTGRES);
+    List<String> loans =
+        List.of(lend(160, LoanStatus.OVERDUE, 5), lend(161, LoanStatus.OVERDUE, 5));
+    LoanReport conflicting =
+        LoanReport.of("L-160", Borrower.customer("K-160"), midnight(), LoanStatus.CURRENT);
+    node.reportLoans(List.of(conflicting), LoanOptions.defaults());
+    assertEquals(1, NightlyJob.run(node, database, today));
+    assertEquals(15, node.getLoans(loans).get("L-161").daysOverdue());
+  }
+
+  private Instant midnight() {
+    return LocalDate.now(today).atStartOfDay(today.getZone()).toInstant();
+  }
+}

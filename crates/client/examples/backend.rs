@@ -19,7 +19,10 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let subjects = vec![borrower.clone()];
     let request = v1::LookupRequest { subjects: subjects.clone(), ..Default::default() };
     let found = client.lookup(request).await?;
-    println!("may draw down: {}", found.decisions[0].apply < Measure::Freeze);
+    let is_ready = found.freshness.readiness.is_some_and(|readiness| readiness.ready);
+    let decision = &found.decisions[0];
+    let is_clear = decision.apply < Measure::Review && !decision.verify_identity;
+    println!("may draw down: {}", is_ready && is_clear);
 
     let flag = v1::FlagDraft {
         subject: Some(borrower.clone()),

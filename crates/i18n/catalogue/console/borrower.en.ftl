@@ -162,6 +162,7 @@ ui_history_older = Earlier events ({ $count })
 ui_history_truncated = The oldest events may be missing here. The personal data report has all of them.
 ui_history_past_arrears = Past arrears reported, as of { $date }
 ui_history_flagged = Flagged: { $reason }
+ui_history_period = { $count } reports, from { $from } to { $to }
 ui_history_disputed = Disputed
 ui_history_answered = Dispute closed: { $result }
 ui_history_receipt = A lender reported its measure
@@ -181,6 +182,7 @@ ui_attribute_lenders =
         [APPLIED] Lenders applied to, within
        *[GRANTED] Lenders that lent, within
     }
-ui_attribute_overdue_months = Months in arrears, within
+ui_attribute_calendar_months = Calendar months in arrears, within
+ui_attribute_overdue_months = 30-day periods in arrears, within
 ui_months = { $count } months
 ui_attribute_hint = This page shows only counts, not which lenders. “+” means that the records do not reach back that far.

@@ -162,6 +162,7 @@ ui_history_older = 更早的记录（{ $count }）
 ui_history_truncated = 此处可能未列出最早的记录，完整内容见个人信息报告。
 ui_history_past_arrears = 补报历史逾期（截至 { $date }）
 ui_history_flagged = 标记：{ $reason }
+ui_history_period = { $from } 至 { $to } 共报送 { $count } 次
 ui_history_disputed = 异议开始
 ui_history_answered = 异议结束：{ $result }
 ui_history_receipt = 机构回报已执行的措施
@@ -181,6 +182,7 @@ ui_attribute_lenders =
         [APPLIED] 申请机构数
        *[GRANTED] 放款机构数
     }
-ui_attribute_overdue_months = 逾期月份数
+ui_attribute_calendar_months = 逾期月份数（按自然月）
+ui_attribute_overdue_months = 逾期月份数（按每 30 天）
 ui_months = { $count } 个月
 ui_attribute_hint = 只显示数量，不显示机构。“+”表示记录未覆盖整个期间。

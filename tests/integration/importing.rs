@@ -289,8 +289,16 @@ async fn scheduled_imports_keep_their_exit_codes() {
         assert_eq!(rows(&done), (0, [1, 0, 1, 0]));
         assert!(done.stderr.contains("differs from the date given"), "{done:?}");
     }
-    for table in ["单据,id_number,dpd\nA,#1,95\n", "loan,id_number,天\nA,#1,95\n"] {
-        assert_eq!(import(acme, &command, table).code, Some(5), "{table}");
+    let refused = acme.path("refused.csv");
+    for (command, table, count) in [
+        (command.as_str(), "单据,id_number,dpd\nA,#1,95\n", "changes"),
+        (command.as_str(), "loan,id_number,天\nA,#1,95\n", "changes"),
+        ("customers import", "reference,group\nC-1,good\n", "added"),
+        ("activity import --kind GRANTED", "id_number,observed_at\n#1,@9\n", "recorded"),
+    ] {
+        let done = import(acme, &format!("{command} --refused {}", word(&refused)), table);
+        assert_eq!((rows(&done), counts(&done, [count])), ((5, [0, 0, 0, 1]), [0]), "{table}");
+        std::fs::remove_file(&refused).expect("the refused rows were written");
     }
 
     let table = "loan,客户号,身份证号,dpd,客户经理,联系电话\nA,C-1,#1,95,丙,13912345678\n";

@@ -66,8 +66,9 @@ impl Import {
             },
             input: |book: &Book| &book.input,
             lacks_measure: false,
+            no_changes: Changes::default(),
         };
-        let book = self.table.read(source, map, reading).await?;
+        let book = self.table.read(output, source, map, reading).await?;
         let node = self.table.reason.attach(&self.node.connect().await?);
         let plan = if self.undo {
             let since = self.since.map(|it| it.told("--since"));

@@ -59,8 +59,9 @@ impl Import {
             read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
             input: |list: &CustomerList| &list.input,
             lacks_measure: false,
+            no_changes: Changes::default(),
         };
-        let mut list = self.table.read(source, map, reading).await?;
+        let mut list = self.table.read(output, source, map, reading).await?;
         list.is_correction = self.correction;
         let node = self.table.reason.attach(&self.node.connect().await?);
         let others = if self.remove_others {

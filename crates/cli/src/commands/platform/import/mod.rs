@@ -69,12 +69,14 @@ pub(super) struct Summary<'a, C> {
 }
 
 /// How one command reads a table.
-pub(super) struct Reading<R, T> {
+pub(super) struct Reading<R, T, C> {
     pub kind: Kind,
     pub read: R,
     pub input: fn(&T) -> &Input,
     /// Whether the command line gives no applied measure, although loans may need one.
     pub lacks_measure: bool,
+    /// The command's part of the JSON if a missing column refuses every row.
+    pub no_changes: C,
 }
 
 /// A progress bar on stderr, drawn only on a terminal.
@@ -113,9 +115,10 @@ impl ImportArgs {
     /// Reads the table. What it leaves open is asked at a terminal, and otherwise listed all at once.
     pub(super) async fn read<T>(
         &self,
+        output: &mut Output,
         source: Source,
         mut map: Map,
-        reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T>,
+        reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T, impl Serialize>,
     ) -> anyhow::Result<T> {
         let attempt = |map: &Map| {
             let result = (reading.read)(source.clone(), map);
@@ -149,7 +152,12 @@ impl ImportArgs {
         }
         let mut lines: Vec<String> = open.list.iter().map(questions::listed).collect();
         // Scripts know this as the case in which every row is refused.
-        let is_refused = result.as_ref().is_ok_and(|it| (reading.input)(it).only_lacks_columns());
+        let exit = match result.as_ref().map(reading.input) {
+            Ok(input) if input.only_lacks_columns() => {
+                self.refuse_all(output, input, &reading.no_changes)?
+            }
+            _ => Exit::BadInput,
+        };
         match result {
             // The questions say the same.
             Err(error) if error.to_string().contains("; a map file ") => {}
@@ -169,8 +177,25 @@ impl ImportArgs {
             Some(path) => format!("answer the questions in {0}, and add --map {0}", path.display()),
             None => MAP_ADVICE.to_owned(),
         };
-        let exit = if is_refused { Exit::Refused } else { Exit::BadInput };
         Err(Failure::new(exit, format!("nothing was imported: {advice}")).into())
+    }
+
+    /// Writes the JSON and the refused rows of a table that lacks a column. The node is not asked.
+    fn refuse_all(
+        &self,
+        output: &mut Output,
+        input: &Input,
+        changes: impl Serialize,
+    ) -> anyhow::Result<Exit> {
+        if output.is_json() {
+            let summary = Summary { input, measures: Some(&Measures::default()), changes };
+            output.json(&Outcome::of(&summary, self.dry_run))?;
+            output.flush()?;
+        }
+        if let Some(path) = &self.refused {
+            replace(path, |out| input.write_refused(out).map_err(failure))?;
+        }
+        Ok(Exit::Refused)
     }
 
     /// Shows the plan to a person at a terminal, and asks before a change.

@@ -108,8 +108,18 @@ impl Import {
             },
             input: |list: &LoanList| &list.input,
             lacks_measure: self.applied_measure.is_none(),
+            no_changes: Imported {
+                as_of,
+                backfill: self.backfill,
+                changes: Changes::default(),
+                not_in_effect: 0,
+                missing: &[],
+                quota: None,
+                remaining: None,
+                propose: None,
+            },
         };
-        let list = self.table.read(source, map, reading).await?;
+        let list = self.table.read(output, source, map, reading).await?;
         let node = self.table.reason.attach(&self.node.connect().await?);
         let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
         if self.table.dry_run {

@@ -105,6 +105,12 @@ impl Span {
 }
 
 impl Time {
+    /// The calendar month in UTC, counted from January of the year 0.
+    pub fn month_number(self) -> i32 {
+        let (year, month, _) = self.date_time().to_calendar_date();
+        year * 12 + i32::from(u8::from(month)) - 1
+    }
+
     /// The date in UTC as the number YYYYMMDD.
     pub(crate) fn date_number(self) -> i32 {
         let (year, month, day) = self.date_time().to_calendar_date();

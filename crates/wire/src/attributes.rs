@@ -1,4 +1,4 @@
-//! Scorecard attributes and counts of activity, to and from their messages.
+//! Scorecard attributes and counts of activity as messages.
 
 use interlock_engine::timeline::{
     ActivityAccount, ActivityCounts, Attributes, LenderWindow, OverdueWindow,
@@ -17,6 +17,7 @@ impl From<Attributes> for v1::Attributes {
             months: it.months,
             lenders: it.lenders,
             overdue_months: it.overdue_months,
+            calendar_months: Some(it.calendar_months),
             worst_severity: number(it.worst_severity),
             partial: it.partial,
         };
@@ -27,33 +28,6 @@ impl From<Attributes> for v1::Attributes {
             overdue_lenders: it.overdue_lenders,
             worst_severity: number(it.worst_severity),
             activity_unknown: false,
-            fraud_lenders: it.fraud_lenders,
-            open_disputes: it.open_disputes,
-            victim_marker: it.victim_marker,
-            running_loans: it.running_loans,
-            days_since_overdue: it.days_since_overdue,
-            overdue: it.overdue.into_iter().map(overdue).collect(),
-            applied: it.applied.into_iter().map(lenders).collect(),
-            granted: it.granted.into_iter().map(lenders).collect(),
-        }
-    }
-}
-
-impl From<v1::Attributes> for Attributes {
-    fn from(it: v1::Attributes) -> Self {
-        let overdue = |it: v1::OverdueWindow| OverdueWindow {
-            months: it.months,
-            lenders: it.lenders,
-            overdue_months: it.overdue_months,
-            worst_severity: it.worst_severity().try_into().ok(),
-            partial: it.partial,
-        };
-        let lenders =
-            |v1::LenderWindow { days, lenders, partial }| LenderWindow { days, lenders, partial };
-        Self {
-            risk_points: it.risk_points,
-            overdue_lenders: it.overdue_lenders,
-            worst_severity: it.worst_severity().try_into().ok(),
             fraud_lenders: it.fraud_lenders,
             open_disputes: it.open_disputes,
             victim_marker: it.victim_marker,

@@ -29,7 +29,7 @@ async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
     cli(bolt, &["flag withdraw --cause ERROR", mistake.as_str().expect("an id")]);
     lenders(0, 1).await;
 
-    let window = json!({"months": 24, "lenders": 1, "overdue_months": 1, "worst_severity": "HIGH", "partial": true});
+    let window = json!({"months": 24, "lenders": 1, "overdue_months": 1, "calendar_months": 1, "worst_severity": "HIGH", "partial": true});
     assert_eq!(attributes(ID)["overdue"][3], window);
     assert!(attributes(PHONE).is_null());
     assert!(cli(acme, &["lookup --person", ID])["person"]["attributes"].is_null());

@@ -11,12 +11,17 @@ from .v1 import activity_pb2, decision_pb2, platform_pb2
 
 @dataclass(frozen=True)
 class OverdueWindow:
-    """The arrears within some months, including repaid ones. `partial` says that the history is shorter."""
+    """The arrears within some months, including repaid ones. `partial` says that the history is shorter.
+
+    `overdue_months` counts 30-day periods. `calendar_months` is None if the node runs 0.3.0 or earlier. `==` ignores
+    it, so that a window still equals one that was constructed without it.
+    """
 
     lenders: int
     overdue_months: int
     worst_severity: Severity
     partial: bool
+    calendar_months: int | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True)
@@ -69,13 +74,15 @@ def read_attributes(
         victim_marker=it.victim_marker,
         running_loans=None if it.activity_unknown else it.running_loans,
         days_since_overdue=it.days_since_overdue if it.HasField("days_since_overdue") else None,
-        overdue={
-            w.months: OverdueWindow(w.lenders, w.overdue_months, Severity(w.worst_severity), w.partial)
-            for w in it.overdue
-        },
+        overdue={window.months: _overdue(window) for window in it.overdue},
         applied=_by_days(it.applied),
         granted=_by_days(it.granted),
     )
+
+
+def _overdue(it: decision_pb2.OverdueWindow) -> OverdueWindow:
+    calendar_months = it.calendar_months if it.HasField("calendar_months") else None
+    return OverdueWindow(it.lenders, it.overdue_months, Severity(it.worst_severity), it.partial, calendar_months)
 
 
 def _by_days(windows: Iterable[decision_pb2.LenderWindow]) -> dict[int, LenderWindow]:

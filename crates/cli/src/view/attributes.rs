@@ -1,21 +1,72 @@
-//! Scorecard attributes as tables.
+//! Scorecard attributes as tables and as JSON.
 
 use std::fmt;
 
-use interlock_client::view::Attributes;
+use interlock_client::view::{Attributes, LenderWindow, OverdueWindow};
 use interlock_record::Severity;
+use interlock_wire::v1;
+use serde::Serialize;
 
 use super::Render;
+use crate::screen;
 use crate::table::Table;
 
-impl Render for Attributes {
+/// The client's [`Attributes`], whose fields are fixed, and the attributes that only the API has.
+#[derive(Debug, Serialize)]
+pub(crate) struct Scorecard {
+    risk_points: u64,
+    overdue_lenders: u32,
+    worst_severity: Option<Severity>,
+    fraud_lenders: u32,
+    open_disputes: u32,
+    victim_marker: bool,
+    running_loans: Option<u32>,
+    days_since_overdue: Option<u32>,
+    overdue: Vec<Arrears>,
+    applied: Vec<LenderWindow>,
+    granted: Vec<LenderWindow>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    activity_unknown: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct Arrears {
+    #[serde(flatten)]
+    window: OverdueWindow,
+    /// `None` if the node is too old to count them.
+    calendar_months: Option<u32>,
+}
+
+impl From<v1::Attributes> for Scorecard {
+    fn from(message: v1::Attributes) -> Self {
+        let months: Vec<_> = message.overdue.iter().map(|it| it.calendar_months).collect();
+        let arrears = |(window, calendar_months)| Arrears { window, calendar_months };
+        let it = Attributes::from(message);
+        Self {
+            risk_points: it.risk_points,
+            overdue_lenders: it.overdue_lenders,
+            worst_severity: it.worst_severity,
+            fraud_lenders: it.fraud_lenders,
+            open_disputes: it.open_disputes,
+            victim_marker: it.victim_marker,
+            running_loans: it.known_running_loans,
+            days_since_overdue: it.days_since_overdue,
+            overdue: it.overdue.into_iter().zip(months).map(arrears).collect(),
+            applied: it.applied,
+            granted: it.granted,
+            activity_unknown: it.activity_unknown,
+        }
+    }
+}
+
+impl Render for Scorecard {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let severity =
             |it: Option<Severity>| it.map_or_else(|| "-".to_owned(), |it| it.to_string());
         let history = |partial| if partial { "partial" } else { "complete" }.to_owned();
         let Self { risk_points, fraud_lenders, open_disputes, .. } = self;
-        let running_loans =
-            self.known_running_loans.map_or_else(|| "unknown".to_owned(), |it| it.to_string());
+        let known = |it: Option<u32>| it.map_or_else(|| "unknown".to_owned(), |it| it.to_string());
+        let running_loans = known(self.running_loans);
         writeln!(
             f,
             "risk points {risk_points}, lenders suspecting fraud {fraud_lenders}, open disputes {open_disputes}, running loans {running_loans}, victim marker {}",
@@ -24,22 +75,28 @@ impl Render for Attributes {
         if let Some(days) = self.days_since_overdue {
             writeln!(f, "days since the last arrears {days}")?;
         }
-        let mut table =
-            Table::new(&["REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY"]);
-        let mut row =
-            |what: &str, within: String, lenders: u32, [months, worst, history]: [String; 3]| {
-                table.row([what.to_owned(), within, lenders.to_string(), months, worst, history]);
-            };
+        let mut titles = vec!["REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY"];
+        // Piped output keeps its released columns.
+        titles.extend(screen::is_for_people().then_some("CALENDAR MONTHS"));
+        let mut table = Table::new(&titles);
+        let mut row = |what: &str, within: String, lenders: u32, rest: [String; 4]| {
+            let cells = [what.to_owned(), within, lenders.to_string()].into_iter().chain(rest);
+            table.row(cells.take(titles.len()));
+        };
         let dash = || "-".to_owned();
         row(
             "overdue",
             "now".to_owned(),
             self.overdue_lenders,
-            [dash(), severity(self.worst_severity), dash()],
+            [dash(), severity(self.worst_severity), dash(), dash()],
         );
-        for it in &self.overdue {
-            let rest =
-                [it.overdue_months.to_string(), severity(it.worst_severity), history(it.partial)];
+        for Arrears { window: it, calendar_months } in &self.overdue {
+            let rest = [
+                it.overdue_months.to_string(),
+                severity(it.worst_severity),
+                history(it.partial),
+                known(*calendar_months),
+            ];
             row("overdue", format!("{} months", it.months), it.lenders, rest);
         }
         for (what, windows) in [("applied", &self.applied), ("granted", &self.granted)] {
@@ -48,7 +105,7 @@ impl Render for Attributes {
                     what,
                     crate::output::counted(it.days, "day"),
                     it.lenders,
-                    [dash(), dash(), history(it.partial)],
+                    [dash(), dash(), history(it.partial), dash()],
                 );
             }
         }
@@ -59,5 +116,23 @@ impl Render for Attributes {
             )?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn json_adds_calendar_months_which_are_null_from_an_older_node() {
+        for calendar_months in [None, Some(0), Some(2)] {
+            let overdue = vec![v1::OverdueWindow { calendar_months, ..Default::default() }];
+            let message = v1::Attributes { overdue, ..Default::default() };
+            let mut expected = json!(Attributes::from(message.clone()));
+            expected["overdue"][0]["calendar_months"] = json!(calendar_months);
+            assert_eq!(json!(Scorecard::from(message)), expected);
+        }
     }
 }

@@ -21,6 +21,7 @@ use serde::Serialize;
 
 pub(crate) use activity::{ActivityTable, SharedTables};
 pub(crate) use arithmetic::{Arithmetic, standing_name};
+pub(crate) use attributes::Scorecard;
 pub(crate) use cluster::seconds;
 pub(crate) use effect::previewed;
 pub(crate) use interlock_wire::timestamp;

@@ -1,6 +1,6 @@
 //! Scorecard attributes. Unlike the engine's, they can say that applications and loans are unknown.
 
-use interlock_engine::timeline::{self, LenderWindow, OverdueWindow};
+use interlock_engine::timeline::LenderWindow;
 use interlock_record::Severity;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -39,24 +39,46 @@ pub struct Attributes {
     pub activity_unknown: bool,
 }
 
+/// The arrears observed in the last months of 30 days. For calendar months, read [`v1::OverdueWindow`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct OverdueWindow {
+    /// The length of the window.
+    pub months: u32,
+    /// The lenders that reported arrears.
+    pub lenders: u32,
+    /// The months with such a report.
+    pub overdue_months: u32,
+    /// The worst severity.
+    pub worst_severity: Option<Severity>,
+    /// Whether the window is longer than the available history.
+    pub partial: bool,
+}
+
 impl From<v1::Attributes> for Attributes {
-    fn from(message: v1::Attributes) -> Self {
-        let (activity_unknown, it) =
-            (message.activity_unknown, timeline::Attributes::from(message));
+    fn from(it: v1::Attributes) -> Self {
+        let overdue = |it: v1::OverdueWindow| OverdueWindow {
+            months: it.months,
+            lenders: it.lenders,
+            overdue_months: it.overdue_months,
+            worst_severity: it.worst_severity().try_into().ok(),
+            partial: it.partial,
+        };
+        let lenders =
+            |v1::LenderWindow { days, lenders, partial }| LenderWindow { days, lenders, partial };
         Self {
             risk_points: it.risk_points,
             overdue_lenders: it.overdue_lenders,
-            worst_severity: it.worst_severity,
+            worst_severity: it.worst_severity().try_into().ok(),
             fraud_lenders: it.fraud_lenders,
             open_disputes: it.open_disputes,
             victim_marker: it.victim_marker,
             running_loans: it.running_loans,
-            known_running_loans: (!activity_unknown).then_some(it.running_loans),
+            known_running_loans: (!it.activity_unknown).then_some(it.running_loans),
             days_since_overdue: it.days_since_overdue,
-            overdue: it.overdue,
-            applied: it.applied,
-            granted: it.granted,
-            activity_unknown,
+            overdue: it.overdue.into_iter().map(overdue).collect(),
+            applied: it.applied.into_iter().map(lenders).collect(),
+            granted: it.granted.into_iter().map(lenders).collect(),
+            activity_unknown: it.activity_unknown,
         }
     }
 }

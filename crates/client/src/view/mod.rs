@@ -22,6 +22,7 @@ mod notice;
 mod operator;
 mod pages;
 mod peers;
+mod periods;
 mod policy;
 mod publish;
 mod readiness;
@@ -39,7 +40,7 @@ pub use account::{Account, ExplanationView};
 pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};
-pub use attributes::Attributes;
+pub use attributes::{Attributes, OverdueWindow};
 pub use clock::ClockView;
 pub use cluster::{ClusterNodeView, ClusterView};
 pub use counter::{
@@ -59,7 +60,7 @@ pub use enums::{
 };
 pub use hint::Hint;
 pub use import::{ImportEventView, ImportFileView, ImportView, UndoPreviewView};
-pub use interlock_engine::timeline::{LenderWindow, OverdueWindow};
+pub use interlock_engine::timeline::LenderWindow;
 pub use interlock_wire::ErrorReason;
 pub use journal::{
     AcceptedView, AppliedView, JournalEntryView, JournalEventView, MeasureChangeView, RecordView,
@@ -79,6 +80,7 @@ pub use pages::{
     QueuePage,
 };
 pub use peers::{PeerView, PeersView, RefusalView};
+pub use periods::group_periods;
 pub use policy::{MoveTotals, MoveView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use readiness::ReadinessView;

@@ -17,6 +17,10 @@ const DAY: Span = Span::from_days(1);
 const OVERDUE_MONTHS: [u16; 4] = [3, 6, 12, 24];
 const APPLIED_DAYS: [u16; 4] = [1, 7, 30, 60];
 const GRANTED_DAYS: [u16; 3] = [30, 90, 360];
+/// Calendar months are in China time at every member. Midnight there, in UTC or further west keeps its date.
+const CALENDAR_OFFSET: Span = Span::from_secs(8 * 3_600);
+/// How long after the end of a month its lists may still arrive.
+const REPORTING_DELAY: Span = Span::from_days(15);
 
 /// What is known about one person at one instant. Lenders are groups of members.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -54,6 +58,8 @@ pub struct OverdueWindow {
     pub lenders: u32,
     /// The months with such a report.
     pub overdue_months: u32,
+    /// The calendar months with reported arrears, among the last `months` calendar months.
+    pub calendar_months: u32,
     /// The worst severity.
     pub worst_severity: Option<Severity>,
     /// Whether the window is longer than the available history.
@@ -104,6 +110,7 @@ pub fn attributes(
             partial: at.since(coverage.activities) < within,
         }
     };
+    let in_arrears = found.history.iter().map(|it| calendar_month(at.minus(it.age))).collect();
     let overdue = |months: u16| {
         let within = Span::from_days(months * 30);
         let reports = || found.history.iter().filter(|it| it.age < within);
@@ -111,6 +118,7 @@ pub fn attributes(
             months: months.into(),
             lenders: distinct(reports().map(|it| it.group)),
             overdue_months: distinct(reports().map(|it| it.age.micros() / MONTH.micros())),
+            calendar_months: calendar_months(&in_arrears, months, at),
             worst_severity: reports().map(|it| it.severity).max(),
             partial: at.since(coverage.flags) < within,
         }
@@ -130,6 +138,19 @@ pub fn attributes(
         applied: APPLIED_DAYS.map(|days| lenders(ActivityKind::Applied, days)).into(),
         granted: GRANTED_DAYS.map(|days| lenders(ActivityKind::Granted, days)).into(),
     }
+}
+
+/// The most months in arrears among `months` consecutive ones that end with the last month whose lists
+/// are due, or later. A window that moved on the first of a month would lose its oldest month days
+/// before the next list arrives, and the count would dip.
+fn calendar_months(in_arrears: &BTreeSet<i32>, months: u16, at: Time) -> u32 {
+    let last_due = calendar_month(at.minus(REPORTING_DELAY)) - 1;
+    let ending_with = |last: i32| in_arrears.range(last + 1 - i32::from(months)..=last).count();
+    count((last_due..=calendar_month(at)).map(ending_with).fold(0, usize::max))
+}
+
+fn calendar_month(at: Time) -> i32 {
+    at.plus(CALENDAR_OFFSET).month_number()
 }
 
 /// What the flags under all tags say.

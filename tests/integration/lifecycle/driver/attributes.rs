@@ -55,6 +55,14 @@ impl Driver<'_> {
             &(got.days_since_overdue.map(i64::from), windows),
             &(self.model.days_since_overdue(person, at), expected),
         );
+        for it in &got.overdue {
+            self.compare(
+                Check::PastAttributes,
+                format!("the calendar months out of {} in {what}", it.months),
+                &it.calendar_months.map(|months| months as usize),
+                &Some(self.model.calendar_months(person, it.months.into(), at)),
+            );
+        }
     }
 
     /// Proposing the policy in force moves nobody, and misses nobody who is restricted.

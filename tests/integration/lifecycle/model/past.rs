@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 
 use interlock_wire::v1::Severity;
+use jiff::{Timestamp, ToSpan as _, tz};
 
 use super::account::Flag;
 use super::policy::{self, DAY};
 use super::{Account, Answer, Api, Model, Report};
 use crate::lifecycle::cast::{Loan, Person};
+use crate::lifecycle::cluster::START;
 use crate::lifecycle::history::{Op, Status};
 
 const MONTH: i64 = 30 * DAY;
@@ -158,6 +160,20 @@ impl Model {
 
     pub(crate) fn days_since_overdue(&self, person: Person, at: i64) -> Option<i64> {
         self.arrears(person, at).map(|(.., age)| age / DAY).min()
+    }
+
+    /// A window ends with this month, the previous one or, up to the 15th, the one before that.
+    pub(crate) fn calendar_months(&self, person: Person, months: i64, at: i64) -> usize {
+        let date = |at| {
+            let at = Timestamp::from_second(START + at).expect("the time is in range");
+            tz::offset(8).to_datetime(at).date()
+        };
+        let reported: BTreeSet<_> =
+            self.arrears(person, at).map(|(.., age)| date(at - age).first_of_month()).collect();
+        let has_arrears =
+            |ago: &i64| reported.contains(&(date(at).first_of_month() - ago.months()));
+        let ends = if date(at).day() <= 15 { 0..3 } else { 0..2 };
+        ends.map(|end| (end..end + months).filter(has_arrears).count()).fold(0, usize::max)
     }
 
     pub(crate) fn window(&self, person: Person, months: i64, at: i64) -> Window {

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{ApplicantView, Attributes, FreshnessView, Hint, SubjectView, Term};
+use interlock_client::view::{ApplicantView, FreshnessView, Hint, LookupView, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -16,7 +16,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
-use crate::view::{Render, short, time_or_dash};
+use crate::view::{Render, Scorecard, short, time_or_dash};
 
 pub(super) const NO_ATTRIBUTES: &str =
     "warning: attributes are missing; they need an identity document and a node that supports them";
@@ -82,7 +82,7 @@ struct PersonView {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    attributes: Option<Box<Attributes>>,
+    attributes: Option<Scorecard>,
 }
 
 #[derive(Debug, Serialize)]
@@ -93,6 +93,8 @@ struct Row {
     origin: Option<Origin>,
     #[serde(flatten)]
     decision: SubjectView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attributes: Option<Scorecard>,
 }
 
 impl Lookup {
@@ -121,7 +123,9 @@ impl Lookup {
             brief: false,
         };
         let node = self.node.connect().await?;
-        let response = node.lookup(request).await?;
+        let mut response = node.call(&request).await?;
+        let (attributes, mut of_rows) = take_attributes(&mut response);
+        let response = LookupView::from(response);
         self.readiness.check(&response.freshness)?;
         let (person, decisions) = match response.applicants.into_iter().next() {
             Some(ApplicantView {
@@ -130,7 +134,7 @@ impl Lookup {
                 identifiers,
                 complete,
                 verify_identity,
-                attributes,
+                ..
             }) => {
                 let complete = complete && !has_refused;
                 let decided_by = decided_by.map(|index| label(&labels, index));
@@ -142,8 +146,7 @@ impl Lookup {
             None => (None, response.decisions),
         };
         let of_person = person.iter().map(|it| it.attributes.is_some());
-        let of_subjects =
-            decisions.iter().filter(|_| person.is_none()).map(|it| it.attributes.is_some());
+        let of_subjects = of_rows.iter().filter(|_| person.is_none()).map(Option::is_some);
         if self.attributes && !of_person.chain(of_subjects).all(|is_given| is_given) {
             let advice = if self.allow_unknown_activity { "" } else { ALLOW_UNKNOWN };
             crate::exit::say(&format!("{NO_ATTRIBUTES}{advice}"));
@@ -157,6 +160,7 @@ impl Lookup {
                 argument: label(&labels, index),
                 origin: named.get(index).and_then(|it| it.origin.clone()),
                 decision,
+                attributes: of_rows[index].take(),
             })
             .collect();
         let freshness = response.freshness;
@@ -167,6 +171,18 @@ impl Lookup {
             (false, true) => Exit::Done,
         })
     }
+}
+
+/// Removes the attributes of the person, and those of each identifier or subject.
+fn take_attributes(
+    response: &mut v1::LookupResponse,
+) -> (Option<Scorecard>, Vec<Option<Scorecard>>) {
+    let (of_person, decisions) = match response.applicants.first_mut() {
+        Some(person) => (person.attributes.take(), &mut person.identifiers),
+        None => (None, &mut response.decisions),
+    };
+    let of_rows = decisions.iter_mut().map(|it| it.attributes.take().map(|it| (*it).into()));
+    (of_person.map(Into::into), of_rows.collect())
 }
 
 impl fmt::Display for Answer {
@@ -196,8 +212,7 @@ impl fmt::Display for Answer {
             writeln!(f, "{}: {}", row.argument, Hint::VerifyIdentity)?;
         }
         let of_person = self.person.iter().map(|it| ("the person", &it.attributes));
-        let of_subjects =
-            self.decisions.iter().map(|it| (it.argument.as_str(), &it.decision.attributes));
+        let of_subjects = self.decisions.iter().map(|it| (it.argument.as_str(), &it.attributes));
         for (whose, attributes) in of_person.chain(of_subjects) {
             if let Some(attributes) = attributes {
                 writeln!(f, "\nattributes of {whose}:\n{}\n", attributes.shown())?;

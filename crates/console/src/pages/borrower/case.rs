@@ -17,6 +17,8 @@ use crate::staff::Staff;
 pub(crate) struct Case {
     pub account: ExplanationView,
     pub notice: Notice,
+    /// The attributes' windows of arrears, with the calendar months that `account` lacks.
+    pub overdue: Vec<v1::OverdueWindow>,
     /// The rules on applications and loans that trigger the measure.
     pub activity_rules: Vec<ActivityView>,
     pub flags: Vec<FlagHistory>,
@@ -55,11 +57,18 @@ impl Case {
         };
         let case = staff.client.call(&request).await?;
         // A default in place of a missing part would read as "no restriction".
-        let (Some(explanation), Some(notice)) = (case.explanation, case.notice) else {
+        let (Some(mut explanation), Some(notice)) = (case.explanation, case.notice) else {
             return Err(Error::InvalidResponse("the case has no decision".to_owned()));
         };
+        // A first page has only the oldest flags, which do not explain today's points.
+        if !explanation.next_page_token.is_empty() {
+            let latest = case.flags.iter().filter(|it| !it.simulated);
+            explanation.flags = latest.filter_map(|it| it.flag.clone()).collect();
+        }
         let rules = explanation.borrower.as_ref().map(|part| part.activities.clone());
+        let attributes = explanation.decision.iter().filter_map(|it| it.attributes.as_ref());
         Ok(Self {
+            overdue: attributes.flat_map(|it| it.overdue.iter().copied()).collect(),
             account: explanation.into(),
             notice: notice.into(),
             activity_rules: views(rules.unwrap_or_default()),

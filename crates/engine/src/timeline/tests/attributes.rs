@@ -84,6 +84,39 @@ fn history_is_counted_by_group_and_month() {
     );
 }
 
+/// The calendar months of the shortest window, after reports as of these days that arrive `delay` days later.
+fn calendar_months(at: u32, days: &[u32], delay: u32) -> u32 {
+    let report = |day| format!("{} acme flag f{day} LOW observed_at={day}", day + delay);
+    let story: Vec<_> = days.iter().copied().map(report).collect();
+    on(&at.to_string(), &[&story.join("\n")]).overdue[0].calendar_months
+}
+
+#[test]
+fn calendar_months_do_not_dip_between_monthly_lists() {
+    let (month_ends, firsts) = ([31, 59, 90, 120, 151], [1, 32, 60, 91, 121]);
+    for (days, delay) in [(month_ends, 0), (month_ends, 15), (firsts, 3)] {
+        let mut counts: Vec<_> = (1..270).map(|at| calendar_months(at, &days, delay)).collect();
+        counts.dedup();
+        assert_eq!(counts, [0, 1, 2, 3, 2, 1, 0], "{days:?}, {delay} days late");
+    }
+}
+
+#[test]
+fn a_calendar_month_counts_once_and_leaves_the_window_on_a_sixteenth() {
+    // Days 135 and 136 are 15 and 16 May.
+    assert_eq!([31, 135, 136].map(|at| calendar_months(at, &[1, 2, 31], 0)), [1, 1, 0]);
+    assert_eq!(calendar_months(100, &[31, 91], 0), 1, "no three months have January and April");
+}
+
+#[test]
+fn calendar_months_begin_at_midnight_in_china() {
+    // These are 22:24 on 31 January and 00:48 on 1 February in China.
+    for (day, months) in [("31.6", 1), ("31.7", 2)] {
+        let found = on("40", &["1 acme flag a LOW", &format!("{day} beta flag b LOW")]);
+        assert_eq!(found.overdue[0].calendar_months, months, "{day}");
+    }
+}
+
 #[test]
 fn points_are_not_summed_across_tags_and_a_repeated_dispute_counts_once() {
     let disputed = "1 ceto flag x CRITICAL\n 2 beta dispute d x\n";

@@ -4,7 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::view::{
-    ActivityView, ApplicantView, ApplicationView, Attributes, FreshnessView, Hint, SeenView,
+    ActivityView, ApplicantView, ApplicationView, FreshnessView, Hint, SeenView,
     SharedIdentifierView, Term,
 };
 use interlock_record::{IdType, Measure};
@@ -16,7 +16,7 @@ use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs, label, r
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::view::{Render, SharedTables};
+use crate::view::{Render, Scorecard, SharedTables};
 
 /// Record an application and immediately get the measure to apply.
 ///
@@ -84,7 +84,7 @@ struct Answer {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    attributes: Option<Box<Attributes>>,
+    attributes: Option<Scorecard>,
     /// The recorded application; empty in simulated mode.
     activity: String,
     /// Whether it had been recorded before.
@@ -120,6 +120,8 @@ impl Check {
             ..Default::default()
         };
         let node = self.node.connect().await?;
+        let mut response = node.call(&request).await?;
+        let attributes = response.attributes.take().map(Scorecard::from);
         let ApplicationView {
             applicant,
             counts: seen,
@@ -131,7 +133,7 @@ impl Check {
             not_recorded_reason,
             freshness,
             ..
-        } = node.check_application(request).await?;
+        } = response.into();
         self.readiness.check(&freshness)?;
         if let Some(reason) = &not_recorded_reason {
             say(&format!(
@@ -139,8 +141,7 @@ impl Check {
             ));
         }
         let is_well_formed = report_problems(&labels, &applicant.identifiers);
-        let ApplicantView { apply, decided_by, complete, verify_identity, attributes, .. } =
-            applicant;
+        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = applicant;
         if self.attributes && attributes.is_none() && seen.is_some() {
             say(NO_ATTRIBUTES);
         }

@@ -133,9 +133,16 @@ public final class Attributes {
       this.message = message;
     }
 
-    /** The months with a report. */
+    /** The 30-day periods with a report. */
     public int overdueMonths() {
       return message.getOverdueMonths();
+    }
+
+    /** The calendar months with a report; empty if the node runs 0.3.0 or earlier. */
+    public OptionalInt calendarMonths() {
+      return message.hasCalendarMonths()
+          ? OptionalInt.of(message.getCalendarMonths())
+          : OptionalInt.empty();
     }
 
     /** The worst severity. */

@@ -74,6 +74,41 @@ async fn people_see_their_own_time_and_programs_all_of_it() {
 }
 
 #[tokio::test]
+async fn two_years_of_daily_flags_are_a_period_only_on_a_terminal() {
+    let shared = Shared::default();
+    let node = FakeNode::start(&shared, "acme").await;
+    let id = |days_ago: i64| days_ago.to_be_bytes().to_vec();
+    let flags = (0..730).rev().map(|ago| v1::FlagAccount {
+        statement: id(ago),
+        issuer: "acme".to_owned(),
+        standing: if ago == 0 { v1::Standing::Counts } else { v1::Standing::Replaced }.into(),
+        observed_at: Some(prost_types::Timestamp {
+            seconds: EVENING.seconds - ago * 86_400,
+            nanos: 0,
+        }),
+        dispute_deadline: Some(EVENING),
+        ..Default::default()
+    });
+    shared.memory().explanation = Some(v1::ExplainResponse {
+        flags: flags.collect(),
+        transitions: vec![v1::Transition { because: vec![id(400), id(0)], ..Default::default() }],
+        ..Default::default()
+    });
+    let explain = ["explain", "--device", "d1", "--lang", "en"];
+    let seen = at_terminal(&node, &explain, "").await.stdout;
+    assert!(seen.lines().count() < 40, "{seen}");
+    for part in
+        ["2024-12-25 to 2026-12-23    729", "flag 1, flag 2", "flag 2 is disputed", "--all-flags"]
+    {
+        assert!(seen.contains(part), "{part}: {seen}");
+    }
+    let all = at_terminal(&node, &[&explain[..], &["--all-flags"]].concat(), "").await;
+    for output in [all, ask(&node, &explain).await] {
+        assert_eq!(output.stdout.matches("replaced by a newer flag").count(), 729);
+    }
+}
+
+#[tokio::test]
 async fn people_read_an_explanation_in_their_language_and_programs_in_english() {
     const CHINESE: &str = "本机构执行：";
     const ENGLISH: &str = "NONE here: no restriction";

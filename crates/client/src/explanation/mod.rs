@@ -13,7 +13,7 @@ pub use jiff::tz::TimeZone;
 pub use self::activity::shared_counts;
 pub use self::sections::percent;
 pub use self::summary::activity_reason;
-use crate::view::{ExplanationView, Term};
+use crate::view::{ExplanationView, FlagView, Term, group_periods};
 
 /// An [`ExplanationView`] as sentences and tables.
 ///
@@ -109,8 +109,18 @@ pub enum ColumnKind {
 impl Explanation {
     /// Explains `account` in `language`, with all times in `zone`.
     pub fn new(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
-        let writer = Writer { account, language, zone };
-        let render = |message: Message| message.text(language);
+        let rows = account.flags.iter().map(|flag| vec![flag]).collect();
+        Self::write(&Writer { account, rows, language, zone })
+    }
+
+    /// As [`Self::new`], but each [period](group_periods) has one row, with the id of its last flag.
+    pub fn with_periods(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
+        let rows = group_periods(&account.flags, |flag| flag);
+        Self::write(&Writer { account, rows, language, zone })
+    }
+
+    fn write(writer: &Writer<'_>) -> Self {
+        let render = |message: Message| message.text(writer.language);
         Self {
             headline: render(writer.headline()),
             summary: writer.summary().into_iter().map(render).collect(),
@@ -127,11 +137,24 @@ const ABSENT: &str = "-";
 
 struct Writer<'a> {
     account: &'a ExplanationView,
+    /// The flags of each numbered row. No row is empty.
+    rows: Vec<Vec<&'a FlagView>>,
     language: Language,
     zone: &'a TimeZone,
 }
 
 impl Writer<'_> {
+    /// The number and the last flag of each row.
+    fn numbered(&self) -> impl Iterator<Item = (u32, &FlagView)> {
+        (1..).zip(self.rows.iter().filter_map(|row| row.last().copied()))
+    }
+
+    /// The number of the first row with such a flag.
+    fn number_of(&self, is_wanted: impl Fn(&FlagView) -> bool) -> Option<u32> {
+        let mut rows = (1..).zip(&self.rows);
+        rows.find(|(_, row)| row.iter().copied().any(&is_wanted)).map(|(number, _)| number)
+    }
+
     /// Formats with `strftime`. A time beyond the range of time zones stays in UTC.
     fn local(&self, at: Time, format: &str) -> String {
         match Timestamp::from_microsecond(at.micros()) {

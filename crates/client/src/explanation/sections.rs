@@ -49,16 +49,19 @@ impl Writer<'_> {
         let flags = &self.account.flags;
         let has_cases = flags.iter().any(|flag| flag.case_number().is_some());
         let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
+        let has_periods = self.rows.len() < flags.len();
         let rows =
-            (1u32..).zip(flags).map(|(number, flag)| {
-                let observed = flag.observed_at.map(|at| self.local(at, "%Y-%m-%d"));
+            self.numbered().zip(&self.rows).map(|((number, flag), period)| {
                 let mut row = vec![
                     (msg!(column_flag), Number, plain(&number)),
                     (msg!(column_lender), Text, plain(&flag.issuer)),
                     (msg!(column_reason), Text, msg!(reason, reason = flag.reason)),
                     (msg!(column_severity), Text, msg!(severity, severity = flag.severity)),
-                    (msg!(column_observed), Text, plain(observed.as_deref().unwrap_or(ABSENT))),
+                    (msg!(column_observed), Text, self.observed(period)),
                 ];
+                row.extend(
+                    has_periods.then(|| (msg!(column_flag_count), Number, plain(&period.len()))),
+                );
                 row.extend(has_types.then(|| {
                     (msg!(column_identifier), Text, msg!(report_id_type, id_type = flag.id_type))
                 }));
@@ -73,8 +76,17 @@ impl Writer<'_> {
         }
     }
 
+    /// The date on which flags were observed, or their first and last dates.
+    fn observed(&self, flags: &[&FlagView]) -> Message {
+        let times = || flags.iter().filter_map(|flag| flag.observed_at);
+        match [times().min(), times().max()].map(|at| at.map(|at| self.local(at, "%Y-%m-%d"))) {
+            [Some(from), Some(to)] if from != to => msg!(explain_dates, from, to),
+            [date, _] => plain(date.as_deref().unwrap_or(ABSENT)),
+        }
+    }
+
     fn points(&self) -> Option<(Message, Body)> {
-        let rows = (1u32..).zip(&self.account.flags).map(|(number, flag)| {
+        let rows = self.numbered().map(|(number, flag)| {
             vec![
                 (msg!(column_flag), Number, plain(&number)),
                 (msg!(column_up_to), Text, name(flag.supports)),
@@ -133,8 +145,8 @@ impl Writer<'_> {
     /// The flags, applications and loans that a change is based on.
     fn evidence(&self, change: &TransitionView) -> Message {
         let flags = change.because.iter().map(|id| {
-            let index = self.account.flags.iter().position(|flag| flag.statement == *id);
-            index.map_or_else(|| plain(id), |index| msg!(explain_flag, number = index + 1))
+            let number = self.number_of(|flag| flag.statement == *id);
+            number.map_or_else(|| plain(id), |number| msg!(explain_flag, number))
         });
         let count = change.activities;
         items(flags.chain((count > 0).then(|| msg!(explain_activity_count, count))))
@@ -153,9 +165,8 @@ impl Writer<'_> {
     }
 
     fn ids(&self) -> (Message, Body) {
-        let ExplanationView { decision, flags, .. } = self.account;
-        let flags =
-            (1u32..).zip(flags).map(|(number, it)| (msg!(explain_flag, number), &it.statement));
+        let decision = &self.account.decision;
+        let flags = self.numbered().map(|(number, it)| (msg!(explain_flag, number), &it.statement));
         let ids = iter::once((msg!(explain_borrower), &decision.subject)).chain(flags);
         let ids = ids.map(|(label, id)| (label.text(self.language), id.clone()));
         (msg!(explain_ids), Body::Ids(ids.collect()))

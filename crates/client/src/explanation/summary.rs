@@ -132,6 +132,9 @@ impl Writer<'_> {
                 msg!(explain_note_would_apply, measure = name(*measure))
             }
             Hint::Disputed { flag, issuer, deadline } => {
+                let disputed = (1u32..).zip(&self.account.flags).find(|(number, _)| number == flag);
+                let row = disputed.and_then(|(_, it)| self.number_of(|other| other == it));
+                let flag = row.unwrap_or(*flag);
                 msg!(explain_note_disputed, flag, issuer, deadline = self.minute(*deadline))
             }
             Hint::CountOnce { issuer, reason, flags } => {

@@ -6,8 +6,8 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::explanation::Explanation;
-use interlock_client::view::{DecisionView, EndingView, ExplanationView, Hint};
-use interlock_i18n::Language;
+use interlock_client::view::{DecisionView, EndingView, ExplanationView, Hint, group_periods};
+use interlock_i18n::{Language, msg};
 use jiff::tz::TimeZone;
 
 use staff::ForStaff;
@@ -42,6 +42,9 @@ pub(crate) struct Explain {
     /// Print a notice for the borrower instead of the calculation.
     #[arg(long)]
     borrower: bool,
+    /// List every flag. Otherwise a terminal shows repeated flags that have ended as periods.
+    #[arg(long, conflicts_with = "borrower")]
+    all_flags: bool,
     /// Write a plain-language explanation in this language. Default: from LANG on a terminal; piped
     /// output is English in a stable format.
     #[arg(long, value_name = "LANG", value_parser = language::parser())]
@@ -70,13 +73,27 @@ impl Explain {
         let account = node.explain(subject, at).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
-            output.line(ForStaff(Explanation::new(&account, language, &zone)))?;
+            output.line(ForStaff(if self.all_flags || !screen::is_for_people() {
+                Explanation::new(&account, language, &zone)
+            } else {
+                in_periods(&account, language, &zone)
+            }))?;
         } else {
             warn_of_gap([&account.decision]);
             output.result(&account.shown())?;
         }
         Ok(Exit::Done)
     }
+}
+
+/// The explanation with periods and, if there are any, a note on how to see their flags.
+fn in_periods(account: &ExplanationView, language: Language, zone: &TimeZone) -> Explanation {
+    let mut explanation = Explanation::with_periods(account, language, zone);
+    if group_periods(&account.flags, |flag| flag).len() < account.flags.len() {
+        let note = msg!(explain_note, note = msg!(explain_note_periods));
+        explanation.notes.push(note.text(language));
+    }
+    explanation
 }
 
 /// The fixed form, for programs. People get the text for staff.

@@ -1,10 +1,10 @@
 //! One history of everything that happened to a person, the latest first.
 
 use askama::Template;
-use interlock_client::view::{Term, group_copies};
+use interlock_client::view::{Term, group_copies, group_periods};
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
-use interlock_report::history::DisputeResult;
+use interlock_report::history::{DisputeResult, FlagHistory};
 use interlock_report::person::NO_REASON;
 
 use super::case::Case;
@@ -82,8 +82,10 @@ fn reference(text: &str) -> Option<Message> {
 
 fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
     let mut events = Vec::new();
-    for copies in group_copies(&case.flags, |it| &it.flag) {
-        let history = copies[0];
+    let reports = group_copies(&case.flags, |it| &it.flag);
+    for period in group_periods(&reports, |copies| &copies[0].flag) {
+        let histories: Vec<_> = period.iter().map(|copies| copies[0]).collect();
+        let history = histories[0];
         let (flag, name) = (&history.flag, lender(&history.issuer_name));
         let reason = msg!(report_reason, reason = flag.reason);
         let own = own_case(staff, flag).as_deref().and_then(reference);
@@ -91,15 +93,28 @@ fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
             Some(at) => msg!(ui_history_past_arrears, date = staff.locale.date(at)),
             None => msg!(ui_history_flagged, reason),
         };
-        let details =
-            [Some(name.clone()), Some(case.severity(flag)), own.clone(), documents(case, &copies)];
+        let details = [
+            Some(name.clone()),
+            Some(case.severity(flag)),
+            own.clone(),
+            documents(case, period[0]),
+            repeats(staff, &histories),
+        ];
         events.push(Event::new(flag.time, "flag", title, details));
-        events.extend(history.taken_back_because.map(|because| {
-            let title = msg!(report_taken_back, because);
-            Event::new(history.taken_back_at, "relief", title, [Some(name), Some(reason), own])
+        events.extend(histories.iter().filter_map(|it| {
+            let because = it.taken_back_because?;
+            let details = [Some(name.clone()), Some(reason.clone()), own.clone()];
+            Some(Event::new(it.taken_back_at, "relief", msg!(report_taken_back, because), details))
         }));
     }
     events
+}
+
+/// How many reports a period has, and their dates. `None` for a single flag.
+fn repeats(staff: &Staff, period: &[&FlagHistory]) -> Option<Message> {
+    let times = || period.iter().filter_map(|it| it.flag.observed_at);
+    let [from, to] = [times().min()?, times().max()?].map(|at| staff.locale.date(at));
+    (period.len() > 1).then(|| msg!(ui_history_period, count = period.len(), from, to))
 }
 
 fn disputes(case: &Case) -> impl Iterator<Item = Event> {

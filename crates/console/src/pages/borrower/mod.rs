@@ -116,7 +116,8 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
     for issuer in account.flags.iter_mut().map(|it| &mut it.issuer).chain(in_hints) {
         *issuer = staff.member_name(issuer).into();
     }
-    let mut explanation = Explanation::new(&account, staff.locale.language, &staff.locale.zone);
+    let mut explanation =
+        Explanation::with_periods(&account, staff.locale.language, &staff.locale.zone);
     explanation
         .sections
         .retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions | Topic::Ids));

@@ -1,7 +1,7 @@
 //! The picture of past and planned measures. Positions are percentages, so text keeps its size at any width.
 
 use askama::Template;
-use interlock_client::view::{ActKind, Term};
+use interlock_client::view::{ActKind, Term, group_periods};
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
 use interlock_record::Span;
@@ -27,7 +27,7 @@ pub(super) struct Timeline {
     to: Time,
     now: f64,
     lanes: Vec<(Message, Vec<Bar>)>,
-    /// When each flag was reported.
+    /// When each flag was reported. A period of repeated flags has one mark.
     flags: Vec<(f64, String)>,
     steps: Vec<Step>,
 }
@@ -82,8 +82,9 @@ impl Timeline {
                 axis.bars(at, until, action.measure),
             )
         }));
-        let flags = case.flags.iter().filter_map(|it| {
-            let at = it.flag.time.filter(|at| *at >= axis.from)?;
+        let flags = group_periods(&case.flags, |it| &it.flag).into_iter().filter_map(|period| {
+            let it = period.into_iter().find(|it| it.flag.time >= Some(axis.from))?;
+            let at = it.flag.time?;
             let reason = msg!(report_reason, reason = it.flag.reason).text(staff.locale.language);
             Some((axis.x(at), format!("{} · {} · {reason}", staff.locale.date(at), it.issuer_name)))
         });

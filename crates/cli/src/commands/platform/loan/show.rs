@@ -9,6 +9,7 @@ use serde::Serialize;
 use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
+use crate::screen;
 use crate::view::time_or_dash;
 
 /// Show the stored state of loans.
@@ -22,6 +23,10 @@ pub(crate) struct Show {
     /// This platform's loan numbers.
     #[arg(value_name = "LOAN", required = true)]
     loans: Vec<String>,
+    /// List every report. Otherwise a terminal shows the first and last of each period with the same
+    /// status.
+    #[arg(long)]
+    all_reports: bool,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -29,6 +34,8 @@ pub(crate) struct Show {
 #[derive(Debug, Serialize)]
 struct Found {
     loans: Vec<LoanView>,
+    #[serde(skip)]
+    in_periods: bool,
 }
 
 impl Show {
@@ -37,7 +44,8 @@ impl Show {
         let loans = node.loans(self.loans.clone()).await.map_err(Failure::from)?;
         self.loans.retain(|number| loans.iter().all(|it| it.loan != *number));
         if output.is_json() || !loans.is_empty() {
-            output.result(&Found { loans })?;
+            let in_periods = screen::is_for_people() && !self.all_reports;
+            output.result(&Found { loans, in_periods })?;
         }
         for number in &self.loans {
             say(&format!("no report on loan {} is stored", printable(number)));
@@ -64,12 +72,33 @@ impl fmt::Display for Found {
             writeln!(f, "activity      {activity}")?;
             writeln!(f, "reported      {}", time_or_dash(loan.reported_at))?;
             write!(f, "kept until    {}", time_or_dash(loan.expires_at))?;
-            for (index, it) in loan.history.iter().enumerate() {
-                write!(f, "\n{:<14}{}", if index == 0 { "history" } else { "" }, state(it))?;
+            let history = if self.in_periods {
+                periods(&loan.history)
+            } else {
+                loan.history.iter().map(state).collect()
+            };
+            for (index, line) in history.iter().enumerate() {
+                write!(f, "\n{:<14}{line}", if index == 0 { "history" } else { "" })?;
             }
         }
         Ok(())
     }
+}
+
+/// The first and last report of each period. Fewer days overdue, as after a payment, begin a new period.
+fn periods(history: &[LoanStateView]) -> Vec<String> {
+    let periods = history.chunk_by(|earlier, later| {
+        (earlier.status, &earlier.buyer) == (later.status, &later.buyer)
+            && earlier.days_overdue <= later.days_overdue
+    });
+    let lines = periods.flat_map(|period| match period {
+        [first, between @ .., last] if between.len() > 1 => {
+            let omitted = format!("  ... {} more (--all-reports lists them)", between.len());
+            vec![state(first), omitted, state(last)]
+        }
+        _ => period.iter().map(state).collect(),
+    });
+    lines.collect()
 }
 
 fn state(state: &LoanStateView) -> String {
@@ -91,4 +120,34 @@ fn flag(flag: &FlagView) -> String {
         standing => standing.name(),
     };
     format!("{}, {state}, {}", flag.severity, flag.statement)
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_client::view::LoanStatus;
+
+    use super::*;
+
+    #[test]
+    fn daily_reports_are_shown_as_periods_that_a_payment_ends() {
+        let history =
+            [0].into_iter().chain(1..=700).chain(5..=7).map(|days_overdue| LoanStateView {
+                as_of: None,
+                status: if days_overdue == 0 { LoanStatus::Current } else { LoanStatus::Overdue },
+                days_overdue,
+                balance: None,
+                overdue_amount: None,
+                buyer: None,
+            });
+        let expected = [
+            "-  CURRENT",
+            "-  OVERDUE, days overdue 1",
+            "  ... 698 more (--all-reports lists them)",
+            "-  OVERDUE, days overdue 700",
+            "-  OVERDUE, days overdue 5",
+            "-  OVERDUE, days overdue 6",
+            "-  OVERDUE, days overdue 7",
+        ];
+        assert_eq!(periods(&history.collect::<Vec<_>>()), expected);
+    }
 }

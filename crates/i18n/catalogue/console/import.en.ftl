@@ -249,8 +249,8 @@ ui_import_not_in_effect =
     }
 ui_import_missing =
     { $count ->
-        [one] { $count } flagged loan is missing from this list. It stays flagged until you list it as repaid, current or reported in error.
-       *[other] { $count } flagged loans are missing from this list. They stay flagged until you list them as repaid, current or reported in error.
+        [one] { $count } flagged loan is missing from this list. Its flag counts for now, but loses weight and expires unless you list the loan again with its current status.
+       *[other] { $count } flagged loans are missing from this list. Their flags count for now, but lose weight and expire unless you list the loans again with their current status.
     }
 ui_import_and_more = { $items } and { $count } more
 ui_import_not_removed =

@@ -214,7 +214,7 @@ impl fmt::Display for Imported<'_> {
             write!(
                 f,
                 "\nMissing from the list, and not treated as repaid: {count}: {}{more}\n\
-                 They stay flagged until you list them as SETTLED, CURRENT or REPORTED_IN_ERROR",
+                 Their flags count for now, but decay and expire unless you list them again with their current status",
                 named.join(", ")
             )?;
         }

@@ -4,10 +4,12 @@
 //! from [`MonthlyLists`]. No node is involved.
 
 mod html;
+mod identifiers;
 mod lists;
 mod loans;
 mod money;
 mod ranking;
+mod replay;
 mod rows;
 mod score;
 
@@ -16,4 +18,6 @@ pub use lists::{ListsBuilder, MonthlyLists};
 pub use loans::Loans;
 pub use money::Money;
 pub use ranking::{Band, Ranking};
+pub use replay::ListWarnings;
+pub use rows::SubjectFormat;
 pub use score::{Backtest, Move, Summary};

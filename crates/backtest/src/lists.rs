@@ -1,30 +1,32 @@
-//! Evidence from lenders' past loan lists, as if each had been imported on its date.
+//! Collects lenders' past loan lists. What their rows mean is left to the engine: see `replay`.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use interlock_engine::evidence::{Cure, Evidence, Flag, Hold, Origin};
-use interlock_engine::local::ID_PREFERENCE;
-use interlock_engine::policy::Schedule;
+use interlock_engine::ledger::rows::LoanStatus;
 use interlock_import::loans::LoanState;
-use interlock_record::{CureKind, IdType, Measure, MemberId, Position, Reason, Severity, Time};
+use interlock_record::{MemberId, Time};
 use interlock_tables::Mistakes;
-use interlock_wire::v1::LoanStatus;
 
-use crate::loans::subject_of;
+use crate::identifiers::{Groups, Identifier, Identifiers};
 
 /// Collects lists in any order.
 #[derive(Debug, Default)]
 pub struct ListsBuilder {
-    reports: Vec<Report>,
+    rows: Vec<Row>,
+    identifiers: Identifiers,
+    /// Each lender's loan numbers, with their values of [`Row::loan`].
+    loans: BTreeMap<MemberId, HashMap<Box<str>, usize>>,
     dates: BTreeMap<MemberId, BTreeSet<Time>>,
 }
 
 /// Several lenders' lists.
 #[derive(Debug)]
 pub struct MonthlyLists {
-    /// By subject, then in the order of statements.
-    reports: Vec<Report>,
+    /// By group, loan and date.
+    rows: Vec<Row>,
+    pub(crate) identifiers: Identifiers,
+    /// No loan affects the evidence in more than one of these groups.
+    pub(crate) groups: Groups,
     dates: BTreeMap<MemberId, BTreeSet<Time>>,
     /// How often a loan in arrears is missing from its lender's next list.
     pub missing: u64,
@@ -32,77 +34,75 @@ pub struct MonthlyLists {
     pub repeated: u64,
 }
 
-struct Report {
-    subject: Box<str>,
-    id_type: IdType,
-    /// Hashes of all identifiers.
-    identifiers: Vec<u64>,
-    lender: MemberId,
-    loan: Box<str>,
-    as_of: Time,
-    status: LoanStatus,
-    days_overdue: u16,
-    applied_measure: Option<Measure>,
-    /// When a later list called the loan an error, or named another borrower.
-    retracted_at: Option<Time>,
+/// One loan in one list. It is smaller than the engine's report, because there can be millions.
+#[derive(Debug)]
+pub(crate) struct Row {
+    pub lender: MemberId,
+    /// Tells the lender's loans apart.
+    pub loan: usize,
+    pub as_of: Time,
+    pub line: u64,
+    /// Never empty.
+    pub borrower: Box<[Identifier]>,
+    pub status: LoanStatus,
+    pub days_overdue: u32,
+    pub applied_measure: u32,
+    pub is_trivial: bool,
+    pub buyer: Option<Box<str>>,
 }
 
 impl ListsBuilder {
     /// Adds one list. Rows with an invalid identifier are left out, and added to `refused`.
+    /// `min_overdue_amount` is the lender's setting, in ten-thousandths of the currency unit.
     pub fn add(
         &mut self,
         (lender, as_of): (MemberId, Time),
         loans: impl Iterator<Item = LoanState>,
+        min_overdue_amount: Option<u64>,
         refused: &mut Mistakes,
     ) {
         self.dates.entry(lender).or_default().insert(as_of);
-        for LoanState { line, loan, borrower, status, days_overdue, applied_measure, .. } in loans {
-            let Some((id_type, preferred)) = borrower.first() else { continue };
-            let valid = borrower.iter().filter_map(|(id_type, it)| subject_of(*id_type, it).ok());
-            let hasher = BuildHasherDefault::<DefaultHasher>::new();
-            match subject_of(*id_type, preferred) {
-                Ok(subject) => self.reports.push(Report {
-                    subject: subject.into(),
-                    id_type: *id_type,
-                    identifiers: valid.map(|it| hasher.hash_one(it)).collect(),
+        let numbers = self.loans.entry(lender).or_default();
+        for loan in loans {
+            let state = loan.reported(lender, as_of).with_minimum(min_overdue_amount);
+            let next = numbers.len();
+            match self.identifiers.add(&loan.borrower) {
+                Ok(borrower) => self.rows.push(Row {
                     lender,
-                    loan: loan.into(),
+                    loan: *numbers.entry(loan.loan.into()).or_insert(next),
                     as_of,
-                    status,
-                    days_overdue,
-                    applied_measure,
-                    retracted_at: None,
+                    line: loan.line,
+                    borrower,
+                    status: state.status(),
+                    days_overdue: state.days_overdue,
+                    applied_measure: state.applied_measure,
+                    is_trivial: state.is_trivial,
+                    buyer: state.buyer.map(Into::into),
                 }),
-                Err(cause) => refused.add(line, cause),
+                Err(cause) => refused.add(loan.line, cause),
             }
         }
     }
 
-    /// Follows each loan through its lender's lists.
+    /// Checks the lists against each other, and groups their loans by borrower.
     pub fn finish(self) -> MonthlyLists {
-        let Self { mut reports, dates } = self;
+        let Self { mut rows, identifiers, dates, .. } = self;
         let (mut missing, mut repeated) = (0, 0);
-        reports.sort_by(|a, b| (a.lender, &a.loan, a.as_of).cmp(&(b.lender, &b.loan, b.as_of)));
-        for loan in reports.chunk_by_mut(|a, b| (a.lender, &a.loan) == (b.lender, &b.loan)) {
-            keep_borrower(loan);
-            for index in (0..loan.len()).rev() {
-                let (it, next) = (&loan[index], loan.get(index + 1));
-                let next_date = dates[&it.lender].iter().find(|date| **date > it.as_of).copied();
-                let is_listed_next = next.is_some_and(|next| Some(next.as_of) <= next_date);
-                missing += u64::from(
-                    it.status == LoanStatus::Overdue && next_date.is_some() && !is_listed_next,
-                );
-                repeated += u64::from(next.is_some_and(|next| next.as_of == it.as_of));
-                loan[index].retracted_at = next.and_then(|next| {
-                    let retracts =
-                        next.status == LoanStatus::ReportedInError || !next.has_borrower_of(it);
-                    if retracts { Some(next.as_of) } else { next.retracted_at }
-                });
-            }
+        rows.sort_unstable_by_key(|it| (it.loan, it.lender, it.as_of));
+        for (index, it) in rows.iter().enumerate() {
+            let next = rows.get(index + 1).filter(|next| next.is_same_loan(it));
+            let next_date = dates[&it.lender].range(it.as_of..).nth(1).copied();
+            let is_listed_next = next.is_some_and(|next| Some(next.as_of) <= next_date);
+            missing += u64::from(
+                it.status == LoanStatus::Overdue && next_date.is_some() && !is_listed_next,
+            );
+            repeated += u64::from(next.is_some_and(|next| next.as_of == it.as_of));
         }
-        reports
-            .sort_by(|a, b| (&a.subject, a.as_of, a.lender).cmp(&(&b.subject, b.as_of, b.lender)));
-        MonthlyLists { reports, dates, missing, repeated }
+        let groups = identifiers.group(rows.chunk_by(Row::is_same_loan).flat_map(|loan| {
+            loan.iter().flat_map(|it| &it.borrower).map(|it| [loan[0].borrower[0], *it])
+        }));
+        rows.sort_by_cached_key(|it| groups.of(it.borrower[0]));
+        MonthlyLists { rows, identifiers, groups, dates, missing, repeated }
     }
 }
 
@@ -112,92 +112,22 @@ impl MonthlyLists {
         self.dates.keys().copied().collect()
     }
 
-    /// The types of identifier that name borrowers, the preferred one first.
-    pub(crate) fn id_types(&self) -> Vec<IdType> {
-        let is_used = |id_type: &IdType| self.reports.iter().any(|it| it.id_type == *id_type);
-        ID_PREFERENCE.into_iter().filter(|it| it.is_document() || is_used(it)).collect()
-    }
-
     /// The date of the earliest list.
     pub fn first_time(&self) -> Option<Time> {
         self.dates.values().flatten().min().copied()
     }
 
-    /// Each borrower, with a function from a policy to their evidence: policies grade arrears differently.
-    pub(crate) fn each_subject(
-        &self,
-    ) -> impl Iterator<Item = (&str, impl Fn(&Schedule) -> Evidence)> {
-        let subjects = self.reports.chunk_by(|a, b| a.subject == b.subject);
-        subjects.map(|reports| {
-            (&*reports[0].subject, move |policies: &Schedule| evidence(reports, policies))
-        })
+    /// The loans in a group, each as its rows in order of time.
+    pub(crate) fn loans_in(&self, group: usize) -> impl Iterator<Item = &[Row]> {
+        let group_of = |it: &Row| self.groups.of(it.borrower[0]);
+        let rest = &self.rows[self.rows.partition_point(|it| group_of(it) < group)..];
+        let count = rest.iter().take_while(|it| group_of(it) == group).count();
+        rest[..count].chunk_by(Row::is_same_loan)
     }
 }
 
-/// A list that omits a loan's preferred identifier keeps its borrower, as on a node.
-fn keep_borrower(loan: &mut [Report]) {
-    let rank = |it: &Report| ID_PREFERENCE.iter().position(|id_type| *id_type == it.id_type);
-    for index in 1..loan.len() {
-        if let [.., earlier, it] = &mut loan[..=index]
-            && it.has_borrower_of(earlier)
-        {
-            it.identifiers.extend(&earlier.identifiers);
-            it.identifiers.sort_unstable();
-            it.identifiers.dedup();
-            if rank(earlier) < rank(it) {
-                (it.subject, it.id_type) = (earlier.subject.clone(), earlier.id_type);
-            }
-        }
-    }
-}
-
-impl Report {
-    /// A shared phone does not make two people with different documents one.
-    fn has_borrower_of(&self, other: &Self) -> bool {
-        if self.id_type == other.id_type {
-            return self.subject == other.subject;
-        }
-        self.identifiers.iter().any(|it| other.identifiers.contains(it))
-    }
-}
-
-fn evidence(reports: &[Report], policies: &Schedule) -> Evidence {
-    let mut evidence = Evidence::default();
-    for (sequence, it) in (1..).zip(reports) {
-        let severity = match it.status {
-            LoanStatus::Overdue => policies.at(it.as_of).overdue_severity(it.days_overdue.into()),
-            LoanStatus::WrittenOff => Some(Severity::Critical),
-            LoanStatus::Current | LoanStatus::Settled => None,
-            LoanStatus::Sold | LoanStatus::ReportedInError | LoanStatus::Unspecified => continue,
-        };
-        let position = Position { sequence, ..Position::last(it.lender, it.as_of) };
-        let (case, withdrawn_at) = (Some(it.loan.to_string()), it.retracted_at);
-        let Some((severity, applied_measure)) = severity.zip(it.applied_measure) else {
-            evidence.cures.push(Cure { position, kind: CureKind::Repaid, case, withdrawn_at });
-            continue;
-        };
-        evidence.flags.push(Flag {
-            position,
-            id_type: it.id_type,
-            reason: Reason::Overdue,
-            case,
-            severity,
-            confidence: 100,
-            applied_measure,
-            observed_at: it.as_of,
-            expires_at: None,
-            origin: Origin::FirstHand,
-            hold: Hold::Free,
-            withdrawn_at,
-            retracted_at: it.retracted_at,
-        });
-    }
-    evidence
-}
-
-/// Omits the borrower's identifier.
-impl std::fmt::Debug for Report {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Report").field("lender", &self.lender).finish_non_exhaustive()
+impl Row {
+    fn is_same_loan(&self, other: &Self) -> bool {
+        (self.loan, self.lender) == (other.loan, other.lender)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::io::{Read, Seek};
 
-use interlock_record::{IdType, NEWEST_RULES, Time, normalise};
+use interlock_record::{NEWEST_RULES, Time, normalise};
 use interlock_tables::{
     Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset, is_masked,
 };
@@ -97,10 +97,10 @@ impl Loans {
         file: &str,
         lists: &MonthlyLists,
     ) -> Result<(), FileErrors> {
-        let (id_types, mut mistakes) = (lists.id_types(), Mistakes::new(file));
+        let (id_types, mut mistakes) = (lists.identifiers.subject_types(), Mistakes::new(file));
         for loan in &mut self.all {
-            match id_types.iter().find_map(|it| subject_of(*it, &loan.subject).ok()) {
-                Some(subject) => loan.subject = subject.into(),
+            match id_types.iter().find_map(|it| normalise(*it, &loan.subject, NEWEST_RULES).ok()) {
+                Some(subject) => loan.subject = subject.reveal().into(),
                 None => mistakes.add(
                     loan.line,
                     "subject: expected a valid identifier of a type that the lists have",
@@ -109,12 +109,6 @@ impl Loans {
         }
         mistakes.or(())
     }
-}
-
-/// The normalised form of an identifier.
-pub(crate) fn subject_of(id_type: IdType, value: &str) -> Result<String, String> {
-    let normalised = normalise(id_type, value, NEWEST_RULES).map_err(|error| error.to_string())?;
-    Ok(normalised.reveal().to_owned())
 }
 
 impl Loan {

@@ -9,15 +9,30 @@ use interlock_report::export::as_text;
 use crate::loans::Loan;
 use crate::score::Score;
 
+/// How to write subjects. In both formats, an apostrophe precedes text that would be a formula.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SubjectFormat {
+    /// Otherwise unchanged, so that programs can join on them.
+    Plain,
+    /// With a tab after text that a spreadsheet would convert to a number or a date.
+    Spreadsheet,
+}
+
 /// Writes the rows below their header.
 pub(crate) struct Writer<W: io::Write> {
     csv: csv::Writer<W>,
     has_comparison: bool,
+    format: SubjectFormat,
 }
 
 impl<W: io::Write> Writer<W> {
     /// Writes the header, with the columns that `example` has.
-    pub(crate) fn new(mut out: W, example: &Attributes, has_comparison: bool) -> io::Result<Self> {
+    pub(crate) fn new(
+        mut out: W,
+        example: &Attributes,
+        has_comparison: bool,
+        format: SubjectFormat,
+    ) -> io::Result<Self> {
         // Excel needs the byte-order mark to recognise UTF-8.
         out.write_all("\u{feff}".as_bytes())?;
         let mut titles =
@@ -33,12 +48,16 @@ impl<W: io::Write> Writer<W> {
         let mut csv =
             csv::WriterBuilder::new().quote_style(csv::QuoteStyle::Never).from_writer(out);
         csv.write_record(titles)?;
-        Ok(Self { csv, has_comparison })
+        Ok(Self { csv, has_comparison, format })
     }
 
     /// `cells` are from [`cells`].
     pub(crate) fn write(&mut self, loan: &Loan, score: Score, cells: &str) -> io::Result<()> {
         let mut subject = as_text(&loan.subject).into_owned();
+        if self.format == SubjectFormat::Plain && subject.strip_suffix('\t') == Some(&loan.subject)
+        {
+            subject.pop();
+        }
         // Some spreadsheets also split unquoted text at tabs and semicolons.
         if subject.contains([',', '"', '\t', ';', '\r', '\n']) {
             subject = format!("\"{}\"", subject.replace('"', "\"\""));
@@ -99,5 +118,9 @@ fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Opti
             count(names[0], Some((window.days, 'd')), window.lenders);
             count(names[1], Some((window.days, 'd')), window.partial.into());
         }
+    }
+    // New columns go last, because programs may read the others by position.
+    for overdue in &it.overdue {
+        count("calendar_months", Some((overdue.months, 'm')), overdue.calendar_months);
     }
 }

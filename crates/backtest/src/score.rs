@@ -6,13 +6,15 @@ use std::io;
 
 use interlock_engine::evidence::{Evidence, Flag};
 use interlock_engine::policy::Schedule;
+use interlock_engine::replica::ReplayError;
 use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes, timeline};
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
 use interlock_tables::clean;
 use serde::Serialize;
 
 use crate::ranking::{Tally, ratio};
-use crate::{Loans, Money, MonthlyLists, Ranking, rows};
+use crate::replay::chunks;
+use crate::{ListWarnings, Loans, Money, MonthlyLists, Ranking, SubjectFormat, rows};
 
 /// A back-test in progress.
 #[derive(Debug)]
@@ -123,28 +125,50 @@ impl<'a> Backtest<'a> {
 
     /// Scores a subject's loans. Its evidence may go on after their applications.
     pub fn add(&mut self, subject: &str, evidence: &Evidence) {
-        self.score(subject, evidence, evidence);
+        self.score(subject, (evidence, &[]), evidence);
     }
 
     /// Scores the loans of everyone in the lists.
-    pub fn add_lists(&mut self, lists: &MonthlyLists) {
-        for (subject, evidence) in lists.each_subject() {
-            let second = self.compared.as_ref().map(|it| evidence(it.policies)).unwrap_or_default();
-            self.score(subject, &evidence(self.policy.policies), &second);
+    ///
+    /// # Errors
+    /// When the engine cannot apply a list. The scores are then incomplete.
+    pub fn add_lists(&mut self, lists: &MonthlyLists) -> Result<ListWarnings, ReplayError> {
+        let mut warnings = ListWarnings::default();
+        for chunk in chunks(lists, |subject| self.loans_like(&clean(subject)).next().is_some()) {
+            let first = chunk.replay(&self.policy, &mut warnings)?;
+            // Policies grade arrears differently, so each has its own evidence.
+            let replay = |context| chunk.replay(context, &mut ListWarnings::default());
+            let second = self.compared.as_ref().map(replay).transpose()?;
+            for (subject, identifier) in chunk.subjects {
+                let (evidence, over_at) = first.evidence(identifier)?;
+                let compared = second.as_ref().map(|it| it.evidence(identifier)).transpose()?;
+                self.score(subject, (&evidence, &over_at), &compared.unwrap_or_default().0);
+            }
         }
+        Ok(warnings)
     }
 
-    fn score(&mut self, subject: &str, evidence: &Evidence, for_compared: &Evidence) {
-        let subject_of = |index: usize| &*self.loans.all[index].subject;
+    /// The indices of the loans with this subject, in any letter case.
+    fn loans_like(&self, subject: &str) -> impl Iterator<Item = usize> {
+        let order =
+            move |index: &usize| cmp_ignoring_case(&self.loans.all[*index].subject, subject);
+        let rest = &self.by_subject[self.by_subject.partition_point(|it| order(it).is_lt())..];
+        rest.iter().copied().take_while(move |it| order(it).is_eq())
+    }
+
+    /// `over_at` has the end of each flag's arrears according to lists, and is empty without lists.
+    fn score(
+        &mut self,
+        subject: &str,
+        (evidence, over_at): (&Evidence, &[Option<Time>]),
+        for_compared: &Evidence,
+    ) {
         // The table's cells have been cleaned in the same way.
         let subject = clean(subject);
-        let order = |index: &usize| cmp_ignoring_case(subject_of(*index), &subject);
-        let rest = &self.by_subject[self.by_subject.partition_point(|it| order(it).is_lt())..];
-        let alike = rest.iter().take_while(|it| order(it).is_eq());
-        let (indices, others): (Vec<&usize>, Vec<_>) =
-            alike.partition(|it| subject_of(**it) == subject);
+        let (indices, others): (Vec<_>, Vec<_>) =
+            self.loans_like(&subject).partition(|it| *self.loans.all[*it].subject == *subject);
         for index in others {
-            let listing = &mut self.scores[*index].listing;
+            let listing = &mut self.scores[index].listing;
             *listing = Listing::OtherCase.max(*listing);
         }
         if indices.is_empty() {
@@ -154,13 +178,15 @@ impl<'a> Backtest<'a> {
         let second =
             self.compared.as_ref().map(|it| timeline(it, for_compared)).unwrap_or_default();
         for index in indices {
-            let at = self.loans.all[*index].applied_at;
-            let listings = evidence.flags.iter().map(|flag| listing(evidence, flag, at));
+            let at = self.loans.all[index].applied_at;
+            let listings = evidence.flags.iter().enumerate().map(|(place, flag)| {
+                listing(evidence, flag, over_at.get(place).copied().flatten(), at)
+            });
             let listing = listings.max().unwrap_or(Listing::Unflagged);
-            self.scores[*index] =
+            self.scores[index] =
                 Score { measure: first.announced(at), compared: second.announced(at), listing };
             if let Some((coverage, cells)) = &mut self.attributes {
-                cells[*index] =
+                cells[index] =
                     rows::cells(&attributes(&self.policy, &[evidence], *coverage, at)).into();
             }
         }
@@ -170,10 +196,11 @@ impl<'a> Backtest<'a> {
     ///
     /// # Errors
     /// Those of `out`.
-    pub fn write_rows(&self, out: impl io::Write) -> io::Result<()> {
+    pub fn write_rows(&self, out: impl io::Write, format: SubjectFormat) -> io::Result<()> {
         let Some((coverage, cells)) = &self.attributes else { return Ok(()) };
         let of_nobody = |at| attributes(&self.policy, &[], *coverage, at);
-        let mut writer = rows::Writer::new(out, &of_nobody(Time::MIN), self.compared.is_some())?;
+        let mut writer =
+            rows::Writer::new(out, &of_nobody(Time::MIN), self.compared.is_some(), format)?;
         for ((loan, score), cells) in self.loans.all.iter().zip(&self.scores).zip(cells) {
             if cells.is_empty() {
                 writer.write(loan, *score, &rows::cells(&of_nobody(loan.applied_at)))?;
@@ -244,7 +271,7 @@ fn cmp_ignoring_case(a: &str, b: &str) -> Ordering {
 }
 
 /// A blacklist knows no policy: no ageing, trust, disputes or breaker.
-fn listing(evidence: &Evidence, flag: &Flag, at: Time) -> Listing {
+fn listing(evidence: &Evidence, flag: &Flag, over_at: Option<Time>, at: Time) -> Listing {
     let has_come = |time: Option<Time>| time.is_some_and(|it| it <= at);
     if at < flag.position.time
         || has_come(flag.retracted_at)
@@ -266,5 +293,5 @@ fn listing(evidence: &Evidence, flag: &Flag, at: Time) -> Listing {
             && it.position >= flag.position
             && has_come(it.withdrawn_at)
     });
-    if is_repaid || is_withdrawn { Listing::Repaid } else { Listing::Flagged }
+    if has_come(over_at) || is_repaid || is_withdrawn { Listing::Repaid } else { Listing::Flagged }
 }

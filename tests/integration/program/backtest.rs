@@ -1,5 +1,7 @@
 //! `interlock policy backtest`.
 
+mod replicas;
+
 use std::fmt::Write as _;
 use std::fs;
 
@@ -121,8 +123,99 @@ fn monthly_lists_become_flags_and_cures() {
     assert_eq!(done.code, Some(0), "{done:?}");
     assert_eq!(column(&directory, "measure"), ["NONE", "LOCK", "REVIEW", "REVIEW"]);
     assert_eq!(column(&directory, "overdue_lenders_3m"), ["0", "2", "2", "1"]);
+    assert_eq!(column(&directory, "calendar_months_3m"), ["0", "1", "1", "1"]);
+    let rows = fs::read_to_string(directory.path().join("rows.csv")).expect("rows were written");
+    assert!(rows.contains("granted_partial_360d,calendar_months_3m"), "no column has moved");
     assert!(done.stderr.contains("not treated as repaid"), "{done:?}");
-    assert_eq!(column(&directory, "subject")[3], format!("\"{BOB}\t\""), "it stays text");
+}
+
+#[test]
+fn subjects_can_be_joined_on_and_never_become_formulas() {
+    let loans = LOANS.replace("bob", BOB);
+    for (option, number) in [("", BOB.to_owned()), ("--spreadsheet", format!("\"{BOB}\t\""))] {
+        let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", &loans)]);
+        backtest(&directory, &format!("--evidence e.jsonl --rows rows.csv {option}")).ended(0);
+        assert_eq!(column(&directory, "subject")[4..], [&number, "'=cy"]);
+    }
+}
+
+/// Ann applies on 1 November 2026. Each list is `LENDER@DATE` and the state of her loan there.
+fn with_lists(lists: &[(&str, &str)]) -> (TempDir, String) {
+    let loans = format!("subject,applied_at,amount,outcome\n{ANN},2026-11-01,1,bad\n");
+    let directory = directory(&[("loans.csv", &loans)]);
+    let mut arguments = "--applied-measure LOCK --rows rows.csv".to_owned();
+    for (index, (name, state)) in lists.iter().enumerate() {
+        let text = format!("loan,id_number,status,dpd,overdue_amount,buyer\nL1,{ANN},{state}\n");
+        fs::write(directory.path().join(format!("{index}.csv")), text).expect("it is writable");
+        write!(arguments, " --evidence {name}={index}.csv").expect("a string");
+    }
+    (directory, arguments)
+}
+
+#[test]
+fn a_loan_that_is_sold_to_a_member_is_one_witness() {
+    for (buyer, measure) in [("bolt", "REDUCE_LIMIT"), ("collector", "LOCK"), ("acme", "LOCK")] {
+        let (directory, arguments) = with_lists(&[
+            ("acme@2026-09-30", "OVERDUE,95,,"),
+            ("acme@2026-10-31", &format!("SOLD,,,{buyer}")),
+            ("bolt@2026-10-31", "OVERDUE,126,,"),
+        ]);
+        let done = backtest(&directory, &arguments);
+        assert_eq!(column(&directory, "measure"), [measure], "{buyer}: {done:?}");
+        assert_eq!(done.stderr.contains("buyer without a list"), buyer == "collector", "{done:?}");
+    }
+}
+
+#[test]
+fn arrears_below_the_minimum_are_not_flagged() {
+    let run = |minimum: &str| {
+        let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,99.99,")]);
+        backtest(&directory, &format!("{arguments} --min-overdue-amount {minimum}"))
+    };
+    assert!(run("99.99").ended(0).contains("REDUCE_LIMIT"));
+    assert!(!run("100").ended(0).contains("REDUCE_LIMIT"));
+    run("1,000").failed(2, "expected an amount");
+    run("bolt=100").failed(2, "bolt has no list");
+    run("1 --min-overdue-amount 2").failed(2, "got a second");
+}
+
+#[test]
+fn a_blacklist_sees_a_repayment_after_the_flag_has_expired() {
+    let lists = [("acme@2026-01-31", "OVERDUE,95,,"), ("acme@2026-10-31", "SETTLED,0,,")];
+    let (directory, arguments) = with_lists(&lists);
+    let done = backtest(&directory, &arguments);
+    let (ever, until_repaid) = done.ended(0).split_once("until repaid").expect("a blacklist");
+    assert!(ever.contains("LISTED") && !until_repaid.contains("LISTED"), "{done:?}");
+}
+
+#[test]
+fn a_list_is_graded_by_the_policy_of_its_date() {
+    let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,,")]);
+    let policy = fs::read_to_string(directory.path().join("p.toml")).expect("the policy");
+    // No charter would accept this notice delay.
+    let later = policy.replace("CRITICAL = 90 }", "CRITICAL = 120 }").replace("\"2s\"", "\"0s\"");
+    fs::write(directory.path().join("q.toml"), later).expect("the directory is writable");
+    let policies = "--policy q.toml@2026-10-01T00:00:00Z --compare p.toml";
+    backtest(&directory, &format!("{arguments} {policies}")).ended(0);
+    assert_eq!(column(&directory, "measure"), ["REVIEW"]);
+    assert_eq!(column(&directory, "compare_measure"), ["REDUCE_LIMIT"]);
+}
+
+#[test]
+fn an_application_on_the_date_of_a_long_list_sees_all_of_it() {
+    // Enough for several records and two chunks.
+    const PEOPLE: usize = 2_100;
+    let mut list = "loan,id_number,dpd\n".to_owned();
+    let mut loans = "subject,applied_at,amount,outcome\n".to_owned();
+    for person in 0..PEOPLE {
+        let id = format!("99999990011{person:04}");
+        writeln!(list, "L{person},{id},95").expect("a string");
+        writeln!(loans, "{id},2026-01-31,1,bad").expect("a string");
+    }
+    let directory = directory(&[("1.csv", &list), ("loans.csv", &loans)]);
+    let arguments = "--evidence a@2026-01-31=1.csv --applied-measure LOCK --rows rows.csv";
+    backtest(&directory, arguments).ended(0);
+    assert_eq!(column(&directory, "measure"), vec!["REDUCE_LIMIT"; PEOPLE]);
 }
 
 #[test]

@@ -6,13 +6,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_record::{ConsortiumId, Digest, FeedId, MemberId, Statement, Time};
+use interlock_record::{
+    ConsortiumId, Digest, FeedId, FeedNumber, MemberId, PublicKey, Statement, Time,
+};
 use sha2::{Digest as _, Sha256};
 
 use super::sign::MAX_SIGNATURES;
 use super::{
-    Allowance, BadCharter, Charter, Feed, Limits, Quota, SignedCharter, UnreadableCharter, sign,
-    succession,
+    Allowance, BadCharter, Charter, Feed, Limits, Member, NEWEST_CHARTER_RULES, Quota,
+    SignedCharter, Status, UnreadableCharter, sign, succession,
 };
 use crate::limits::MAX_POLICIES;
 use crate::policy::{Policy, Schedule};
@@ -53,6 +55,47 @@ impl Charters {
         let members = charter.member_ids();
         let chain = vec![charter];
         Self { digest: digest(&known), known, chain, rivals: None, policies, members }
+    }
+
+    /// A consortium without a document, for back-tests. Each member has feed 1 with `key`, and neither
+    /// a quota nor a daily limit. The policies are taken as they are.
+    pub(crate) fn hypothetical(
+        members: &BTreeSet<MemberId>,
+        policies: &Schedule,
+        key: PublicKey,
+        pepper_epoch: u32,
+    ) -> Self {
+        let feed = Feed { key, quota: None, allowance: None, last: None, trustee: None };
+        let member = |id: &MemberId| Member {
+            name: id.to_string(),
+            group: id.to_string(),
+            contact: String::new(),
+            borrower_contact: None,
+            address: String::new(),
+            status: Status::Active,
+            governance_key: None,
+            recovery_key: None,
+            feeds: BTreeMap::from([(FeedNumber(1), feed.clone())]),
+        };
+        let charter = Charter {
+            id: super::id_of(""),
+            text: String::new(),
+            name: String::new(),
+            version: 1,
+            rules: NEWEST_CHARTER_RULES,
+            previous: None,
+            quorum: 1,
+            release_k: 1,
+            pepper_epoch,
+            pepper_check: Digest([0; 32]),
+            issued_at: None,
+            effective_from: None,
+            resolves: BTreeSet::new(),
+            limits: Limits { statements_a_day: u32::MAX.into(), ..Limits::default() },
+            members: members.iter().map(|id| (*id, member(id))).collect(),
+            policy: policies.at(Time::MIN).clone(),
+        };
+        Self { policies: policies.clone(), ..Self::first(charter) }
     }
 
     /// Adds signed versions in order, skipping those that are known already.

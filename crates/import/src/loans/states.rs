@@ -1,6 +1,7 @@
 //! The loans of a list, for use without a node.
 
-use interlock_record::{IdType, Measure};
+use interlock_engine::ledger::rows;
+use interlock_record::{IdType, Measure, MemberId, Time};
 use interlock_wire::v1::LoanStatus;
 
 use super::{Amounts, LoanList};
@@ -24,6 +25,24 @@ pub struct LoanState {
     pub amounts: Amounts,
     /// Who bought a sold loan, as the file names them.
     pub buyer: Option<String>,
+}
+
+impl LoanState {
+    /// The state that `lender`'s node gets from an import of the list.
+    pub fn reported(&self, lender: MemberId, as_of: Time) -> rows::LoanState {
+        let ten_thousandths = |hundredths: u64| hundredths.saturating_mul(100);
+        rows::LoanState {
+            as_of: as_of.micros(),
+            status: self.status.into(),
+            days_overdue: self.days_overdue.into(),
+            applied_measure: self.applied_measure.unwrap_or(Measure::None).number().into(),
+            // A node does not accept its own member as the buyer, so an import leaves that out.
+            buyer: self.buyer.clone().filter(|it| !it.eq_ignore_ascii_case(lender.as_str())),
+            balance: self.amounts.balance.map(ten_thousandths),
+            overdue_amount: self.amounts.overdue.map(ten_thousandths),
+            ..rows::LoanState::default()
+        }
+    }
 }
 
 impl LoanList {

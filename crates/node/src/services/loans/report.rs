@@ -125,20 +125,11 @@ impl LoansService {
         );
         let is_settled = status == Some(LoanStatus::Settled);
         refuse(is_settled && balance > zero, "balance", "expected 0 for a settled loan");
-        // A write-off may clear the overdue amount in the books, and makes the whole balance due.
-        let owed = if is_overdue {
-            overdue
-        } else {
-            overdue
-                .filter(|it| it.0 > 0)
-                .zip(balance)
-                .map(|(overdue, balance)| overdue.max(balance))
-        };
-        Some(LoanState {
+        let state = LoanState {
             buyer,
             balance: balance.map(|it| it.0),
             overdue_amount: overdue.map(|it| it.0),
-            is_trivial: is_in_arrears && owed.is_some() && owed < self.min_overdue_amount,
+            is_trivial: false,
             as_of: as_of?.micros(),
             status: status?.into(),
             days_overdue: days,
@@ -146,6 +137,7 @@ impl LoansService {
             granted_at: granted_at.map(Time::micros),
             notice: non_empty(&item.notice_ref),
             rule_version: non_empty(&item.rule_version),
-        })
+        };
+        Some(state.with_minimum(self.min_overdue_amount.map(|it| it.0)))
     }
 }

@@ -7,13 +7,17 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
-use interlock_backtest::{Backtest, ListsBuilder, Loans, MonthlyLists, Ranking, Summary, html};
+use interlock_backtest::{
+    Backtest, ListWarnings, ListsBuilder, Loans, MonthlyLists, Ranking, SubjectFormat, Summary,
+    html,
+};
 use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_engine::policy::Schedule;
 use interlock_engine::timeline::Coverage;
 use interlock_i18n::Language;
 use interlock_import::loans::{LoanList, Options};
 use interlock_import::{Map, Source as ListSource};
+use interlock_node::config::Amount;
 use interlock_record::{Measure, MemberId, Time};
 use interlock_tables::{Mistakes, UtcOffset, moment};
 use serde::Serialize;
@@ -27,6 +31,9 @@ use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
 use crate::table::Table;
 use crate::term::term;
+
+/// The most buyers that a warning names.
+const MAX_BUYERS_NAMED: usize = 5;
 
 /// Show what a policy would have said about past loans. Needs no node.
 ///
@@ -54,6 +61,10 @@ pub(crate) struct BacktestCommand {
     /// The measure that lenders applied to overdue loans whose rows give none.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Option<Measure>,
+    /// Do not flag smaller arrears in loan lists, like a node with `[loans] min_overdue_amount`. An
+    /// amount without a lender applies to every lender that has none of its own.
+    #[arg(long = "min-overdue-amount", value_name = "[LENDER=]AMOUNT")]
+    minimums: Vec<String>,
     /// A second policy to compare with.
     #[arg(long, value_name = "FILE")]
     compare: Option<PathBuf>,
@@ -66,6 +77,9 @@ pub(crate) struct BacktestCommand {
     /// Write each loan with its measure and attributes to this new CSV file.
     #[arg(long, value_name = "FILE")]
     rows: Option<PathBuf>,
+    /// In that file, append a tab to subjects that a spreadsheet would convert to numbers.
+    #[arg(long, requires = "rows")]
+    spreadsheet: bool,
     /// The UTC offset of times in tables that have none.
     #[arg(long, value_name = "OFFSET", default_value = "+08:00", allow_hyphen_values = true)]
     utc_offset: UtcOffset,
@@ -73,7 +87,7 @@ pub(crate) struct BacktestCommand {
 
 enum Source {
     File(EvidenceFile),
-    Lists(MonthlyLists),
+    Lists(Box<MonthlyLists>),
 }
 
 #[derive(Debug, Serialize)]
@@ -112,7 +126,7 @@ impl BacktestCommand {
                 file.each_subject(&members)
                     .for_each(|(subject, it)| backtest.add(subject, &it.evidence));
             }
-            Source::Lists(lists) => backtest.add_lists(lists),
+            Source::Lists(lists) => warn(&backtest.add_lists(lists)?),
         }
         let summary = backtest.summary();
         if summary.loans_with_evidence == 0 {
@@ -128,7 +142,9 @@ impl BacktestCommand {
         }
         if let Some(path) = &self.rows {
             let out = PrivateFile::create(path)?;
-            backtest.write_rows(BufWriter::new(out.file())).context(out.failure())?;
+            let format =
+                if self.spreadsheet { SubjectFormat::Spreadsheet } else { SubjectFormat::Plain };
+            backtest.write_rows(BufWriter::new(out.file()), format).context(out.failure())?;
             out.finish()?;
         }
         if let Some(path) = &self.html {
@@ -152,9 +168,18 @@ impl BacktestCommand {
                     Failure::usage("--map and --applied-measure apply only to loan lists").into()
                 );
             }
+            if !self.minimums.is_empty() {
+                return Err(
+                    Failure::usage("--min-overdue-amount applies only to loan lists").into()
+                );
+            }
             return Ok(Source::File(EvidenceFile::parse(file, &read_text(Path::new(file))?)?));
         }
-        let (mut lists, maps) = (ListsBuilder::default(), self.maps()?);
+        self.lists().map(|it| Source::Lists(Box::new(it)))
+    }
+
+    fn lists(&self) -> anyhow::Result<MonthlyLists> {
+        let (mut lists, maps, minimums) = (ListsBuilder::default(), self.maps()?, self.minimums()?);
         for argument in &self.evidence {
             let usage =
                 |what: &dyn fmt::Display| Failure::usage(format!("--evidence {argument}: {what}"));
@@ -186,7 +211,8 @@ impl BacktestCommand {
                 say(&remark);
             }
             let mut refused = Mistakes::new(file);
-            lists.add((lender, as_of), list.states(), &mut refused);
+            let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
+            lists.add((lender, as_of), list.states(), minimum.map(|it| it.0), &mut refused);
             if let Err(rows) = refused.or(()) {
                 say(&format!(
                     "{rows}\nwarning: {file}: these rows are left out, as an import would refuse them"
@@ -196,6 +222,11 @@ impl BacktestCommand {
         let lists = lists.finish();
         if let Some(lender) = maps.keys().find(|it| !lists.lenders().contains(it)) {
             return Err(Failure::usage(format!("--map: {lender} has no list")).into());
+        }
+        if let Some(lender) = minimums.keys().flatten().find(|it| !lists.lenders().contains(it)) {
+            return Err(
+                Failure::usage(format!("--min-overdue-amount: {lender} has no list")).into()
+            );
         }
         let folded = lists.lenders().into_iter().map(|it| it.to_string().to_lowercase());
         if folded.collect::<BTreeSet<_>>().len() < lists.lenders().len() {
@@ -214,7 +245,25 @@ impl BacktestCommand {
                 "warning: missing from the lender's next list, and not treated as repaid: {loans}"
             ));
         }
-        Ok(Source::Lists(lists))
+        Ok(lists)
+    }
+
+    /// Each lender's minimum, and under `None` that of the other lenders.
+    fn minimums(&self) -> Result<BTreeMap<Option<MemberId>, Amount>, Failure> {
+        let mut minimums = BTreeMap::new();
+        for argument in &self.minimums {
+            let usage = |what: &dyn fmt::Display| {
+                Failure::usage(format!("--min-overdue-amount {argument}: {what}"))
+            };
+            let (lender, amount) = match argument.split_once('=') {
+                Some((lender, amount)) => (Some(lender.parse().map_err(|it| usage(&it))?), amount),
+                None => (None, argument.as_str()),
+            };
+            if minimums.insert(lender, amount.parse().map_err(|it| usage(&it))?).is_some() {
+                return Err(usage(&"expected one amount for each lender, got a second"));
+            }
+        }
+        Ok(minimums)
     }
 
     fn maps(&self) -> anyhow::Result<BTreeMap<MemberId, Map>> {
@@ -227,6 +276,23 @@ impl BacktestCommand {
             Ok((lender, Map::parse(file, &read_text(Path::new(file))?).map_err(failure)?))
         };
         self.maps.iter().map(read).collect()
+    }
+}
+
+fn warn(ListWarnings { refused, outside_buyers }: &ListWarnings) {
+    if *refused > 0 {
+        say(&format!(
+            "warning: left out, as a node would refuse them: {}",
+            counted(*refused, "row")
+        ));
+    }
+    if !outside_buyers.is_empty() {
+        let named = outside_buyers.iter().take(MAX_BUYERS_NAMED).map(|it| format!("{it:?}"));
+        let more = (outside_buyers.len() > MAX_BUYERS_NAMED).then(|| "and others".to_owned());
+        let buyers = named.chain(more).collect::<Vec<_>>().join(", ");
+        say(&format!(
+            "warning: loans stay flagged after a sale to a buyer without a list: {buyers}"
+        ));
     }
 }
 

@@ -14,11 +14,13 @@ mod limits;
 mod merge;
 mod outcome;
 mod plan;
+mod replay;
 mod sale;
 mod undo;
 
 pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
+pub use replay::{LoanReplay, ReplayError};
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 

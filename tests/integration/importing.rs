@@ -250,10 +250,27 @@ async fn past_lists_wait_for_the_quota_until_every_flag_is_signed() {
         assert_eq!((done.code, &done.json["remaining"]), (Some(0), &json!(null)), "{done:?}");
     }
     for date in ["@400", "@430"] {
-        let again = import(acme, &format!("{LIST} {date} --backfill"), list);
-        assert_eq!(rows(&again), (0, [0, 3, 0, 0]));
+        crate::eventually("the node has signed the history", async || {
+            let again = import(acme, &format!("{LIST} {date} --backfill --dry-run"), list);
+            (rows(&again) == (0, [0, 3, 0, 0])).then_some(()).ok_or_else(|| format!("{again:?}"))
+        })
+        .await;
     }
     assert_eq!(acme.status().await.held_records, 0);
+}
+
+#[tokio::test]
+async fn a_list_eases_a_flag_although_the_quota_is_used_up() {
+    let consortium = with_quota("1/12h").await;
+    let acme = &consortium.nodes[0];
+    for (date, days) in [("@3", 95), ("@2", 5)] {
+        let done =
+            import(acme, &format!("{LIST} {date}"), &format!("loan,id_number,dpd\nA,#1,{days}\n"));
+        assert_eq!(rows(&done), (0, [1, 0, 0, 0]));
+    }
+    let shown = crate::governed::said(&["loan", "show", "A", "--node", &acme.api()]);
+    assert_eq!(shown["loans"][0]["flag"]["standing"], "TAKEN_BACK");
+    assert_eq!(shown["waiting"], json!(["A"]));
 }
 
 #[tokio::test]

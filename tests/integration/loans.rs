@@ -214,3 +214,25 @@ async fn loans_are_sealed_in_backups_and_leave_them_when_wrong_or_expired() {
         (&json!("kept"), &json!("CURRENT"))
     );
 }
+
+#[tokio::test]
+async fn the_node_applies_its_loan_settings_and_its_time_zone() {
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    let settings = "[loans]\nrenew_every = \"14d\"\nstrict = true\n[clock]\nstands_at = \"2026-03-09T00:00:00Z\"\n[api]";
+    consortium.nodes[0].edit("node.toml", "[api]", settings);
+    consortium.nodes[0].edit("node.toml", "member = ", "time_zone = \"Asia/Shanghai\"\nmember = ");
+    let consortium = consortium.run(1).await;
+    let report = |rest: &str| call(&consortium.nodes[0], &format!("loan report L-1 {rest}")).json;
+    let [first, second] =
+        [1, 2].map(|day| report(&format!("{ID} --as-of 2026-03-0{day}T16:00:00Z {OVERDUE}")));
+    assert_eq!((&second["result"], &second["statements"]), (&json!("APPLIED"), &json!([])));
+    assert_eq!(second["standing_flag"], first["statements"][0]["statement"]);
+
+    let correction =
+        report(&format!("{ID} --as-of 2026-03-03T00:00:00Z --status CURRENT --correction"));
+    let matched =
+        json!({"code": "LOAN_CORRECTION_MATCHED", "args": {"at": "2026-03-02T16:00:00Z"}});
+    assert_eq!(correction["why_diagnostic"], matched);
+    let moved = report("--id-number 999999199001010016 --as-of 2026-03-05 --status CURRENT");
+    assert_eq!(moved["why_diagnostic"]["code"], "LOAN_NEEDS_CONFIRMATION");
+}

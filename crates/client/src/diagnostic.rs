@@ -28,7 +28,7 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::MeasureInterrupted => msg!(node_measure_interrupted),
         Code::FlagNotRestored => msg!(node_flag_not_restored),
         Code::ImportRemovesCustomer => msg!(node_import_removes_customer),
-        Code::ImportMovesLoan => msg!(node_import_moves_loan),
+        Code::ImportMovesLoan | Code::LoanBorrowerChanged => msg!(node_import_moves_loan),
         Code::OldPepperMissing => msg!(node_old_pepper_missing, epoch = diagnostic.arg("epoch")?),
         _ => return None,
     })

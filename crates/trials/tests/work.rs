@@ -5,7 +5,9 @@ use std::cell::Cell;
 
 use interlock_engine::ledger::rows::{Encoding, LoanState, LoanStatus};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row};
-use interlock_engine::local::{Actor, IdentifierTags, RegistrationKind};
+use interlock_engine::local::{
+    Actor, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
+};
 use interlock_engine::replica::{
     CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
     OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, Seed, SigningPrecondition,
@@ -94,17 +96,37 @@ fn flag(number: usize, observed_at: Time) -> Statement {
 /// Applies a batch, and fires each of the next minute's timers when it is due.
 #[track_caller]
 fn assert_work(batch: Input, expected: Work) {
+    assert_work_after(Vec::new(), (batch, ITEMS), expected);
+}
+
+/// The same for a batch of this many items, after one earlier batch on each of the preceding days.
+#[track_caller]
+fn assert_work_after(earlier: Vec<Input>, (batch, items): (Input, usize), expected: Work) {
     let (mut ledger, mut total) = (CountingLedger::default(), Work::default());
     let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
     let replica =
         Replica::open(&ledger, consortium().opening(feed(0, 1), forced)).expect("it opens");
     let mut replica = replica.with_encoding(Encoding::Batched).without_clock_check();
-    let mut next = Some((start(), batch));
+    let mut today = start();
+    if !earlier.is_empty() {
+        let loans =
+            LoanSettings { renew_every: Some(Span::from_days(14)), ..LoanSettings::default() };
+        replica = replica
+            .with_settings(&ledger, LocalSettings { loans, ..LocalSettings::default() })
+            .expect("it opens");
+    }
+    for input in earlier {
+        let step = replica.step(&ledger, today, vec![input]).expect("memory does not fail");
+        ledger.rows.commit(&step.changes);
+        today = today.plus(Span::from_days(1));
+    }
+    let mut next = Some((today, batch));
     // Otherwise retention would sweep the new rows.
     for _ in 0..3 {
-        let step = replica.step(&ledger, start(), vec![Input::Tick]).expect("memory does not fail");
+        let step = replica.step(&ledger, today, vec![Input::Tick]).expect("memory does not fail");
         ledger.rows.commit(&step.changes);
     }
+    ledger.reads.set(0);
     while let Some((now, input)) = next {
         let mut step = None;
         let allocated =
@@ -115,13 +137,12 @@ fn assert_work(batch: Input, expected: Work) {
         total.decisions += changes.all(Column::Decisions).count();
         ledger.rows.commit(&changes);
         let due = replica.next_due(&ledger).expect("memory does not fail");
-        next = due
-            .filter(|due| due.since(start()) < Span::from_secs(60))
-            .map(|due| (due, Input::Tick));
+        next =
+            due.filter(|due| due.since(today) < Span::from_secs(60)).map(|due| (due, Input::Tick));
     }
     let [reads, writes, decisions, allocations] =
         [ledger.reads.get(), total.writes, total.decisions, total.allocations]
-            .map(|it| (it + ITEMS / 2) / ITEMS);
+            .map(|it| (it + items / 2) / items);
     let work = Work { reads, writes, decisions, allocations };
     println!("{work:?}");
     // A compiler may save some allocations.
@@ -149,12 +170,12 @@ fn another_members_flag() {
     assert_work(batch, Work { reads: 7, writes: 5, decisions: 2, allocations: 92 });
 }
 
-#[test]
-fn an_overdue_loan() {
+/// The reports on this many loans in one night.
+fn reports(loans: usize, night: u16, status: LoanStatus) -> Input {
     let state = LoanState {
-        as_of: start().micros(),
-        status: LoanStatus::Overdue.into(),
-        days_overdue: 65,
+        as_of: start().plus(Span::from_days(night)).micros(),
+        status: status.into(),
+        days_overdue: if status.is_in_arrears() { 65 } else { 0 },
         applied_measure: Measure::Freeze.number().into(),
         ..LoanState::default()
     };
@@ -166,9 +187,28 @@ fn an_overdue_loan() {
         correction: false,
         new_facts: false,
     };
-    let batch = LoanBatch::new((0..ITEMS).map(report).collect(), Seed::new([1; 32]), Actor::node());
+    let batch = LoanBatch::new((0..loans).map(report).collect(), Seed::new([1; 32]), Actor::node());
+    Input::write(1, batch)
+}
+
+#[test]
+fn an_unchanged_report_after_a_year() {
+    for (status, reads, allocations) in
+        [(LoanStatus::Current, 4, 65), (LoanStatus::Overdue, 6, 1_681)]
+    {
+        let year = (0..365).map(|night| reports(20, night, status)).collect();
+        assert_work_after(
+            year,
+            (reports(20, 365, status), 20),
+            Work { reads, writes: 1, decisions: 0, allocations },
+        );
+    }
+}
+
+#[test]
+fn an_overdue_loan() {
     assert_work(
-        Input::write(1, batch),
+        reports(ITEMS, 0, LoanStatus::Overdue),
         Work { reads: 9, writes: 6, decisions: 2, allocations: 202 },
     );
 }

@@ -32,7 +32,7 @@ async fn a_loan_that_a_list_moves_to_another_borrower_is_pointed_out_and_audited
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
     office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{BOB},68\n"));
     office.request(LIST);
-    assert_has(&office.approve()["requested_effect"].to_string(), &["IMPORT_MOVES_LOAN"]);
+    assert_has(&office.approve()["requested_effect"].to_string(), &["LOAN_BORROWER_CHANGED"]);
     office.done("li", LIST);
     let trail = office.trail(BOB).await;
     assert!(trail.iter().any(|it| *it == ["LOAN_CORRECTED", "李娜", "Wang"]), "{trail:?}");

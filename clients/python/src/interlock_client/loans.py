@@ -64,7 +64,8 @@ class LoanOutcome:
     """The outcome of one report. `why` is the cause or a warning, and may be empty.
 
     `before` and `after` are the announced measures on the borrower; None if the report was refused or the token may not
-    look borrowers up. If a flag must wait for the quota, send the report again at `room_at`.
+    look borrowers up. If a flag must wait for the quota and the outcome is not `ok`, send the report again at
+    `room_at`. With the node's `renew_every`, `standing_flag` is the id of the earlier flag that covers the report.
     """
 
     loan: str
@@ -75,6 +76,7 @@ class LoanOutcome:
     after: Measure | None
     borrower_corrected: bool
     room_at: datetime | None
+    standing_flag: bytes | None = None
 
     @property
     def ok(self) -> bool:
@@ -244,6 +246,7 @@ def _outcome(loan: str, outcome: loans_pb2.LoanOutcome, *, is_hidden: bool) -> L
         after=Measure(outcome.after) if has_measures else None,
         borrower_corrected=outcome.borrower_corrected,
         room_at=optional_time(outcome, "room_at"),
+        standing_flag=outcome.standing_flag or None,
     )
 
 

@@ -38,7 +38,7 @@ pub use imports::{
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loans::{
     DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
-    LoanStatus,
+    LoanStatus, WaitingFlag,
 };
 pub use local::{
     ActRow, AuditFacts, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow,

@@ -30,4 +30,4 @@ pub use profile::{Profile, TagRows};
 pub use registration::{
     ActionFate, ActionMove, ActionMoves, Registration, RegistrationKind, RegistrationWarning,
 };
-pub use settings::{BrakeSettings, LocalSettings, Mode, RetentionSettings};
+pub use settings::{BrakeSettings, LoanSettings, LocalSettings, Mode, RetentionSettings};

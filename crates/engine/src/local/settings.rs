@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Digest, Measure, Reason, Span};
+use jiff::tz::TimeZone;
 use sha2::{Digest as _, Sha256};
 
 use super::Overlay;
 use crate::ledger::rows::MembershipRow;
-use crate::policy::Schedule;
+use crate::policy::{Policy, Schedule};
 
 /// A member's own settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -30,6 +31,34 @@ pub struct LocalSettings {
     pub retention: RetentionSettings,
     /// Whether activity goes to a counter instead of the feed. A ledger keeps this permanently.
     pub uses_counter: bool,
+    /// How loan reports are applied.
+    pub loans: LoanSettings,
+}
+
+/// How loan reports are applied.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LoanSettings {
+    /// For how long a flag covers later reports of the same arrears; `None`: every report signs a flag.
+    pub renew_every: Option<Span>,
+    /// Whether to refuse reports that contradict earlier ones, unless they say that this is intended.
+    pub is_strict: bool,
+    /// The zone in which a correction is matched by its date; `None`: UTC.
+    pub time_zone: Option<TimeZone>,
+}
+
+impl LoanSettings {
+    /// The cap on `renew_every`: a third of the age at which an OVERDUE flag first loses points.
+    pub fn max_renewal(policy: &Policy) -> Span {
+        let reason = policy.reasons.get(&Reason::Overdue);
+        let age = reason
+            .map(|it| it.decay.first().map_or(it.max_life, |step| step.after.min(it.max_life)));
+        age.and_then(|it| Span::from_micros(it.micros() / 3)).unwrap_or(Span::ZERO)
+    }
+
+    /// `renew_every` within its cap.
+    pub fn renewal(&self, policy: &Policy) -> Option<Span> {
+        self.renew_every.map(|it| it.min(Self::max_renewal(policy)))
+    }
 }
 
 /// How long this member keeps its own history; none: permanently.

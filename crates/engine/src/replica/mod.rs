@@ -168,7 +168,7 @@ impl Replica {
         self.feeds.recheck_clock(clock);
         let Requests { mut writes, looked_up, ticks } = requests;
         let Self { feeds, publisher, returned, loss, .. } = self;
-        returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
+        returned.note(own, feeds, &mut work);
         if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
             loss.note_reinstallation(&mut work);
         }

@@ -57,20 +57,26 @@ impl Plan {
         }
         let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
         let (mut postponed, mut room_at, mut is_full) = (Vec::new(), None, false);
-        let mut is_grouped = self.input.session.as_ref().is_some_and(|it| it.is_approved);
+        let is_approved = self.input.session.as_ref().is_some_and(|it| it.is_approved);
+        let mut is_grouped = is_approved;
         if is_grouped {
             self.group_by_borrower();
         }
         let result = loop {
             // A repayment never waits for the quota.
-            if is_grouped && (is_full || self.fitting() < self.queue.len()) {
+            if is_grouped && (is_full || !self.has_room_for_all()) {
                 is_grouped = false;
                 self.queue.sort_unstable();
             }
+            let repayments =
+                self.queue.iter().take(MAX_BATCH).take_while(|it| it.turn == Turn::First).count();
             let urgent = self.queue.iter().take(MAX_BATCH).take_while(|it| it.turn <= Turn::AtOnce);
             let fitting = if is_full { 0 } else { self.fitting_of(MAX_BATCH) };
             let size = if is_grouped {
                 self.whole_borrowers(fitting)
+            } else if is_approved && repayments > 0 {
+                // Easings that have to wait may exceed the approved effect, and must not hold up repayments.
+                repayments
             } else {
                 fitting.max(urgent.count())
             };
@@ -201,6 +207,12 @@ impl Plan {
         self.fitting_of(usize::MAX)
     }
 
+    fn has_room_for_all(&self) -> bool {
+        self.quota.is_none_or(|quota| {
+            self.queue.iter().map(|it| u64::from(it.flags)).sum::<u64>() <= quota.room()
+        })
+    }
+
     fn fitting_of(&self, most: usize) -> usize {
         let (mut flags, queue) = (0, self.queue.iter().take(most));
         let fits = |flags: u64, queued: &Queued| {
@@ -214,7 +226,7 @@ impl Plan {
         queue
             .take_while(|it| {
                 flags += u64::from(it.flags);
-                fits(flags, it)
+                it.turn <= Turn::Easing || fits(flags, it)
             })
             .count()
     }

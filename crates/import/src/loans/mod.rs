@@ -129,6 +129,8 @@ struct Queued {
     flags: u8,
     /// Whether it has cures or withdrawals of mistakes, which the node signs even if its flags must wait.
     has_relief: bool,
+    /// Whether it has a current flag for the loan's known borrower.
+    replaces_flag: bool,
 }
 
 /// When a report is sent.
@@ -136,6 +138,8 @@ struct Queued {
 enum Turn {
     /// It needs no room in the quota.
     First,
+    /// Its flag is milder. Without room, the node withdraws the old one and signs the new one later.
+    Easing,
     /// It is sent even without room, for its cures and withdrawals.
     AtOnce,
     WithRoom,

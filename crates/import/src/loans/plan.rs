@@ -185,7 +185,9 @@ impl Plan {
             self.input.warn_approver(
                 DiagnosticCode::ImportMovesLoan,
                 OTHER_BORROWER,
-                outcome.borrower_corrected.into(),
+                (outcome.borrower_corrected
+                    && code(&outcome) != DiagnosticCode::LoanBorrowerChanged)
+                    .into(),
             );
             self.enqueue(id, &outcome);
         }
@@ -205,7 +207,7 @@ impl Plan {
                 _ => continue,
             };
             let loan = self.items.data_mut(id);
-            if outcome.result() == LoanResult::Refused && *loan != loan.without_details() {
+            if *loan != loan.without_details() {
                 (*loan, has_dropped) = (loan.without_details(), true);
                 self.input.rows.warn(self.items.get(id).row, warning);
             }
@@ -217,7 +219,9 @@ impl Plan {
         let is_over_limit = code(outcome) == DiagnosticCode::OverDailyLimit;
         if !is_over_limit {
             self.note(id, outcome);
-            if outcome.result() == LoanResult::Refused {
+            if outcome.result() == LoanResult::Refused
+                || code(outcome) == DiagnosticCode::LoanConflict
+            {
                 return;
             }
         }
@@ -251,6 +255,7 @@ impl Plan {
             }
             _ if count > 0 && !has_relief => Class::Renewal,
             _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
+            _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
             _ => Class::Other,
         };
         let severity = Reverse(flags().map(|it| it.severity).max().unwrap_or_default());
@@ -259,7 +264,16 @@ impl Plan {
             (_, true) => Turn::AtOnce,
             (_, false) => Turn::WithRoom,
         };
-        self.queue.push(Queued { turn, class, severity, id, flags: count, has_relief });
+        let replaces_flag = !outcome.borrower_corrected && flags().any(|it| !it.history);
+        self.queue.push(Queued {
+            turn,
+            class,
+            severity,
+            id,
+            flags: count,
+            has_relief,
+            replaces_flag,
+        });
     }
 
     /// Tells changes from renewals, and sorts the queue.
@@ -267,7 +281,11 @@ impl Plan {
         for queued in &mut self.queue {
             let (item, loan) = (self.items.get(queued.id), self.items.key(queued.id));
             let applied = item.data.applied_measure.map_or(0, wire);
+            if queued.replaces_flag && standing.is_easing(loan, queued.severity.0, applied) {
+                queued.turn = Turn::Easing;
+            }
             if queued.class == Class::Renewal
+                && queued.flags > 0
                 && !standing.is_renewal(loan, queued.severity.0, applied)
             {
                 queued.class = Class::Change;
@@ -302,7 +320,11 @@ impl Plan {
                 );
             }
             LoanResult::Unchanged => self.set(id, RowOutcome::Unchanged, why),
-            LoanResult::Superseded if !outcome.statements.is_empty() => {
+
+            LoanResult::Superseded
+                if !outcome.statements.is_empty()
+                    || code(outcome) == DiagnosticCode::LoanHistoryWaits =>
+            {
                 self.set(id, RowOutcome::Applied, &format!("added to the loan's history: {why}"));
             }
             LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),

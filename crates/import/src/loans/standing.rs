@@ -59,6 +59,13 @@ impl StandingFlags {
             .is_some_and(|it| (it.severity, it.applied_measure) == (severity, applied_measure))
     }
 
+    /// Whether a new flag would be milder than the loan's flag.
+    pub(super) fn is_easing(&self, loan: &str, severity: i32, applied_measure: i32) -> bool {
+        self.0
+            .get(loan)
+            .is_some_and(|it| (it.severity, it.applied_measure) > (severity, applied_measure))
+    }
+
     /// The loans that were flagged before this time and are not listed.
     pub(super) async fn missing(
         self,
@@ -73,12 +80,16 @@ impl StandingFlags {
         let absent: Vec<String> = absent.map(|(loan, _)| loan).collect();
         let mut missing = Vec::new();
         for batch in absent.chunks(MAX_BATCH) {
-            // A sold loan keeps its flag, and is rightly absent.
+            // A sold loan keeps its flag, and is rightly absent. A flag may also cover later reports.
             let stored = node.call(&v1::GetLoansRequest { loans: batch.to_vec() }).await?.loans;
-            let sold: Vec<_> =
-                stored.iter().filter(|it| it.status() == v1::LoanStatus::Sold).collect();
+            let is_accounted_for = |it: &&v1::Loan| {
+                it.status() == v1::LoanStatus::Sold
+                    || (it.days_overdue > 0 || it.status() == v1::LoanStatus::WrittenOff)
+                        && it.as_of.and_then(|at| time(&at).ok()) >= Some(before)
+            };
+            let known: Vec<_> = stored.iter().filter(is_accounted_for).collect();
             missing.extend(
-                batch.iter().filter(|loan| sold.iter().all(|it| it.loan != **loan)).cloned(),
+                batch.iter().filter(|loan| known.iter().all(|it| it.loan != **loan)).cloned(),
             );
         }
         Ok(missing)

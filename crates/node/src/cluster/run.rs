@@ -268,6 +268,12 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
     if let Some(amount) = config.loans.min_overdue_amount {
         hash.update(format!("min_overdue_amount={amount}"));
     }
+    if let Some(interval) = config.loans.renew_every {
+        hash.update(format!("renew_every={interval}"));
+    }
+    if config.loans.strict {
+        hash.update("strict_loans");
+    }
     if let Some(brake) = settings.brake {
         hash.update(u64::from(brake.customers).to_be_bytes());
         hash.update(brake.within.micros().to_be_bytes());

@@ -3,6 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
+use interlock_engine::local::LoanSettings;
+use interlock_record::Span;
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Deserializer, de};
 
 /// The most digits before the decimal point, and after it.
@@ -16,6 +19,20 @@ const UNIT: u64 = 10_000;
 pub struct LoansConfig {
     /// Arrears below this amount raise no flag. Default: there is no minimum.
     pub min_overdue_amount: Option<Amount>,
+    /// For how long a flag covers later reports of the same arrears. Default: every report signs a flag.
+    pub renew_every: Option<Span>,
+    /// Whether a report that contradicts earlier ones needs `correction` or `new_facts`.
+    pub strict: bool,
+}
+
+impl LoansConfig {
+    pub(super) const fn settings(self, time_zone: TimeZone) -> LoanSettings {
+        LoanSettings {
+            renew_every: self.renew_every,
+            is_strict: self.strict,
+            time_zone: Some(time_zone),
+        }
+    }
 }
 
 /// An amount of money, in ten-thousandths of the member's currency unit.

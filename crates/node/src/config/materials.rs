@@ -62,6 +62,7 @@ impl Config {
             brake,
             retention,
             uses_counter: counter_key.is_some(),
+            loans: self.loans.settings(self.time_zone()?),
             ..self.local.settings()?
         };
         let clock = self.clock.as_ref();

@@ -22,7 +22,7 @@ impl Lender {
         self.change(WriteRequest::new(change, author), Vec::new()).expect("it is applied")
     }
 
-    fn import(&mut self, reports: Vec<LoanReport>) -> u64 {
+    pub(crate) fn import(&mut self, reports: Vec<LoanReport>) -> u64 {
         let mut author = Actor::node();
         let WriteOutcome::Import(id) =
             self.unsupervised(Write::StartImport(ImportFile::default()), author.clone())

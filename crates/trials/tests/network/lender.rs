@@ -2,11 +2,11 @@
 
 use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
-use interlock_engine::local::{ActionError, Actor, IdentifierTags};
+use interlock_engine::local::{ActionError, Actor, IdentifierTags, LoanSettings, LocalSettings};
 use interlock_engine::replica::{
     Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
     PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, WriteMode, WriteOutcome,
-    WriteRequest, subject_evidence,
+    WriteRequest, WriteResponse, subject_evidence,
 };
 use interlock_engine::timeline::{
     Attributes, Coverage, EvaluationContext, Perspective, attributes, explain,
@@ -136,10 +136,24 @@ impl Lender {
         Self { lone: Lone::new(Consortium::new(&shape), feed(0, 1)), now: day(20), tags: vec![1] }
     }
 
+    pub(crate) fn configured(mut self, loans: LoanSettings) -> Self {
+        self.restart_with(LocalSettings { loans, ..LocalSettings::default() });
+        self.step(vec![Input::Tick]);
+        self
+    }
+
     pub(crate) fn step(&mut self, inputs: Vec<Input>) -> Step {
         let step = self.lone.step(self.now, inputs);
         self.now = self.now.plus(Span::from_secs(1));
         step
+    }
+
+    pub(crate) fn previewed(&mut self, request: WriteRequest) -> WriteResponse {
+        let preview = Input::write(1, WriteRequest { mode: WriteMode::Preview, ..request });
+        let Effect::Written { response, .. } = self.step(vec![preview]).effects.remove(0) else {
+            panic!("a caller is answered first")
+        };
+        response
     }
 
     /// Reports a batch, and checks that its preview says the same and writes nothing.

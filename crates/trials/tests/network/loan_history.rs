@@ -426,7 +426,7 @@ fn trivial_arrears_raise_no_flag_and_end_an_earlier_one() {
         ("cure", Some(LoanCaveat::BelowMinimum))
     );
     assert_eq!(kinds(&lender.report(trivial(4))), "");
-    assert_eq!(lender.report(trivial(5)).result, Refused);
+    assert_eq!(lender.report(trivial(5)).caveat, Some(LoanCaveat::Conflict));
     assert_eq!(lender.history(1), (1, Some(Medium)));
 }
 
@@ -466,7 +466,7 @@ fn a_held_report_stays_held_after_a_later_one() {
 fn only_a_report_that_leaves_a_dispute_moot_says_so() {
     for (next, is_moot) in [
         (report(ReportedInError, 9), true),
-        (of_other(overdue(95, 9)), true),
+        (corrected(of_other(overdue(95, 9))), true),
         (corrected(overdue(35, 5)), false),
         (corrected(report(Current, 5)), false),
     ] {

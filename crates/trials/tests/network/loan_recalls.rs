@@ -12,7 +12,7 @@ use crate::network::lender::{Lender, day, overdue, report};
 use crate::network::loan_history::{corrected, of_other, sold_to};
 use crate::network::world::withdraw;
 
-fn recall() -> Recall {
+pub(super) fn recall() -> Recall {
     let rule_version = Some("faulty".to_owned());
     Recall { from: None, to: None, rule_version, reason: None, cause: WithdrawCause::Error }
 }

@@ -79,6 +79,22 @@ pub struct LoanState {
 }
 
 impl LoanState {
+    /// Sets [`Self::is_trivial`] from a member's `min_overdue_amount`, in the unit of the amounts.
+    /// Arrears of an unknown amount are never trivial.
+    #[must_use]
+    pub fn with_minimum(self, minimum: Option<u64>) -> Self {
+        let owed = match self.status() {
+            LoanStatus::Overdue => self.overdue_amount,
+            // A write-off may clear the overdue amount in the books, and makes the whole balance due.
+            LoanStatus::WrittenOff => {
+                let amounts = self.overdue_amount.filter(|it| *it > 0).zip(self.balance);
+                amounts.map(|(overdue, balance)| overdue.max(balance))
+            }
+            _ => None,
+        };
+        Self { is_trivial: owed.is_some() && owed < minimum, ..self }
+    }
+
     /// Whether it says that nothing is overdue, or less than the member's minimum.
     pub(crate) fn is_caught_up(&self) -> bool {
         self.status().is_paid() || self.is_trivial
@@ -106,6 +122,32 @@ pub struct DatedState {
     /// The import that added it, unless another call has reported it since.
     #[prost(message, optional, tag = "6")]
     pub imported: Option<ImportMark>,
+    /// The observation time of the earlier flag that covers this state, which therefore needed none.
+    #[prost(sint64, optional, tag = "7")]
+    pub covered_by: Option<i64>,
+    /// Set while its flag waits for room in the quota or a daily limit.
+    #[prost(message, optional, tag = "8")]
+    pub waiting: Option<WaitingFlag>,
+    /// Whether its flag was withheld after a restore. Only a correction can still raise it.
+    #[prost(bool, tag = "9")]
+    pub is_withheld: bool,
+}
+
+/// A flag that the node signs by itself once there is room.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct WaitingFlag {
+    /// When it would have been signed. Recalls match this time.
+    #[prost(sint64, tag = "1")]
+    pub since: i64,
+    /// Whether it renews or eases the current flag, as opposed to adding history.
+    #[prost(bool, tag = "2")]
+    pub is_current: bool,
+    /// The id prefix of the loan's latest flag at that time.
+    #[prost(fixed64, optional, tag = "3")]
+    pub follows: Option<u64>,
+    /// Whether the flag that it replaces was more severe, and is already withdrawn.
+    #[prost(bool, tag = "4")]
+    pub is_easing: bool,
 }
 
 /// What an import added to a loan together with one state.
@@ -136,6 +178,12 @@ impl DatedState {
     /// The observation time of its flags. A flag from the future would be inert.
     pub(crate) fn observed_at(&self) -> i64 {
         self.arrived_at.unwrap_or(self.state.as_of)
+    }
+
+    /// Whether a flag with this observation time is the state's own, or the one that covers it.
+    pub(crate) fn is_flagged_by(&self, observed_at: Time) -> bool {
+        [Some(self.state.as_of), self.arrived_at, self.covered_by]
+            .contains(&Some(observed_at.micros()))
     }
 }
 
@@ -202,7 +250,7 @@ pub struct LoanRow {
     /// A dispute has cleared the borrower of all arrears up to this time.
     #[prost(sint64, optional, tag = "20")]
     pub cleared_until: Option<i64>,
-    /// The loan number, only if an import's undo or the counter needs it.
+    /// The loan number, only if an import's undo, a waiting flag or the counter needs it.
     #[prost(string, optional, tag = "21")]
     pub number: Option<String>,
     /// The id prefixes of the flags that an undo has withdrawn. Their states may be reported again.
@@ -295,7 +343,25 @@ impl LoanRow {
     }
 
     pub(crate) fn state_at(&self, as_of: i64) -> Option<&DatedState> {
-        self.history.iter().find(|it| it.state.as_of == as_of)
+        self.history.get(self.place_of(as_of)?)
+    }
+
+    pub(crate) fn state_at_mut(&mut self, as_of: i64) -> Option<&mut DatedState> {
+        self.place_of(as_of).map(|place| &mut self.history[place])
+    }
+
+    fn place_of(&self, as_of: i64) -> Option<usize> {
+        self.history.binary_search_by_key(&as_of, |it| it.state.as_of).ok()
+    }
+
+    /// Whether the current flag waits for the quota.
+    pub fn has_waiting_flag(&self) -> bool {
+        self.dated_payment().and_then(|it| it.waiting).is_some_and(|it| it.is_current)
+    }
+
+    /// The entry of [`Self::payment`] in the history.
+    pub(crate) fn dated_payment(&self) -> Option<&DatedState> {
+        self.state_at(self.payment()?.as_of)
     }
 
     pub(crate) fn has_derived(&self, id: StatementId) -> bool {

@@ -1,5 +1,6 @@
 //! The progress of background work: rows about this copy of the ledger, not about its records.
 
+use interlock_record::Position;
 use prost::Message;
 
 /// A restore that is not finished: columns must still be rebuilt from the log.
@@ -196,6 +197,19 @@ pub struct ReturnedRow {
     /// The last one.
     #[prost(uint64, tag = "2")]
     pub last: u64,
+    /// The number of the feed. Releases up to 0.3.0 do not set this and the next field.
+    #[prost(uint32, optional, tag = "3")]
+    pub feed: Option<u32>,
+    /// The first sequence number that came back after the latest loss.
+    #[prost(uint64, tag = "4")]
+    pub latest_from: u64,
+}
+
+impl ReturnedRow {
+    /// Whether this member's statement came back after the latest loss, so that its sender is unknown.
+    pub(crate) fn contains(self, at: Position) -> bool {
+        self.feed == Some(at.feed.0) && (self.latest_from..=self.last).contains(&at.sequence)
+    }
 }
 
 /// The state of the clock check. It is written when a jump is detected or confirmed.

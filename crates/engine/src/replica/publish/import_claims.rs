@@ -8,8 +8,8 @@ use std::collections::btree_map::Entry;
 
 use interlock_record::{MAX_STATEMENTS, Position};
 
-use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow};
-use crate::ledger::{Column, Ledger, LedgerError, number_of_key};
+use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow, ReturnedRow};
+use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
 use crate::replica::step::work::Work;
 
 const PREFIX: &[u8] = b"import-claim/";
@@ -95,6 +95,11 @@ impl<'a> UndoScope<'a> {
                     if bitmap.is_empty() { Claim::Wrote } else { Claim::Repeated },
                 )?;
             }
+        }
+        // After a restore, the import that repeats a returned activity takes the place of its lost sender.
+        if claims.is_own && !claims.is_imported {
+            claims.is_imported = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?
+                .is_some_and(|it| it.contains(at));
         }
         Ok(claims)
     }

@@ -50,6 +50,12 @@ impl<'a> EvidenceReader<'a> {
         Ok(at.map(|at| RemovedDocument { at, borrower }))
     }
 
+    /// Whether the loan of this member's flag has a new current flag that waits for the quota.
+    pub(crate) fn has_waiting_successor(self, flag: StatementId) -> Result<bool, LedgerError> {
+        let Some(number) = own_case_number(self.ledger, flag)? else { return Ok(false) };
+        Ok(self.loan_row(&number)?.is_some_and(|it| it.has_waiting_flag()))
+    }
+
     /// The tags of a reported loan's documents, if one of `named` is its borrower's.
     pub(super) fn loan_documents(
         self,

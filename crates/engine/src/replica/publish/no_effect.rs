@@ -216,6 +216,8 @@ fn withdrawn_in_vain(
         FlagStatus::TakenBack if retracts(withdraw.cause) && flag.closed_at().is_some() => {
             return Ok(None);
         }
+        // The withdrawal cancels the easing that has taken the flag back.
+        FlagStatus::TakenBack if reader.has_waiting_successor(id)? => return Ok(None),
         FlagStatus::TakenBack | FlagStatus::Settled => NoEffect::TakenBack,
         _ => return Ok(None),
     };

@@ -71,13 +71,16 @@ impl ReturnedRecords {
         Ok(Self { range: row(ledger, MetaKey::Returned.bytes())?, statements: None })
     }
 
-    /// Notes that other members have sent this node's own records after `before`, up to `now`.
-    pub(crate) fn note(&mut self, before: u64, now: u64, work: &mut Work<'_>) {
+    /// Notes that other members have sent this node's own records after `before`.
+    pub(crate) fn note(&mut self, before: u64, feeds: &Feeds, work: &mut Work<'_>) {
+        let (now, feed) = (feeds.heads.sequence(feeds.own), Some(feeds.own.number.0));
         if now <= before {
             return;
         }
         let first = self.range.map_or(before + 1, |range| range.first.min(before + 1));
-        let range = ReturnedRow { first, last: now };
+        let continued = self.range.filter(|it| (it.feed, it.last) == (feed, before));
+        let latest_from = continued.map_or(before + 1, |it| it.latest_from);
+        let range = ReturnedRow { first, last: now, feed, latest_from };
         work.draft.put(MetaKey::Returned.bytes().to_vec(), &range);
         (self.range, self.statements) = (Some(range), None);
     }

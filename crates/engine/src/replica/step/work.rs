@@ -21,6 +21,7 @@ pub(crate) struct ErasedStatement {
 }
 
 /// What one step accumulates.
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a step")]
 pub(crate) struct Work<'a> {
     pub draft: Draft<'a>,
     pub now: Time,
@@ -63,6 +64,8 @@ pub(crate) struct Work<'a> {
     pub uses_counter: bool,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
     pub contested: BTreeSet<StatementId>,
+    /// Whether a loan with waiting flags has been queued.
+    pub has_queued_flags: bool,
     /// The import whose batch is being applied.
     pub import: Option<ImportRow>,
     /// The subjects that the current write has decided or registered again, if someone needs to know.
@@ -109,6 +112,7 @@ impl<'a> Work<'a> {
             disputes: Vec::new(),
             uses_counter: false,
             contested: BTreeSet::new(),
+            has_queued_flags: false,
             import: None,
             affected: None,
             published: BTreeMap::new(),

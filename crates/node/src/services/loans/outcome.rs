@@ -26,7 +26,8 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         )))),
     };
     let has = |kind| outcome.statements.iter().map(derived).any(|it| it.kind() == kind);
-    let is_waiting = matches!(outcome.result, LoanResult::Held | LoanResult::Refused);
+    let is_waiting = matches!(outcome.result, LoanResult::Held | LoanResult::Refused)
+        || matches!(outcome.caveat, Some(LoanCaveat::FlagWaits(_)));
     if is_waiting && (has(DerivedKind::Withdrawal) || has(DerivedKind::Cure)) {
         why += "; its withdrawals and cures take effect at once";
     } else if outcome.caveat == Some(LoanCaveat::TooOld) && has(DerivedKind::Flag) {
@@ -47,8 +48,10 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         former_before: measure_number(outcome.former.0),
         former_after: measure_number(outcome.former.1),
         imports: outcome.imports,
+        standing_flag: outcome.standing_flag.map(|id| id.0.to_vec()).unwrap_or_default(),
         room_at: match outcome.caveat {
             Some(LoanCaveat::OverQuota(at) | LoanCaveat::HistoryOverQuota(at)) => at.map(timestamp),
+            Some(LoanCaveat::FlagWaits(at)) => Some(timestamp(at)),
             _ => None,
         },
     }
@@ -169,11 +172,11 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::HistoryOverQuota(_) => (
             Code::LoanHistoryWaits.with("limit", "QUOTA"),
-            "a history flag must wait, because history uses only half of the quota: send the report again when there is room".into(),
+            "a history flag must wait, because history uses only half of the quota: the node signs it when there is room".into(),
         ),
         LoanCaveat::HistoryOverDailyLimit => (
             Code::LoanHistoryWaits.with("limit", "DAILY"),
-            "a history flag must wait for a daily limit on statements: send the report again tomorrow (UTC)".into(),
+            "a history flag must wait for a daily limit on statements: the node signs it tomorrow (UTC)".into(),
         ),
         LoanCaveat::LaterFlagStands(at) => (
             Code::LoanLaterFlagStands.with("at", at),
@@ -222,6 +225,50 @@ pub(in crate::services) fn describe(
         LoanCaveat::SeveralIdNumbers => (
             Code::LoanSeveralIdNumbers.into(),
             "several ID numbers are flagged as one person's; report each joint borrower under a loan number of their own".into(),
+        ),
+        LoanCaveat::FlagWaits(_) => (
+            Code::LoanFlagWaits.into(),
+            "the renewed or milder flag waits for the quota: the node signs it when there is room".into(),
+        ),
+        LoanCaveat::BorrowerChanged => (
+            Code::LoanBorrowerChanged.into(),
+            "the loan was reported for another borrower before, and those reports are withdrawn as mistakes: if this report is the mistake, correct it and back-fill them as corrections".into(),
+        ),
+        LoanCaveat::BorrowerAssumed => (
+            Code::LoanBorrowerAssumed.into(),
+            "the loan keeps its borrower, although this report has none of their known identifiers: to change the borrower, send a document".into(),
+        ),
+        LoanCaveat::UnconfirmedBorrower => (
+            Code::LoanNeedsConfirmation.with("change", "BORROWER"),
+            "the loan's earlier reports name another borrower: if they were wrong, mark this report as a correction".into(),
+        ),
+        LoanCaveat::UnconfirmedBuyBack(at) => (
+            Code::LoanNeedsConfirmation.with("change", "BUY_BACK"),
+            format!("the loan was sold to a member as of {at}: if you have bought it back, mark this report as new facts or as a correction"),
+        ),
+        LoanCaveat::CorrectionMatched(at) => (
+            Code::LoanCorrectionMatched.with("at", at),
+            format!("this corrects the only report of that date, as of {at}"),
+        ),
+        LoanCaveat::NothingCorrected(Some(at)) => (
+            Code::LoanNothingCorrected.with("at", at),
+            format!("this correction matches no stored report, and is stored as a new one: to correct the nearest, send it as of {at}"),
+        ),
+        LoanCaveat::NothingCorrected(None) => (
+            Code::LoanNothingCorrected.into(),
+            "this correction matches no stored report, and is stored as the loan's first: check the loan number".into(),
+        ),
+        LoanCaveat::BeforeRestore => (
+            Code::LoanBeforeRestore.into(),
+            "not flagged: the report dates from before this node lost data, and its flag may have been corrected or erased since; if the arrears are true, send it as a correction or with today's as_of".into(),
+        ),
+        LoanCaveat::RecallIncomplete => (
+            Code::LoanRecallIncomplete.into(),
+            "some loans' flags waited for the quota in this period. The recall cancels those that still wait, but misses those signed after its end, and restores no flag that a waiting one has eased: report those loans again as corrections".into(),
+        ),
+        LoanCaveat::FlagLeft(at) => (
+            Code::LoanFlagLeft.with("at", at),
+            format!("a loan stays flagged as of {at}, by another call or by a report that this node has lost: if that flag is wrong too, report the loan as REPORTED_IN_ERROR"),
         ),
     };
     (sentence, Some(code))

@@ -6,7 +6,7 @@ use anyhow::Context as _;
 use clap::{Args, ValueEnum};
 use interlock_client::view::{DerivedView, LoanOutcomeView, LoanResult};
 use interlock_client::{Client, PreviewLoans};
-use interlock_record::{IdType, Measure};
+use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;
@@ -110,6 +110,8 @@ struct Reported {
     dry_run: bool,
     #[serde(flatten)]
     outcome: LoanOutcomeView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    standing_flag: Option<String>,
 }
 
 impl Report {
@@ -119,12 +121,15 @@ impl Report {
         if self.backfill { &mut request.backfill } else { &mut request.loans }.push(self.item()?);
         let node = self.audit.attach(&self.node.connect().await?);
         self.check_release(&node, &request).await?;
-        let outcomes = if self.dry_run {
-            node.preview_loans(request).await
+        let response = if self.dry_run {
+            node.call(&PreviewLoans(request)).await
         } else {
-            node.report_loans(request).await
+            node.call(&request).await
         };
-        let outcome = outcomes.map_err(Failure::from)?.pop().context("the node sent no outcome")?;
+        let response = response.map_err(Failure::from)?;
+        let standing_flag =
+            response.outcomes.first().map(|it| hex(&it.standing_flag)).filter(|it| !it.is_empty());
+        let outcome = LoanOutcomeView::all(response).pop().context("the node sent no outcome")?;
         let why = outcome
             .why
             .as_deref()
@@ -137,7 +142,7 @@ impl Report {
         };
         // A refused loan number may be the borrower's identifier.
         let loan = if exit == Exit::Refused { String::new() } else { self.loan };
-        output.result(&Reported { loan, dry_run: self.dry_run, outcome })?;
+        output.result(&Reported { loan, dry_run: self.dry_run, outcome, standing_flag })?;
         output.flush()?;
         if let Some(why) = why {
             say(&format!("{why}{}", room.unwrap_or_default()));
@@ -222,6 +227,9 @@ impl fmt::Display for Reported {
         }
         if outcome.borrower_corrected {
             write!(f, "\n  the loan had been reported for a different borrower")?;
+        }
+        if let Some(id) = &self.standing_flag {
+            write!(f, "\n  covered by flag {id}")?;
         }
         for DerivedView { kind, statement, severity, cause, history } in &outcome.statements {
             let kind = if *history { "HISTORY".to_owned() } else { kind.to_string() };

@@ -4,6 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::view::{FlagView, LoanStateView, LoanView, Standing};
+use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
@@ -34,6 +35,9 @@ pub(crate) struct Show {
 #[derive(Debug, Serialize)]
 struct Found {
     loans: Vec<LoanView>,
+    /// The numbers of those whose new flag waits for the quota.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    waiting: Vec<String>,
     #[serde(skip)]
     in_periods: bool,
 }
@@ -41,11 +45,14 @@ struct Found {
 impl Show {
     pub(super) async fn run(mut self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        let loans = node.loans(self.loans.clone()).await.map_err(Failure::from)?;
+        let request = v1::GetLoansRequest { loans: self.loans.clone() };
+        let loans = node.call(&request).await.map_err(Failure::from)?.loans;
+        let waiting = loans.iter().filter(|it| it.flag_waits).map(|it| it.loan.clone()).collect();
+        let loans: Vec<LoanView> = loans.into_iter().map(Into::into).collect();
         self.loans.retain(|number| loans.iter().all(|it| it.loan != *number));
         if output.is_json() || !loans.is_empty() {
             let in_periods = screen::is_for_people() && !self.all_reports;
-            output.result(&Found { loans, in_periods })?;
+            output.result(&Found { loans, waiting, in_periods })?;
         }
         for number in &self.loans {
             say(&format!("no report on loan {} is stored", printable(number)));
@@ -68,6 +75,9 @@ impl fmt::Display for Found {
                 writeln!(f, "borrower      {id_type} {tag}")?;
             }
             writeln!(f, "flag          {}", loan.flag.as_ref().map_or("none".to_owned(), flag))?;
+            if self.waiting.contains(&loan.loan) {
+                writeln!(f, "              a new flag waits for the quota")?;
+            }
             let activity = if loan.running { "counted as a running loan" } else { "not counted" };
             writeln!(f, "activity      {activity}")?;
             writeln!(f, "reported      {}", time_or_dash(loan.reported_at))?;
@@ -92,7 +102,7 @@ fn periods(history: &[LoanStateView]) -> Vec<String> {
             && earlier.days_overdue <= later.days_overdue
     });
     let lines = periods.flat_map(|period| match period {
-        [first, between @ .., last] if between.len() > 1 => {
+        [first, between @ .., last] if between.len() > 2 => {
             let omitted = format!("  ... {} more (--all-reports lists them)", between.len());
             vec![state(first), omitted, state(last)]
         }

@@ -1,5 +1,7 @@
 //! The digests that other members get in place of this member's case numbers.
 
+use std::cell::RefCell;
+
 use interlock_record::{Flag, MemberId, SubjectTag, hex};
 use sha2::{Digest as _, Sha256};
 
@@ -56,5 +58,23 @@ pub(crate) fn is_signed_case(
             signed_case == case || signed_case == case_digest(member, subject, case)
         }
         _ => false,
+    }
+}
+
+/// The last case number that was looked for on one tag, with its digest. A loan may have hundreds of flags.
+#[derive(Default)]
+pub(super) struct DigestCache(RefCell<Option<(String, String)>>);
+
+impl DigestCache {
+    /// Whether `signed` is the digest of `case`. The member and the tag must be the same in every call.
+    pub(super) fn matches(
+        &self,
+        signed: &str,
+        (member, tag): (MemberId, SubjectTag),
+        case: &str,
+    ) -> bool {
+        let mut last = self.0.borrow_mut();
+        last.take_if(|(known, _)| known != case);
+        last.get_or_insert_with(|| (case.to_owned(), case_digest(member, tag, case))).1 == signed
     }
 }

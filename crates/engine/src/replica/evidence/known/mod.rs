@@ -22,6 +22,7 @@ use crate::timeline::{
     closed_disputes, dispute_state, explain,
 };
 
+use digests::DigestCache;
 pub(crate) use digests::{case_digest, history_digest, is_digest, is_signed_case};
 pub use digests::{is_case, is_history_of};
 pub(crate) use erased_repayments::keep_repayment;
@@ -233,12 +234,13 @@ pub(crate) struct TagHistory<'a> {
     /// When the evidence is evaluated. Records can be dated slightly ahead of the clock.
     pub at: Time,
     accounts: OnceCell<Vec<FlagScore>>,
+    digests: DigestCache,
 }
 
 impl<'a> TagHistory<'a> {
     fn new(reader: EvidenceReader<'a>, tag: SubjectTag, known: SubjectEvidence) -> Self {
         let at = known.statements.last().map_or(reader.now, |it| it.position.time.max(reader.now));
-        Self { reader, tag, known, at, accounts: OnceCell::new() }
+        Self { reader, tag, known, at, accounts: OnceCell::new(), digests: DigestCache::default() }
     }
 
     pub(crate) fn flags(&self) -> impl Iterator<Item = KnownFlag<'_>> {
@@ -337,6 +339,11 @@ impl<'a> KnownFlag<'a> {
         )
     }
 
+    /// Whether it counts now, or was never held.
+    pub(crate) fn has_counted(&self) -> bool {
+        !self.placed.held || self.account().standing == FlagStatus::Counts
+    }
+
     /// Whether a cure has lowered the flag's points.
     pub(crate) fn is_cured(&self) -> bool {
         self.account().factors.cured < 100
@@ -344,7 +351,11 @@ impl<'a> KnownFlag<'a> {
 
     /// Whether this member's flag has this case number.
     pub(crate) fn has_case(&self, case: Option<&str>) -> bool {
-        is_case(self.flag, self.on.reader.member, case)
+        let (signed, on) = (self.flag.case_ref.as_deref(), (self.on.reader.member, self.on.tag));
+        signed == case
+            || signed
+                .zip(case)
+                .is_some_and(|(signed, case)| self.on.digests.matches(signed, on, case))
     }
 
     /// Whether this member's flag belongs to this loan, as a current flag or as a history flag.
@@ -386,6 +397,9 @@ impl<'a> KnownFlag<'a> {
     }
 
     pub(crate) fn closed_disputes(&self) -> Vec<ClosedDispute> {
+        if self.on.known.evidence.disputes.is_empty() {
+            return Vec::new();
+        }
         closed_disputes(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
     }
 

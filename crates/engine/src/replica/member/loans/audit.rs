@@ -16,8 +16,8 @@ pub(super) fn audit(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let (person, loan) = (&batch.author, &write.loan);
-    for index in write.reports.iter().filter(|it| outcomes[**it].is_change && batch.undo.is_none())
-    {
+    let has_reports = batch.undo.is_none() && !batch.signs_waiting;
+    for index in write.reports.iter().filter(|it| has_reports && outcomes[**it].is_change) {
         let (report, outcome) = (&batch.reports[*index], &outcomes[*index]);
         let act = match report.state.status() {
             LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",

@@ -273,7 +273,7 @@ impl EvidenceReader<'_> {
         let flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
         let is_default = |it: &KnownFlag<'_>| {
-            row.defaults(self.now).any(|dated| dated.observed_at() == it.flag.observed_at.micros())
+            row.defaults(self.now).any(|dated| dated.is_flagged_by(it.flag.observed_at))
                 && scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
                     .iter()
                     .any(|scored| scored.position == it.placed.position)

@@ -3,6 +3,7 @@
 //! The row is compared with the signed evidence, not with earlier rows. So existing flags are adopted,
 //! and reporting again after a restore writes nothing twice.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use interlock_record::{
@@ -10,11 +11,11 @@ use interlock_record::{
     Time, WithdrawCause,
 };
 
-use crate::evidence;
-use crate::ledger::rows::{DatedState, LoanRow, LoanState, LoanStatus, measure};
+use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
 use crate::local::IdentifierTags;
-use crate::replica::evidence::known::{History, KnownFlag, TagHistory, is_signed_case};
+use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
 use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::easing::Trend;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::publish::{FanOut, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
@@ -37,17 +38,25 @@ pub(super) struct Derived {
     pub was_flagged: bool,
     /// Whether fraud flags outlast the retraction of the loan's other statements.
     pub keeps_fraud_flags: bool,
-    /// See [`LoanRow::upheld_at`].
+    /// See `LoanRow::upheld_at`.
     pub upheld_at: Option<i64>,
     /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
     pub history: Vec<(i64, Flag)>,
     /// The tags on which states are already flagged, each with the `as_of` of its state.
     pub standing: Vec<(i64, SubjectTag)>,
-    /// The withdrawals of repaid flags that the current flag replaces. They are signed if it has to wait.
-    pub repaid: Vec<Statement>,
+    /// The repaid or more severe flags that the current flag replaces. They are withdrawn if it has to wait.
+    pub outdated: Vec<StatementId>,
+    /// How the current flag among the statements relates to the one before it.
+    pub trend: Trend,
+    /// The earlier flag that covers the current state.
+    pub standing_flag: Option<StatementId>,
+    /// The id and the observation time of the loan's last signed flag.
+    pub last_flag: Option<(StatementId, Time)>,
+    /// The `as_of` of each state whose covering flag is withdrawn as a mistake.
+    pub uncovered: Vec<i64>,
     /// Why past states are not flagged, by `as_of`.
     pub past_caveats: BTreeMap<i64, LoanCaveat>,
-    /// See [`LoanRow::cleared_until`].
+    /// See `LoanRow::cleared_until`.
     pub cleared_until: Option<i64>,
     /// Whether a dispute keeps the current flag off one of the documents.
     pub has_waiting_document: bool,
@@ -55,14 +64,13 @@ pub(super) struct Derived {
     pub activity_ended: Option<WithdrawCause>,
     /// Whether the loan is flagged once the statements are signed.
     pub is_flagged: bool,
-    /// The additions to [`LoanRow::undone`].
+    /// The additions to `LoanRow::undone`.
     pub undone: Vec<u64>,
 }
 
 /// `history` must cover the borrower's tags and the retracted ones.
 pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
-    let derived = Derived { upheld_at: loan.row.upheld_at, ..Derived::default() };
-    let mut this = Derivation { number, loan, history, derived };
+    let mut this = Derivation::new(number, loan, history);
     this.retract();
     this.undo();
     this.withdraw_corrected_states();
@@ -73,11 +81,19 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
             this.derived.caveat = this.follow(&loan.row.latest).err();
         }
         this.follow_activity();
-        this.note_repaid_flags();
+        this.note_outdated_flags();
     }
     this.complete_history();
     this.derived.is_flagged = this.stays_flagged();
-    this.derived.advice = this.flagged_after_sale().or_else(|| this.missing_history());
+    this.derived.advice = this
+        .left_by_undo()
+        .or_else(|| this.flagged_after_sale())
+        .or_else(|| this.missing_history());
+    this.derived.uncovered = this.uncovered_states();
+    let last = this.signed.iter().max_by_key(|it| {
+        (it.flag.expires_at.is_none(), it.placed.position.time, Reverse(it.placed.position.index))
+    });
+    this.derived.last_flag = last.map(|it| (it.placed.id, it.flag.observed_at));
     this.derived
 }
 
@@ -85,6 +101,8 @@ pub(super) struct Derivation<'a> {
     pub number: &'a str,
     pub loan: &'a MergedLoan,
     pub history: &'a History<'a>,
+    /// The loan's first-hand OVERDUE flags, including its history flags and those of undone imports.
+    pub signed: Vec<KnownFlag<'a>>,
     pub derived: Derived,
 }
 
@@ -217,19 +235,6 @@ impl<'a> Derivation<'a> {
         result
     }
 
-    /// Finds the open flags from before the loan last caught up, if it is overdue again.
-    fn note_repaid_flags(&mut self) {
-        let states = self.loan.row.history.iter().map(|it| &it.state);
-        let Some(paid) = states.rev().find(|it| it.is_caught_up()) else {
-            return;
-        };
-        let mut flags = self.flags();
-        flags.retain(|it| self.is_open(it) && it.flag.observed_at.micros() < paid.as_of);
-        // The cause REPAID would count as a repayment of today, and so overrule the waiting report.
-        let ends = flags.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
-        self.derived.repaid = ends.collect();
-    }
-
     fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
         let Some(identifier) = self.identifier_for_flag() else { return Ok(()) };
         let Some(flag) = self.flag_for(state, severity, identifier) else { return Ok(()) };
@@ -252,6 +257,7 @@ impl<'a> Derivation<'a> {
             if same.account().standing == FlagStatus::Held {
                 return Err(LoanCaveat::Held(same.placed.position.sequence));
             }
+            self.derived.standing_flag = (!self.is_as_of(&same, state)).then_some(same.placed.id);
         } else {
             self.withdraw_corrected();
             self.check_disputes(&flag)?;
@@ -262,6 +268,7 @@ impl<'a> Derivation<'a> {
             if has_ended && !self.is_restated(state) {
                 return Err(LoanCaveat::FlagEnded);
             }
+            self.derived.trend = self.trend(&flag, &[&further[..], &[identifier]].concat());
             self.replace_on_other_tags(&flag, &further);
             self.derived.statements.push(Statement::Flag(flag.clone()));
         }
@@ -294,7 +301,7 @@ impl<'a> Derivation<'a> {
     /// Whether a known flag says what `flag`, derived from `state`, would say.
     pub(super) fn states(&self, it: &KnownFlag<'_>, flag: &Flag, state: &LoanState) -> bool {
         let facts = |it: &Flag| (it.severity, it.applied_measure);
-        self.is_as_of(it, state) && facts(it.flag) == facts(flag)
+        self.is_flag_of(it, state) && facts(it.flag) == facts(flag)
     }
 
     /// Refuses a flag that is too old, or older than what other calls said about the loan.
@@ -353,81 +360,6 @@ impl<'a> Derivation<'a> {
                 self.withdraw_as_error(it.placed.id);
             }
         }
-    }
-
-    pub(super) fn borrower_tags(&self) -> impl Iterator<Item = &'a TagHistory<'a>> + use<'a> {
-        let history = self.history;
-        self.loan.tags().filter_map(move |tag| history.tag(tag))
-    }
-
-    /// The flags of the loan's current case, except those that are being withdrawn as mistakes.
-    pub(super) fn flags(&self) -> Vec<KnownFlag<'a>> {
-        let mut flags = self.all_flags();
-        flags.retain(|it| it.flag.expires_at.is_none() || it.has_case(Some(self.number)));
-        flags.retain(|it| !self.is_retracted(it.placed.id));
-        flags
-    }
-
-    /// The loan's first-hand OVERDUE flags, including its history flags.
-    pub(super) fn all_flags(&self) -> Vec<KnownFlag<'a>> {
-        let undone = || self.loan.row.undone.iter().chain(&self.derived.undone);
-        let mut flags = self.signed_flags();
-        flags.retain(|it| undone().all(|prefix| *prefix != LoanRow::id_prefix(it.placed.id)));
-        flags
-    }
-
-    /// The same, including those of undone imports.
-    pub(super) fn signed_flags(&self) -> Vec<KnownFlag<'a>> {
-        self.history.own_flags(|it| {
-            it.flag.reason == Reason::Overdue
-                && it.flag.derived_from.is_empty()
-                && self.loan.tags().any(|tag| tag == it.on.tag)
-                && it.is_of_loan(self.number)
-        })
-    }
-
-    /// Whether a flag is live and no REPAID cure of this member has lowered it.
-    pub(super) fn is_open(&self, it: &KnownFlag<'_>) -> bool {
-        it.is_live() && !self.is_repaid(it)
-    }
-
-    pub(super) fn is_repaid(&self, it: &KnownFlag<'_>) -> bool {
-        let is_undone = |cure: &evidence::Cure| {
-            let mut statements = it.on.known.statements.iter();
-            statements.any(|it| it.position == cure.position && self.loan.is_undone_end(it.id))
-        };
-        let repaid = |cure: &evidence::Cure| {
-            (cure.kind, cure.position.member) == (CureKind::Repaid, self.history.reader.member)
-                && cure.position > it.placed.position
-                && cure.withdrawn_at.is_none()
-                && (cure.case.is_none() || cure.case == it.flag.case_ref)
-                && !is_undone(cure)
-        };
-        it.is_cured() && it.on.known.evidence.cures.iter().any(repaid)
-    }
-
-    /// Whether a flag has the observation time that this state gives, or gave when it was stored.
-    pub(super) fn is_as_of(&self, it: &KnownFlag<'_>, state: &LoanState) -> bool {
-        let observed_at = it.flag.observed_at.micros();
-        observed_at == state.as_of
-            || self
-                .loan
-                .row
-                .state_at(state.as_of)
-                .is_some_and(|it| it.arrived_at == Some(observed_at))
-    }
-
-    pub(super) fn is_later(&self, it: &KnownFlag<'_>, as_of: Time) -> bool {
-        it.flag.observed_at > as_of && self.overrules_report(it.placed.id)
-    }
-
-    /// Whether a statement prevails over a report that is older than it.
-    pub(super) fn overrules_report(&self, id: StatementId) -> bool {
-        !self.loan.is_correction && !self.loan.row.has_derived(id) && !self.is_retracted(id)
-    }
-
-    pub(super) fn is_retracted(&self, id: StatementId) -> bool {
-        self.derived.statements.contains(&withdrawal(id, WithdrawCause::Error))
     }
 
     pub(super) fn withdraw_as_error(&mut self, id: StatementId) {

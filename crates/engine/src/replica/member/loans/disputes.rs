@@ -1,6 +1,6 @@
 //! How a loan's disputes restrict its current flag.
 
-use interlock_record::{Flag, Outcome, Time, WithdrawCause};
+use interlock_record::{Flag, Outcome, Statement, Time, Withdraw, WithdrawCause};
 
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
@@ -52,14 +52,15 @@ impl<'a> Derivation<'a> {
 
     /// When this member last conceded a dispute of the loan.
     pub(super) fn upheld_at(&self) -> Option<Time> {
-        let flags = self.signed_flags();
-        let withdrawals = flags.iter().flat_map(|it| self.history.withdrawals(it.placed.id));
-        let conceded = withdrawals.filter(|(_, cause)| *cause == WithdrawCause::DisputeUpheld);
-        let closed = flags.iter().flat_map(KnownFlag::closed_disputes);
+        let conceded = self.history.own_statements().filter(|placed| {
+            matches!(placed.statement, Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::DisputeUpheld })
+                if self.signed.iter().any(|it| it.placed.id == statement))
+        });
+        let closed = self.signed.iter().flat_map(KnownFlag::closed_disputes);
         closed
             .filter(|it| it.outcome == Some(Outcome::Upheld) && it.names_case)
             .map(|it| it.at)
-            .chain(conceded.map(|(placed, _)| placed.position.time))
+            .chain(conceded.map(|placed| placed.position.time))
             .chain(self.activity_upheld_at())
             .chain(self.loan.entry_upheld_at)
             .chain(self.loan.row.upheld_at.map(time))

@@ -45,8 +45,16 @@ impl<'a> Derivation<'a> {
         flags.retain(|it| !self.is_retracted(it.placed.id));
         let cleared = self.cleared(&flags);
         self.derived.cleared_until = cleared.until.map(Time::micros);
+        let documents: Vec<_> = loan.documents().collect();
         for dated in loan.row.history.iter().rev() {
-            let is_reported = loan.reported.contains(&dated.state.as_of);
+            let is_reported = loan.is_due(dated.state.as_of);
+            // Nearly all states are complete, and searching the flags for each would take quadratic time.
+            let is_complete = !dated.state.status().is_in_arrears()
+                || (!dated.flagged.is_empty()
+                    && documents.iter().all(|it| is_listed(&dated.flagged, it)));
+            if is_complete && !is_reported {
+                continue;
+            }
             if let Err(why) = self.complete_state(dated, &flags, &cleared, is_reported)
                 && is_reported
             {
@@ -76,7 +84,7 @@ impl<'a> Derivation<'a> {
         let is_restated = dated.is_corrected || self.loan.row.voided_at == Some(state.as_of);
         let known: Vec<_> = flags
             .iter()
-            .filter(|it| self.is_as_of(it, state) && (!is_restated || it.stands()))
+            .filter(|it| dated.is_flagged_by(it.flag.observed_at) && (!is_restated || it.stands()))
             .collect();
         let standing = known.iter().filter(|it| it.stands());
         self.derived.standing.extend(standing.map(|it| (state.as_of, it.on.tag)));
@@ -116,6 +124,10 @@ impl<'a> Derivation<'a> {
         }
         if self.loan.is_too_old(state.as_of, reader.charters.limits_at(reader.now).retention) {
             return Err(LoanCaveat::TooOld);
+        }
+        // New documents get a copy of the covering flag instead.
+        if source.is_some_and(|it| !self.is_as_of(it, state)) {
+            return Ok(());
         }
         let mut first = source.map(|it| it.on.tag);
         for document in missing {

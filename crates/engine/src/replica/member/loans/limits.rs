@@ -7,6 +7,8 @@ use interlock_record::{Flag, Statement, SubjectTag, WithdrawCause};
 use crate::charter::day_of;
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
+use crate::replica::member::loans::waiting::WaitingQueue;
+use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, MAX_FLAGS_ON_SUBJECT_A_DAY};
 
@@ -17,8 +19,8 @@ pub(super) struct Budget<'a> {
     within_quota: bool,
     /// How many flags the quota had room for before the batch.
     quota: u64,
-    /// The half of the quota that history flags leave for current ones.
-    reserve: u64,
+    /// How many flags it allows in a window.
+    whole_quota: u64,
     /// The flags so far, including current ones over the quota.
     flags: u64,
     flags_by_tag: BTreeMap<SubjectTag, u64>,
@@ -34,10 +36,25 @@ impl<'a> Budget<'a> {
             reader,
             within_quota: batch.within_quota,
             quota: quota.map_or(u64::MAX, |it| it.flags.saturating_sub(it.used)),
-            reserve: quota.map_or(0, |it| it.flags / 2),
+            whole_quota: quota.map_or(0, |it| it.flags),
             flags: 0,
             flags_by_tag: BTreeMap::new(),
             statements: feeds.statements_today(reader.now),
+        }
+    }
+
+    /// Lets the current flag wait unless it fits with the reserve of `queue` to spare, or could never fit.
+    pub(super) fn defer(&self, derived: &mut Derived, queue: Option<WaitingQueue>) {
+        let reserve = queue.map_or(0, |it| it.reserve(self.whole_quota));
+        let own = derived.statements.iter().filter(|it| is_flag(it)).count() as u64;
+        let needed = own + reserve.min(self.whole_quota.saturating_sub(own));
+        let pending = if self.within_quota { self.flags.min(self.quota) } else { self.flags };
+        if own > 0
+            && self.flags + needed > self.quota
+            && let Some(room_at) = self.feeds.room_at(self.reader.now, (pending, needed))
+        {
+            derived.statements.retain(|it| !is_flag(it));
+            derived.caveat = Some(LoanCaveat::FlagWaits(room_at));
         }
     }
 
@@ -85,9 +102,14 @@ impl<'a> Budget<'a> {
         }
     }
 
-    /// Adds the withdrawals of the repaid flags, which a flag that waits does not replace yet.
-    pub(super) fn admit_repaid(&mut self, derived: &mut Derived, history: &History<'_>) {
-        let mut ends = std::mem::take(&mut derived.repaid);
+    /// Adds the withdrawals of the outdated flags, which a flag that waits does not replace yet.
+    pub(super) fn admit_outdated(&mut self, derived: &mut Derived, history: &History<'_>) {
+        // The cause REPAID would count as a repayment of today, and so overrule the waiting report.
+        let mut ends: Vec<_> = derived
+            .outdated
+            .iter()
+            .map(|id| withdrawal(*id, WithdrawCause::ExpiredEarly))
+            .collect();
         ends.retain(|end| derived.statements.iter().all(|it| it.target() != end.target()));
         if self.admit(&ends, history).is_ok() {
             derived.statements.append(&mut ends);
@@ -97,6 +119,7 @@ impl<'a> Budget<'a> {
     /// Keeps the history flags that fit. They are never held, because a held flag is no history.
     pub(super) fn admit_history(&mut self, derived: &mut Derived, history: &History<'_>) {
         let (now, mut waiting) = (self.reader.now, Vec::new());
+        let reserve = WaitingQueue::History.reserve(self.whole_quota);
         let daily = self.reader.charters.limits_at(now).activities_a_day();
         let Derived { history: flags, past_caveats, .. } = derived;
         flags.retain(|(as_of, Flag { subject, .. })| {
@@ -105,7 +128,7 @@ impl<'a> Budget<'a> {
                 past_caveats.insert(*as_of, LoanCaveat::HistoryOverDailyLimit);
                 return false;
             }
-            if self.flags + self.reserve >= self.quota {
+            if self.flags + reserve >= self.quota {
                 waiting.push(*as_of);
                 return false;
             }
@@ -115,7 +138,7 @@ impl<'a> Budget<'a> {
         });
         if !waiting.is_empty() {
             let room_for =
-                |flags| self.feeds.room_at(now, (self.flags.min(self.quota), self.reserve + flags));
+                |flags| self.feeds.room_at(now, (self.flags.min(self.quota), reserve + flags));
             let room_at = room_for(waiting.len() as u64).or_else(|| room_for(1));
             past_caveats
                 .extend(waiting.into_iter().map(|it| (it, LoanCaveat::HistoryOverQuota(room_at))));

@@ -1,8 +1,11 @@
 //! Merges reports into a loan's row. The row keeps every dated state, and each other field keeps the
 //! value with the latest `as_of`, so the result does not depend on the order of delivery.
 
+mod batch;
+mod borrower;
 mod documents;
 mod imports;
+mod intent;
 mod past;
 mod states;
 
@@ -16,6 +19,7 @@ use crate::ledger::rows::{
 use crate::local::IdentifierTags;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
+use self::borrower::is_same_person;
 pub(super) use self::states::upgrade;
 
 /// The most identifiers kept for a loan; the least preferred are dropped.
@@ -42,6 +46,10 @@ pub(super) struct MergedLoan {
     pub has_new_identifier: bool,
     /// The `as_of` of each accepted report.
     pub reported: Vec<i64>,
+    /// The `as_of` of further states that lack a flag, because it has waited or no longer covers them.
+    pub due: Vec<i64>,
+    /// Whether a report may have been sent before the store was lost.
+    pub is_resent: bool,
     /// The tag prefix of each document that an accepted report names, with that report's `as_of`.
     named: Vec<(u32, i64)>,
     /// The `as_of` of each state that a report has corrected.
@@ -67,6 +75,21 @@ pub(super) struct Merged {
     pub caveat: Option<LoanCaveat>,
     /// Whether the report concerns only the loan's history.
     pub is_past: bool,
+    /// How the report was understood, if its sender may have meant something else.
+    pub reading: Option<LoanCaveat>,
+}
+
+impl Merged {
+    pub(super) const fn past(result: LoanResult) -> Self {
+        Self { result, caveat: None, is_past: true, reading: None }
+    }
+
+    /// Why a late report is left out of the history.
+    pub(super) fn dropped(self) -> Option<LoanCaveat> {
+        use LoanCaveat::{AlreadyCorrected, Conflict, OtherBorrower, Voided};
+        self.caveat
+            .filter(|it| matches!(it, AlreadyCorrected | Conflict | OtherBorrower | Voided(_)))
+    }
 }
 
 impl MergedLoan {
@@ -85,6 +108,8 @@ impl MergedLoan {
             borrower_corrected: false,
             has_new_identifier: false,
             reported: Vec::new(),
+            due: Vec::new(),
+            is_resent: false,
             named: Vec::new(),
             corrected: Vec::new(),
             undone: Vec::new(),
@@ -112,6 +137,11 @@ impl MergedLoan {
         self.borrower.iter().flat_map(|it| it.all.iter().copied())
     }
 
+    /// Whether to flag the state with this `as_of`, if it was never flagged.
+    pub(super) fn is_due(&self, as_of: i64) -> bool {
+        self.reported.contains(&as_of) || self.due.contains(&as_of)
+    }
+
     /// Whether to derive the current flag and the activity. They wait while a back-fill knows a later state.
     pub(super) fn is_current(&self) -> bool {
         let last = self.row.history.last();
@@ -121,14 +151,16 @@ impl MergedLoan {
     }
 
     /// Merges a report, or refuses it and changes nothing.
-    pub(super) fn merge(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
+    fn merge(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
         let merged = if self.is_backfill || report.state.as_of < self.newest_as_of() {
             self.merge_past(report)?
         } else {
             let result = self.merge_latest(report)?;
-            Merged { result, caveat: self.kept_document(report), is_past: false }
+            Merged { result, caveat: self.kept_document(report), is_past: false, reading: None }
         };
-        self.reported.push(report.state.as_of);
+        if merged.dropped().is_none() {
+            self.reported.push(report.state.as_of);
+        }
         Ok(merged)
     }
 
@@ -137,27 +169,6 @@ impl MergedLoan {
         let row = &self.row;
         let last = row.history.last().map(|it| it.state.as_of);
         last.max(row.corrected_until).map_or(row.latest.as_of, |it| it.max(row.latest.as_of))
-    }
-
-    /// The loan's preferred identifier, unless the report needs no borrower.
-    fn known_to(&self, report: &LoanReport) -> Option<&IdentifierTags> {
-        self.borrower.first().filter(|_| report.state.status() != LoanStatus::ReportedInError)
-    }
-
-    fn is_other(&self, report: &LoanReport) -> bool {
-        self.known_to(report).is_some() && !is_same_person(&self.borrower, &report.borrower)
-    }
-
-    fn is_comparable(&self, report: &LoanReport) -> bool {
-        self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch)
-    }
-
-    /// Whether this may be the report whose document a correction has removed.
-    fn restores_document(&self, report: &LoanReport) -> bool {
-        let is_preferred =
-            |known: &IdentifierTags| report.borrower.iter().any(|new| new.rank() < known.rank());
-        Some(report.state.as_of) == self.row.voided_at
-            && self.known_to(report).is_some_and(is_preferred)
     }
 
     /// Whether this correction was stored before.
@@ -200,7 +211,7 @@ impl MergedLoan {
         if is_replaced && !is_new_correction {
             return Err(LoanCaveat::AlreadyCorrected);
         }
-        let before = (self.row.clone(), self.borrower.len());
+        let before = (!is_later).then(|| (self.row.clone(), self.borrower.len()));
         if is_new_correction && !is_other && !is_error {
             self.remove_omitted_documents(report);
         }
@@ -235,7 +246,8 @@ impl MergedLoan {
         if Some(state.as_of) >= self.row.voided_at {
             self.merge_history(report);
         }
-        let is_same = !is_other && (&self.row, self.borrower.len()) == (&before.0, before.1);
+        let is_same = !is_other
+            && before.is_some_and(|(row, count)| row == self.row && count == self.borrower.len());
         Ok(if is_same { LoanResult::Unchanged } else { LoanResult::Stored })
     }
 
@@ -250,7 +262,7 @@ impl MergedLoan {
         (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
     }
 
-    /// Voids the reports that precede one in error or about another person, whenever they arrive.
+    /// Voids the reports that precede an error or a change of borrower, whenever they arrive.
     fn void_before(&mut self, as_of: i64) {
         let row = &mut self.row;
         if row.voided_at >= Some(as_of) {
@@ -370,16 +382,4 @@ fn fingerprint(report: &LoanReport) -> u64 {
 
 fn overlap(one: &IdentifierTags, other: &IdentifierTags) -> bool {
     one.all.iter().any(|tag| other.all.contains(tag))
-}
-
-/// The most preferred type that both lists have decides. A shared phone does not make two people with
-/// different documents one.
-fn is_same_person(known: &[IdentifierTags], given: &[IdentifierTags]) -> bool {
-    let is_document = IdentifierTags::is_document;
-    let both_have_documents = known.iter().any(is_document) && given.iter().any(is_document);
-    let common = known.iter().find(|it| given.iter().any(|other| other.id_type == it.id_type));
-    common.filter(|it| is_document(it) || !both_have_documents).is_some_and(|common| {
-        let mut same_type = known.iter().filter(|it| it.id_type == common.id_type);
-        same_type.any(|it| given.iter().any(|other| overlap(it, other)))
-    })
 }

@@ -9,18 +9,25 @@ mod counter;
 mod derive;
 mod disputes;
 mod documents;
+mod easing;
+mod flags;
 mod history;
 mod limits;
 mod merge;
 mod outcome;
 mod plan;
+mod recovery;
+mod renewal;
 mod replay;
 mod sale;
 mod undo;
+mod waiting;
 
 pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
+pub(crate) use recovery::Recovery;
 pub use replay::{LoanReplay, ReplayError};
+pub(crate) use waiting::WaitingQueue;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 
@@ -237,9 +244,16 @@ fn store(
 ) -> Result<(), LedgerError> {
     let (key, mut row) = (loan_key(number), loan.to_row());
     if *is_refused {
-        // Only the ids of the statements are new.
-        if !loan.stored.content_id.is_empty() {
-            work.draft.put(key, &loan.stored);
+        // Only the ids of the statements are new. A waiting renewal must not bring back what they have ended.
+        let mut stored = loan.stored.clone();
+        if stored.latest != row.latest
+            && !derived.statements.is_empty()
+            && let Some(dated) = loan.stored.payment().and_then(|it| stored.state_at_mut(it.as_of))
+        {
+            dated.waiting = None;
+        }
+        if !stored.content_id.is_empty() {
+            work.draft.put(key, &stored);
         }
         return Ok(());
     }
@@ -263,6 +277,7 @@ fn store(
     if work.uses_counter && work.mode != Mode::Simulated {
         counter::queue(number, loan, &mut row, feeds, work)?;
     }
+    waiting::enqueue(number, &key, &mut row, work);
     work.draft.put(key, &row);
     derived.links.store(work)?;
     work.draft.add_feature(Feature::Loans)

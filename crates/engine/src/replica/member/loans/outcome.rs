@@ -7,6 +7,7 @@ use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
+use crate::replica::member::loans::waiting::is_waiting_history;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 use crate::timeline::moot_dispute;
 
@@ -17,18 +18,19 @@ pub(super) fn judge(
     loan: &MergedLoan,
     derived: &Derived,
 ) -> (LoanResult, Option<LoanCaveat>) {
-    use LoanCaveat::{
-        HistoryOverDailyLimit, HistoryOverQuota, LaterFlagStands, LaterReport, OtherBorrower,
-        Voided,
-    };
+    use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport, NothingCorrected};
     let past = derived.past_caveats.get(&report.state.as_of).copied();
-    let waits = |it: &LoanCaveat| matches!(it, HistoryOverQuota(_) | HistoryOverDailyLimit);
+    let waits = |it: &LoanCaveat| is_waiting_history(*it);
+    // A correction without a stored report may still overrule a flag from another call.
+    let reading = merged.reading.filter(|it| {
+        !(matches!(it, NothingCorrected(_)) && derived.statements.iter().any(is_error))
+    });
     let caveat = match merged.result {
         LoanResult::Superseded => {
-            let dropped = merged.caveat.filter(|it| matches!(it, Voided(_) | OtherBorrower));
-            let unflagged = past.filter(|it| waits(it) || matches!(it, LoanCaveat::Held(_)));
-            unflagged
-                .or(dropped)
+            let unflagged = past.filter(|it| waits(it) || matches!(it, Held(_) | BeforeRestore));
+            merged
+                .dropped()
+                .or(unflagged)
                 .or_else(|| later_flag_ended(report, loan, derived))
                 .or(derived.advice)
                 .or(Some(LaterReport(time(loan.newest_as_of()))))
@@ -39,7 +41,18 @@ pub(super) fn judge(
     };
     let is_repeat =
         !merged.is_past && merged.result == LoanResult::Unchanged && derived.was_flagged;
-    let result = caveat.map_or(merged.result, |it| qualified(merged.result, it, is_repeat));
+    let result = match caveat {
+        // An importer paces a back-fill by this result.
+        Some(it) if waits(&it) && !loan.is_backfill => merged.result,
+        Some(BeforeRestore) if merged.result == LoanResult::Superseded => merged.result,
+        Some(it) => qualified(merged.result, it, is_repeat),
+        None => merged.result,
+    };
+    // A possible misunderstanding matters more than any remark on a report that has succeeded.
+    let is_remark =
+        result == merged.result && merged.caveat.is_none() && caveat != Some(LoanCaveat::Simulated);
+    let doubt = reading.filter(|it| is_remark && !matches!(it, LoanCaveat::CorrectionMatched(_)));
+    let caveat = doubt.or(caveat);
     let id_numbers = report.borrower.iter().filter(|it| it.id_type == Some(IdType::IdNumber));
     let warning = (id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers);
     let waiting = derived.past_caveats.values().copied().find(waits).filter(|_| !merged.is_past);
@@ -48,7 +61,17 @@ pub(super) fn judge(
         (report.correction && !loan.removed.is_empty()).then_some(LoanCaveat::DocumentRemoved);
     let unflagged =
         (derived.has_waiting_document && !merged.is_past).then_some(LoanCaveat::DocumentWaits);
-    (result, caveat.or(kept).or(removed).or(unflagged).or(derived.advice).or(warning).or(waiting))
+    (
+        result,
+        caveat
+            .or(kept)
+            .or(removed)
+            .or(unflagged)
+            .or(derived.advice)
+            .or(warning)
+            .or(reading)
+            .or(waiting),
+    )
 }
 
 /// The caveat of arrears that are unpaid by all later reports, of which the last has lost its flag.
@@ -71,9 +94,7 @@ pub(super) fn left_moot(
     derived: &Derived,
     history: &History<'_>,
 ) -> Option<LoanCaveat> {
-    let is_error =
-        |it: &&Statement| matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::Error);
-    let errors = || derived.statements.iter().filter(is_error).cloned();
+    let errors = || derived.statements.iter().filter(|it| is_error(it)).cloned();
     errors().next()?;
     let mut deadline = None;
     for on in history.tags.iter().filter(|on| !on.known.evidence.disputes.is_empty()) {
@@ -99,6 +120,10 @@ pub(super) fn left_moot(
     deadline.map(LoanCaveat::DisputeMoot)
 }
 
+fn is_error(statement: &Statement) -> bool {
+    matches!(statement, Statement::Withdraw(it) if it.cause == WithdrawCause::Error)
+}
+
 const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
     use LoanCaveat as It;
     match caveat {
@@ -116,6 +141,9 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         | It::LaterReportsVoided(_)
         | It::Voided(_)
         | It::OtherBorrower
+        | It::Conflict
+        | It::AlreadyCorrected
+        | It::FlagWaits(_)
         | It::DisputeMoot(_)
         | It::FlaggedAfterSale(_)
         | It::HistoryIncomplete(_)

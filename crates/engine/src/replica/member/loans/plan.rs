@@ -1,8 +1,11 @@
 //! Plans a batch of loan reports without writing.
 
-use std::collections::BTreeMap;
+mod statements;
 
-use interlock_record::{Measure, Reason, Statement, StatementId, SubjectTag};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{Measure, Statement, StatementId, SubjectTag};
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{DatedState, ImportRow, LoanRow};
@@ -10,15 +13,15 @@ use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::adopt::adopt;
-use crate::replica::member::loans::derive::{Derived, derive};
-use crate::replica::member::loans::limits::{Budget, is_activity, is_flag};
-use crate::replica::member::loans::merge::{Merged, MergedLoan};
+use crate::replica::member::loans::derive::Derived;
+use crate::replica::member::loans::limits::{Budget, is_flag};
+use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::outcome::{judge, left_moot, similar_cases};
-use crate::replica::member::loans::undo::respect_claims;
+use crate::replica::member::loans::recovery::Recovery;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
-use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanResult};
+use crate::replica::step::interface::{LoanBatch, LoanOutcome, LoanReport, LoanResult};
 use crate::timeline::timeline;
 
 /// The outcomes of a batch, and the writes that make them true.
@@ -72,10 +75,14 @@ pub(super) fn plan(
         former: (Measure::None, Measure::None),
         similar_cases: Vec::new(),
         imports: Vec::new(),
+        standing_flag: None,
     };
     let undo = batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten();
     let mut planner = Planner {
         batch,
+        reports: batch.reports.iter().map(Cow::Borrowed).collect(),
+        feeds,
+        recovery: Recovery::read(feeds, reader.ledger)?,
         settings,
         reader,
         plan: Plan {
@@ -95,6 +102,10 @@ pub(super) fn plan(
 
 struct Planner<'a> {
     batch: &'a LoanBatch,
+    /// Its reports, as they were merged.
+    reports: Vec<Cow<'a, LoanReport>>,
+    feeds: &'a Feeds,
+    recovery: Recovery,
     settings: &'a LocalSettings,
     reader: EvidenceReader<'a>,
     /// The import that the batch undoes.
@@ -109,10 +120,7 @@ impl Planner<'_> {
     fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
         let mut loan =
             MergedLoan::new(self.reader.loan_row(number)?, self.reader.now, self.batch.is_backfill);
-        let mut accepted = match &mut self.undo {
-            Some(scope) => vec![(reports[0], loan.undo(scope.import, &scope.states(&loan.row)?))],
-            None => self.merge(&mut loan, reports),
-        };
+        let mut accepted = self.merge(&mut loan, reports)?;
         let rank = |it: &Merged| match it.result {
             LoanResult::Stored => 3 - u8::from(it.is_past),
             result => u8::from(result == LoanResult::Superseded),
@@ -121,27 +129,25 @@ impl Planner<'_> {
         let history = adopt(number, &mut loan, self.reader)?;
         // After an error report, the loan has no borrower left.
         let mut named: Vec<_> = loan.tags().collect();
-        named.extend(self.batch.reports[report].borrower.iter().flat_map(|it| &it.all));
-        let named = self.reader.history(named)?;
+        named.extend(self.reports[report].borrower.iter().flat_map(|it| &it.all));
+        let unread =
+            self.reader.history(named.iter().copied().filter(|it| history.tag(*it).is_none()))?;
+        let named: Vec<_> =
+            history.tags.iter().chain(&unread.tags).filter(|on| named.contains(&on.tag)).collect();
         let before = self.measure(&named);
-        let former = loan.borrower_corrected.then(|| self.reader.history(loan.retracted.clone()));
-        let former = former.transpose()?.map(|it| (self.measure(&it), it));
+        let former: Vec<_> = loan.retracted.iter().filter_map(|it| history.tag(*it)).collect();
+        let former = loan.borrower_corrected.then(|| (self.measure(&former), former));
         let recorded = history.tags.iter().flat_map(|on| grants(&history, on, number));
         self.plan.grants.extend(recorded.map(|(id, _)| (id, report)));
-        let mut derived = derive(number, &loan, &history);
-        if let Some(scope) = &mut self.undo {
-            respect_claims(number, &loan, &history, scope, &mut derived)?;
-        }
-        let mut simulated = self.split_simulated(&mut derived);
-        // A repeat only adds the flags that further documents and the history still lack.
-        let only_copies = derived.was_flagged && derived.statements.iter().all(is_flag);
-        if accepted.is_empty() {
-            derived = Derived::default();
-        } else if !loan.is_changed() && !only_copies && !derived.statements.is_empty() {
-            derived.statements.clear();
-            derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
-        }
+        let (mut derived, mut simulated) = self.derive(number, &mut loan, &accepted, &history)?;
         let admitted = self.admit(&mut derived, &history);
+        if admitted.is_ok() && !accepted.is_empty() {
+            let next = self.feeds.heads.get(self.feeds.own).and_then(|it| it.time);
+            loan.mark_waiting(
+                &derived,
+                time(next.map_or(0, |it| it.micros() + 1)).max(self.reader.now),
+            );
+        }
         derived.advice = derived.advice.or_else(|| left_moot(number, &derived, &history));
         simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
         let statements = self.attribute(&derived, report, &accepted);
@@ -172,9 +178,11 @@ impl Planner<'_> {
                 merged.result = LoanResult::Stored;
             }
             (outcome.result, outcome.caveat) = match admitted {
-                Ok(_) => judge(&self.batch.reports[*index], *merged, &loan, &derived),
+                Ok(_) => judge(&self.reports[*index], *merged, &loan, &derived),
                 Err(why) => (LoanResult::Refused, Some(why)),
             };
+            let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
+            outcome.standing_flag = derived.standing_flag.filter(|_| is_applied && !merged.is_past);
         }
         if !self.batch.is_backfill {
             self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
@@ -214,6 +222,28 @@ impl Planner<'_> {
         Ok(())
     }
 
+    /// Applies the batch to a loan's row, and returns the accepted reports with their indexes.
+    fn merge(
+        &mut self,
+        loan: &mut MergedLoan,
+        indexes: &[usize],
+    ) -> Result<Vec<(usize, Merged)>, LedgerError> {
+        Ok(if let Some(scope) = &mut self.undo {
+            vec![(indexes[0], loan.undo(scope.import, &scope.states(&loan.row)?))]
+        } else if self.batch.signs_waiting {
+            let waiting = loan.row.history.iter().filter(|it| it.waiting.is_some());
+            loan.due = waiting.map(|it| it.state.as_of).collect();
+            vec![(indexes[0], Merged::past(LoanResult::Unchanged))]
+        } else {
+            loan.merge_all(
+                indexes,
+                (&mut self.reports, &mut self.plan.outcomes),
+                self.settings,
+                self.reader,
+            )
+        })
+    }
+
     /// Says in each accepted report's outcome how it relates to what was stored.
     fn note_changes(
         &mut self,
@@ -226,91 +256,10 @@ impl Planner<'_> {
             outcome.is_change =
                 is_change && (*index == report || merged.result != LoanResult::Unchanged);
             outcome.is_correction =
-                outcome.is_change && loan.is_corrected_by(&self.batch.reports[*index]);
-            let stored = loan.stored.state_at(self.batch.reports[*index].state.as_of);
+                outcome.is_change && loan.is_corrected_by(&self.reports[*index]);
+            let stored = loan.stored.state_at(self.reports[*index].state.as_of);
             outcome.imports.extend(stored.into_iter().flat_map(DatedState::imports));
         }
-    }
-
-    /// Merges one loan's reports, and returns the accepted ones with their indexes.
-    fn merge(&mut self, loan: &mut MergedLoan, reports: &[usize]) -> Vec<(usize, Merged)> {
-        let simulated = self.settings.simulates(Reason::Overdue);
-        let mut accepted: Vec<(usize, Merged)> = Vec::new();
-        for index in reports {
-            let mut merged = match loan.merge(&self.batch.reports[*index]) {
-                Ok(merged) => merged,
-                Err(why) => {
-                    self.plan.outcomes[*index].caveat = Some(why);
-                    continue;
-                }
-            };
-            // What was only simulated is published when it is reported again.
-            if !merged.is_past
-                && (merged.result == LoanResult::Stored || (loan.row.simulated && !simulated))
-            {
-                (merged.result, loan.row.simulated) = (LoanResult::Stored, simulated);
-                for (earlier, it) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
-                    let earlier = &self.batch.reports[*earlier];
-                    // A correction keeps its effect on the history.
-                    it.is_past = earlier.correction
-                        && loan
-                            .row
-                            .state_at(earlier.state.as_of)
-                            .is_some_and(|it| it.state == earlier.state)
-                        && earlier.state.as_of < loan.row.latest.as_of;
-                    if !it.is_past {
-                        it.result = LoanResult::Superseded;
-                    }
-                }
-            }
-            accepted.push((*index, merged));
-        }
-        accepted
-    }
-
-    /// Removes what simulated mode or a counter keeps from other members, and returns the current flag among it.
-    fn split_simulated(&self, derived: &mut Derived) -> Option<Statement> {
-        if self.settings.mode == Mode::Simulated || self.settings.uses_counter {
-            derived.statements.retain(|it| !is_activity(it));
-        }
-        if !self.settings.simulates(Reason::Overdue) {
-            return None;
-        }
-        let unsigned = derived.history.drain(..).map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
-        derived.past_caveats.extend(unsigned);
-        let flag = derived.statements.iter().position(is_flag)?;
-        derived.caveat = Some(LoanCaveat::Simulated);
-        let flag = derived.statements.remove(flag);
-        derived.statements.retain(|it| !is_flag(it));
-        Some(flag)
-    }
-
-    /// Reduces a loan's statements to those within the limits, and returns whether its flag will be held.
-    fn admit(&mut self, derived: &mut Derived, history: &History<'_>) -> Result<bool, LoanCaveat> {
-        let admitted = self.budget.admit(&derived.statements, history);
-        match admitted {
-            Ok(_) => self.budget.admit_history(derived, history),
-            Err(_) => self.budget.admit_relief(derived, history),
-        }
-        let is_held = admitted == Ok(true);
-        if is_held {
-            derived.caveat = Some(LoanCaveat::Held(0));
-        }
-        if admitted.is_err() || matches!(derived.caveat, Some(LoanCaveat::Held(_))) {
-            self.budget.admit_repaid(derived, history);
-        }
-        derived.activity_ended.take_if(|_| !derived.statements.iter().any(is_activity));
-        let has_ended = |it| derived.activity_ended.is_some() && is_activity(it);
-        for statement in
-            derived.statements.iter().filter(|it| !(is_held && is_flag(it) || has_ended(it)))
-        {
-            // A withdrawal has no effect on the tags that lack its target.
-            let tags = history.tags.iter().map(|on| on.tag);
-            for tag in tags.filter(|tag| statement.subject().is_none_or(|it| it == *tag)) {
-                self.planned.entry(tag).or_default().push(statement.clone());
-            }
-        }
-        admitted
     }
 
     /// A history flag belongs to the report of its state, and everything else to `report`.
@@ -323,18 +272,18 @@ impl Planner<'_> {
         let current = derived.statements.iter().map(|it| (report, it.clone()));
         let history = derived.history.iter().map(|(as_of, flag)| {
             let mut indexes = accepted.iter().map(|it| it.0);
-            let owner = indexes.rfind(|index| self.batch.reports[*index].state.as_of == *as_of);
+            let owner = indexes.rfind(|index| self.reports[*index].state.as_of == *as_of);
             (owner.unwrap_or(report), Statement::Flag(flag.clone()))
         });
         current.chain(history).collect()
     }
 
     /// The most severe announced measure on these tags once the planned statements are written.
-    fn measure(&self, history: &History<'_>) -> Measure {
+    fn measure(&self, tags: &[&TagHistory<'_>]) -> Measure {
         let announced = |on: &TagHistory<'_>| {
             timeline(&self.reader.setting(), &on.known.evidence).announced(on.at)
         };
-        let measures = history.tags.iter().map(|on| match self.planned.get(&on.tag) {
+        let measures = tags.iter().copied().map(|on| match self.planned.get(&on.tag) {
             Some(planned) => announced(&on.with(planned.iter().cloned())),
             None => announced(on),
         });
@@ -342,9 +291,14 @@ impl Planner<'_> {
     }
 
     fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
+        let has_current_tags = loan.has_current_tags();
         let (now, row) = (self.reader.now, &mut loan.row);
-        row.reported_at = now.micros();
-        row.epoch = self.reader.charters.at(now).pepper_epoch;
+        if !self.batch.signs_waiting {
+            row.reported_at = now.micros();
+        }
+        if has_current_tags {
+            row.epoch = self.reader.charters.at(now).pepper_epoch;
+        }
         let payment = row.payment().map(|state| state.as_of);
         if derived.was_flagged || derived.statements.iter().any(is_flag) {
             row.flagged_as_of = payment;
@@ -357,7 +311,7 @@ impl Planner<'_> {
         let past = derived.history.iter().map(|(as_of, it)| (*as_of, it.subject));
         for (as_of, tag) in current.chain(past).chain(derived.standing.iter().copied()) {
             let prefix = LoanRow::tag_prefix(tag);
-            let dated = row.history.iter_mut().find(|it| it.state.as_of == as_of);
+            let dated = row.state_at_mut(as_of);
             if let Some(dated) = dated.filter(|it| !it.flagged.contains(&prefix)) {
                 dated.flagged.push(prefix);
             }
@@ -366,9 +320,9 @@ impl Planner<'_> {
         (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
         // The history lacks the statements about a former borrower, to whom the loan may return.
         if row.voided_at.is_none() {
-            row.derived.retain(|prefix| {
-                history.own_statements().any(|it| LoanRow::id_prefix(it.id) == *prefix)
-            });
+            let known: BTreeSet<_> =
+                history.own_statements().map(|it| LoanRow::id_prefix(it.id)).collect();
+            row.derived.retain(|prefix| known.contains(prefix));
         }
         loan.trim(self.reader.charters.limits_at(now).retention);
     }

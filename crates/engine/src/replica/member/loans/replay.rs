@@ -9,7 +9,7 @@ use interlock_record::{FeedId, FeedNumber, MemberId, SigningKey, SubjectTag, Tim
 
 use crate::charter::Charters;
 use crate::evidence::assemble;
-use crate::ledger::rows::{CountersRow, Encoding, LoanState, LoanStatus};
+use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{LedgerError, MemoryLedger, evidence_of};
 use crate::local::{Actor, LocalSettings};
 use crate::policy::Schedule;
@@ -133,23 +133,5 @@ impl Lender {
             counters: CountersRow::default(),
             reported_at: BTreeSet::new(),
         })
-    }
-}
-
-impl LoanState {
-    /// Sets [`Self::is_trivial`] from a member's `min_overdue_amount`, in the unit of the amounts.
-    /// Arrears of an unknown amount are never trivial.
-    #[must_use]
-    pub fn with_minimum(self, minimum: Option<u64>) -> Self {
-        let owed = match self.status() {
-            LoanStatus::Overdue => self.overdue_amount,
-            // A write-off may clear the overdue amount in the books, and makes the whole balance due.
-            LoanStatus::WrittenOff => {
-                let amounts = self.overdue_amount.filter(|it| *it > 0).zip(self.balance);
-                amounts.map(|(overdue, balance)| overdue.max(balance))
-            }
-            _ => None,
-        };
-        Self { is_trivial: owed.is_some() && owed < minimum, ..self }
     }
 }

@@ -46,7 +46,7 @@ impl Derivation<'_> {
     /// A sale, corrected or not, reports no arrears. So it revives none whose flag was taken back.
     pub(super) fn check_sold_arrears(&self, state: &LoanState) -> Result<(), LoanCaveat> {
         let (row, mut known) = (&self.loan.row, self.all_flags());
-        known.retain(|it| self.is_as_of(it, state));
+        known.retain(|it| self.is_flag_of(it, state));
         let was_flagged =
             !known.is_empty() || row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
         let is_taken_back = state.as_of != row.latest.as_of

@@ -74,12 +74,21 @@ impl Derivation<'_> {
         }
     }
 
+    /// The warning about a flag that keeps the loan flagged after an undo, although no stored report calls for it.
+    pub(super) fn left_by_undo(&self) -> Option<LoanCaveat> {
+        let (since, row) = (self.loan.undone.first()?.observed_at(), &self.loan.row);
+        let open = self.flags().into_iter().filter(|it| self.is_open(it));
+        open.map(|it| it.flag.observed_at)
+            .find(|at| at.micros() >= since && row.history.iter().all(|it| !it.is_flagged_by(*at)))
+            .map(LoanCaveat::FlagLeft)
+    }
+
     /// Refuses to flag a restored state whose flag had ended for another reason than the import.
     pub(super) fn check_restored(&self, state: &LoanState) -> Result<(), LoanCaveat> {
         if !self.loan.is_restored() {
             return Ok(());
         }
-        let last = self.all_flags().into_iter().rfind(|it| self.is_as_of(it, state));
+        let last = self.all_flags().into_iter().rfind(|it| self.is_flag_of(it, state));
         let was_flagged =
             self.loan.row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
         if last.map_or(was_flagged, |it| !self.is_intact(&it)) {
@@ -107,7 +116,7 @@ impl Derivation<'_> {
     }
 
     /// Whether only loan reports have ended a flag.
-    fn is_intact(&self, it: &KnownFlag<'_>) -> bool {
+    pub(super) fn is_intact(&self, it: &KnownFlag<'_>) -> bool {
         let ends: Vec<_> = self.history.withdrawals(it.placed.id).collect();
         let is_recalled = ends.is_empty() && it.closed_at().is_some();
         it.stands() && !is_recalled && ends.iter().all(|(end, _)| self.loan.row.has_derived(end.id))

@@ -1,6 +1,7 @@
 //! What each kind of write does. Nothing here depends on whether the changes are kept.
 
 use super::pending::answered_by;
+use super::waiting::WaitingPass;
 use super::{Executor, Outcome};
 use crate::ledger::LedgerError;
 use crate::local::{ActionError, Actor};
@@ -32,6 +33,9 @@ impl Executor<'_, '_> {
             Write::Counter(write) => self.queue_for_counter(&write, author, key)?,
             Write::Loans(batch) => {
                 let reported = report_loans(&batch, publisher, feeds, &decisions.settings, work)?;
+                if std::mem::take(&mut work.has_queued_flags) {
+                    self.timers.waiting.iter_mut().for_each(WaitingPass::wake);
+                }
                 reported.map(WriteOutcome::Loans).map_err(Into::into)
             }
             Write::Customers(change) => {

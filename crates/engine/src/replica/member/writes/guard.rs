@@ -246,6 +246,9 @@ impl Guard<'_> {
     ) -> Result<bool, LedgerError> {
         let target = target(self.reader.ledger, id)?.filter(|it| it.kind != TargetKind::Activity);
         let Some(tag) = target.and_then(|it| it.subject) else { return Ok(false) };
+        if self.is_severe_reason(Reason::Overdue) && self.reader.has_waiting_successor(id)? {
+            return Ok(true);
+        }
         let history = self.reader.tag(tag)?;
         let named = history.flags().find(|it| it.placed.id == id);
         let identity = |it: &KnownFlag<'_>| (it.placed.position.member, it.flag.reason);
@@ -271,6 +274,8 @@ impl Guard<'_> {
         let is_recalled =
             |it: &KnownFlag<'_>| it.is_own() && it.is_live() && it.is_recalled_by(recall);
         Ok(found.next.is_none()
+            && !(self.is_severe_reason(Reason::Overdue)
+                && self.reader.has_waited_during(recall)?)
             && all(found.subjects, |tag| Ok(!self.has_severe(tag, is_recalled)?))?)
     }
 }

@@ -15,6 +15,9 @@ use crate::replica::member::outbox::counter_disputes;
 use crate::replica::publish::{audit_name, reader, with_copies};
 use crate::replica::step::interface::{Action, CustomersChange, Write};
 
+/// The length of the day on which summer time ends.
+const LONGEST_DAY_MICROS: u64 = 25 * 3_600_000_000;
+
 impl Write {
     /// Whether it is a recall that is followed by the flags to restore.
     pub(super) fn restores_flags(&self) -> bool {
@@ -103,6 +106,15 @@ impl Executor<'_, '_> {
                 for report in &batch.reports {
                     let row = reader.loan_row(&report.loan)?.unwrap_or_default();
                     hash.update(loan_basis(&row, report.state.as_of));
+                    // Without an exact match, a correction may replace another report of its date.
+                    if report.correction && row.state_at(report.state.as_of).is_none() {
+                        let stored = row.history.iter().map(|it| it.state.as_of);
+                        for as_of in
+                            stored.filter(|it| it.abs_diff(report.state.as_of) < LONGEST_DAY_MICROS)
+                        {
+                            hash.update(loan_basis(&row, as_of));
+                        }
+                    }
                     // The report could take the loan from a document that it does not name.
                     let named = || {
                         report

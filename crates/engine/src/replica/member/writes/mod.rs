@@ -14,6 +14,7 @@ mod phases;
 mod stored;
 mod trial;
 mod undo;
+mod waiting;
 
 pub(crate) use phases::{Phase, StepWrites};
 pub use undo::UndoPage;
@@ -23,6 +24,7 @@ use interlock_record::{Span, Time};
 use self::effect::EffectNotes;
 use self::trial::Trial;
 use self::undo::UndoProgress;
+use self::waiting::WaitingPass;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{AuditFacts, RequestRow};
 use crate::local::{ActionError, AuditEntry, append_audit};
@@ -53,6 +55,8 @@ pub(crate) struct WriteTimers {
     /// When expired audit links were last removed.
     links_swept_at: Option<Time>,
     undo: UndoProgress,
+    /// One for each queue of waiting flags.
+    waiting: [WaitingPass; 3],
 }
 
 /// Executes writes, on the replica's state or on a copy.
@@ -72,7 +76,8 @@ impl Executor<'_, '_> {
     pub(crate) fn tick(&mut self) -> Result<(), LedgerError> {
         self.end_due_requests()?;
         self.remove_expired_links()?;
-        self.continue_undo()
+        self.continue_undo()?;
+        self.sign_waiting_flags()
     }
 
     fn execute(&mut self, mut request: WriteRequest) -> Result<WriteResponse, LedgerError> {

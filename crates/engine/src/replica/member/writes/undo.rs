@@ -109,20 +109,8 @@ impl EvidenceReader<'_> {
                 break;
             }
             let row = LoanRow::decode(&value)?;
-            if let Some((dated, loan)) =
-                scope.states(&row)?.first().and_then(|it| row.state_at(*it)).zip(row.number.clone())
-            {
-                let (borrower, epochs, state) =
-                    (row.borrower(), vec![row.epoch], dated.state.clone());
-                page.loans.push(LoanReport {
-                    loan,
-                    borrower,
-                    epochs,
-                    state,
-                    correction: false,
-                    new_facts: false,
-                });
-            }
+            let undone = scope.states(&row)?.first().and_then(|it| row.state_at(*it));
+            page.loans.extend(undone.and_then(|it| LoanReport::of_row(&row, &it.state)));
         }
         Ok(page)
     }

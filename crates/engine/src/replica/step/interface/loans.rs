@@ -2,7 +2,7 @@
 
 use interlock_record::{Measure, Statement, StatementId, Time};
 
-use crate::ledger::rows::LoanState;
+use crate::ledger::rows::{LoanRow, LoanState};
 use crate::local::{Actor, IdentifierTags};
 use crate::replica::step::interface::publishing::Seed;
 
@@ -21,12 +21,22 @@ pub struct LoanBatch {
     pub author: Actor,
     /// The import whose states are removed from these loans, instead of storing the reports.
     pub undo: Option<u64>,
+    /// Whether to sign the waiting flags of these loans, instead of storing the reports.
+    pub signs_waiting: bool,
 }
 
 impl LoanBatch {
     /// A batch without any of the options.
     pub const fn new(reports: Vec<LoanReport>, seed: Seed, author: Actor) -> Self {
-        Self { reports, is_backfill: false, within_quota: false, seed, author, undo: None }
+        Self {
+            reports,
+            is_backfill: false,
+            within_quota: false,
+            seed,
+            author,
+            undo: None,
+            signs_waiting: false,
+        }
     }
 }
 
@@ -45,6 +55,20 @@ pub struct LoanReport {
     pub correction: bool,
     /// Whether the arrears are new since an upheld dispute.
     pub new_facts: bool,
+}
+
+impl LoanReport {
+    /// Names a stored loan in a batch that merges no reports; `None` if the row lacks its number.
+    pub(crate) fn of_row(row: &LoanRow, state: &LoanState) -> Option<Self> {
+        Some(Self {
+            loan: row.number.clone()?,
+            borrower: row.borrower(),
+            epochs: vec![row.epoch],
+            state: state.clone(),
+            correction: false,
+            new_facts: false,
+        })
+    }
 }
 
 /// The answer to a [`LoanBatch`].
@@ -84,6 +108,8 @@ pub struct LoanOutcome {
     pub similar_cases: Vec<String>,
     /// The imports that had sent a state with this `as_of`, unless a backend had too.
     pub imports: Vec<u64>,
+    /// The earlier flag that covers the report, which therefore signed none.
+    pub standing_flag: Option<StatementId>,
 }
 
 /// What happened to a report.
@@ -162,7 +188,7 @@ pub enum LoanCaveat {
     LaterFlagStands(Time),
     /// The reports up to this time named the former borrower, and are void.
     LaterReportsVoided(Time),
-    /// A back-fill or a past correction names someone other than the loan's borrower.
+    /// A past report names someone other than the loan's borrower.
     OtherBorrower,
     /// The loan was reported in error, or for another borrower, as of this later time.
     Voided(Time),
@@ -184,4 +210,24 @@ pub enum LoanCaveat {
     DisputeMoot(Time),
     /// The report has two identity numbers.
     SeveralIdNumbers,
+    /// The flag renews or eases the current one, and the node signs it once the quota has room, from this time.
+    FlagWaits(Time),
+    /// The loan has moved to another borrower, although the report does not say so explicitly.
+    BorrowerChanged,
+    /// The report has no document and no known identifier, and is taken to be about the loan's borrower.
+    BorrowerAssumed,
+    /// In strict mode, the report names another borrower without declaring a correction or new facts.
+    UnconfirmedBorrower,
+    /// In strict mode, it reports arrears after the sale to a member as of this time, without declaring either.
+    UnconfirmedBuyBack(Time),
+    /// The correction applies to the only report of its date, which has this `as_of`.
+    CorrectionMatched(Time),
+    /// The correction matches no stored report. The nearest has this `as_of`.
+    NothingCorrected(Option<Time>),
+    /// The report may have been sent before the store was lost, so it raises no new flag.
+    BeforeRestore,
+    /// An undo leaves the flag that was observed at this time, which belongs to no stored report.
+    FlagLeft(Time),
+    /// Flags waited for the quota during a recall's period.
+    RecallIncomplete,
 }

@@ -13,6 +13,11 @@ impl MergedLoan {
         self.borrower.iter().filter(|it| self.named_at(it).is_some())
     }
 
+    /// Whether the batch has given today's tags for what identifies the borrower: a document, if there is one.
+    pub(in crate::replica::member::loans) fn has_current_tags(&self) -> bool {
+        !self.reported.is_empty() && (self.row.documents.is_empty() || !self.named.is_empty())
+    }
+
     /// The `as_of` of the latest report that named a document.
     pub(super) fn named_at(&self, document: &IdentifierTags) -> Option<i64> {
         self.row.documents.iter().find(|it| is_listed(&[it.tag], document)).map(|it| it.as_of)
@@ -68,7 +73,7 @@ impl MergedLoan {
 }
 
 /// A report that names no document says nothing about them.
-fn omits(report: &LoanReport, document: &IdentifierTags) -> bool {
+pub(super) fn omits(report: &LoanReport, document: &IdentifierTags) -> bool {
     report.borrower.iter().any(IdentifierTags::is_document)
         && !report.borrower.iter().any(|it| overlap(document, it))
 }

@@ -113,7 +113,7 @@ impl MergedLoan {
             self.forget(as_of);
         }
         self.undone = undone;
-        Merged { result: LoanResult::Stored, caveat: None, is_past: true }
+        Merged::past(LoanResult::Stored)
     }
 
     /// Takes from the remaining states what the one with this `as_of` had supplied.

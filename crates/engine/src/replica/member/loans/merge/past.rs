@@ -17,7 +17,7 @@ impl MergedLoan {
             && !is_error
             && self.row.state_at(as_of).is_some_and(is_overruled)
         {
-            return Ok(past(LoanResult::Superseded));
+            return Ok(Merged::past(LoanResult::Superseded));
         }
         if self.is_other(report) {
             return self.merge_other_borrower(report);
@@ -37,7 +37,15 @@ impl MergedLoan {
         }
         let latest = Some(self.row.latest.as_of).filter(|_| self.row.has_latest());
         let deciding = self.row.payment().map(|it| it.as_of);
+        let covering = self.row.dated_payment().and_then(|it| it.covered_by);
         let changes_current = latest.is_some_and(|it| as_of > it)
+            || covering.is_some_and(|at| {
+                if is_error {
+                    as_of >= at
+                } else {
+                    is_replaced && known.is_some_and(|it| it.observed_at() == at)
+                }
+            })
             || (is_replaced && [latest, deciding].contains(&Some(as_of)))
             || (is_error && known.is_none() && Some(as_of) > deciding);
         if let Some(at) = latest.filter(|_| self.is_backfill && changes_current) {
@@ -78,7 +86,7 @@ impl MergedLoan {
         } else {
             self.kept_document(report)
         };
-        Ok(Merged { caveat, ..past(result) })
+        Ok(Merged { caveat, ..Merged::past(result) })
     }
 
     /// Removes what the row had taken from the state that this report replaces.
@@ -110,10 +118,10 @@ impl MergedLoan {
                 LoanCaveat::Conflict
             });
         }
-        if is_comparable && Some(as_of) > self.row.corrected_until {
-            self.void_before(as_of);
-        }
-        Ok(dropped(report, Some(LoanCaveat::OtherBorrower)))
+        Ok(Merged {
+            caveat: Some(LoanCaveat::OtherBorrower),
+            ..Merged::past(LoanResult::Superseded)
+        })
     }
 
     /// A loan has one borrower, so the later reports were wrong too. The new borrower is flagged only
@@ -133,16 +141,12 @@ impl MergedLoan {
         row.corrected_until = Some(until);
         self.merge_history(report);
         let caveat = (until > state.as_of).then(|| LoanCaveat::LaterReportsVoided(time(until)));
-        Merged { result: LoanResult::Stored, caveat, is_past: !is_unpaid }
+        Merged { result: LoanResult::Stored, caveat, is_past: !is_unpaid, reading: None }
     }
 }
 
 /// A late report that does not join the history. If it reports arrears, the outcome says why.
 fn dropped(report: &LoanReport, why: Option<LoanCaveat>) -> Merged {
     let caveat = why.filter(|_| report.state.status().is_in_arrears());
-    Merged { caveat, ..past(LoanResult::Superseded) }
-}
-
-const fn past(result: LoanResult) -> Merged {
-    Merged { result, caveat: None, is_past: true }
+    Merged { caveat, ..Merged::past(LoanResult::Superseded) }
 }

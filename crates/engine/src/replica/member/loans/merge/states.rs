@@ -22,7 +22,7 @@ impl MergedLoan {
                     || (report.correction && known.state != *state);
                 if is_correction {
                     known.flagged.clear();
-                    known.is_corrected = true;
+                    (known.is_corrected, known.covered_by) = (true, None);
                 }
                 if is_correction || row.latest == *state {
                     known.state = state.clone();

@@ -66,9 +66,14 @@ public final class LoanOutcome {
     return message.getBorrowerCorrected();
   }
 
-  /** If a flag must wait for the quota: when to send the report again. */
+  /** If a flag must wait for the quota: when to send the report again, unless it is OK. */
   public Optional<Instant> roomAt() {
     return Wire.instant(message.hasRoomAt(), message.getRoomAt());
+  }
+
+  /** With the node's {@code renew_every}: the id of the earlier flag that covers the report. */
+  public Optional<String> standingFlag() {
+    return Wire.id(message.getStandingFlag());
   }
 
   private Optional<Measure> shown(int measure) {

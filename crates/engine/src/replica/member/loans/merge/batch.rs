@@ -1,0 +1,53 @@
+//! Merges the reports that one batch has on a loan.
+
+use std::borrow::Cow;
+
+use interlock_record::Reason;
+
+use super::{Merged, MergedLoan};
+use crate::local::LocalSettings;
+use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::step::interface::{LoanOutcome, LoanReport, LoanResult};
+
+impl MergedLoan {
+    /// Merges the reports with these indexes, and returns the accepted ones. The others get a caveat in `outcomes`.
+    pub(in crate::replica::member::loans) fn merge_all(
+        &mut self,
+        indexes: &[usize],
+        (reports, outcomes): (&mut [Cow<'_, LoanReport>], &mut [LoanOutcome]),
+        settings: &LocalSettings,
+        reader: EvidenceReader<'_>,
+    ) -> Vec<(usize, Merged)> {
+        let simulated = settings.simulates(Reason::Overdue);
+        let mut accepted: Vec<(usize, Merged)> = Vec::new();
+        for &index in indexes {
+            let mut merged = match self.merge_checked(&mut reports[index], &settings.loans, reader)
+            {
+                Ok(merged) => merged,
+                Err(why) => {
+                    outcomes[index].caveat = Some(why);
+                    continue;
+                }
+            };
+            let row = &mut self.row;
+            // What was only simulated is published when it is reported again.
+            if !merged.is_past
+                && (merged.result == LoanResult::Stored || (row.simulated && !simulated))
+            {
+                (merged.result, row.simulated) = (LoanResult::Stored, simulated);
+                for (earlier, it) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
+                    let LoanReport { state, correction, .. } = &*reports[*earlier];
+                    // A correction keeps its effect on the history.
+                    it.is_past = *correction
+                        && row.state_at(state.as_of).is_some_and(|it| it.state == *state)
+                        && state.as_of < row.latest.as_of;
+                    if !it.is_past {
+                        it.result = LoanResult::Superseded;
+                    }
+                }
+            }
+            accepted.push((index, merged));
+        }
+        accepted
+    }
+}

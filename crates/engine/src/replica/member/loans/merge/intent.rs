@@ -1,0 +1,151 @@
+//! Checks what a report is meant to do. Where that is in doubt, the outcome warns or, in strict mode, refuses.
+
+use std::borrow::Cow;
+
+use jiff::Timestamp;
+use jiff::civil::Time as TimeOfDay;
+use jiff::tz::{Offset, TimeZone};
+
+use super::documents::omits;
+use super::{Merged, MergedLoan, fingerprint, time};
+use crate::local::{IdentifierTags, LoanSettings};
+use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
+
+/// The zone in which `loan import` reads dates by default.
+const IMPORT_OFFSET: Offset = Offset::constant(8);
+
+impl MergedLoan {
+    /// Merges a report, or refuses it and changes nothing. A correction takes the `as_of` of the report that it corrects.
+    pub(super) fn merge_checked(
+        &mut self,
+        report: &mut Cow<'_, LoanReport>,
+        settings: &LoanSettings,
+        reader: EvidenceReader<'_>,
+    ) -> Result<Merged, LoanCaveat> {
+        let as_sent = report.correction.then(|| fingerprint(report));
+        let matched = self.match_correction(report, settings);
+        let is_late = report.state.as_of < self.newest_as_of();
+        if settings.is_strict
+            && !(report.correction || report.new_facts || self.is_backfill || is_late)
+        {
+            self.check_strictly(report, reader)?;
+        }
+        let is_assumed = self.is_unmatched(report) && !self.is_other(report);
+        let former = self.former.len();
+        let merged = match self.merge(report) {
+            // Programs written for 0.2.0 rely on a late report never failing.
+            Err(why @ (LoanCaveat::Conflict | LoanCaveat::AlreadyCorrected))
+                if is_late && !(self.is_backfill || settings.is_strict) =>
+            {
+                return Ok(Merged { caveat: Some(why), ..Merged::past(LoanResult::Superseded) });
+            }
+            merged => merged?,
+        };
+        if matches!(matched, Some(LoanCaveat::CorrectionMatched(_)))
+            && merged.result == LoanResult::Stored
+        {
+            self.row.past_corrections.extend(as_sent);
+        }
+        let reading = if self.former.len() > former && !self.borrower.is_empty() {
+            let is_explicit =
+                report.correction && report.borrower.iter().any(IdentifierTags::is_document);
+            (!is_explicit).then_some(LoanCaveat::BorrowerChanged)
+        } else {
+            matched.or(is_assumed.then_some(LoanCaveat::BorrowerAssumed))
+        };
+        Ok(Merged { reading, ..merged })
+    }
+
+    /// A correction matches the report with its exact time, or else the only report of its date.
+    fn match_correction(
+        &mut self,
+        report: &mut Cow<'_, LoanReport>,
+        settings: &LoanSettings,
+    ) -> Option<LoanCaveat> {
+        let (row, as_of) = (&self.row, report.state.as_of);
+        // A report that was voided is no longer stored, and its correction must not hit another.
+        if !report.correction
+            || row.state_at(as_of).is_some()
+            || Some(as_of) <= row.voided_at
+            || Some(as_of) == row.corrected_until
+        {
+            return None;
+        }
+        let zone = settings.time_zone.clone().unwrap_or(TimeZone::UTC);
+        let stored = || row.history.iter().map(|it| it.state.as_of);
+        let mut candidates = stored().filter(|it| is_same_date(*it, as_of, &zone)).map(|as_of| {
+            let mut moved = LoanReport::clone(report);
+            moved.state.as_of = as_of;
+            moved
+        });
+        let matched = if self.has_seen(report) {
+            // A retry finds the same report, even if its date has another by now.
+            candidates.find(|it| self.has_seen(it))?
+        } else if let (Some(only), None) = (candidates.next(), candidates.next()) {
+            // If it changes nothing in that report, it can only be meant to overrule other calls.
+            if only.state == row.latest
+                && as_of > row.latest.as_of
+                && !self.is_other(&only)
+                && !self.documents().any(|it| omits(&only, it))
+            {
+                return None;
+            }
+            // With its own time it is no retry, even if an earlier correction said the same.
+            let hash = fingerprint(&only);
+            self.row.corrections.retain(|it| *it != hash);
+            self.row.past_corrections.retain(|it| *it != hash);
+            only
+        } else {
+            let nearest = stored().min_by_key(|it| it.abs_diff(as_of));
+            return Some(LoanCaveat::NothingCorrected(nearest.map(time)));
+        };
+        *report = Cow::Owned(matched);
+        Some(LoanCaveat::CorrectionMatched(time(report.state.as_of)))
+    }
+
+    /// Refuses a change of borrower, and arrears of a loan that a member has bought.
+    fn check_strictly(
+        &self,
+        report: &LoanReport,
+        reader: EvidenceReader<'_>,
+    ) -> Result<(), LoanCaveat> {
+        let (row, state) = (&self.row, &report.state);
+        if self.is_other(report) && self.is_comparable(report) {
+            return Err(LoanCaveat::UnconfirmedBorrower);
+        }
+        if !state.status().is_in_arrears() || row.state_at(state.as_of).is_some() {
+            return Ok(());
+        }
+        // A correction that has the loan running confirms a buy-back, as new facts do.
+        let unconfirmed = row
+            .history
+            .iter()
+            .rev()
+            .take_while(|it| it.state.status().has_ended() || !it.is_corrected);
+        match unconfirmed.map(|it| &it.state).find(|it| it.buyer.is_some()) {
+            Some(sale)
+                if reader.is_member(sale.buyer.as_deref())
+                    && row.new_facts_at <= Some(sale.as_of) =>
+            {
+                Err(LoanCaveat::UnconfirmedBuyBack(time(sale.as_of)))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Whether two times have the same date in `zone`. `loan report` turns a plain date into the local midnight and
+/// `loan import` into China's, which may be on the day before. Two such times are compared by those plain dates.
+fn is_same_date(one: i64, other: i64, zone: &TimeZone) -> bool {
+    let times = [one, other].map(|it| Timestamp::from_microsecond(it).unwrap_or_default());
+    let plain = times.map(|at| {
+        [zone.to_datetime(at), IMPORT_OFFSET.to_datetime(at)]
+            .into_iter()
+            .find(|it| it.time() == TimeOfDay::MIN)
+    });
+    match plain {
+        [Some(one), Some(other)] => one == other,
+        _ => zone.to_datetime(times[0]).date() == zone.to_datetime(times[1]).date(),
+    }
+}

@@ -1,0 +1,149 @@
+//! Handles reports that are resent after a restore.
+//!
+//! Peers return the signed records, but the rows that tied them to reports are lost. If a resent report has
+//! no flag among them, that flag may have been corrected or erased, and must not come back.
+
+use interlock_record::{Statement, Time, WithdrawCause};
+
+use crate::ledger::rows::{LoanRow, LossRow, ReturnedRow};
+use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+use crate::replica::evidence::known::History;
+use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::derive::Derived;
+use crate::replica::member::loans::easing::Trend;
+use crate::replica::member::loans::limits::is_flag;
+use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::heads::record_at;
+use crate::replica::step::interface::{LoanCaveat, LoanReport};
+
+/// The state of a loss that no operator has acknowledged.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Recovery {
+    is_pending: bool,
+    /// The time of the last of this member's lost records that peers have returned.
+    until: Option<i64>,
+}
+
+impl Recovery {
+    pub(crate) fn read(feeds: &Feeds, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+        let loss = row::<LossRow>(ledger, MetaKey::Loss.bytes())?;
+        let Some(loss) = loss.filter(|it| !it.is_store_intact) else { return Ok(Self::default()) };
+        let earlier_feeds = feeds
+            .heads
+            .all()
+            .iter()
+            .filter(|(it, _)| it.member == feeds.own.member && **it != feeds.own);
+        let mut until = earlier_feeds.filter_map(|(_, head)| head.time).max();
+        if let Some(returned) = row::<ReturnedRow>(ledger, MetaKey::Returned.bytes())?
+            && returned.feed.is_none_or(|it| it == feeds.own.number.0)
+            && let Some(last) = record_at(ledger, feeds.own, returned.last)?
+        {
+            until = until.max(Some(last.verified()?.header().time));
+        }
+        Ok(Self {
+            is_pending: loss.degrades || loss.restored,
+            until: until.map(Time::micros).filter(|at| Some(*at) >= loss.since),
+        })
+    }
+
+    /// Whether the lender may still be resending its reports.
+    pub(crate) const fn is_pending(self) -> bool {
+        self.is_pending
+    }
+
+    /// Notes whether a loan's accepted reports may be resent ones. Returns the `as_of` of those that may raise flags.
+    pub(super) fn screen<'a>(
+        self,
+        loan: &mut MergedLoan,
+        reports: impl Iterator<Item = &'a LoanReport>,
+    ) -> Vec<i64> {
+        let mut trusted = Vec::new();
+        for LoanReport { state, correction, .. } in reports {
+            let is_resent = Some(state.as_of) <= self.until;
+            loan.is_resent |= is_resent;
+            if loan.reported.contains(&state.as_of)
+                && let Some(dated) = loan.row.state_at_mut(state.as_of)
+                && (*correction || !(is_resent || dated.is_withheld))
+            {
+                dated.is_withheld = false;
+                trusted.push(state.as_of);
+            }
+        }
+        trusted
+    }
+}
+
+impl MergedLoan {
+    /// Removes the new flags of resent reports. `trusted` comes from [`Recovery::screen`].
+    pub(super) fn withhold_resent(
+        &mut self,
+        trusted: &[i64],
+        history: &History<'_>,
+        derived: &mut Derived,
+    ) {
+        let is_withheld = |as_of: i64| {
+            let is_resent =
+                self.is_resent && (trusted.is_empty() || self.reported.contains(&as_of));
+            !trusted.contains(&as_of)
+                && (is_resent || self.row.state_at(as_of).is_some_and(|it| it.is_withheld))
+        };
+        let mut withheld: Vec<_> =
+            derived.history.extract_if(.., |it| is_withheld(it.0)).map(|it| it.0).collect();
+        let is_new_easing = |as_of| {
+            derived.trend == Trend::Easing
+                && derived.last_flag.is_some_and(|(_, at)| at.micros() < as_of)
+        };
+        if let Some(as_of) = self.row.payment().map(|it| it.as_of)
+            && derived.statements.iter().any(is_flag)
+            && is_withheld(as_of)
+            && !is_new_easing(as_of)
+        {
+            // The flags that it would have replaced on other tags stay.
+            let is_replaced = |it: &Statement| {
+                matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::ExpiredEarly
+                    && history.tags.iter().any(|on| on.known.ids.flags.contains(&it.statement)))
+            };
+            derived.statements.retain(|it| !is_flag(it) && !is_replaced(it));
+            // A sale calls for no flag, so it succeeds without the earlier one.
+            derived.caveat = (as_of == self.row.latest.as_of).then_some(LoanCaveat::BeforeRestore);
+            withheld.push(as_of);
+        }
+        for as_of in withheld.into_iter().filter(|it| self.reported.contains(it)) {
+            derived.past_caveats.insert(as_of, LoanCaveat::BeforeRestore);
+            if let Some(dated) = self.row.state_at_mut(as_of) {
+                dated.is_withheld = true;
+            }
+        }
+    }
+
+    /// For an undo: takes the returned flags and activity that match its states as derived from them.
+    pub(super) fn claim_returned(
+        &mut self,
+        number: &str,
+        history: &History<'_>,
+    ) -> Result<(), LedgerError> {
+        let Some(returned) = row::<ReturnedRow>(history.reader.ledger, MetaKey::Returned.bytes())?
+        else {
+            return Ok(());
+        };
+        let activities = || history.tags.iter().flat_map(|on| grants(history, on, number));
+        for placed in history.own_statements() {
+            let mut states = self.undone.iter();
+            let is_match = match &placed.statement {
+                Statement::Flag(flag) => {
+                    states.any(|it| it.observed_at() == flag.observed_at.micros())
+                }
+                Statement::Activity(activity) => {
+                    states.any(|it| it.state.granted_at == Some(activity.observed_at.micros()))
+                        && activities().any(|(id, _)| id == placed.id)
+                }
+                _ => false,
+            };
+            if is_match && returned.contains(placed.position) && !self.row.has_derived(placed.id) {
+                self.row.derived.push(LoanRow::id_prefix(placed.id));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,135 @@
+//! With `renew_every`, a flag covers the later reports of the same arrears, which then sign nothing.
+//!
+//! A covered state shares the fate of its flag. The exception is a flag whose own report turns out to be
+//! wrong: that says nothing about the later reports, so they get flags of their own.
+
+use interlock_record::{Flag, Span, Time};
+
+use crate::ledger::rows::{DatedState, measure};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::{History, KnownFlag};
+use crate::replica::member::loans::derive::{Derivation, Derived, derive};
+use crate::replica::member::loans::easing::overstates;
+use crate::replica::member::loans::merge::MergedLoan;
+use crate::timeline::FlagStatus;
+
+/// Like [`derive`], after noting in the row which states are covered. `interval` is `renew_every`.
+pub(super) fn derive_news(
+    number: &str,
+    loan: &mut MergedLoan,
+    history: &History<'_>,
+    interval: Option<Span>,
+) -> Derived {
+    if let Some(interval) = interval {
+        for (as_of, observed_at) in Derivation::new(number, loan, history).covered_states(interval)
+        {
+            if let Some(dated) = loan.row.state_at_mut(as_of) {
+                dated.covered_by = Some(observed_at.micros());
+            }
+        }
+    }
+    let derived = derive(number, loan, history);
+    if derived.uncovered.is_empty() {
+        return derived;
+    }
+    for as_of in derived.uncovered {
+        if let Some(dated) = loan.row.state_at_mut(as_of) {
+            (dated.covered_by, dated.flagged) = (None, Vec::new());
+        }
+        loan.row.flagged_as_of.take_if(|it| *it == as_of);
+        loan.due.push(as_of);
+    }
+    derive(number, loan, history)
+}
+
+impl Derivation<'_> {
+    /// The `as_of` of each state that needs no flag, with the observation time of the flag that covers it.
+    fn covered_states(&self, interval: Span) -> Vec<(i64, Time)> {
+        let loan = self.loan;
+        let states = loan.reported.iter().chain(&loan.due).filter_map(|it| loan.row.state_at(*it));
+        let unflagged = states.filter(|it| it.flagged.is_empty() && it.covered_by.is_none());
+        unflagged
+            .filter_map(|it| Some((it.state.as_of, self.covering_flag(it, interval)?)))
+            .collect()
+    }
+
+    fn covering_flag(&self, dated: &DatedState, interval: Span) -> Option<Time> {
+        let (state, row) = (&dated.state, &self.loan.row);
+        let (severity, preferred) = (self.severity(state)?, self.identifier_for_flag()?);
+        let (new, current) = (self.flag_for(state, severity, preferred)?, self.flags());
+        let is_current = self.loan.is_current()
+            && row.payment().is_some_and(|it| it.as_of == state.as_of)
+            && current.iter().all(|it| it.flag.observed_at <= new.observed_at);
+        let mut flags = if is_current { current } else { self.all_flags() };
+        let at =
+            flags.iter().map(|it| it.flag.observed_at).filter(|at| *at <= new.observed_at).max()?;
+        let mut between =
+            row.history.iter().filter(|it| (at.micros()..state.as_of).contains(&it.state.as_of));
+        if at == new.observed_at
+            || new.observed_at.since(at) >= interval
+            || between.any(|it| self.severity(&it.state) != Some(severity))
+            || self.upheld_at() >= Some(at)
+            || (is_current && flags.iter().any(|it| overstates(it.flag, &new) && self.is_open(it)))
+        {
+            return None;
+        }
+        flags.retain(|it| it.flag.observed_at == at && says_the_same(it, &new));
+        let is_covered = |identifier: &IdentifierTags| {
+            if !is_current {
+                return flags
+                    .iter()
+                    .any(|it| identifier.all.contains(&it.on.tag) && it.has_counted());
+            }
+            // After a pepper rotation, the flag may have to move to another tag.
+            let tag = self.flag_for(state, severity, identifier).map(|it| it.subject);
+            flags.iter().any(|it| {
+                Some(it.on.tag) == tag
+                    && it.account().standing == FlagStatus::Counts
+                    && !it.is_cured()
+                    && it.flag.expires_at.is_none()
+            })
+        };
+        self.further_documents(preferred, &new)
+            .into_iter()
+            .chain([preferred])
+            .all(is_covered)
+            .then_some(at)
+    }
+
+    /// The `as_of` of each state whose covering flag a correction or an undo withdraws.
+    pub(super) fn uncovered_states(&self) -> Vec<i64> {
+        let row = &self.loan.row;
+        // An earlier attempt may have signed the withdrawal, and then have been refused for the quota.
+        let is_corrected = |it: &KnownFlag<'_>| match it.retracted_at() {
+            None => self.is_retracted(it.placed.id) && self.is_intact(it),
+            Some(at) => {
+                let ends = || self.history.withdrawals(it.placed.id).map(|(end, _)| end);
+                ends().any(|end| end.position.time == at)
+                    && ends().all(|end| row.has_derived(end.id))
+            }
+        };
+        if row.history.iter().all(|it| it.covered_by.is_none())
+            || !self.signed.iter().any(is_corrected)
+        {
+            return Vec::new();
+        }
+        let is_uncovered = |DatedState { state, covered_by, .. }: &&DatedState| {
+            let facts = (*covered_by, self.severity(state), measure(state.applied_measure));
+            let mut covering = self.signed.iter().filter(|KnownFlag { flag, .. }| {
+                (Some(flag.observed_at.micros()), Some(flag.severity), flag.applied_measure)
+                    == facts
+            });
+            covering.next_back().is_some_and(is_corrected)
+        };
+        row.history.iter().filter(is_uncovered).map(|it| it.state.as_of).collect()
+    }
+}
+
+/// Whether a flag stands undisputed, and differs from `new` only in its time.
+fn says_the_same(it: &KnownFlag<'_>, new: &Flag) -> bool {
+    let facts = |it: &Flag| (it.severity, it.confidence, it.applied_measure);
+    facts(it.flag) == facts(new)
+        && it.flag.rule_version == new.rule_version
+        && it.stands()
+        && it.open_dispute().is_none()
+}

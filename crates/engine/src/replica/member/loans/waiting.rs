@@ -1,0 +1,220 @@
+//! Keeps track of the flags that wait for room in the quota or a daily limit.
+//!
+//! A waiting flag is only a mark on its state. It is derived again when its turn comes, so it follows every
+//! report, cure and dispute in between.
+
+use interlock_record::{MemberId, Position, Reason, Recall, Span, Statement, Time, WithdrawCause};
+
+use crate::evidence::recalls;
+use crate::ledger::rows::{DatedState, LoanRow, StatementRow, StoredRow as _, WaitingFlag};
+use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix, recall_key};
+use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::replica::member::loans::derive::Derived;
+use crate::replica::member::loans::easing::Trend;
+use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{LoanCaveat, LoanReport};
+use crate::replica::step::work::Work;
+
+/// The key prefix of the queues, in the column `meta`.
+const QUEUES: &[u8] = b"loan-waiting/";
+/// The key prefix, in the same column, of the hours in which flags began to wait.
+const HOURS: &[u8] = b"loan-waited/";
+/// An entry names all loans whose keys begin alike. Backups do not seal it, so it must not identify one.
+const BUCKET_BYTES: usize = 2;
+/// How many entries one page reads.
+const PAGE: usize = 16;
+
+/// The loans with a waiting flag of one kind.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WaitingQueue {
+    Easings,
+    Renewals,
+    History,
+}
+
+impl WaitingQueue {
+    /// The most urgent first.
+    pub(crate) const ALL: [Self; 3] = [Self::Easings, Self::Renewals, Self::History];
+
+    /// The part of a quota that these flags leave for more urgent ones.
+    pub(super) const fn reserve(self, quota: u64) -> u64 {
+        match self {
+            Self::Easings => quota / 5,
+            // Imports stop at four fifths of the quota, and must still find room.
+            Self::Renewals => quota / 5 * 2,
+            Self::History => quota / 2,
+        }
+    }
+
+    pub(crate) fn has_room(self, feeds: &Feeds, now: Time) -> bool {
+        feeds.quota_use(now).is_none_or(|it| it.used + self.reserve(it.flags) < it.flags)
+            && feeds.has_room_for_activities(now, 1)
+    }
+
+    /// The loans from a place in the queue on, and the next place. Removes the entries that are done.
+    pub(crate) fn page(
+        self,
+        from: &[u8],
+        work: &mut Work<'_>,
+    ) -> Result<(Vec<LoanReport>, Option<Vec<u8>>), LedgerError> {
+        let (prefix, mut loans) = (self.key(&[]), Vec::new());
+        let mut entries = work.draft.range(
+            Column::Meta,
+            from.max(&prefix[..]),
+            &end_of_prefix(&prefix),
+            PAGE + 1,
+        )?;
+        let next = entries.drain(PAGE.min(entries.len())..).next().map(|(key, _)| key);
+        for (key, _) in entries {
+            let found = loans.len();
+            for (_, value) in
+                work.draft.prefix(Column::Retention, &[LOANS, &key[prefix.len()..]].concat())?
+            {
+                let row = LoanRow::decode(&value)?;
+                if self.contains(&row) {
+                    loans.extend(LoanReport::of_row(&row, row.shown()));
+                }
+            }
+            if loans.len() == found {
+                work.draft.remove(Column::Meta, key);
+            }
+        }
+        Ok((loans, next))
+    }
+
+    fn contains(self, row: &LoanRow) -> bool {
+        let current = row.payment().map(|it| it.as_of);
+        row.history.iter().any(|DatedState { state, waiting, .. }| {
+            let queue = waiting.map(|it| {
+                match (it.is_current && Some(state.as_of) == current, it.is_easing) {
+                    (true, true) => Self::Easings,
+                    (true, false) => Self::Renewals,
+                    (false, _) => Self::History,
+                }
+            });
+            queue == Some(self)
+        })
+    }
+
+    fn key(self, bucket: &[u8]) -> Vec<u8> {
+        [QUEUES, &[self as u8], bucket].concat()
+    }
+}
+
+/// Queues a loan if it has waiting flags, and gives its row the number that they will need.
+pub(super) fn enqueue(number: &str, key: &[u8], row: &mut LoanRow, work: &mut Work<'_>) {
+    if row.history.iter().filter_map(|it| it.waiting).any(|it| it.since >= work.now.micros()) {
+        work.draft.put_key(Column::Meta, hour_key(work.now));
+    }
+    for queue in WaitingQueue::ALL {
+        if queue.contains(row) {
+            work.draft.put_key(Column::Meta, queue.key(&key[LOANS.len()..][..BUCKET_BYTES]));
+            (row.number, work.has_queued_flags) = (Some(number.to_owned()), true);
+        }
+    }
+}
+
+fn hour_key(at: Time) -> Vec<u8> {
+    [HOURS, &(at.micros().max(0) / Span::from_secs(3_600).micros()).to_be_bytes()].concat()
+}
+
+impl EvidenceReader<'_> {
+    /// Whether flags began to wait during a recall's period, to the hour. The recall may not be enough for their loans.
+    pub(crate) fn has_waited_during(self, recall: &Recall) -> Result<bool, LedgerError> {
+        let policy = self.policy().reasons.get(&Reason::Overdue);
+        let Some(policy) = policy.filter(|_| recall.reason.is_none_or(|it| it == Reason::Overdue))
+        else {
+            return Ok(false);
+        };
+        let from = hour_key(recall.from.unwrap_or(self.now.minus(policy.max_life)));
+        let to = end_of_prefix(&hour_key(recall.to.unwrap_or(self.now)));
+        Ok(from < to && !self.ledger.range(Column::Meta, &from, &to, 1)?.is_empty())
+    }
+}
+
+impl MergedLoan {
+    /// Marks the states whose flags have to wait, and unmarks the others that were derived.
+    /// `since` is the time that the feed's next record would have.
+    pub(super) fn mark_waiting(&mut self, derived: &Derived, since: Time) {
+        let payment = self.row.payment().map(|it| it.as_of);
+        let current = payment.filter(|_| self.is_current());
+        let follows = derived.last_flag.map(|(id, _)| LoanRow::id_prefix(id));
+        for &as_of in
+            self.reported.iter().chain(&self.due).chain(&current).chain(derived.past_caveats.keys())
+        {
+            let is_due = self.is_due(as_of) || derived.past_caveats.contains_key(&as_of);
+            let Some(dated) = self.row.state_at_mut(as_of) else { continue };
+            let is_current =
+                Some(as_of) == current && matches!(derived.caveat, Some(LoanCaveat::FlagWaits(_)));
+            let was_current =
+                Some(as_of) == payment && dated.waiting.is_some_and(|it| it.is_current);
+            // A back-fill does not derive the current flag, and a report derives only its own history flag.
+            if !is_current && (if was_current { self.is_backfill } else { !is_due }) {
+                continue;
+            }
+            let waits = is_current
+                || derived.past_caveats.get(&as_of).is_some_and(|it| is_waiting_history(*it));
+            let known = dated.waiting.filter(|_| !self.corrected.contains(&as_of));
+            let (since, follows) =
+                known.map_or((since.micros(), follows), |it| (it.since, it.follows));
+            let is_easing = is_current && derived.trend == Trend::Easing;
+            dated.waiting = waits.then_some(WaitingFlag { since, is_current, follows, is_easing });
+        }
+    }
+
+    /// Treats a waiting flag as signed and ended if the lender has since recalled it, erased the flag that it
+    /// follows, or withdrawn the flag that it would replace.
+    pub(super) fn cancel_waiting(&mut self, history: &History<'_>) -> Result<(), LedgerError> {
+        let waiting = || self.row.history.iter().filter_map(|it| Some((&it.state, it.waiting?)));
+        let Some(first) = waiting().map(|(_, it)| it.since).min() else { return Ok(()) };
+        let from = recall_key(Position::last(history.reader.member, time(first).just_before()));
+        let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
+        let mut later_recalls = Vec::new();
+        for (_, value) in history.reader.ledger.range(Column::Recalls, &from, &to, usize::MAX)? {
+            let placed = StatementRow::from_bytes(Column::Recalls, &value)?.placed()?;
+            if let Statement::Recall(recall) = placed.statement {
+                later_recalls.push((placed.position.time, recall));
+            }
+        }
+        let cancelled = waiting().filter(|(state, flag)| {
+            let (since, version) = (time(flag.since), state.rule_version.as_deref());
+            let is_recalled = later_recalls
+                .iter()
+                .any(|(at, it)| *at >= since && recalls(it, since, Reason::Overdue, version));
+            !self.corrected.contains(&state.as_of)
+                && (is_recalled || self.has_lost_predecessor(*flag, history))
+        });
+        let cancelled: Vec<_> = cancelled.map(|(state, _)| state.as_of).collect();
+        for as_of in cancelled {
+            if self.row.payment().is_some_and(|it| it.as_of == as_of) {
+                self.row.flagged_as_of = Some(as_of);
+            }
+            if let Some(dated) = self.row.state_at_mut(as_of) {
+                dated.waiting = None;
+                dated
+                    .flagged
+                    .extend(self.borrower.iter().map(|it| LoanRow::tag_prefix(it.current)));
+            }
+        }
+        Ok(())
+    }
+
+    fn has_lost_predecessor(&self, flag: WaitingFlag, history: &History<'_>) -> bool {
+        let Some(prefix) = flag.follows else { return false };
+        let previous = history.own_statements().find(|it| LoanRow::id_prefix(it.id) == prefix);
+        previous.is_none_or(|previous| {
+            flag.is_current
+                && history.withdrawals(previous.id).any(|(end, cause)| {
+                    // After a repayment, the arrears still count as history.
+                    cause != WithdrawCause::Repaid
+                        && end.position.time.micros() >= flag.since
+                        && !self.row.has_derived(end.id)
+                })
+        })
+    }
+}
+
+pub(super) const fn is_waiting_history(caveat: LoanCaveat) -> bool {
+    matches!(caveat, LoanCaveat::HistoryOverQuota(_) | LoanCaveat::HistoryOverDailyLimit)
+}

@@ -1,0 +1,152 @@
+//! Reports and imports that are resent after the store was lost.
+
+use interlock_engine::ledger::rows::LoanStatus::{Current, Sold};
+use interlock_engine::ledger::rows::{ImportFile, ImportKind, LossRow};
+use interlock_engine::ledger::{Draft, MetaKey};
+use interlock_engine::local::{Actor, LoanSettings};
+use interlock_engine::replica::LoanResult::NotInEffect;
+use interlock_engine::replica::{
+    EffectWarning, Input, LoanCaveat, Write, WriteOutcome, WriteRequest,
+};
+use interlock_record::Severity::{Critical, Low};
+use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Statement};
+use interlock_trials::checks::records;
+use interlock_trials::consortium::feed;
+use interlock_trials::random_statements::subject;
+
+use crate::network::lender::{Lender, day, kinds, numbered, overdue, report, with_activity};
+use crate::network::loan_history::{corrected, of_other};
+use crate::network::loan_renewals::every;
+use crate::network::world::withdraw;
+
+/// A day later, on a backup from before the first report, with the records that a peer has returned.
+fn restored(lost: &Lender, settings: LoanSettings) -> Lender {
+    let mut lender = Lender { now: day(21), ..Lender::new(3) };
+    lender.step(vec![Input::Records {
+        from: feed(1, 1).member,
+        records: records(&lost.lone.ledger),
+    }]);
+    let mut lender = lender.configured(settings);
+    let mut draft = Draft::new(&lender.lone.ledger);
+    draft.put(
+        MetaKey::Loss.bytes().to_vec(),
+        &LossRow::of_restore(day(0).micros(), day(21).micros()),
+    );
+    let loss = draft.into_changes();
+    lender.lone.ledger.take(loss);
+    lender
+}
+
+#[test]
+fn a_resent_report_does_not_flag_a_cleared_borrower() {
+    let mut lost = Lender::new(3);
+    let statement = lost.report(overdue(95, 5)).ids[0];
+    lost.publish(withdraw(statement));
+    lost.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law }));
+    for confirmation in [corrected(overdue(95, 5)), overdue(95, 21)] {
+        let mut lender = restored(&lost, LoanSettings::default());
+        for _ in 0..2 {
+            let outcome = lender.report(overdue(95, 5));
+            assert_eq!(
+                (outcome.result, outcome.caveat),
+                (NotInEffect, Some(LoanCaveat::BeforeRestore))
+            );
+        }
+        assert_eq!(lender.report(overdue(94, 4)).caveat, Some(LoanCaveat::BeforeRestore));
+        lender.step(vec![Input::AcknowledgeLoss("resent".to_owned())]);
+        assert_eq!(lender.report(overdue(95, 5)).result, NotInEffect, "a later retry");
+        assert_eq!(lender.report(report(Sold, 6)).caveat, None);
+        assert_eq!(kinds(&lender.report(numbered("L-2", of_other(overdue(5, 5))))), "LOW");
+        lender.report(corrected(report(Current, 1)));
+        assert_eq!(lender.history(1), (0, None));
+        assert_eq!(kinds(&lender.report(confirmation)), "CRITICAL");
+    }
+}
+
+#[test]
+fn resending_all_reports_never_changes_what_counts() {
+    let histories = [
+        vec![overdue(95, 1), corrected(overdue(5, 1))],
+        vec![overdue(5, 1), corrected(overdue(95, 1))],
+        vec![overdue(5, 1), corrected(overdue(95, 1)), report(Current, 2)],
+        vec![overdue(95, 1), corrected(report(Current, 1)), overdue(35, 2)],
+        (1..20).map(|as_of| overdue(95, as_of)).collect(),
+    ];
+    for settings in [LoanSettings::default(), every(14)] {
+        for reports in &histories {
+            let mut lost = Lender::new(3).configured(settings.clone());
+            for report in reports {
+                lost.report(report.clone());
+            }
+            let mut lender = restored(&lost, settings.clone());
+            for report in reports {
+                lender.report(report.clone());
+                assert_eq!(
+                    (lender.flags(1), lender.history(1)),
+                    (lost.flags(1), lost.history(1)),
+                    "{report:?} of {reports:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn an_easing_that_no_peer_had_received_is_not_withheld() {
+    let mut lost = Lender::new(3);
+    lost.report(overdue(95, 1));
+    let mut lender = restored(&lost, LoanSettings::default());
+    lender.report(overdue(5, 2));
+    assert_eq!(lender.flags(1), [Low]);
+}
+
+#[test]
+fn the_undo_of_a_resent_import_lifts_the_flag_or_says_what_it_leaves() {
+    for has_later_report in [false, true] {
+        let (mut lost, list) = (Lender::new(3), vec![with_activity(overdue(95, 1))]);
+        lost.import(list.clone());
+        if has_later_report {
+            lost.report(overdue(96, 2));
+        }
+        let mut lender = restored(&lost, LoanSettings::default());
+        let import = lender.import(list);
+        let response =
+            lender.previewed(WriteRequest::new(Write::UndoImport(import), Actor::node()));
+        let left = has_later_report.then(|| EffectWarning::Loan(LoanCaveat::FlagLeft(day(2))));
+        assert_eq!(response.effect.expect("a preview has one").warnings, Vec::from_iter(left));
+        lender.undo(import);
+        assert_eq!(lender.counting(1), (Vec::from_iter(has_later_report.then_some(Critical)), 0));
+    }
+}
+
+#[test]
+fn the_undo_of_resent_activity_withdraws_it() {
+    let activity = Statement::Activity(Activity {
+        subject: subject(1),
+        id_type: IdType::IdNumber,
+        kind: ActivityKind::Granted,
+        observed_at: day(1),
+        case_ref: Some("L-1".to_owned()),
+        journey: None,
+    });
+    let mut lost = Lender::new(3);
+    lost.publish(activity.clone());
+    for (mut lender, running) in [
+        (restored(&lost, LoanSettings::default()), 0),
+        (lost.configured(LoanSettings::default()), 1),
+    ] {
+        let (file, mut author) = (
+            ImportFile { kind: ImportKind::Activity.into(), ..ImportFile::default() },
+            Actor::node(),
+        );
+        let WriteOutcome::Import(id) =
+            lender.unsupervised(Write::StartImport(file), author.clone())
+        else {
+            unreachable!()
+        };
+        author.import = Some(id);
+        lender.unsupervised(lender.by_li(activity.clone()).write, author);
+        lender.undo(id);
+        assert_eq!(lender.counting(1).1, running);
+    }
+}

@@ -283,6 +283,28 @@ tests:
         exp_samples: [{ labels: '{alertname="InterlockQuotaNearlyUsed"}', value: 1 }]
 
   # The node was restarted in between, which is no news.
+  - name: InterlockLoansStale
+    interval: 1m
+    input_series:
+      - { series: 'interlock_stale_loans{job="interlock", instance="acme"}', values: '3x60 0x10 3x130' }
+    alert_rule_test:
+      - { alertname: InterlockLoansStale, eval_time: 190m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 195m
+        exp_samples: [{ labels: '{alertname="InterlockLoansStale"}', value: 1 }]
+
+  - name: InterlockMemberNotReporting
+    interval: 1m
+    input_series:
+      - { series: 'interlock_peer_unreported_flags{job="interlock", instance="acme", peer="bolt"}', values: '9x60 stale _x10 9x130' }
+    alert_rule_test:
+      - { alertname: InterlockMemberNotReporting, eval_time: 190m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 195m
+        exp_samples: [{ labels: '{alertname="InterlockMemberNotReporting"}', value: 1 }]
+
   - name: InterlockRecordsHeld
     interval: 1m
     input_series:

@@ -243,6 +243,29 @@ groups:
             the flags are right, ask the other members to allow more of them. `interlock node status` shows the quota.
           runbook: docs/guides/governance.md#common-changes
 
+      - alert: InterlockLoansStale
+        # The node counts about once an hour, so this waits for a second count.
+        expr: interlock_stale_loans > 0
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} unpaid loans on {{ $labels.instance }} need a new report"
+          description: >-
+            Without one, their flags decay and the borrowers finally appear to have repaid. Check the reporting job.
+            `interlock export stale-loans` lists the loans.
+          runbook: docs/guides/troubleshooting.md#loans-need-a-new-report
+
+      - alert: InterlockMemberNotReporting
+        expr: interlock_peer_unreported_flags > 0
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.peer }} has stopped reporting its arrears"
+          description: >-
+            Its {{ $value }} flags for unpaid arrears decay, so those borrowers will appear to have repaid. Ask the member
+            to check its reporting job.
+          runbook: docs/guides/troubleshooting.md#a-member-has-stopped-reporting
+
       - alert: InterlockRecordsHeld
         # Stays for a day, so that somebody sees it.
         expr: increase(interlock_held_records_total[1d]) > 0

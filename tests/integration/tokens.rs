@@ -62,6 +62,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Platform/ReportReceipt",
             "Platform/ListFlags",
             "Platform/GetFlags",
+            "Reports/ExportStaleLoans",
         ],
     ),
     (
@@ -128,6 +129,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Operator/ListPeers",
             "Operator/WatchJournal",
             "Operator/ListFlagTimes",
+            "Operator/GetReportingStatus",
             "Operator/AcknowledgeLoss",
             "Operator/ConfirmClock",
             "Cluster/GetClusterStatus",

@@ -23,6 +23,7 @@ sections! {
     NOT_SIGNING = "guides/troubleshooting.md", "The node does not sign";
     READINESS = "guides/monitoring.md", "Readiness";
     LOST_COMMITS = "guides/troubleshooting.md", "The store has lost commits";
+    SILENT_MEMBER = "guides/troubleshooting.md", "A member has stopped reporting";
     OUTBOUND_ONLY = "running.md", "Nodes that cannot be dialled";
     NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
     CONFIGURATION = "reference/configuration.md", "Node settings";

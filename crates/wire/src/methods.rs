@@ -91,7 +91,7 @@ pub enum Callers {
 impl Method {
     /// The method's row in the table.
     #[rustfmt::skip]
-    #[expect(clippy::match_same_arms, reason = "one row for each method")]
+    #[expect(clippy::match_same_arms, clippy::too_many_lines, reason = "one row for each method")]
     pub const fn spec(self) -> MethodSpec {
         use Audit::{Audited, ByPeople, Unaudited};
         use Callers::{AnyToken, Owner, Roles};
@@ -149,6 +149,7 @@ impl Method {
             Self::ListPeers          => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate])),
             Self::WatchJournal       => (Read,    OnlyCurrent,   Safe,   Unaudited, Roles(&[Operate])),
             Self::ListFlagTimes      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate])),
+            Self::GetReportingStatus => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate])),
             Self::AcknowledgeLoss    => (Write,   Leader,        Safe,   Audited,   Roles(&[Operate])),
             Self::ConfirmClock       => (Write,   Leader,        Safe,   Audited,   Roles(&[Operate])),
 
@@ -200,6 +201,7 @@ impl Method {
             // An export needs the role that can already list the same rows.
             Self::ExportDecisions    => (Read,    Leader,        Safe,   Audited,   Roles(&[Watch])),
             Self::ExportFlags        => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
+            Self::ExportStaleLoans   => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ExportLookups      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),

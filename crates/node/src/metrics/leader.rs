@@ -8,6 +8,7 @@ use std::time::Duration;
 use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
+use interlock_wire::v1::ReportingStatus;
 
 use super::MAX_DUE_COUNTED;
 use super::builder::{Labels, MetricsBuilder};
@@ -30,6 +31,8 @@ pub(super) struct LeaderScrape {
     pub timers_due: usize,
     pub unavailable_statements: u64,
     pub backlog: ReviewBacklog,
+    /// `None` until the first scan has finished.
+    pub reporting: Option<ReportingStatus>,
     pub at: Time,
 }
 
@@ -80,6 +83,7 @@ impl LeaderScrape {
             queued: writer.queued(),
             expected_wait: writer.expected_wait(),
             refused_writes: writer.refused(),
+            reporting: handles.read.last_reporting_status(),
             report,
             timers_due,
             backlog,
@@ -90,6 +94,7 @@ impl LeaderScrape {
     pub(super) fn register(&self, to: &mut MetricsBuilder) {
         self.writer(to);
         self.people(to);
+        self.arrears(to);
         self.peers(to);
         self.budgets(to);
         self.withholding(to);
@@ -181,6 +186,16 @@ impl LeaderScrape {
             "Earliest deadline for answering a dispute; absent if none",
             deadline,
         );
+    }
+
+    fn arrears(&self, to: &mut MetricsBuilder) {
+        let Some(status) = &self.reporting else { return };
+        let help = "Unpaid loans that need a new report, up to 100,000; absent until first counted";
+        to.gauge("stale_loans", help, status.stale_loans);
+        let silent = status.silent_members.iter();
+        let flags = silent.map(|it| (vec![("peer", it.member.clone())], it.unpaid_flags));
+        let help = "Unpaid OVERDUE flags of a member that has stopped reporting; otherwise absent";
+        to.gauges("peer_unreported_flags", help, flags);
     }
 
     fn peers(&self, to: &mut MetricsBuilder) {

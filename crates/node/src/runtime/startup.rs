@@ -187,6 +187,7 @@ impl Node {
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
+            arrears: Arc::default(),
             clock: clock.clone(),
             time_zone: config.time_zone()?,
             borrower_contact: config.borrower_contact.as_deref().map(Into::into),

@@ -7,6 +7,7 @@
 mod access;
 mod activities;
 mod approvals;
+mod arrears;
 mod backup;
 mod borrower;
 mod cached;

@@ -136,6 +136,14 @@ impl Operator for OperatorService {
         }))
     }
 
+    async fn get_reporting_status(
+        &self,
+        _: Request<v1::GetReportingStatusRequest>,
+    ) -> Reply<v1::GetReportingStatusResponse> {
+        Caller::require()?;
+        Ok(Response::new(v1::GetReportingStatusResponse { status: self.reporting_status().await? }))
+    }
+
     async fn acknowledge_loss(
         &self,
         call: Request<v1::AcknowledgeLossRequest>,

@@ -12,6 +12,7 @@ use interlock_store::Store;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 
+use super::arrears::ArrearsMonitor;
 use super::borrower::FirstRecord;
 use super::journal_stream::RecentPages;
 use super::responses::OwnViews;
@@ -69,6 +70,8 @@ pub(crate) struct ReadState {
     pub recent_pages: Arc<RecentPages>,
     /// When the consortium's history begins.
     pub first_record: Arc<FirstRecord>,
+    /// The last scan for unreported arrears.
+    pub arrears: Arc<ArrearsMonitor>,
     /// The clock.
     pub clock: Clock,
     /// The time zone of the dates that borrowers are told.

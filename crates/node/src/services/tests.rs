@@ -85,6 +85,7 @@ impl StoppedNode {
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
+            arrears: Arc::default(),
             time_zone: jiff::tz::TimeZone::UTC,
             borrower_contact: None,
             strict_input: true,

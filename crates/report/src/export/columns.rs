@@ -102,6 +102,13 @@ pub(super) const FLAGS: &[Column<FlagRow>] = &[
     ("statement", |it| text(&it.history.flag.statement)),
 ];
 
+pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
+    ("loan", |it| text(&it.loan)),
+    ("as_of", |it| time(view::time(it.as_of))),
+    ("decays_at", |it| time(view::time(it.decays_at))),
+    ("expires_at", |it| time(view::time(it.expires_at))),
+];
+
 /// An audit export without a filter keeps the columns that it had in 0.2.0.
 pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
 /// In CSV, the columns from this one on follow `time_zone`, which thus keeps its released position.

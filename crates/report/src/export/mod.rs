@@ -1,4 +1,4 @@
-//! Exports of decisions, flags and the logs, written row by row as they arrive.
+//! Exports of decisions, flags, stale loans and the logs, written row by row as they arrive.
 
 mod columns;
 mod spreadsheet;
@@ -11,7 +11,8 @@ use interlock_client::{Client, Error, Language, v1};
 use serde::{Serialize, Serializer};
 
 use self::columns::{
-    AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS, UNFILTERED_AUDIT_COLUMNS,
+    AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS, STALE_LOANS,
+    UNFILTERED_AUDIT_COLUMNS,
 };
 use self::spreadsheet::Spreadsheet;
 use crate::Source;
@@ -27,6 +28,8 @@ pub enum Request {
     Decisions(v1::ExportDecisionsRequest),
     /// This member's flags.
     Flags(v1::ExportFlagsRequest),
+    /// This member's unpaid loans that need a new report.
+    StaleLoans(v1::ExportStaleLoansRequest),
     /// The audit log.
     Audit(v1::ExportAuditRequest),
     /// The look-up log.
@@ -71,6 +74,7 @@ impl Export {
         let parts = match &request {
             Request::Decisions(request) => Parts::open(client, request).await,
             Request::Flags(request) => Parts::open(client, request).await,
+            Request::StaleLoans(request) => Parts::open(client, request).await,
             Request::Audit(request) => Parts::open(client, request).await,
             Request::Lookups(request) => Parts::open(client, request).await,
         }?;
@@ -100,6 +104,9 @@ impl Export {
             }
             Request::Flags(_) => {
                 self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags).await
+            }
+            Request::StaleLoans(_) => {
+                self.write_rows(format, out, STALE_LOANS, |part| part.stale_loans).await
             }
             Request::Audit(request) => {
                 let columns = if request.filter.is_some() {

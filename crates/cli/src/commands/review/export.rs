@@ -42,6 +42,14 @@ Example:
         #[command(flatten)]
         common: ExportArgs,
     },
+    /// Export the unpaid loans that need a new report to keep their flags from decaying.
+    #[command(after_help = "\
+Example:
+  interlock export stale-loans --out stale.csv")]
+    StaleLoans {
+        #[command(flatten)]
+        common: ExportArgs,
+    },
     /// Export the audit log.
     #[command(after_help = "\
 Example:
@@ -101,6 +109,7 @@ impl ExportCommand {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (Self::Decisions { common, .. }
         | Self::Flags { common, .. }
+        | Self::StaleLoans { common }
         | Self::Audit { common, .. }) = &self;
         let (by, why) = common.person.clone().into_fields();
         let request = match &self {
@@ -111,6 +120,7 @@ impl ExportCommand {
                 let (from, to) = period.bounds()?;
                 Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
             }
+            Self::StaleLoans { .. } => Request::StaleLoans(v1::ExportStaleLoansRequest { by, why }),
             Self::Audit { period, all_columns, .. } => {
                 let filter = all_columns.then(v1::AuditFilter::default);
                 let (from, to) = period.bounds()?;

@@ -8,7 +8,7 @@ use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding, WithholdingSign,
 };
 use interlock_record::{MemberId, Span};
-use interlock_wire::v1::ClusterNode;
+use interlock_wire::v1::{ClusterNode, ReportingStatus, SilentMember};
 
 use super::*;
 use crate::metrics::review_backlog::ReviewBacklog;
@@ -87,8 +87,14 @@ fn leader() -> LeaderScrape {
             dispute_timeout: Time::from_micros(1_850_000_000_000_000),
             deadline: Time::from_micros(1_900_000_000_000_000),
         },
+        reporting: Some(reporting()),
         at: now(),
     }
+}
+
+fn reporting() -> ReportingStatus {
+    let silent = SilentMember { member: "mallory".to_owned(), last_flag_at: None, unpaid_flags: 9 };
+    ReportingStatus { stale_loans: 4, silent_members: vec![silent], ..Default::default() }
 }
 
 fn cluster() -> ClusterStatus {

@@ -1,5 +1,6 @@
 //! The rows of the exports.
 
+use std::collections::BTreeSet;
 use std::pin::pin;
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow};
@@ -10,6 +11,7 @@ use prost_types::Timestamp;
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
+use super::super::arrears::ArrearsReader;
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::{ReadContext, SubjectScan, decode_row, responses};
 use super::Period;
@@ -59,6 +61,16 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
             found.extend(own.map(|flag| v1::FlagHistory { customers: customers.clone(), ..flag }));
         }
         Ok(chunked(found, |part: &mut Part| &mut part.flags))
+    });
+    sent.await.map(|_| Part::default())
+}
+
+pub(super) async fn stale_loans(scanner: Scanner<Part>) -> Result<Part, Status> {
+    let Some(reader) = ArrearsReader::new(&scanner.context) else { return Ok(Part::default()) };
+    let sent = scanner.rows(reader.scan(), (reader, BTreeSet::new()), |_, (reader, seen), rows| {
+        let mut found = reader.stale_loans(rows)?;
+        found.retain(|it| seen.insert(it.loan.clone()));
+        Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
     });
     sent.await.map(|_| Part::default())
 }

@@ -50,6 +50,7 @@ deref_to_read_context!(ReportsService);
 impl Reports for ReportsService {
     type ExportDecisionsStream = Parts<v1::ExportResponse>;
     type ExportFlagsStream = Parts<v1::ExportResponse>;
+    type ExportStaleLoansStream = Parts<v1::ExportResponse>;
     type ExportAuditStream = Parts<v1::ExportResponse>;
     type ExportLookupsStream = Parts<v1::ExportResponse>;
     type ReportPersonStream = Parts<v1::ReportPersonResponse>;
@@ -81,6 +82,17 @@ impl Reports for ReportsService {
         let period = Period::read(from.as_ref(), to.as_ref())?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("flags")).await?;
         Ok(self.respond(move |scanner| export::flags(scanner, period)))
+    }
+
+    async fn export_stale_loans(
+        &self,
+        call: Call<v1::ExportStaleLoansRequest>,
+    ) -> Reply<Self::ExportStaleLoansStream> {
+        let v1::ExportStaleLoansRequest { by, why } = call.get_ref();
+        let origin = origin(&call)?;
+        let requester = or_account(by, why, &origin)?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned()).await?;
+        Ok(self.respond(export::stale_loans))
     }
 
     async fn export_audit(

@@ -9,6 +9,7 @@ mod counter_instance;
 mod expiry;
 mod files;
 mod finding;
+mod loans;
 mod lookups;
 mod machine;
 mod peers;
@@ -40,8 +41,8 @@ use crate::service;
 /// Diagnose a node: what is wrong, why it matters, and how to fix it.
 ///
 /// Checks the configuration, keys, clock, disk, connections, versions, certificates, tokens,
-/// cluster and counter. Exits with code 1 if it finds a problem. It changes nothing and works whether or not the
-/// node is running. Run it as the node's user.
+/// loan reports, cluster and counter. Exits with code 1 if it finds a problem. It changes nothing and works whether
+/// or not the node is running. Run it as the node's user.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -150,6 +151,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     }
     counter::check_running(&node, &site, &status, &mut findings).await?;
     contact::check(&node, &site, &mut findings).await?;
+    loans::check(&node, &site, &status, &mut findings).await?;
     if !status.stepped_clock {
         running::check_backup(&node, &site, &mut findings).await;
     }

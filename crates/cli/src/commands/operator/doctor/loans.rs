@@ -1,0 +1,110 @@
+//! Whether arrears are reported often enough, and whether repeated reports waste the quota.
+
+use interlock_client::Client;
+use interlock_engine::local::LoanSettings;
+use interlock_i18n::msg;
+use interlock_record::Span;
+use interlock_wire::v1;
+use tonic::Code;
+
+use super::finding::{Finding, see};
+use super::site::Site;
+use crate::chain::Chain;
+use crate::clock::now;
+use crate::manual;
+use crate::output::quoted;
+use crate::view::time;
+
+/// The recommended `renew_every`.
+const RECOMMENDED_RENEWAL: Span = Span::from_days(14);
+/// How often the node is asked for the result of its scan. Each call waits up to three seconds.
+const MAX_POLLS: usize = 10;
+/// `renew_every` is suggested if repeats took at least this share of the quota.
+const MIN_REPEATS_PERCENT: u64 = 25;
+
+pub(super) async fn check(
+    node: &Client,
+    site: &Site<'_>,
+    status: &v1::GetStatusResponse,
+    findings: &mut Vec<Finding>,
+) -> anyhow::Result<()> {
+    let reporting = match fetch(node).await {
+        // The running node is older than this program.
+        Err(error) if error.code() == Some(Code::Unimplemented) => return Ok(()),
+        result => result?,
+    };
+    match &reporting {
+        Some(reporting) => {
+            findings.extend(stale_loans(site, reporting));
+            findings.extend(reporting.silent_members.iter().filter_map(silent_member));
+        }
+        None => findings.push(Finding::note(
+            "STALE_LOANS",
+            msg!(doctor_arrears_unchecked),
+            msg!(doctor_arrears_unchecked_why),
+            msg!(doctor_arrears_unchecked_fix),
+        )),
+    }
+    let cap = LoanSettings::max_renewal(Chain::fetch(node).await?.charters.policy_at(now()));
+    let repeats = reporting.map_or(0, |it| it.repeated_flags);
+    findings.extend(match site.config.loans.renew_every {
+        Some(interval) => (interval > cap).then(|| renewal_capped(site, interval, cap)),
+        None => status.quota.and_then(|quota| suggest_renewal(site, repeats, quota.flags, cap)),
+    });
+    Ok(())
+}
+
+/// `None` if the node's scan takes too long.
+async fn fetch(node: &Client) -> Result<Option<v1::ReportingStatus>, interlock_client::Error> {
+    for _ in 0..MAX_POLLS {
+        if let Some(status) = node.call(&v1::GetReportingStatusRequest {}).await?.status {
+            return Ok(Some(status));
+        }
+    }
+    Ok(None)
+}
+
+fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding> {
+    let (decay, checked) = (time(status.first_decay_at)?, time(status.checked_at)?);
+    Some(Finding::warning(
+        "STALE_LOANS",
+        msg!(doctor_stale_loans, count = status.stale_loans, checked),
+        msg!(doctor_stale_loans_why, decay),
+        msg!(doctor_stale_loans_fix, command = site.ask("export stale-loans")),
+    ))
+}
+
+fn silent_member(silent: &v1::SilentMember) -> Option<Finding> {
+    let since = time(silent.last_flag_at)?;
+    Some(Finding::warning(
+        "MEMBER_SILENT",
+        msg!(doctor_member_silent, member = silent.member, since),
+        msg!(doctor_member_silent_why, count = silent.unpaid_flags),
+        msg!(doctor_member_silent_fix, see = see(manual::SILENT_MEMBER)),
+    ))
+}
+
+fn suggest_renewal(site: &Site<'_>, repeats: u64, quota: u64, cap: Span) -> Option<Finding> {
+    let interval = RECOMMENDED_RENEWAL.min(cap);
+    (repeats > 0 && repeats * 100 / MIN_REPEATS_PERCENT >= quota).then(|| {
+        Finding::warning(
+            "RENEW_EVERY",
+            msg!(doctor_repeats, repeats, quota),
+            msg!(doctor_repeats_why),
+            msg!(doctor_renewal_fix, interval, config = quoted(site.path)),
+        )
+    })
+}
+
+fn renewal_capped(site: &Site<'_>, interval: Span, cap: Span) -> Finding {
+    Finding::warning(
+        "RENEW_EVERY",
+        msg!(doctor_renewal_capped, interval, cap),
+        msg!(doctor_renewal_capped_why),
+        msg!(
+            doctor_renewal_fix,
+            interval = RECOMMENDED_RENEWAL.min(cap),
+            config = quoted(site.path)
+        ),
+    )
+}

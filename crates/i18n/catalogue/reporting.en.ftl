@@ -1,0 +1,26 @@
+## Doctor: loan reports
+
+doctor_stale_loans =
+    { $count ->
+        [one] { $count } loan that is overdue or written off needs a new report (checked at { $checked })
+       *[other] { $count } loans that are overdue or written off need a new report (checked at { $checked })
+    }
+doctor_stale_loans_why = unreported arrears lose points, starting at { $decay }, and finally look repaid
+doctor_stale_loans_fix =
+    list the loans, and report their current status:
+    { $command }
+doctor_member_silent = { $member } has reported no arrears since { $since }
+doctor_member_silent_why =
+    { $count ->
+        [one] its { $count } flag for unpaid arrears decays, so that borrower will appear to have repaid
+       *[other] its { $count } flags for unpaid arrears decay, so those borrowers will appear to have repaid
+    }
+doctor_member_silent_fix = ask that member to check its reporting job; { $see }
+doctor_arrears_unchecked = the node is still checking for unreported arrears
+doctor_arrears_unchecked_why = this takes longer with a large store
+doctor_arrears_unchecked_fix = run this command again in a few minutes
+doctor_repeats = repeated loan reports used up the quota within the last 7 days (unchanged flags: { $repeats }, quota: { $quota })
+doctor_repeats_why = flags for new arrears are held or refused while the quota is used up
+doctor_renewal_capped = renew_every under [loans] is { $interval }, and is shortened to { $cap }
+doctor_renewal_capped_why = the interval is limited to a third of the age at which the policy's OVERDUE flags first lose points
+doctor_renewal_fix = set renew_every = "{ $interval }" under [loans] in { $config }, and restart the node

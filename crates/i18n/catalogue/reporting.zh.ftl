@@ -1,0 +1,18 @@
+## Doctor: loan reports
+
+doctor_stale_loans = 有 { $count } 笔逾期或已核销的借款需要重新报送（检查时间：{ $checked }）
+doctor_stale_loans_why = 未再报送的逾期自 { $decay } 起分值衰减，最终与已还清无异
+doctor_stale_loans_fix =
+    列出这些借款，并报送其当前状态：
+    { $command }
+doctor_member_silent = { $member } 自 { $since } 起未再报送逾期
+doctor_member_silent_why = 该机构 { $count } 条未还清的逾期标记会逐步衰减，相关借款人将看似已还清
+doctor_member_silent_fix = 请该机构检查其报送任务；{ $see }
+doctor_arrears_unchecked = 节点仍在检查未再报送的逾期
+doctor_arrears_unchecked_why = 存储较大时，此项检查耗时较长
+doctor_arrears_unchecked_fix = 请几分钟后再次运行本命令
+doctor_repeats = 最近 7 天内，重复报送的借款曾用尽配额（内容未变的标记：{ $repeats } 条，配额：{ $quota } 条）
+doctor_repeats_why = 配额用尽期间，新增逾期的标记会被暂扣或拒绝
+doctor_renewal_capped = 配置中 [loans] 下的 renew_every 为 { $interval }，实际缩短为 { $cap }
+doctor_renewal_capped_why = 该间隔最长为策略中逾期标记开始衰减所需时间的三分之一
+doctor_renewal_fix = 在 { $config } 的 [loans] 下设置 renew_every = "{ $interval }"，然后重启节点

@@ -1,0 +1,111 @@
+//! Scans the arrears in the background when the metrics or an operator ask, and keeps the last result.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use interlock_record::Time;
+use interlock_wire::{timestamp, v1};
+use tokio::sync::{Mutex, OwnedMutexGuard, watch};
+use tonic::Status;
+
+use super::super::{ReadContext, read_for_stream};
+use super::ArrearsReader;
+use super::summary::Summary;
+
+/// How long a call waits for a scan.
+const MAX_WAIT: Duration = Duration::from_secs(3);
+/// A result is kept this many times as long as its scan took, so that scans use 1% of a core.
+const KEEP_FACTOR: u32 = 100;
+/// It is kept at least this long.
+const MIN_KEEP: Duration = Duration::from_secs(3_600);
+/// It is kept at most this long, so that a warning still comes before the decay.
+const MAX_KEEP: Duration = Duration::from_secs(12 * 3_600);
+
+/// The state that all scans of a node share.
+#[derive(Default)]
+pub(crate) struct ArrearsMonitor {
+    /// Held by the one scan that is running.
+    running: Arc<Mutex<()>>,
+    last: watch::Sender<Option<FinishedScan>>,
+}
+
+#[derive(Clone)]
+struct FinishedScan {
+    status: v1::ReportingStatus,
+    finished_at: Time,
+    took: Duration,
+}
+
+impl FinishedScan {
+    fn age(&self, now: Time) -> Duration {
+        Duration::from_micros(now.micros().abs_diff(self.finished_at.micros()))
+    }
+
+    fn is_current(&self, now: Time) -> bool {
+        self.age(now) < (self.took * KEEP_FACTOR).clamp(MIN_KEEP, MAX_KEEP)
+    }
+}
+
+impl ReadContext {
+    /// The result of the last scan, without waiting. Starts another scan if that result is outdated.
+    pub(crate) fn last_reporting_status(&self) -> Option<v1::ReportingStatus> {
+        let last = self.last_scan();
+        if last.as_ref().is_none_or(|it| !it.is_current(self.now()))
+            && let Ok(turn) = self.arrears.running.clone().try_lock_owned()
+        {
+            tokio::spawn(self.clone().refresh_arrears(turn));
+        }
+        last.map(|it| it.status)
+    }
+
+    /// Scans now. If that takes too long, the scan continues, and a current earlier result is returned.
+    pub(in crate::services) async fn reporting_status(
+        &self,
+    ) -> Result<Option<v1::ReportingStatus>, Status> {
+        let refresh = async {
+            let turn = self.arrears.running.clone().lock_owned().await;
+            // A caller that polls for a long scan must not start the next one.
+            if self.last_scan().is_some_and(|it| it.took > MAX_WAIT && it.age(self.now()) < it.took)
+            {
+                return Ok(Ok(()));
+            }
+            tokio::spawn(self.clone().refresh_arrears(turn)).await
+        };
+        if let Ok(Ok(Err(failure))) = tokio::time::timeout(MAX_WAIT, refresh).await {
+            return Err(failure);
+        }
+        Ok(self.last_scan().filter(|it| it.is_current(self.now())).map(|it| it.status))
+    }
+
+    fn last_scan(&self) -> Option<FinishedScan> {
+        self.arrears.last.borrow().clone()
+    }
+
+    async fn refresh_arrears(self, _turn: OwnedMutexGuard<()>) -> Result<(), Status> {
+        let started = Instant::now();
+        let status = tokio::select! {
+            status = self.scan_arrears() => status?,
+            () = self.shutdown.begun() => return Ok(()),
+        };
+        let scan = FinishedScan { status, finished_at: self.now(), took: started.elapsed() };
+        self.arrears.last.send_replace(Some(scan));
+        Ok(())
+    }
+
+    async fn scan_arrears(&self) -> Result<v1::ReportingStatus, Status> {
+        let Some(reader) = ArrearsReader::new(self) else {
+            let checked_at = Some(timestamp(self.now()));
+            return Ok(v1::ReportingStatus { checked_at, ..Default::default() });
+        };
+        let (mut scan, mut summary, mut has_more) = (reader.scan(), Summary::new(reader), true);
+        while has_more {
+            (scan, summary, has_more) = read_for_stream(move || {
+                let rows = scan.next()?;
+                rows.iter().flatten().try_for_each(|row| summary.add(row))?;
+                Ok((scan, summary, rows.is_some()))
+            })
+            .await?;
+        }
+        read_for_stream(move || summary.finish()).await
+    }
+}

@@ -1,0 +1,153 @@
+//! The warnings about arrears that are no longer reported, and about repeats that use up the quota.
+
+use interlock_record::{Span, Time};
+use serde_json::Value;
+
+use crate::consortium::{Consortium, run};
+use crate::doctoring::doctor;
+use crate::eventually;
+use crate::flooding::metric;
+use crate::governed::say;
+use crate::node::Node;
+use crate::process::reserve_address;
+use crate::stepping::step;
+
+const POLICY: &str = include_str!("../../../node-config/policy.toml");
+const OVERDUE: &str = "OVERDUE --days-overdue 95 --applied-measure LOCK";
+
+fn day(number: u16) -> String {
+    let start: Time = "2025-01-01T00:00:00Z".parse().expect("the time is valid");
+    start.plus(Span::from_days(number)).to_string()
+}
+
+/// Nodes whose clocks stand at day 10. Only the first gets `settings`.
+async fn start(members: &[&str], quota: u32, settings: &str) -> Consortium {
+    let consortium =
+        Consortium::found_fully(members, POLICY, "", |_, _| format!(",quota={quota}/1h"))
+            .configure("seen_every = \"36500d\"\n");
+    for node in &consortium.nodes {
+        node.edit("node.toml", "[api]", &format!("[clock]\nstands_at = \"{}\"\n[api]", day(10)));
+    }
+    consortium.nodes[0].edit("node.toml", "[api]", &format!("{settings}\n[api]"));
+    consortium.run(members.len()).await
+}
+
+async fn advance(consortium: &Consortium, to: u16) {
+    for node in &consortium.nodes {
+        step(node, &day(to)).await.expect("the clock advances");
+    }
+    consortium.agreed().await;
+}
+
+/// Reports a loan of a borrower with two documents, so arrears raise two flags.
+fn report(node: &Node, loan: &str, as_of: u16, status: &str) {
+    let line = format!(
+        "loan report {loan} --id-number 11010519491231002X --travel-permit H76543210 --as-of {} --status {status}",
+        day(as_of)
+    );
+    say(&line.split(' ').chain(["--node", &node.api()]).collect::<Vec<_>>()).success();
+}
+
+fn stale(node: &Node) -> Vec<String> {
+    let rows = run(&["export", "stale-loans", "-o", "json", "--node", &node.api()]);
+    let rows = rows.lines().map(|line| serde_json::from_str::<Value>(line).expect("a row is JSON"));
+    let mut loans: Vec<_> = rows.filter_map(|row| Some(row["loan"].as_str()?.to_owned())).collect();
+    loans.sort();
+    loans
+}
+
+/// Asserts that `doctor` has one finding of this check for each of these texts.
+#[track_caller]
+fn assert_findings(node: &Node, check: &str, expected: &[&str]) {
+    let (_, all) = doctor(node);
+    let found: Vec<_> =
+        all.iter().filter(|it| it["check"] == check).map(Value::to_string).collect();
+    assert_eq!(found.len(), expected.len(), "{all:?}");
+    assert!(found.iter().zip(expected).all(|(it, text)| it.contains(text)), "{found:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
+    let metrics = reserve_address();
+    let settings = format!("[metrics]\nlisten = \"{metrics}\"");
+    let consortium = start(&["acme", "bolt", "coin"], 500, &settings).await;
+    let [acme, bolt, coin] = &consortium.nodes[..] else { panic!("three nodes") };
+    for loan in ["unpaid", "repaid", "sold", "sold-to-member"] {
+        report(acme, loan, 9, OVERDUE);
+    }
+    report(acme, "written-off", 9, "WRITTEN_OFF --applied-measure LOCK");
+    report(acme, "monthly", 2, OVERDUE);
+    report(acme, "repaid", 10, "SETTLED");
+    report(acme, "sold", 10, "SOLD --buyer collector");
+    report(acme, "sold-to-member", 10, "SOLD --buyer bolt");
+    report(bolt, "unpaid", 9, OVERDUE);
+    report(coin, "repaid", 9, OVERDUE);
+    report(coin, "repaid", 10, "CURRENT");
+
+    // The monthly list arrives eight days after its date, and this month two days later still.
+    advance(&consortium, 43).await;
+    assert_findings(acme, "STALE_LOANS", &[]);
+    report(acme, "monthly", 33, OVERDUE);
+
+    advance(&consortium, 47).await;
+    assert_eq!(stale(acme), ["unpaid", "written-off"]);
+    assert_findings(acme, "STALE_LOANS", &["2 loans"]);
+    assert_findings(acme, "MEMBER_SILENT", &[]);
+    report(acme, "unpaid", 47, OVERDUE);
+
+    advance(&consortium, 57).await;
+    eventually("a scrape has started a new scan", async || {
+        let silent = metric(&metrics, "interlock_peer_unreported_flags{peer=\"bolt\"}").await;
+        (silent.as_deref() == Some("2")).then_some(()).ok_or_else(|| format!("{silent:?}"))
+    })
+    .await;
+    assert_eq!(metric(&metrics, "interlock_stale_loans").await.as_deref(), Some("1"));
+    for node in [acme, coin] {
+        assert_findings(node, "MEMBER_SILENT", &["bolt has reported no arrears"]);
+    }
+    report(bolt, "unpaid", 57, OVERDUE);
+    for loan in ["unpaid", "written-off", "monthly"] {
+        report(acme, loan, 57, "SETTLED");
+    }
+
+    // Only the flag of acme's sold loan is left.
+    advance(&consortium, 100).await;
+    assert_findings(coin, "MEMBER_SILENT", &[]);
+    assert_findings(acme, "STALE_LOANS", &[]);
+}
+
+#[tokio::test]
+async fn doctor_suggests_renew_every_the_day_after_repeats_used_up_the_quota() {
+    let consortium = start(&["acme"], 4, "").await;
+    let acme = &consortium.nodes[0];
+    // Neither new flags nor monthly renewals are repeats.
+    for (night, expected) in [(10, &[][..]), (40, &[]), (41, &[r#"renew_every = \"14d\""#])] {
+        advance(&consortium, night).await;
+        report(acme, "L-1", night, OVERDUE);
+        report(acme, "L-2", night, OVERDUE);
+        advance(&consortium, night + 1).await;
+        assert_findings(acme, "RENEW_EVERY", expected);
+    }
+    advance(&consortium, 49).await;
+    assert_findings(acme, "RENEW_EVERY", &[]);
+}
+
+#[tokio::test]
+async fn with_renew_every_the_warning_comes_before_the_standing_flag_decays() {
+    let consortium = start(&["acme"], 500, "[loans]\nrenew_every = \"30d\"").await;
+    let acme = &consortium.nodes[0];
+    assert_findings(acme, "RENEW_EVERY", &["shortened to 15d"]);
+    for (today, loan) in
+        [(10, "nightly"), (10, "monthly"), (21, "nightly"), (22, "nightly"), (22, "monthly")]
+    {
+        advance(&consortium, today).await;
+        report(acme, loan, today, OVERDUE);
+    }
+    // Both flags are from day 10, and decay on day 55.
+    for (today, expected) in
+        [(47, &[][..]), (48, &["nightly"]), (53, &["nightly"]), (54, &["monthly", "nightly"])]
+    {
+        advance(&consortium, today).await;
+        assert_eq!(stale(acme), expected, "day {today}");
+    }
+}

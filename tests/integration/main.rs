@@ -52,6 +52,7 @@ mod lateness;
 mod lender_names;
 mod lifecycle;
 mod lists;
+mod loan_batches;
 mod loans;
 mod lookup_logging;
 mod losing;

@@ -1,6 +1,7 @@
 //! The service for loan reports. The writer decides; this converts requests and outcomes.
 
 mod outcome;
+mod parts;
 mod report;
 
 use std::pin::pin;
@@ -15,6 +16,7 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::outcome::describe;
+pub(super) use self::parts::LoanParts;
 use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
 use super::person::{self, Origin};
@@ -215,6 +217,7 @@ impl ReadContext {
         let shown = row.shown();
         v1::Loan {
             history: history.collect(),
+            flag_waits: row.has_waiting_flag(),
             status: shown.status,
             as_of: time(shown.as_of),
             days_overdue: shown.days_overdue,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::queue::MAX_BATCH_STATEMENTS;
+use super::queue::{MAX_BATCH_STATEMENTS, is_bulk};
 
 /// How long a write may wait until the writer takes it. One that would wait longer is refused at
 /// once: its caller would probably not be there any more, and would try again. The command line
@@ -39,6 +39,8 @@ pub(super) struct Backlog {
     created: Instant,
     /// Statements that wait. More than a full step's in one request count as a full step's.
     statements: AtomicU64,
+    /// How many of those are single writes, which do not wait for queued batches.
+    single_writes: AtomicU64,
     /// How long a full step takes, in microseconds.
     full_step: AtomicU64,
     /// When the running step began, in microseconds since `created`; [`IDLE`] between steps.
@@ -54,11 +56,13 @@ const IDLE: u64 = u64::MAX;
 pub(super) struct Place {
     backlog: Arc<Backlog>,
     statements: u64,
+    single_writes: u64,
 }
 
 impl Drop for Place {
     fn drop(&mut self) {
         self.backlog.statements.fetch_sub(self.statements, Ordering::Relaxed);
+        self.backlog.single_writes.fetch_sub(self.single_writes, Ordering::Relaxed);
     }
 }
 
@@ -76,6 +80,7 @@ impl Backlog {
         Self {
             created: Instant::now(),
             statements: AtomicU64::new(0),
+            single_writes: AtomicU64::new(0),
             full_step: AtomicU64::new(micros(FIRST_FULL_STEP)),
             running_since: AtomicU64::new(IDLE),
             refused: AtomicU64::new(0),
@@ -88,7 +93,9 @@ impl Backlog {
     /// # Errors
     /// [`Overloaded`] when it would wait too long.
     pub(super) fn admit(self: &Arc<Self>, statements: usize) -> Result<Place, Overloaded> {
-        if self.statements.load(Ordering::Relaxed) > 0 && self.wait() > MAX_WAIT {
+        let ahead = if is_bulk(statements) { &self.statements } else { &self.single_writes };
+        let ahead = ahead.load(Ordering::Relaxed);
+        if ahead > 0 && self.wait_behind(ahead) > MAX_WAIT {
             return Err(self.refuse());
         }
         Ok(self.place(statements))
@@ -96,9 +103,10 @@ impl Backlog {
 
     /// A place for a request with so many statements, however long it waits.
     pub(super) fn place(self: &Arc<Self>, statements: usize) -> Place {
-        let statements = counted(statements);
+        let (statements, single_writes) = (counted(statements), u64::from(!is_bulk(statements)));
+        self.single_writes.fetch_add(single_writes, Ordering::Relaxed);
         self.statements.fetch_add(statements, Ordering::Relaxed);
-        Place { backlog: self.clone(), statements }
+        Place { backlog: self.clone(), statements, single_writes }
     }
 
     /// Refuses a request that finds no room: it may come back when half of what may wait is done.
@@ -113,12 +121,16 @@ impl Backlog {
         self.refused.load(Ordering::Relaxed)
     }
 
-    /// How long a request that is queued now would wait. Nobody knows when the running step ends: it
-    /// counts as long again as it has lasted.
+    /// How long a batch that is queued now would wait.
     pub(super) fn wait(&self) -> Duration {
+        self.wait_behind(self.statements.load(Ordering::Relaxed))
+    }
+
+    /// Nobody knows when the running step ends: it counts as long again as it has lasted.
+    fn wait_behind(&self, statements: u64) -> Duration {
         let running = self.running().unwrap_or(0);
         let full_step = self.full_step.load(Ordering::Relaxed);
-        let waiting = self.statements.load(Ordering::Relaxed).saturating_mul(full_step);
+        let waiting = statements.saturating_mul(full_step);
         let full = counted(MAX_BATCH_STATEMENTS);
         Duration::from_micros(running.saturating_add(waiting / full))
     }
@@ -129,9 +141,9 @@ impl Backlog {
         (since != IDLE).then(|| micros(self.created.elapsed()).saturating_sub(since))
     }
 
-    /// Notes that the writer begins a step.
+    /// Notes that the writer begins a step. All steps until [`Self::end_step`] count as one.
     pub(super) fn begin_step(&self) {
-        self.running_since.store(micros(self.created.elapsed()), Ordering::Relaxed);
+        self.running_since.fetch_min(micros(self.created.elapsed()), Ordering::Relaxed);
     }
 
     /// Notes that the writer can take the next step, and how long the last one lasted.
@@ -184,11 +196,12 @@ mod tests {
             assert_eq!(backlog.refused(), 1);
             let time = full_step * u32::try_from(places.len()).expect("a small number");
             assert!(time + full_step > MAX_WAIT && time < MAX_WAIT + 2 * full_step, "{time:?}");
+            drop([1, 1].map(|it| backlog.admit(it).expect("single writes overtake batches")));
             // There is room for whoever comes back when told.
-            let Overloaded { retry_after } = backlog.admit(1).expect_err("it is full");
+            let Overloaded { retry_after } = backlog.admit(2).expect_err("it is full");
             let done = retry_after.as_millis().div_ceil(full_step.as_millis());
             places.drain(..usize::try_from(done).expect("a small number"));
-            backlog.admit(1).expect("there is room");
+            backlog.admit(2).expect("there is room");
         }
     }
 

@@ -7,7 +7,8 @@ use tokio::sync::oneshot;
 
 use super::WriterView;
 use super::backlog::Overloaded;
-use super::queue::ReportCaller;
+use super::divided::{DividedWrite, DivisibleWrite};
+use super::queue::{ReportCaller, is_bulk};
 
 /// The version that holds after a charter was applied, or why it was refused.
 pub type CharterResult = Result<u32, BadCharter>;
@@ -20,6 +21,7 @@ pub(super) enum Command {
     /// Replies once the input's changes are on disk.
     Commit(Input, oneshot::Sender<()>),
     Write(Box<WriteRequest>, oneshot::Sender<WriteResponse>),
+    Divided(DividedWrite),
     ApplyCharter(SignedCharter, oneshot::Sender<CharterResult>),
     Report(ReportCaller),
     Shutdown,
@@ -30,6 +32,7 @@ impl Command {
     pub(super) fn statements(&self) -> usize {
         match self {
             Self::Write(request, _) => request.write.items(),
+            Self::Divided(divided) => divided.write.items(),
             Self::Submit(Input::Records { records, .. })
             | Self::Commit(Input::Records { records, .. }, _) => {
                 records.iter().map(|record| record.signed().body.len()).sum()
@@ -57,6 +60,7 @@ impl Command {
     pub(super) fn is_abandoned(&self) -> bool {
         match self {
             Self::Write(_, caller) => caller.is_closed(),
+            Self::Divided(divided) => !divided.has_started && divided.caller.is_closed(),
             Self::ApplyCharter(_, caller) => caller.is_closed(),
             _ => false,
         }
@@ -115,6 +119,16 @@ impl WriterHandle {
     /// [`NotQueued`]; a refusal by the replica is in the response.
     pub async fn write(&self, request: Box<WriteRequest>) -> Result<WriteResponse, NotQueued> {
         self.call(|reply| Command::Write(request, reply)).await
+    }
+
+    /// Commits a write of the platform in several steps. If the writer ends in between, the earlier
+    /// parts stay.
+    pub(crate) async fn write_in_parts(
+        &self,
+        write: Box<dyn DivisibleWrite>,
+    ) -> Result<WriteResponse, NotQueued> {
+        self.call(|caller| Command::Divided(DividedWrite { write, caller, has_started: false }))
+            .await
     }
 
     /// Commits a write that the node itself has made. Waits while the queue is full.
@@ -189,12 +203,13 @@ impl WriterHandle {
         let (reply, result) = oneshot::channel();
         let command = command(reply);
         let statements = command.statements();
+        let lane = if is_bulk(statements) { &self.queue.bulk } else { &self.queue.single };
         let (lane, place) = if command.is_bulk_preview() {
             (&self.queue.previews, None)
         } else if command.is_by_person() {
-            (&self.queue.platform, Some(self.backlog.place(statements)))
+            (lane, Some(self.backlog.place(statements)))
         } else {
-            (&self.queue.platform, Some(self.backlog.admit(statements)?))
+            (lane, Some(self.backlog.admit(statements)?))
         };
         lane.try_send((command, place)).map_err(|error| match error {
             TrySendError::Full(_) => NotQueued::Overloaded(self.backlog.refuse()),

@@ -6,9 +6,11 @@
 //! refuses the platform's writes while they would wait too long (`backlog.rs`).
 
 mod after_commit;
+mod alarms;
 mod backlog;
 pub(crate) mod charter_watch;
 pub mod commit;
+mod divided;
 mod handle;
 mod mirror;
 mod progress;
@@ -21,10 +23,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Changes, Column, timer_due};
 use interlock_engine::replica::{
-    BrakeState, Effect, Input, MissingHead, Replica, SaltedDraft, Seed, Step, WriteResponse,
+    BrakeState, Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse,
 };
 use interlock_record::{Span, Time};
 use interlock_store::Store;
@@ -42,10 +43,13 @@ use crate::system::threads;
 
 pub use after_commit::AfterCommit;
 use after_commit::{Action, EffectRunner};
+use alarms::{log_alarms, log_missing_head, log_shared_key};
 use backlog::{Backlog, Fill};
 pub use backlog::{MAX_WAIT, Overloaded};
 use charter_watch::CharterWatch;
 use commit::{CommitPipeline, Disk};
+use divided::DividedWrite;
+pub(crate) use divided::DivisibleWrite;
 use handle::Command;
 pub use handle::{CharterResult, NotQueued, PendingCommit, WriterGone, WriterHandle};
 pub(crate) use mirror::{Delegated, Mirror, MirrorQueue, mirror};
@@ -154,6 +158,7 @@ pub fn spawn(
             backlog,
             write_callers: HashMap::new(),
             charter_callers: HashMap::new(),
+            divided: None,
             last_ticket: 0,
             unconfirmed,
             seen_every,
@@ -182,6 +187,8 @@ struct Writer {
     /// Callers that wait for a result, by the ticket that the replica returns with it.
     write_callers: HashMap<u64, oneshot::Sender<WriteResponse>>,
     charter_callers: HashMap<u64, oneshot::Sender<CharterResult>>,
+    /// The write that has a part in the current step, with that part's ticket.
+    divided: Option<(u64, DividedWrite)>,
     last_ticket: u64,
     unconfirmed: Option<UnconfirmedMarker>,
     seen_every: Span,
@@ -201,7 +208,10 @@ impl Writer {
         let mut fill = Fill::Partial;
         loop {
             self.pipeline.ready().await?;
-            self.backlog.end_step(fill);
+            // The backlog counts whole writes, so it times all steps of a divided one together.
+            if !self.queue.has_unfinished_write() {
+                self.backlog.end_step(fill);
+            }
             let mut batch =
                 Batch { capacity: self.replica.limits().step_commands, ..Batch::default() };
             let wake = self.next_wake();
@@ -217,7 +227,10 @@ impl Writer {
                 let Some(command) = self.queue.try_recv() else { break };
                 self.add_to_batch(command, &mut batch);
             }
-            fill = batch.fill();
+            fill = match &self.divided {
+                Some((_, divided)) if divided.write.items() >= MAX_BATCH_STATEMENTS => Fill::Full,
+                _ => batch.fill(),
+            };
             self.backlog.begin_step();
             let is_last = batch.is_last;
             self.step(batch).await?;
@@ -242,7 +255,7 @@ impl Writer {
         if command.is_abandoned() {
             return;
         }
-        batch.statements += command.statements();
+        let mut statements = command.statements();
         match command {
             Command::Submit(input) => batch.inputs.push(input),
             Command::Commit(input, caller) => {
@@ -254,6 +267,14 @@ impl Writer {
                 self.write_callers.insert(ticket, caller);
                 batch.inputs.push(Input::Write { ticket, request });
             }
+            Command::Divided(mut divided) => {
+                let (ticket, quota) =
+                    (self.next_ticket(), self.replica.quota_use(self.clock.now()));
+                let request = Box::new(divided.write.next_part(quota));
+                statements = request.write.items();
+                self.divided = Some((ticket, divided));
+                batch.inputs.push(Input::Write { ticket, request });
+            }
             Command::ApplyCharter(charter, caller) => {
                 let ticket = self.next_ticket();
                 self.charter_callers.insert(ticket, caller);
@@ -262,6 +283,7 @@ impl Writer {
             Command::Report(caller) => batch.report_callers.push(caller),
             Command::Shutdown => batch.is_last = true,
         }
+        batch.statements += statements;
     }
 
     fn next_ticket(&mut self) -> u64 {
@@ -324,7 +346,7 @@ impl Writer {
         let after = AfterCommit {
             changes: changes.clone(),
             obsolete_marker: self.unconfirmed.take_if(|_| self.replica.is_head_confirmed()),
-            actions: effects.into_iter().map(|effect| self.with_caller(effect)).collect(),
+            actions: effects.into_iter().filter_map(|effect| self.with_caller(effect)).collect(),
             journal,
             freshness: (ticks || reports || !changes.is_empty())
                 .then(|| Freshness::of(&self.replica, self.sync.status(), at)),
@@ -344,17 +366,28 @@ impl Writer {
         Ok(())
     }
 
-    /// Finds the caller that waits for an effect.
-    fn with_caller(&mut self, effect: Effect) -> Action {
-        match effect {
+    /// Finds the caller that waits for an effect. A divided write is answered after its last part.
+    fn with_caller(&mut self, effect: Effect) -> Option<Action> {
+        Some(match effect {
             Effect::Written { ticket, response } => {
+                if let Some((_, divided)) = self.divided.take_if(|it| it.0 == ticket) {
+                    return self.finish_part(divided, response);
+                }
                 Action::ReplyToWrite(self.write_callers.remove(&ticket), response)
             }
             Effect::CharterApplied { ticket, result } => {
                 Action::ReplyToCharter(self.charter_callers.remove(&ticket), result)
             }
             effect => Action::Run(effect),
-        }
+        })
+    }
+
+    fn finish_part(&mut self, mut divided: DividedWrite, part: WriteResponse) -> Option<Action> {
+        let Some(response) = divided.write.finish_part(part) else {
+            self.queue.resume(divided);
+            return None;
+        };
+        Some(Action::ReplyToWrite(Some(divided.caller), response))
     }
 
     /// Publishes which heads this node has seen, when that is due.
@@ -369,51 +402,5 @@ impl Writer {
             .collect::<anyhow::Result<Vec<_>>>()?;
         // Ticket 0 has no caller.
         Ok(Some(Input::publish(0, statements, None)))
-    }
-}
-
-/// Logs which record keeps the node from signing, once a member has shown it.
-fn log_missing_head(replica: &Replica) {
-    if let Some(MissingHead { head, shown_by: Some(member), ledger_ends }) = replica.missing_head()
-    {
-        tracing::warn!(
-            %member,
-            sequence = head.sequence,
-            record = %head.id,
-            ledger_ends,
-            "a member has a record of this node's feed that is missing here: nothing is signed until it has arrived"
-        );
-    }
-}
-
-/// Logs that another process signs with this node's key.
-fn log_shared_key(replica: &Replica) {
-    if let Some(head) = replica.signed_elsewhere() {
-        tracing::error!(
-            sequence = head.sequence,
-            record = %head.id,
-            "another process signs with this node's key: this one signs nothing any more. Stop one of the two, then restart the other"
-        );
-    }
-}
-
-/// Logs what an operator must not miss in the journal.
-fn log_alarms(before: CountersRow, after: CountersRow) {
-    if after.held > before.held {
-        let records = after.held - before.held;
-        tracing::warn!(
-            records,
-            "the breaker tripped: records are held until other groups accept them"
-        );
-    }
-    if after.late_bursts > before.late_bursts {
-        tracing::warn!(
-            "many flags of one feed came much later than their time: see the journal's LATE_BURST entry"
-        );
-    }
-    if after.equivocations > before.equivocations {
-        tracing::error!(
-            "a feed has two records in one place: see the journal's EQUIVOCATION entry"
-        );
     }
 }

@@ -1,10 +1,12 @@
 //! The writer's queue, and what of it goes into one step.
 //!
-//! The platform's writes have a lane of their own. The other one has records of other members and
-//! the node's own work. Steps take as much from one as from the other, so that neither makes the
-//! other wait. Calls for a report wait behind neither.
+//! There are three lanes: the platform's single writes, such as application checks; records of other
+//! members and the node's own work; and the platform's batches. Each keeps its order. Steps take equally
+//! many statements from each, so a single write overtakes queued batches, and no lane starves. A divided
+//! write stays at the head of its lane, and adds one part to each step. Calls for a report never queue
+//! behind a command.
 //!
-//! Bulk previews wait in a third lane, and each takes a step of its own. Whatever one has delayed goes
+//! Bulk previews wait in a fourth lane, and each takes a step of its own. Whatever one has delayed goes
 //! before the next, so no command waits for more than one.
 
 use std::sync::Arc;
@@ -13,6 +15,7 @@ use interlock_engine::replica::Input;
 use tokio::sync::{mpsc, oneshot};
 
 use super::backlog::{Fill, Place};
+use super::divided::DividedWrite;
 use super::handle::Command;
 use super::report::Report;
 
@@ -32,15 +35,18 @@ pub(super) struct QueueSender {
     pub(super) report_calls: mpsc::Sender<ReportCaller>,
     /// Records of other members, and the node's own work.
     pub(super) node: mpsc::Sender<Queued>,
-    /// The platform's writes.
-    pub(super) platform: mpsc::Sender<Queued>,
+    /// The platform's single writes.
+    pub(super) single: mpsc::Sender<Queued>,
+    /// The platform's batches.
+    pub(super) bulk: mpsc::Sender<Queued>,
     pub(super) previews: mpsc::Sender<Queued>,
 }
 
 /// Where the writer takes them from.
 pub(super) struct Queue {
     report_calls: mpsc::Receiver<ReportCaller>,
-    lanes: [Lane; 2],
+    /// Single writes, the node's work, and batches. A tie goes to the earlier lane.
+    lanes: [Lane; 3],
     previews: mpsc::Receiver<Queued>,
     /// Whether the last step was a bulk preview.
     has_previewed: bool,
@@ -52,30 +58,48 @@ struct Lane {
     taken: usize,
     /// How many of its commands have waited for a bulk preview.
     delayed: usize,
+    /// A divided write that has more parts.
+    unfinished: Option<DividedWrite>,
+    /// Whether the current step has a part of a divided write, which later commands must not overtake.
+    is_paused: bool,
+}
+
+/// Whether a write with this many statements is a batch. Even a small one is, because the last batch
+/// of a job must not overtake the others.
+pub(super) const fn is_bulk(statements: usize) -> bool {
+    statements > 1
 }
 
 /// `capacity` is how many commands each lane holds.
 pub(super) fn channel(capacity: usize) -> (QueueSender, Queue) {
     let (report_sender, report_calls) = mpsc::channel(MAX_REPORT_CALLS);
     let (node, node_commands) = mpsc::channel(capacity);
-    let (platform, platform_commands) = mpsc::channel(capacity);
-    let lanes =
-        [node_commands, platform_commands].map(|commands| Lane { commands, taken: 0, delayed: 0 });
+    let (single, single_commands) = mpsc::channel(capacity);
+    let (bulk, bulk_commands) = mpsc::channel(capacity);
+    let lanes = [single_commands, node_commands, bulk_commands].map(|commands| Lane {
+        commands,
+        taken: 0,
+        delayed: 0,
+        unfinished: None,
+        is_paused: false,
+    });
     let (preview_sender, previews) = mpsc::channel(capacity);
     let sender =
-        QueueSender { report_calls: report_sender, node, platform, previews: preview_sender };
+        QueueSender { report_calls: report_sender, node, single, bulk, previews: preview_sender };
     (sender, Queue { report_calls, lanes, previews, has_previewed: false })
 }
 
 impl Queue {
     /// The first command of a step; waits for one. `None` once there is nobody left to send any.
     pub(super) async fn recv(&mut self) -> Option<Command> {
-        if std::mem::take(&mut self.has_previewed) {
-            for lane in &mut self.lanes {
+        let has_previewed = std::mem::take(&mut self.has_previewed);
+        for lane in &mut self.lanes {
+            lane.is_paused = false;
+            if has_previewed {
                 lane.delayed = lane.commands.len();
             }
         }
-        if self.lanes.iter().all(|lane| lane.delayed == 0)
+        if self.lanes.iter().all(|lane| lane.delayed == 0 && lane.unfinished.is_none())
             && let Ok((preview, _)) = self.previews.try_recv()
         {
             self.has_previewed = true;
@@ -84,12 +108,13 @@ impl Queue {
         if let Some(command) = self.try_recv() {
             return Some(command);
         }
-        let [node, platform] = &mut self.lanes;
+        let [single, node, bulk] = &mut self.lanes;
         tokio::select! {
             biased;
             Some(caller) = self.report_calls.recv() => Some(Command::Report(caller)),
-            Some((command, _)) = node.commands.recv() => Some(command),
-            Some((command, _)) = platform.commands.recv() => Some(command),
+            Some((command, _)) = single.commands.recv() => Some(single.count(command)),
+            Some((command, _)) = node.commands.recv() => Some(node.count(command)),
+            Some((command, _)) = bulk.commands.recv() => Some(bulk.count(command)),
             Some((preview, _)) = self.previews.recv() => {
                 self.has_previewed = true;
                 Some(preview)
@@ -106,24 +131,52 @@ impl Queue {
         if self.has_previewed {
             return None;
         }
-        let [node, platform] = &mut self.lanes;
-        let (first, second) =
-            if node.taken <= platform.taken { (node, platform) } else { (platform, node) };
-        if let Some(command) = first.try_recv() {
-            return Some(command);
+        let mut lanes = self.lanes.each_mut();
+        lanes.sort_by_key(|lane| lane.taken);
+        for index in 0..lanes.len() {
+            // A lane makes up for what it had to wait for, not for having been empty.
+            let taken = lanes[index].taken;
+            for empty in lanes[..index].iter_mut().filter(|lane| !lane.is_paused) {
+                empty.taken = taken;
+            }
+            if let Some(command) = lanes[index].try_recv() {
+                return Some(command);
+            }
         }
-        // It makes up for what it had to wait for, not for having been empty.
-        first.taken = second.taken;
-        second.try_recv()
+        None
+    }
+
+    /// Returns a divided write to the head of its lane, after a step has applied one of its parts.
+    pub(super) fn resume(&mut self, write: DividedWrite) {
+        let [.., bulk] = &mut self.lanes;
+        bulk.unfinished = Some(DividedWrite { has_started: true, ..write });
+    }
+
+    pub(super) fn has_unfinished_write(&self) -> bool {
+        self.lanes.iter().any(|lane| lane.unfinished.is_some())
     }
 }
 
 impl Lane {
     fn try_recv(&mut self) -> Option<Command> {
+        if self.is_paused {
+            return None;
+        }
+        // All of its statements were counted with its first part.
+        if let Some(write) = self.unfinished.take() {
+            self.is_paused = true;
+            return Some(Command::Divided(write));
+        }
         let (command, _) = self.commands.try_recv().ok()?;
+        Some(self.count(command))
+    }
+
+    /// Notes that a step takes this command.
+    fn count(&mut self, command: Command) -> Command {
         self.taken += command.statements().max(1);
         self.delayed = self.delayed.saturating_sub(1);
-        Some(command)
+        self.is_paused = matches!(command, Command::Divided(_));
+        command
     }
 }
 
@@ -155,76 +208,4 @@ impl Batch {
 }
 
 #[cfg(test)]
-mod tests {
-    use interlock_engine::replica::{PullEnd, SaltedDraft};
-    use interlock_record::{Dispute, SALT_BYTES, Statement, StatementId};
-
-    use super::*;
-
-    fn heard() -> Command {
-        let from = "acme".parse().expect("a member id");
-        Command::Submit(Input::PullEnded { from, ended: PullEnd::Complete })
-    }
-
-    fn write(statements: usize) -> Command {
-        let statement = Statement::Dispute(Dispute { flag: StatementId([1; 32]), ground: None });
-        let statements = vec![SaltedDraft::new([0; SALT_BYTES], statement); statements];
-        Command::Write(Box::new(statements.into()), oneshot::channel().0)
-    }
-
-    /// Takes all that is queued: for each command whether it is the platform's.
-    fn order(queue: &mut Queue) -> Vec<bool> {
-        let taken = std::iter::from_fn(|| queue.try_recv());
-        taken.map(|command| matches!(command, Command::Write(..))).collect()
-    }
-
-    #[test]
-    fn neither_lane_makes_the_other_wait() {
-        let (sender, mut queue) = channel(256);
-        let send = |lane: &mpsc::Sender<Queued>, command| {
-            lane.try_send((command, None)).expect("there is room");
-        };
-        // The platform has been busy alone: it owes nothing for that.
-        (0..50).for_each(|_| send(&sender.platform, write(100)));
-        assert_eq!(order(&mut queue), [true; 50]);
-        (0..200).for_each(|_| send(&sender.node, heard()));
-        (0..3).for_each(|_| send(&sender.platform, write(50)));
-        let order = order(&mut queue);
-        let writes = order.iter().enumerate().filter(|(_, is_write)| **is_write);
-        let writes: Vec<usize> = writes.map(|(place, _)| place).collect();
-        assert_eq!(writes.len(), 3);
-        assert!(writes[0] <= 1 && (45..=55).contains(&writes[1]), "{writes:?}");
-        assert!((95..=105).contains(&writes[2]), "{writes:?}");
-    }
-
-    #[tokio::test]
-    async fn a_write_waits_for_one_bulk_preview_at_most_and_previews_do_not_starve() {
-        let (sender, mut queue) = channel(256);
-        for _ in 0..3 {
-            sender.previews.try_send((write(1_000), None)).expect("there is room");
-        }
-        let mut steps = Vec::new();
-        for number in 1..=7 {
-            steps.push(queue.recv().await.expect("a command").statements());
-            sender.platform.try_send((write(number), None)).expect("there is room");
-            if steps.last() == Some(&1_000) {
-                assert!(queue.try_recv().is_none(), "a preview shares its step with no write");
-            }
-        }
-        assert_eq!(steps, [1_000, 1, 1_000, 2, 3, 1_000, 4]);
-    }
-
-    #[tokio::test]
-    async fn a_report_waits_behind_nothing() {
-        let (sender, mut queue) = channel(256);
-        sender.node.try_send((heard(), None)).expect("there is room");
-        sender.platform.try_send((write(1), None)).expect("there is room");
-        sender.report_calls.try_send(oneshot::channel().0).expect("there is room");
-        assert!(matches!(queue.recv().await, Some(Command::Report(_))));
-        drop(sender);
-        for _ in 0..2 {
-            assert!(queue.recv().await.is_some(), "what was queued is still done");
-        }
-        assert!(queue.recv().await.is_none());
-    }
-}
+mod tests;

@@ -112,7 +112,8 @@ impl WriterView {
     /// How many commands are in the queue.
     pub fn queued(&self) -> usize {
         let queued = |lane: &mpsc::Sender<Queued>| lane.max_capacity() - lane.capacity();
-        queued(&self.queue.node) + queued(&self.queue.platform) + queued(&self.queue.previews)
+        let QueueSender { node, single, bulk, previews, .. } = &self.queue;
+        [node, single, bulk, previews].into_iter().map(queued).sum()
     }
 
     /// How long a write that is queued now would wait.

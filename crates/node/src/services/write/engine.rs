@@ -16,6 +16,7 @@ use tonic::Status;
 use super::{Submit, WriteContext, Writing, not_queued};
 use crate::access::Caller;
 use crate::services::effect::encode_warnings;
+use crate::services::loans::LoanParts;
 use crate::services::person::Origin;
 use crate::services::responses::act_refused;
 use crate::services::{ReadContext, read_store};
@@ -166,6 +167,9 @@ impl WriteContext {
     }
 
     async fn execute(&self, mut request: Box<WriteRequest>) -> Result<WriteResponse, Status> {
+        if let Some(parts) = LoanParts::take(&mut request) {
+            return self.handles.writer.write_in_parts(parts).await.map_err(not_queued);
+        }
         loop {
             let unfinished = match self.handles.writer.write(request).await.map_err(not_queued)? {
                 WriteResponse { unfinished: Some(unfinished), .. } => unfinished,

@@ -1,4 +1,4 @@
-//! The CPU time of processes, from `/proc`.
+//! The CPU time and other counters of processes, from `/proc`.
 
 use std::time::{Duration, Instant};
 
@@ -61,6 +61,13 @@ impl Processes {
             ensure!(begun.elapsed() < MAX_BUSY, "{self:?} is still busy after {MAX_BUSY:?}");
         }
     }
+}
+
+/// The number after `name` in a file such as `/proc/self/status`.
+pub(crate) fn proc_value(file: &str, name: &str) -> anyhow::Result<u64> {
+    let text = std::fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
+    let value = text.lines().find_map(|line| line.strip_prefix(name)?.split_whitespace().next());
+    Ok(value.with_context(|| format!("expected {name} in {file}"))?.parse()?)
 }
 
 #[derive(Debug, PartialEq, Eq)]

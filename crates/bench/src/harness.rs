@@ -66,6 +66,11 @@ struct Round {
 }
 
 impl Schedule {
+    /// The same schedule with this many measured rounds.
+    pub(crate) const fn with_rounds(self, rounds: u32) -> Self {
+        Self { rounds, ..self }
+    }
+
     /// Runs the cases in turns.
     pub(crate) async fn compare<const N: usize>(
         self,
@@ -204,6 +209,13 @@ impl Measured {
     /// Operations per second of the server's CPU time.
     pub(crate) fn rate_by_cpu(&self, name: impl Into<String>, unit: &'static str) -> Row {
         self.with_cpu(self.row(name, unit, |round| 1e6 / round.server_cpu.unwrap_or(f64::NAN)))
+    }
+
+    /// The server's CPU time for a whole turn.
+    pub(crate) fn cpu_per_turn(&self, name: impl Into<String>) -> Row {
+        self.row(name, "CPU ms", |round| {
+            round.server_cpu.unwrap_or(f64::NAN) * round.operations as f64 / 1e3
+        })
     }
 
     /// Microseconds per operation, from the rate.

@@ -63,7 +63,7 @@ impl Caller for LoanReports {
     }
 }
 
-fn overdue(borrower: Borrower) -> v1::LoanReport {
+pub(crate) fn overdue(borrower: Borrower) -> v1::LoanReport {
     let by = Some(v1::identifier::By::Value(borrower.id_number()));
     let identifiers = vec![v1::Identifier { id_type: v1::IdType::IdNumber.into(), by }];
     v1::LoanReport {

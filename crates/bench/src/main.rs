@@ -6,6 +6,7 @@
 
 mod api;
 mod apply;
+mod book;
 mod borrowers;
 mod callers;
 mod cluster;
@@ -95,6 +96,8 @@ enum Bench {
     Counter(counter::Counter),
     /// Overdue loans reported singly and in batches.
     Loans(loans::Loans),
+    /// A whole loan book reported every night, in accelerated time.
+    Book(book::Book),
     /// Borrowers looked up by identifier.
     Lookup(lookup::Lookup),
     /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
@@ -130,6 +133,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Start(bench) => bench.run(schedule).await?,
         Bench::Raise(bench) => bench.run(schedule).await?,
         Bench::Loans(bench) => bench.run(schedule).await?,
+        Bench::Book(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Apply(bench) => bench.run(schedule).await?,
         Bench::Counter(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Lookup(bench) => bench.run(schedule).await?,

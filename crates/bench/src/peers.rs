@@ -3,7 +3,7 @@
 //! All four listen on loopback TCP without TLS, hold the same borrowers, and take turns.
 
 mod crowdsec;
-mod postgres;
+pub(crate) mod postgres;
 mod redis;
 
 use std::ops::Range;
@@ -92,7 +92,7 @@ impl Peers {
         let (directory, subjects) = (self.site.directory.canonicalize()?, self.subjects);
         let servers = Servers {
             node: OwnNode::fresh(&self.site, Tcp::Plain).await?,
-            postgres: PostgreSql::start(&directory.join("postgres"))?,
+            postgres: PostgreSql::start(&directory.join("postgres"), postgres::TABLE)?,
             redis: Redis::start(&directory.join("redis")).await?,
             crowdsec: CrowdSec::start(&directory.join("crowdsec")).await?,
             subjects,

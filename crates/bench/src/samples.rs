@@ -143,6 +143,11 @@ impl Row {
         Spread::of(self.values.clone()).map_or(0.0, |it| it.median)
     }
 
+    /// The mean of the rounds, for a load in which some rounds have more work than others.
+    pub(crate) fn mean(&self) -> f64 {
+        self.values.iter().sum::<f64>() / self.values.len() as f64
+    }
+
     fn ratio(&self) -> Option<Spread> {
         let pairs = self.values.iter().zip(self.floors.iter().cycle());
         Spread::of(pairs.filter(|(_, floor)| **floor > 0.0).map(|(a, b)| a / b).collect())

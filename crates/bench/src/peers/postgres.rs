@@ -23,19 +23,20 @@ const SETTINGS: [(&str, &str); 5] = [
     // Otherwise it may plan a statement with an array anew for each call.
     ("plan_cache_mode", "force_generic_plan"),
 ];
-const TABLE: &str = "CREATE TABLE blacklist (
+pub(super) const TABLE: &str = "CREATE TABLE blacklist (
     id_number text PRIMARY KEY,
     measure text NOT NULL DEFAULT 'REVIEW',
     case_ref text NOT NULL,
     listed_at timestamptz NOT NULL DEFAULT now())";
 
-pub(super) struct PostgreSql {
+pub(crate) struct PostgreSql {
     server: Postgres,
-    postmaster: u32,
+    pub processes: Processes,
 }
 
 impl PostgreSql {
-    pub(super) fn start(directory: &Path) -> anyhow::Result<Self> {
+    /// Starts a server that commits durably, and runs the statement that creates its table.
+    pub(crate) fn start(directory: &Path, table: &str) -> anyhow::Result<Self> {
         let mut server = Postgres::start(directory)?;
         for (name, value) in SETTINGS {
             server.set(name, value)?;
@@ -44,10 +45,19 @@ impl PostgreSql {
         for (name, value) in SETTINGS {
             ensure!(server.sql(DATABASE, &format!("SHOW {name}"))? == value, "{name} is not set");
         }
-        server.sql(DATABASE, TABLE)?;
+        server.sql(DATABASE, table)?;
         let status = std::fs::read_to_string(directory.join("data/postmaster.pid"))?;
         let postmaster = status.lines().next().context("postmaster.pid is empty")?.parse()?;
-        Ok(Self { server, postmaster })
+        Ok(Self { server, processes: Processes::Family(postmaster) })
+    }
+
+    pub(crate) async fn client(&self) -> anyhow::Result<Client> {
+        let stream = TcpStream::connect(("127.0.0.1", self.server.port())).await?;
+        stream.set_nodelay(true)?;
+        let config: Config = self.server.url(DATABASE).parse()?;
+        let (client, connection) = config.connect_raw(stream, NoTls).await?;
+        tokio::spawn(connection);
+        Ok(client)
     }
 
     /// Does now what autovacuum would do during a measurement.
@@ -61,11 +71,7 @@ impl Server for PostgreSql {
     type Connection = Arc<Session>;
 
     async fn connect(&self) -> anyhow::Result<Arc<Session>> {
-        let stream = TcpStream::connect(("127.0.0.1", self.server.port())).await?;
-        stream.set_nodelay(true)?;
-        let config: Config = self.server.url(DATABASE).parse()?;
-        let (client, connection) = config.connect_raw(stream, NoTls).await?;
-        tokio::spawn(connection);
+        let client = self.client().await?;
         let (select, insert) = (
             "SELECT id_number, measure FROM blacklist WHERE id_number",
             "INSERT INTO blacklist (id_number, case_ref)",
@@ -81,7 +87,7 @@ impl Server for PostgreSql {
     }
 
     fn processes(&self) -> Processes {
-        Processes::Family(self.postmaster)
+        self.processes.clone()
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::hint::black_box;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES, decision_of};
 use interlock_engine::local::{LocalSettings, RetentionSettings};
@@ -17,6 +17,7 @@ use rustix::time::{ClockId, clock_gettime};
 
 use super::load::RETENTION;
 use super::median;
+use crate::cpu::proc_value;
 
 /// Table files and the block cache are this many times smaller than a node's, so that a store of a
 /// hundred megabytes has the files and levels of one with several gigabytes.
@@ -193,12 +194,6 @@ fn repeat<T>(mut run: impl FnMut() -> anyhow::Result<T>) -> anyhow::Result<f64> 
 fn cpu(clock: ClockId) -> f64 {
     let time = clock_gettime(clock);
     time.tv_sec as f64 + time.tv_nsec as f64 / 1e9
-}
-
-fn proc_value(file: &str, name: &str) -> anyhow::Result<u64> {
-    let text = std::fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
-    let value = text.lines().find_map(|line| line.strip_prefix(name)?.split_whitespace().next());
-    Ok(value.with_context(|| format!("expected {name} in {file}"))?.parse()?)
 }
 
 /// The sizes of the table files in a directory.

@@ -1,0 +1,216 @@
+//! A lender's node with a stepped clock, which follows real time under load and then skips a day.
+
+use std::cell::Cell;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant, SystemTime};
+
+use anyhow::ensure;
+use interlock_node::system::clock;
+use interlock_wire::v1::loans_client::LoansClient;
+use interlock_wire::v1::stepping_client::SteppingClient;
+use interlock_wire::{timestamp, v1};
+use tokio::task::JoinSet;
+use tokio::time::{interval, sleep};
+use tonic::transport::Channel;
+
+use super::loans::{Loan, LoanSink, Loans};
+use crate::api::connect;
+use crate::callers::Caller as _;
+use crate::cpu::proc_value;
+use crate::harness::{Budget, Case, Turn};
+use crate::load::{Applications, BATCH_CALLERS};
+use crate::loans::overdue;
+use crate::own_node::{Notice, OwnNode, Tcp, found};
+
+/// The recommended `[loans] renew_every`.
+pub(super) const RENEW_EVERY_DAYS: u32 = 14;
+const DAY: Duration = Duration::from_secs(86_400);
+/// A check starts this often, whether or not the last one has been answered.
+const CHECK_EVERY: Duration = Duration::from_millis(10);
+/// The checks of an idle node for each of `--seconds`: enough for a 99th percentile.
+const IDLE_CHECKS: f64 = 1_000.0;
+/// How often the clock is moved under load.
+const STEP_EVERY: Duration = Duration::from_millis(100);
+
+/// When a node signs a new flag for unchanged arrears.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Renewal {
+    Periodic,
+    EveryReport,
+}
+
+pub(super) struct Lender {
+    node: OwnNode,
+    loans: Loans,
+    reports: Reports,
+    /// Checks and the clock do not share the nightly job's connection.
+    online: Channel,
+    night: Cell<u32>,
+    now: Cell<SystemTime>,
+}
+
+#[derive(Clone)]
+struct Reports {
+    client: LoansClient<Channel>,
+    flags: Arc<AtomicU64>,
+}
+
+impl Lender {
+    pub(super) async fn start(
+        program: &Path,
+        directory: &Path,
+        loans: Loans,
+        renewal: Renewal,
+    ) -> anyhow::Result<Self> {
+        let consortium = found(program, directory, 1, Notice::Default)?;
+        let (file, now) = (consortium.nodes[0].home.join("node.toml"), clock::now());
+        let settings = match renewal {
+            Renewal::Periodic => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
+            Renewal::EveryReport => String::new(),
+        };
+        let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
+        std::fs::write(file, format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"))?;
+        let node = OwnNode::start(consortium, Tcp::Plain).await?;
+        let client = LoansClient::new(connect(&node.url()).await?);
+        Ok(Self {
+            reports: Reports { client, flags: Arc::default() },
+            online: connect(&node.url()).await?,
+            night: Cell::new(0),
+            now: Cell::new(timestamp(now).try_into()?),
+            node,
+            loans,
+        })
+    }
+
+    /// Reports the book for this many nights, without measuring.
+    pub(super) async fn age(&self, nights: u32) -> anyhow::Result<()> {
+        for night in 1..=nights {
+            let took = self.report_book().await?.took;
+            if night.is_multiple_of(100) {
+                eprintln!("night {night}: {} loans in {took:.1?}", self.loans.count);
+            }
+        }
+        Ok(())
+    }
+
+    /// A case in which each turn is a night. Its operations are loans, and its latencies those of checks.
+    pub(super) fn nights(&self) -> Case<'_> {
+        Case::new(async |_| self.report_book().await).served_by(self.node.process())
+    }
+
+    /// A case with the same rate of checks, and no reports.
+    pub(super) fn idle(&self) -> Case<'_> {
+        Case::new(async |budget: Budget| {
+            let checks = budget.operations_at(IDLE_CHECKS);
+            let length = CHECK_EVERY * u32::try_from(checks)?;
+            let wait = async {
+                sleep(length).await;
+                Ok(Turn::of(checks, length))
+            };
+            self.with_checks(wait).await
+        })
+    }
+
+    /// The flags that the reports have signed so far.
+    pub(super) fn flags(&self) -> u64 {
+        self.reports.flags.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn peak_memory_mib(&self) -> anyhow::Result<f64> {
+        let file = format!("/proc/{}/status", self.node.process_id());
+        Ok(proc_value(&file, "VmHWM:")? as f64 / 1_024.0)
+    }
+
+    /// Reports every loan, and lets a day's timers fire.
+    async fn report_book(&self) -> anyhow::Result<Turn> {
+        let night = self.night.replace(self.night.get() + 1);
+        let callers = vec![self.reports.clone(); BATCH_CALLERS];
+        let turn = self.with_checks(self.loans.send(&callers, night, self.now.get())).await?;
+        self.advance(DAY).await?;
+        Ok(turn)
+    }
+
+    /// Checks applications and keeps the clock running until a load ends.
+    async fn with_checks(
+        &self,
+        load: impl Future<Output = anyhow::Result<Turn>>,
+    ) -> anyhow::Result<Turn> {
+        let mut checks = JoinSet::new();
+        let start_checks = async {
+            let mut ticks = interval(CHECK_EVERY);
+            ticks.reset();
+            loop {
+                ticks.tick().await;
+                let (mut caller, begun) = (Applications::new(self.online.clone()), Instant::now());
+                checks.spawn(async move { caller.call().await.map(|_| begun.elapsed()) });
+            }
+        };
+        let turn = tokio::select! {
+            turn = load => turn?,
+            error = self.run_clock() => return Err(error),
+            never = start_checks => never,
+        };
+        let latencies = checks.join_all().await.into_iter().collect::<anyhow::Result<_>>()?;
+        Ok(Turn { latencies, ..turn })
+    }
+
+    /// Moves the clock in real time, until that fails.
+    async fn run_clock(&self) -> anyhow::Error {
+        let mut ticks = interval(STEP_EVERY);
+        ticks.reset();
+        loop {
+            ticks.tick().await;
+            if let Err(error) = self.advance(STEP_EVERY).await {
+                return error;
+            }
+        }
+    }
+
+    async fn advance(&self, by: Duration) -> anyhow::Result<()> {
+        self.now.set(self.now.get() + by);
+        let request = v1::StepRequest { to: Some(self.now.get().into()), after: Vec::new() };
+        SteppingClient::new(self.online.clone()).step(request).await?;
+        Ok(())
+    }
+}
+
+impl LoanSink for Reports {
+    async fn store(&mut self, loans: Vec<Loan>, as_of: SystemTime) -> anyhow::Result<()> {
+        let reports = loans.iter().map(|it| report(it, as_of)).collect();
+        let request = v1::ReportLoansRequest { loans: reports, ..Default::default() };
+        let outcomes = self.client.report_loans(request).await?.into_inner().outcomes;
+        ensure!(outcomes.len() == loans.len(), "expected an outcome for each loan");
+        let failed = outcomes.iter().find(|it| it.result() != v1::LoanResult::Applied);
+        ensure!(failed.is_none(), "a report was not applied: {failed:?}");
+        let statements = outcomes.iter().flat_map(|it| &it.statements);
+        let flags = statements.filter(|it| it.kind() == v1::DerivedKind::Flag).count();
+        self.flags.fetch_add(flags as u64, Ordering::Relaxed);
+        Ok(())
+    }
+}
+
+fn report(loan: &Loan, as_of: SystemTime) -> v1::LoanReport {
+    let mut report = v1::LoanReport {
+        as_of: Some(as_of.into()),
+        days_overdue: loan.days_overdue,
+        balance: loan.balance.to_string(),
+        overdue_amount: loan.overdue_amount.to_string(),
+        ..overdue(loan.borrower)
+    };
+    if loan.days_overdue == 0 {
+        (report.status, report.applied_measure) = (v1::LoanStatus::Current.into(), None);
+    }
+    report
+}
+
+/// A TOML text without the section that has this header.
+fn without_section(text: &str, header: &str) -> String {
+    let mut is_inside = false;
+    let kept = text.split_inclusive('\n').filter(|line| {
+        is_inside = line.starts_with(header) || (is_inside && !line.starts_with('['));
+        !is_inside
+    });
+    kept.collect()
+}

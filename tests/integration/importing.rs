@@ -310,6 +310,7 @@ async fn scheduled_imports_keep_their_exit_codes() {
     for (command, table, count) in [
         (command.as_str(), "单据,id_number,dpd\nA,#1,95\n", "changes"),
         (command.as_str(), "loan,id_number,天\nA,#1,95\n", "changes"),
+        (command.as_str(), "loan,id_number,buyer\nA,#1,bolt\n", "sold"),
         ("customers import", "reference,group\nC-1,good\n", "added"),
         ("activity import --kind GRANTED", "id_number,observed_at\n#1,@9\n", "recorded"),
     ] {

@@ -228,6 +228,13 @@ impl Input {
         input.layout = table.layout().clone();
         input.finish(R::ROWS)?;
         items.index();
+        // A row may be readable without the column, but such a file is never imported.
+        if let Some(names) = R::KIND.missing(|name| input.reads(name)).first() {
+            let cause = format!("expected a column for {}", names.join(" or "));
+            for id in items.ids() {
+                input.rows.set(items.get(id).row, RowOutcome::Refused, &cause);
+            }
+        }
         Ok((input, items))
     }
 

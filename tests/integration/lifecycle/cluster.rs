@@ -5,7 +5,7 @@ mod keys;
 mod siblings;
 mod target;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::PermissionsExt as _;
 
 use interlock_test_support::program::found;
@@ -23,7 +23,7 @@ use self::siblings::Siblings;
 pub(super) use self::target::Target;
 use super::cast::{LENDERS, Lender};
 use super::history::{Machine, Op};
-use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
+use super::model::{JOURNAL_RETENTION, KEY_RETENTION, RENEW_EVERY, policy};
 use crate::governed::all_at;
 use crate::node::{Node, program_at};
 use crate::process::reserve_address;
@@ -52,6 +52,7 @@ pub(super) struct Cluster<'a> {
     charter_version: u32,
     undialable: Option<Lender>,
     trimming: Option<Lender>,
+    renewing: BTreeSet<Lender>,
     /// The tokens of the lenders with four eyes, by name.
     clerks: BTreeMap<Lender, BTreeMap<&'static str, String>>,
     strict: Option<Lender>,
@@ -83,6 +84,7 @@ impl<'a> Cluster<'a> {
             charter_version: 1,
             undialable: None,
             trimming: None,
+            renewing: BTreeSet::new(),
             clerks: BTreeMap::new(),
             strict: None,
             seed,
@@ -160,13 +162,6 @@ impl<'a> Cluster<'a> {
         &self.clerks[&lender][clerk]
     }
 
-    /// Whether the nodes run any of the released programs.
-    pub(super) fn is_release(&self) -> bool {
-        let name = self.target.program.file_name().unwrap_or_default().to_string_lossy();
-        let commit = name.strip_prefix("interlock-");
-        commit.is_some_and(|it| it.bytes().all(|byte| byte.is_ascii_hexdigit()))
-    }
-
     pub(super) async fn require_four_eyes(&mut self, lender: Lender) {
         self.clerks.insert(lender, BTreeMap::new());
         self.restart(&[lender], 1).await;
@@ -217,6 +212,11 @@ impl<'a> Cluster<'a> {
 
     pub(super) async fn shorten_retention(&mut self, lender: Lender) {
         self.trimming = Some(lender);
+        self.restart(&[lender], 1).await;
+    }
+
+    pub(super) async fn set_renew_every(&mut self, lender: Lender) {
+        self.renewing.insert(lender);
         self.restart(&[lender], 1).await;
     }
 
@@ -278,7 +278,7 @@ impl<'a> Cluster<'a> {
             // Each of the three encodings is written by one lender.
             let rows = match *lender as usize {
                 _ if self.target.is_released => "",
-                0 if !self.is_release() => "batched_rows = true\n",
+                0 if !self.target.is_release() => "batched_rows = true\n",
                 2 => "",
                 _ => "compact_rows = true\n",
             };
@@ -289,8 +289,13 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
+            let loans = if self.renewing.contains(lender) {
+                format!("loans.renew_every = '{RENEW_EVERY}s'\n")
+            } else {
+                String::new()
+            };
             // No release knows this setting.
-            let strict = if self.is_release() { "" } else { "api.strict_input = true\n" };
+            let strict = if self.target.is_release() { "" } else { "api.strict_input = true\n" };
             let four_eyes = if self.strict == Some(*lender) {
                 "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
             } else if self.clerks.contains_key(lender) {
@@ -299,7 +304,7 @@ impl<'a> Cluster<'a> {
                 ""
             };
             let config = format!(
-                "{keys}{listen}{strict}{four_eyes}{rows}{retention}{counter}member = '{name}'\n\
+                "{keys}{listen}{strict}{four_eyes}{rows}{retention}{loans}{counter}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\nlookups.log = 'lookups'\n"

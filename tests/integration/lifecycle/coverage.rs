@@ -1,5 +1,6 @@
 //! The states worth testing. The shorter tiers run the model alone to choose seeds that reach them all.
 
+use std::cmp::Ordering;
 use std::ops::Range;
 
 use interlock_wire::v1::{Measure, Outcome};
@@ -50,6 +51,12 @@ impl Step {
         self.op
             .loan()
             .is_some_and(|it| self.after.account(it).past.len() > self.account().past.len())
+    }
+
+    /// How the loan's new flag compares with the one that it replaces.
+    fn trend(&self) -> Option<Ordering> {
+        let (old, new) = (self.account().flag?, self.after.account(self.op.loan()?).flag?);
+        (old != new).then(|| new.severity.cmp(&old.severity))
     }
 
     fn has_flagged_sibling(&self) -> bool {
@@ -167,6 +174,26 @@ pub(super) const RARE: &[State] = &[
     ("new facts", |it| it.adds_flag() && matches!(it.op, Op::NewFacts(_))),
     ("a switch of rules during a dispute", |it| {
         it.op == Op::Rules3 && !it.before.disputes.is_empty()
+    }),
+    (
+        "a daily report that signs nothing",
+        |it| matches!(it.op, Op::NextDay(loan) if it.after.account(loan).covered.contains_key(&it.after.now)),
+    ),
+    ("a renewal over the quota", |it| {
+        it.after.excess.is_some() && it.trend() == Some(Ordering::Equal)
+    }),
+    ("an easing over the quota", |it| {
+        it.after.excess.is_some() && it.trend() == Some(Ordering::Less)
+    }),
+    ("a stray row", |it| matches!(it.op, Op::Stray(..)) && !it.account().past.is_empty()),
+    ("a report by phone alone", |it| matches!(it.op, Op::ByPhone(..))),
+    ("a correction by date", |it| matches!(it.op, Op::CorrectByDate(..))),
+    ("a resent report on a cleared loan", |it| {
+        let mut lost = it.before.backup.iter().flat_map(|backup| &backup.lost);
+        matches!(it.op, Op::Restore(..))
+            && lost.any(|(loan, report)| {
+                !report.status.is_paid() && it.after.account(*loan).flag.is_none()
+            })
     }),
 ];
 

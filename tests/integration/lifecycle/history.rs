@@ -1,6 +1,8 @@
-//! Histories: the operations, and how a sequence of them is generated and shrunk.
+//! Histories: how a sequence of operations is generated and shrunk.
 
 mod counter;
+mod episodes;
+mod ops;
 
 use std::collections::BTreeMap;
 
@@ -11,6 +13,10 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 
 pub(super) use self::counter::generate_with_counter;
+use self::episodes::add_episodes;
+pub(super) use self::ops::{
+    Change, Disruption, Excess, Machine, Op, Order, Renewal, Status, TimeOfDay,
+};
 use super::cast::{Group, LENDERS, Lender, Loan, Person, Spelling};
 use super::model::Model;
 
@@ -18,240 +24,6 @@ use super::model::Model;
 const LENGTH: usize = 40;
 /// Ends generation if the enabled kinds of operation cannot fill a history.
 const MAX_DRAWS: usize = 5_000;
-
-/// The status of a loan in its lender's books.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Status {
-    Current,
-    /// By this many days. Fewer than before is a partial payment; after `Settled`, a bounced one.
-    Overdue(u32),
-    Settled,
-    WrittenOff,
-    Sold,
-    /// To the next lender, which may then report it as a loan of its own.
-    SoldToMember,
-    InError,
-}
-
-impl Status {
-    pub(super) fn is_sale(self) -> bool {
-        matches!(self, Self::Sold | Self::SoldToMember)
-    }
-
-    pub(super) fn is_paid(self) -> bool {
-        matches!(self, Self::Current | Self::Settled)
-    }
-}
-
-/// What a lender wants done with a flag over its quota.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Excess {
-    /// The other members then accept it.
-    Held,
-    /// The lender sends it again when there is room.
-    Refused,
-}
-
-/// How a report differs from the stored one with the same `as_of`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Change {
-    To(Status),
-    OtherBorrower,
-}
-
-/// The order of the reports in a batch.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Order {
-    OldestFirst,
-    NewestFirst,
-}
-
-/// How a customer comes to have only a new passport.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Renewal {
-    /// It is added, and then the earlier documents are dropped.
-    Overlapping,
-    /// It replaces the earlier documents at once.
-    AllNew,
-}
-
-/// Where a backup is restored.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Machine {
-    Same,
-    /// One without the `last-signed` files.
-    New,
-}
-
-/// What happens to Acme's cluster.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Disruption {
-    StepDown,
-    StopLeader,
-    KillLeader,
-    KillStandby,
-    /// Until another node leads.
-    FreezeLeader,
-}
-
-/// One event. `Model::allows` has the preconditions.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Op {
-    Apply(Lender, Person),
-    /// Disputes all of a person's applications, and every lender gives this answer.
-    DisputeApplications(Lender, Person, Outcome),
-    /// Records a loan with `RecordActivity`, perhaps not for the first time.
-    Grant(Loan),
-    /// A loan's status changes, and its lender reports that at once.
-    Report(Loan, Status),
-    /// A loan's status changes, and the report is delayed until `Deliver`.
-    Delay(Loan, Status),
-    /// Delivers the oldest or, with 1, the second oldest delayed report.
-    Deliver(Loan, usize),
-    /// Sends a delivered report again, counting back from the latest.
-    Retry(Loan, usize),
-    /// Sends a lender's delayed reports, and its stored ones again, in one call.
-    Batch(Lender, Order),
-    /// Changes the stored report, with `correction`.
-    Correct(Loan, Change),
-    /// The same without `correction`.
-    Contradict(Loan, Change),
-    /// Corrects the report before the latest or, with 1, the one before that.
-    CorrectPast(Loan, usize, Status),
-    /// Back-fills the loan's status this many months before the history began.
-    Backfill(Loan, i64, Status),
-    /// Repeats the stored report with the borrower's new passport too.
-    AddPassport(Loan),
-    /// Erases all of a loan's flags, and its cures.
-    Erase(Loan),
-    /// The lender's next loan report finds its quota used up.
-    FillQuota(Lender, Excess),
-    /// Reports new arrears after an upheld dispute.
-    NewFacts(Loan),
-    /// The loan turns out to be the other person's.
-    CorrectBorrower(Loan),
-    /// Sends a cure with the loan number in lower case.
-    MistypeCure(Loan),
-    /// Withdraws a loan's flag as repaid, and then as an error.
-    RepaidThenError(Loan),
-    /// Reports arrears dated 0001-01-01.
-    OmitDate(Loan),
-    /// Recalls all of a lender's OVERDUE flags.
-    Recall(Lender),
-    /// Flags the phone that both people use.
-    FlagPhone(Lender),
-    /// The borrower disputes a loan's flag, at this lender.
-    Dispute(Loan, Lender),
-    /// The same on the ground `NOT_MINE`.
-    Disown(Loan, Lender),
-    Resolve(Loan, Outcome),
-    /// A person disputes the activity of all their running loans, at this lender.
-    DisputeActivity(Lender, Person),
-    ResolveActivity(Loan, Outcome),
-    /// Raises the victim marker.
-    Protect(Lender, Person),
-    Unprotect(Lender, Person),
-    Register(Lender, Person, Group),
-    /// Registers a customer with a new passport, which turns out to be wrong and is corrected.
-    Reregister(Lender, Person, Renewal),
-    Override(Lender, Person, Measure),
-    Exempt(Lender, Person, Measure),
-    LiftOverride(Lender, Person),
-    LiftExemption(Lender, Person),
-    /// Restarts a node with four eyes. From then on its clerks use tokens, and approve each other's actions.
-    FourEyes(Lender),
-    /// Exports a proof and verifies it offline.
-    Prove(Lender, Person),
-    /// Changes how a lender writes identifiers.
-    Respell(Lender, Spelling),
-    /// A lender moves from flags and cures to `ReportLoans`.
-    UseReports(Lender),
-    WaitDays(i64),
-    /// Kills a node and starts it again. It is also down during another lender's next report.
-    Restart(Lender),
-    /// Kills all nodes, and starts this one before the others.
-    StartAlone(Lender),
-    /// From now on nobody can dial this node, and everybody can dial the others.
-    Firewall(Lender),
-    /// Turns `strict_four_eyes` on, and has one clerk try every kind of write. It ends the history.
-    ActAlone(Lender),
-    /// Takes a backup, sets an override, and loses it by restoring the backup.
-    Restore(Lender, Machine),
-    /// Only where Acme runs three nodes. A node that was stopped or killed starts again.
-    Disrupt(Disruption),
-    RotatePepper,
-    /// Advances a key rotation to the next point at which signatures are collected, or to its end.
-    RotateKey(Lender),
-    /// Retires a running node's feed, and then moves the node to a new one by hand.
-    RetireFeed(Lender),
-    /// Starts a node without its oldest pepper, and then with it again.
-    OmitPepper(Lender),
-    /// Restarts a node with the shortest `[retention]`. A history that has this begins with an old store.
-    ShortenRetention(Lender),
-    /// As the first operation, founds the consortium under rules 3. Later, switches to them.
-    Rules3,
-    /// Only as the first operation: founds the consortium under rules 3, with a counter.
-    UseCounter,
-    StopCounter,
-    /// Starts a new instance on the same store.
-    StartCounter,
-    /// Disputes all uses of the phone at the counter, and every lender gives this answer.
-    DisputePhone(Lender, Person, Outcome),
-}
-
-impl Op {
-    /// The name of the variant.
-    pub(super) fn kind(self) -> String {
-        format!("{self:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
-    }
-
-    /// The loan that it concerns.
-    pub(super) fn loan(self) -> Option<Loan> {
-        match self {
-            Self::Grant(loan)
-            | Self::Report(loan, _)
-            | Self::Delay(loan, _)
-            | Self::Deliver(loan, _)
-            | Self::Retry(loan, _)
-            | Self::Correct(loan, _)
-            | Self::Contradict(loan, _)
-            | Self::CorrectPast(loan, ..)
-            | Self::Backfill(loan, ..)
-            | Self::AddPassport(loan)
-            | Self::Erase(loan)
-            | Self::NewFacts(loan)
-            | Self::CorrectBorrower(loan)
-            | Self::MistypeCure(loan)
-            | Self::RepaidThenError(loan)
-            | Self::OmitDate(loan)
-            | Self::Dispute(loan, _)
-            | Self::Disown(loan, _)
-            | Self::Resolve(loan, _)
-            | Self::ResolveActivity(loan, _) => Some(loan),
-            _ => None,
-        }
-    }
-
-    pub(super) fn is_maintenance(self) -> bool {
-        matches!(
-            self,
-            Self::Restart(_)
-                | Self::Disrupt(_)
-                | Self::StartAlone(_)
-                | Self::Firewall(_)
-                | Self::FourEyes(_)
-                | Self::RotatePepper
-                | Self::RotateKey(_)
-                | Self::RetireFeed(_)
-                | Self::Restore(..)
-                | Self::OmitPepper(_)
-                | Self::ShortenRetention(_)
-                | Self::Rules3
-                | Self::StopCounter
-                | Self::StartCounter
-        )
-    }
-}
 
 /// Choices are skewed so that operations collide. Those with rare preconditions have large weights.
 fn any_op() -> impl Strategy<Value = Op> {
@@ -347,6 +119,8 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     });
     let ops: Vec<Op> =
         possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
+    let ops = add_episodes(seed, &ops, &wanted);
+    let ops: Vec<Op> = possible(ops.into_iter()).take(LENGTH).collect();
     let ops = dispute_applications(&ops, runner).filter(|op| wanted(*op)).collect::<Vec<_>>();
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();

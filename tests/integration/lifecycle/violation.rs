@@ -43,6 +43,7 @@ pub(super) enum Check {
     Disputes,
     MissingPepper,
     LossAlarm,
+    Resend,
     PastAttributes,
     Documents,
     Quota,

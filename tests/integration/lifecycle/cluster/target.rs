@@ -55,6 +55,13 @@ impl Target {
         Self { has_counter_database: true, ..self.with_counter() }
     }
 
+    /// Whether it is any of the released programs.
+    pub(crate) fn is_release(&self) -> bool {
+        let name = self.program.file_name().unwrap_or_default().to_string_lossy();
+        let commit = name.strip_prefix("interlock-");
+        commit.is_some_and(|it| it.bytes().all(|byte| byte.is_ascii_hexdigit()))
+    }
+
     /// A seed's random history.
     pub(crate) fn history(&self, seed: u64) -> Vec<Op> {
         let wanted = |op| self.supports(op);
@@ -62,9 +69,13 @@ impl Target {
     }
 
     pub(crate) fn supports(&self, op: Op) -> bool {
+        if let Op::RenewEvery(_) = op {
+            return !self.is_release();
+        }
         // These are procedures for a single node.
         if let Op::RotateKey(at)
         | Op::RetireFeed(at)
+        | Op::Backup(at)
         | Op::Restore(at, _)
         | Op::StartAlone(at)
         | Op::FourEyes(at) = op

@@ -60,7 +60,7 @@ impl Driver<'_> {
         request.set_reason(v1::Reason::Overdue);
         request.set_cause(v1::WithdrawCause::SystemFault);
         // The preview counts by tag, and a rotation spreads a person's flags over several.
-        if !self.cluster.is_release() && self.model.rotations == 0 {
+        if !self.cluster.target.is_release() && self.model.rotations == 0 {
             let mut parts =
                 super::reports::all(self.platform(lender).preview_recall(request.clone()).await?)
                     .await?;

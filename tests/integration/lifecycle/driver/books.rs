@@ -95,10 +95,8 @@ impl Driver<'_> {
         // A document that is new to a disputed loan waits, and so does one that only other calls have flagged.
         let is_due = |loan: &Loan| {
             let account = self.model.account(*loan);
-            let is_reported = account
-                .stored()
-                .zip(account.flag)
-                .is_some_and(|(report, flag)| report.as_of == flag.observed_at);
+            let is_reported =
+                account.stored().is_some_and(|it| account.flag_of(it) == account.flag);
             is_reported && is_named(&account) && !account.was_disputed
         };
         let least: BTreeSet<_> = own().filter(is_due).map(Loan::number).collect();

@@ -6,9 +6,9 @@ use prost_types::Timestamp;
 use tonic::Code;
 
 use super::{Driver, answer_of};
-use crate::lifecycle::cast::{Identifier, Lender, Loan};
+use crate::lifecycle::cast::{Identifier, Lender, Loan, PHONE};
 use crate::lifecycle::cluster::timestamp;
-use crate::lifecycle::history::{Op, Status};
+use crate::lifecycle::history::{Op, Status, TimeOfDay};
 use crate::lifecycle::model::{Answer, Api, Report, ends_loan, policy};
 use crate::lifecycle::violation::Check;
 
@@ -61,23 +61,34 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
     Some((format!("{header}\n{row}\n"), options))
 }
 
-fn reporting(loans: Vec<v1::LoanReport>) -> v1::ReportLoansRequest {
+pub(super) fn reporting(loans: Vec<v1::LoanReport>) -> v1::ReportLoansRequest {
     v1::ReportLoansRequest { loans, ..Default::default() }
 }
 
 impl Driver<'_> {
     pub(super) async fn report(&mut self, loan: Loan) -> tonic::Result<Answer> {
         let report = self.model.sent.expect("the operation sends a report");
-        let as_of =
-            if self.op == Op::OmitDate(loan) { UNSET_TIME } else { timestamp(report.as_of) };
+        let midnight = report.as_of - report.as_of % policy::DAY;
+        let as_of = match self.op {
+            Op::OmitDate(_) => UNSET_TIME,
+            Op::CorrectByDate(.., TimeOfDay::Earlier) => timestamp(midnight),
+            Op::CorrectByDate(.., TimeOfDay::Later) => {
+                timestamp(self.model.now.min(midnight + policy::DAY - 1))
+            }
+            _ => timestamp(report.as_of),
+        };
         match report.api {
             Api::Reports => {
                 let request = self.request(loan, report, as_of);
                 if let Some(excess) = self.model.excess
                     && self.report_over_quota(loan, request.clone(), excess).await?
                 {
-                    // This signs the history flags that had to wait.
-                    self.report_loans(loan.0, request).await?;
+                    if self.cluster.target.is_release() {
+                        // A release signs the flags that had to wait only when the report is repeated.
+                        self.report_loans(loan.0, request).await?;
+                    } else {
+                        self.await_waiting_flags(loan).await;
+                    }
                     return Ok(self.expected);
                 }
                 if let (Lender::Acme, [item]) = (loan.0, &request.loans[..])
@@ -162,11 +173,16 @@ impl Driver<'_> {
         Ok(())
     }
 
-    fn item(&self, loan: Loan, report: Report, as_of: Timestamp) -> v1::LoanReport {
+    pub(super) fn item(&self, loan: Loan, report: Report, as_of: Timestamp) -> v1::LoanReport {
         let (status, days_overdue) = status_fields(report.status);
+        let borrower = if report.by_phone {
+            v1::Borrower { identifiers: vec![PHONE.message()], customer: String::new() }
+        } else {
+            self.borrower(loan.0, report.borrower)
+        };
         v1::LoanReport {
             loan: loan.number(),
-            borrower: Some(self.borrower(loan.0, report.borrower)),
+            borrower: Some(borrower),
             as_of: Some(as_of),
             status: status.into(),
             days_overdue,
@@ -191,15 +207,13 @@ impl Driver<'_> {
             let account = accounts.find(|(loan, _)| loan.0 == lender && loan.number() == item.loan);
             let latest = account.and_then(|(_, it)| it.delivered.last());
             item.correction
-                && !matches!(self.op, Op::CorrectPast(..))
+                && !matches!(self.op, Op::CorrectPast(..) | Op::CorrectByDate(..))
                 && latest.is_some_and(|it| Some(timestamp(it.as_of)) != item.as_of)
         };
         let items = request.loans.iter().chain(&request.backfill);
         let past: Vec<bool> = items.map(repeats_past_correction).collect();
         let outcomes = self.write(lender, request).await?.outcomes;
-        if matches!(self.op, Op::Retry(..) | Op::Contradict(..)) {
-            self.compare(Check::Answer, "the statements", &outcomes[0].statements, &Vec::new());
-        }
+        self.check_details(&outcomes[0]);
         let follows_ended_flag = |outcome: &v1::LoanOutcome| {
             outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code)
                 == Some(v1::DiagnosticCode::LoanLaterFlagEnded)
@@ -215,6 +229,28 @@ impl Driver<'_> {
             _ => Answer::Refused,
         });
         Ok(answers.collect())
+    }
+
+    /// Checks what an outcome says beside its result.
+    fn check_details(&self, outcome: &v1::LoanOutcome) {
+        match self.op {
+            Op::Retry(..) | Op::Contradict(..) => {
+                self.compare(Check::Answer, "the statements", &outcome.statements, &Vec::new());
+            }
+            Op::Stray(..) => {
+                let got = outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code);
+                let expected = Some(v1::DiagnosticCode::LoanPastMismatch);
+                self.compare(Check::Answer, "the warning", &got, &expected);
+            }
+            // A sale keeps the flag of the report before it.
+            Op::Report(_, Status::Sold) => {}
+            Op::Report(loan, _) | Op::ByPhone(loan, _) | Op::NextDay(loan) => {
+                let got = !outcome.standing_flag.is_empty();
+                let expected = self.model.account(loan).covered.contains_key(&self.model.now);
+                self.compare(Check::Answer, "whether a standing flag is named", &got, &expected);
+            }
+            _ => {}
+        }
     }
 
     /// Does what a backend does without `ReportLoans`.

@@ -189,10 +189,14 @@ impl Driver<'_> {
     async fn perform(&mut self) -> tonic::Result<Answer> {
         match self.op {
             Op::Report(loan, _)
+            | Op::ByPhone(loan, _)
+            | Op::NextDay(loan)
+            | Op::Stray(loan, _)
             | Op::Deliver(loan, _)
             | Op::Retry(loan, _)
             | Op::Correct(loan, _)
             | Op::Contradict(loan, _)
+            | Op::CorrectByDate(loan, ..)
             | Op::CorrectPast(loan, ..)
             | Op::Backfill(loan, ..)
             | Op::AddPassport(loan)
@@ -231,6 +235,8 @@ impl Driver<'_> {
             Op::Disrupt(disruption) => self.cluster.disrupt(disruption).await,
             Op::StartAlone(lender) => self.start_alone(lender).await?,
             Op::Firewall(lender) => self.cluster.make_undialable(lender).await,
+            Op::RenewEvery(lender) => self.cluster.set_renew_every(lender).await,
+            Op::Backup(lender) => self.back_up(lender)?,
             Op::Restore(lender, machine) => self.restore(lender, machine).await?,
             Op::RotatePepper => {
                 self.cluster.rotate_pepper().await;

@@ -53,14 +53,14 @@ impl Driver<'_> {
         let forgets_action = matches!(self.op, Op::LiftOverride(..) | Op::LiftExemption(..))
             && model.rotations > 0
             && local.customer.is_none();
-        // A corrected flag ends at once, and its replacement waits for the quota.
+        // A corrected or eased flag ends at once, and its replacement waits for the quota.
         if is_interrupted || forgets_action || model.excess.is_some() {
             return;
         }
         // While days pass, a measure may end and return unobserved.
         if before.measure == notice.measure
             && notice.measure() != Measure::None
-            && !matches!(self.op, Op::WaitDays(_))
+            && !matches!(self.op, Op::WaitDays(_) | Op::NextDay(_))
         {
             let what = format!("the start of the measure on {person:?} at {lender:?}");
             self.compare(Check::NoticeStart, what, &time(notice.since), &time(before.since));

@@ -1,37 +1,67 @@
 //! Restores: losing an acknowledged write raises the alarm, and everything else comes back.
 
-use interlock_wire::v1::{DegradedReason, Measure};
+use interlock_wire::v1::{DegradedReason, DerivedKind, LoanResult, Measure};
 
 use super::Driver;
+use super::loans::reporting;
 use crate::eventually;
-use crate::lifecycle::cast::{Lender, Person};
+use crate::lifecycle::cast::{Lender, Loan, Person};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::{Machine, Op};
+use crate::lifecycle::model::{Report, policy};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
+    pub(super) fn back_up(&self, lender: Lender) -> tonic::Result<()> {
+        self.cluster.cli(lender, &format!("backup --out backup.{}", self.model.now)).map(drop)
+    }
+
     pub(super) async fn restore(&mut self, lender: Lender, machine: Machine) -> tonic::Result<()> {
-        let backup = format!("backup.{}", self.model.now);
-        self.cluster.cli(lender, &format!("backup --out {backup}"))?;
+        let backup = self.before.backup.clone().filter(|it| it.lender == lender);
+        if backup.is_none() {
+            self.back_up(lender)?;
+        }
+        let (taken_at, lost) =
+            backup.map_or((self.model.now, Vec::new()), |it| (it.taken_at, it.lost));
         // The model never learns of this override.
         self.manual_action(lender, Person::Ann, Op::Override(lender, Person::Ann, Measure::Lock))
             .await?;
-        self.cluster.restore(lender, &backup, machine).await;
+        self.cluster.restore(lender, &format!("backup.{taken_at}"), machine).await;
         // Cursors end with their store.
         self.followers.remove(&lender);
 
         let loss = self.cluster.status(lender).await?.loss.unwrap_or_default();
         let got = (loss.since, loss.kinds.iter().any(|kind| kind == "MANUAL_ACTIONS"));
-        self.compare(Check::LossAlarm, "the loss", &got, &(Some(timestamp(self.model.now)), true));
+        self.compare(Check::LossAlarm, "the loss", &got, &(Some(timestamp(taken_at)), true));
         let readiness = self.cluster.status(lender).await?.readiness.unwrap_or_default();
         let is_degraded = readiness.reasons().any(|it| it == DegradedReason::DataLoss);
         self.compare(Check::LossAlarm, "degraded by the loss", &is_degraded, &true);
-        self.cluster.cli(lender, "store acknowledge --reason reviewed")?;
         eventually("activity is fetched from peers", async || {
             let status = self.cluster.status(lender).await.map_err(|error| error.to_string())?;
             (status.missing_statements == 0).then_some(()).ok_or_else(|| format!("{status:?}"))
         })
         .await;
-        self.repeat_running_loans(lender).await
+        for (loan, report) in lost {
+            self.resend(loan, report).await?;
+            // The node has missed the changes of measure, and a resent mistake may interrupt one.
+            self.notices.retain(|(_, person), _| *person != report.borrower);
+        }
+        self.repeat_running_loans(lender).await?;
+        self.cluster.cli(lender, "store acknowledge --reason reviewed").map(drop)
+    }
+
+    /// Only a correction may raise a flag, and arrears that stay without one get a warning.
+    async fn resend(&self, loan: Loan, report: Report) -> tonic::Result<()> {
+        let request = reporting(vec![self.item(loan, report, timestamp(report.as_of))]);
+        let outcome = self.write(loan.0, request).await?.outcomes.remove(0);
+        if !report.correction {
+            let has_flag = outcome.statements.iter().any(|it| it.kind() == DerivedKind::Flag);
+            self.compare(Check::Resend, format!("whether {report:?} flags"), &has_flag, &false);
+        }
+        if policy::severity(report.status).is_some() && self.model.account(loan).past.is_empty() {
+            let what = format!("the result of {report:?}");
+            self.compare(Check::Resend, what, &outcome.result(), &LoanResult::NotInEffect);
+        }
+        Ok(())
     }
 }

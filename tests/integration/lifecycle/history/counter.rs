@@ -5,6 +5,7 @@ use proptest::prelude::{Just, Strategy as _, prop_oneof};
 use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 
+use super::episodes::marks_episode;
 use super::{Op, draw, generate};
 use crate::lifecycle::cast::{LENDERS, PEOPLE};
 use crate::lifecycle::model::Model;
@@ -23,6 +24,8 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
             1 => (select(&LENDERS), select(&PEOPLE), outcome).prop_map(|(at, who, it)| Op::DisputePhone(at, who, it)),
         ],
     );
+    // Episodes rarely change a count, and displace operations that do.
+    let wanted = |op| wanted(op) && (seed.is_multiple_of(4) || !marks_episode(op));
     let random = generate(seed, |op| wanted(op) && (seed.is_multiple_of(2) || affects_counts(op)));
     let random = random.into_iter().flat_map(|op| [Some(op), draw(&extra, runner)]).flatten();
     let (mut model, mut ops) = (Model::default(), Vec::new());

@@ -1,5 +1,7 @@
 //! One loan: what its lender's books have said, and what follows from the reports delivered so far.
 
+use std::collections::BTreeMap;
+
 use interlock_wire::v1::Severity;
 
 use super::activity::ActivityDisputes;
@@ -25,6 +27,8 @@ pub(crate) struct Report {
     pub(crate) api: Api,
     pub(crate) new_facts: bool,
     pub(crate) correction: bool,
+    /// Whether it omits the documents.
+    pub(crate) by_phone: bool,
 }
 
 impl Report {
@@ -43,6 +47,12 @@ pub(crate) struct Flag {
     pub(crate) observed_at: i64,
 }
 
+impl Flag {
+    pub(super) fn counts_at(self, now: i64) -> bool {
+        now < self.observed_at + policy::FLAG_LIFE
+    }
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Account {
     /// The latest state in the lender's books, delivered or not.
@@ -54,6 +64,8 @@ pub(crate) struct Account {
     pub(super) replaced: Vec<Report>,
     pub(crate) backfilled: Vec<Report>,
     pub(crate) flag: Option<Flag>,
+    /// By `as_of`, the reports that signed nothing, each with the time of the flag that covers it.
+    pub(crate) covered: BTreeMap<i64, i64>,
     /// The arrears that count for attributes, including those of `flag`.
     pub(crate) past: Vec<Flag>,
     /// Whether a report has ever named a new passport, and whether no correction or error has followed.
@@ -85,7 +97,7 @@ impl Account {
     /// The correction of the stored report, if this change is possible.
     pub(super) fn correction(&self, change: Change) -> Option<Report> {
         let stored = self.stored().filter(|it| self.truth == Some(*it))?;
-        let report = Report { correction: true, new_facts: false, ..stored };
+        let report = Report { correction: true, new_facts: false, by_phone: false, ..stored };
         match change {
             // Omitting the buyer contradicts nothing.
             Change::To(Status::Sold) if stored.status == Status::SoldToMember => None,
@@ -111,6 +123,7 @@ impl Account {
         }
         let wrong = self.delivered.pop().expect("a report is stored");
         self.replaced.push(wrong);
+        self.covered.remove(&wrong.as_of);
         self.truth = Some(correction);
         let severity = policy::severity(correction.status);
         self.flag.take_if(|it| it.observed_at == wrong.as_of && Some(it.severity) != severity);
@@ -123,7 +136,7 @@ impl Account {
             && wrong.status != Status::Sold
             && let Some(previous) = self.delivered.last().copied()
             && now < previous.as_of + policy::FLAG_LIFE
-            && previous.flag().is_none_or(|it| self.past.contains(&it))
+            && self.flag_of(previous).is_none_or(|it| it.counts_at(now) && self.past.contains(&it))
         {
             self.update_flag(previous);
         }
@@ -162,7 +175,7 @@ impl Account {
         if report.api == Api::Reports && !later.is_empty() { Answer::Stale } else { answer }
     }
 
-    fn update_flag(&mut self, report: Report) -> Answer {
+    pub(super) fn update_flag(&mut self, report: Report) -> Answer {
         let Report { as_of, status, borrower, .. } = report;
         self.flag.take_if(|flag| {
             status.is_paid() || status == Status::SoldToMember || flag.borrower != borrower
@@ -170,7 +183,7 @@ impl Account {
         if status == Status::InError {
             self.end_flag();
         }
-        let Some(flag) = report.flag() else { return Answer::Done };
+        let Some(flag) = self.flag_of(report) else { return Answer::Done };
         if self.flag == Some(flag) {
             return Answer::Done;
         }

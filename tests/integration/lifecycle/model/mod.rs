@@ -3,27 +3,31 @@
 
 mod account;
 mod activity;
+mod backup;
 mod counter;
+mod covering;
 mod disputes;
 mod expected;
+mod loans;
 mod past;
 pub(super) mod policy;
 mod preconditions;
 mod renewal;
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_wire::v1::{Measure, Outcome};
 
 pub(super) use self::account::{Account, Api, Report};
+use self::backup::Backup;
 pub(super) use self::counter::{LINK_LIFE, Sharing};
+pub(super) use self::covering::RENEW_EVERY;
 use self::disputes::Dispute;
 use self::policy::DAY;
 use super::cast::{Group, Lender, Loan, Person, Spelling};
-use super::history::{Excess, Op, Order, Status};
+use super::history::{Excess, Op, Status};
 
-/// The time between operations. Periods are whole days, so they end only during `WaitDays`.
+/// The time between operations. Periods are whole days, so they end only while days pass.
 const TICK: i64 = 60;
 /// How long overrides and exemptions last.
 pub(super) const ACTION_LIFE: i64 = 25 * DAY;
@@ -83,6 +87,13 @@ pub(super) struct Model {
     /// Whether the last operation was that report.
     pub(super) excess: Option<Excess>,
     pub(super) four_eyes: BTreeSet<Lender>,
+    /// The lenders with `[loans] renew_every`.
+    pub(super) renewing: BTreeSet<Lender>,
+    /// Whether a report was sent for which the node may or may not sign a flag. No history has one.
+    is_unspecified: bool,
+    pub(super) backup: Option<Backup>,
+    /// The resent reports whose flags had been erased. They may flag again once the loss is acknowledged.
+    withheld: Vec<(Loan, Report)>,
     /// The report that the last operation sent.
     pub(super) sent: Option<Report>,
     /// The reports of the last `Batch`, in request order, with their answers.
@@ -126,6 +137,15 @@ impl Model {
     pub(super) fn apply(&mut self, op: Op) -> Answer {
         self.now += TICK;
         (self.sent, self.excess) = (None, None);
+        if let Op::NextDay(_) = op {
+            self.advance_to(self.now + DAY);
+        }
+        let answer = self.perform(op);
+        self.update_backup(op, answer);
+        answer
+    }
+
+    fn perform(&mut self, op: Op) -> Answer {
         if let Some(loan) = op.loan() {
             let answer = self.apply_to_loan(loan, op);
             if self.sent.is_some_and(|it| it.api == Api::Reports) && answer != Answer::Refused {
@@ -159,6 +179,7 @@ impl Model {
             }
             Op::FillQuota(lender, excess) => self.full_quota = Some((lender, excess)),
             Op::FourEyes(lender) => self.four_eyes.extend([lender]),
+            Op::RenewEvery(lender) => self.renewing.extend([lender]),
             Op::Batch(lender, order) => self.send_batch(lender, order),
             Op::DisputeActivity(at, who) => {
                 let opened = self.accounts.values_mut().map(|it| it.dispute_activity(at, who, now));
@@ -192,147 +213,6 @@ impl Model {
         Answer::Done
     }
 
-    fn new_report(&self, loan: Loan, status: Status) -> Report {
-        let (as_of, borrower, api) = (self.now, self.borrower(loan), self.api(loan.0));
-        Report { as_of, status, borrower, api, new_facts: false, correction: false }
-    }
-
-    fn apply_to_loan(&mut self, loan: Loan, op: Op) -> Answer {
-        if let Op::CorrectPast(..) | Op::Backfill(..) = op {
-            return self.change_past(loan, op);
-        }
-        let current = self.new_report(loan, Status::Current);
-        let (Report { as_of, borrower, .. }, report) =
-            (current, |status| Report { status, ..current });
-        let account = self.accounts.entry(loan).or_default();
-        let sent = match op {
-            Op::Report(_, status) => *account.truth.insert(report(status)),
-            Op::Deliver(_, nth) => account.delayed.remove(nth),
-            Op::Retry(_, nth) => account.delivered[account.delivered.len() - 1 - nth],
-            Op::AddPassport(_) => {
-                (account.had_new_passport, account.has_new_passport) = (true, true);
-                account.stored().expect("a report is stored")
-            }
-            Op::NewFacts(_) => {
-                *account.truth.insert(Report { new_facts: true, ..report(Status::Overdue(60)) })
-            }
-            Op::CorrectBorrower(_) => {
-                let status = account.truth.expect("the loan was reported").status;
-                account.has_new_passport = false;
-                *account.truth.insert(Report { borrower: borrower.other(), ..report(status) })
-            }
-            Op::Delay(_, status) => {
-                account.delayed.push(*account.truth.insert(report(status)));
-                return Answer::Done;
-            }
-            Op::Correct(_, change) | Op::Contradict(_, change) => {
-                let correction = matches!(op, Op::Correct(..));
-                let sent = Report {
-                    correction,
-                    ..account.correction(change).expect("the change is possible")
-                };
-                if !(correction && account.retract_for(sent, as_of)) {
-                    self.sent = Some(sent);
-                    return Answer::Refused;
-                }
-                sent
-            }
-            Op::ResolveActivity(_, outcome) => {
-                account.resolve_activity(outcome, as_of);
-                return Answer::Done;
-            }
-            Op::Grant(_)
-                if account.running.is_some()
-                    || account.disowned_by.contains(&borrower)
-                    || account.activity_disputes.winners.contains(&borrower) =>
-            {
-                return Answer::Stale;
-            }
-            Op::Grant(_) => {
-                account.running = Some(borrower);
-                self.note_statement(borrower);
-                return Answer::Done;
-            }
-            Op::RepaidThenError(_) => {
-                account.forget(account.flag.expect("the loan is flagged").observed_at);
-                account.end_flag();
-                return Answer::Done;
-            }
-            Op::Erase(_) => {
-                account.erase();
-                return Answer::Done;
-            }
-            Op::MistypeCure(_) => return Answer::Unmatched,
-            Op::OmitDate(_) => {
-                self.sent = Some(report(Status::WrittenOff));
-                return Answer::Refused;
-            }
-            Op::Dispute(..) => return self.open_dispute(loan, false),
-            Op::Disown(..) => return self.open_dispute(loan, true),
-            Op::Resolve(_, outcome) => return self.resolve(loan, outcome),
-            _ => unreachable!("{op:?} concerns no loan"),
-        };
-        self.deliver(loan, sent)
-    }
-
-    /// Whether a flag from this report would still count.
-    fn is_recent(&self, report: Report) -> bool {
-        self.now < report.as_of + policy::FLAG_LIFE
-    }
-
-    /// The reports for a batch, the newest first.
-    fn batch_of(&self, lender: Lender) -> Vec<(Loan, Report)> {
-        let mut batch = Vec::new();
-        for (loan, account) in self.accounts.iter().filter(|(loan, _)| loan.0 == lender) {
-            let delayed = account.delayed.iter().copied();
-            let delayed = delayed.filter(|it| it.api == Api::Reports && self.is_recent(*it));
-            batch.extend(delayed.chain(account.stored()).map(|it| (*loan, it)));
-        }
-        batch.sort_by_key(|(_, it)| Reverse(it.as_of));
-        batch
-    }
-
-    /// In either order, a loan's newest report supersedes its others.
-    fn send_batch(&mut self, lender: Lender, order: Order) {
-        self.batch.clear();
-        for (loan, report) in self.batch_of(lender) {
-            self.accounts.entry(loan).or_default().delayed.retain(|it| *it != report);
-            let answer = self.deliver(loan, report);
-            self.batch.push((loan, report, answer));
-        }
-        if order == Order::OldestFirst {
-            self.batch.reverse();
-        }
-    }
-
-    fn deliver(&mut self, loan: Loan, sent: Report) -> Answer {
-        let is_recent = self.is_recent(sent);
-        self.note_report(loan, sent);
-        let account = self.accounts.entry(loan).or_default();
-        let is_new = !account.delivered.contains(&sent);
-        let answer = account.deliver(sent, is_recent);
-        if is_new && account.delivered.last() == Some(&sent) {
-            if ends_loan(sent.status) || account.disowned_by.contains(&sent.borrower) {
-                account.set_running(None);
-            } else if sent.api == Api::Reports && loan.is_shared() {
-                account.set_running(Some(sent.borrower));
-            }
-        }
-        if is_new {
-            self.note_statement(sent.borrower);
-        }
-        answer
-    }
-
-    fn note_report(&mut self, loan: Loan, sent: Report) {
-        self.sent = Some(sent);
-        let covering = self.disputes.iter().find(|it| it.covers(loan, sent.borrower));
-        self.accounts.entry(loan).or_default().was_disputed |= covering.is_some();
-        let until = self.now + policy::DISPUTE_DEADLINE;
-        let open = covering.filter(|it| it.is_open && sent.api == Api::Reports);
-        self.late_disputes.extend(open.map(|it| Dispute { until, ..*it }));
-    }
-
     fn edit(&mut self, lender: Lender, person: Person) -> &mut Relationship {
         &mut self.relationships[lender as usize][person as usize]
     }
@@ -352,7 +232,7 @@ impl Model {
         }
         self.late_disputes.retain(|it| it.until > now);
         for account in self.accounts.values_mut() {
-            account.flag.take_if(|flag| flag.observed_at + policy::FLAG_LIFE <= now);
+            account.flag.take_if(|flag| !flag.counts_at(now));
             account.expire_activity(now);
         }
         self.phone_uses.retain(|_, until| now < *until);

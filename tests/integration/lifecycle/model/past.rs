@@ -29,6 +29,9 @@ impl Account {
 
     /// An error or another borrower voids the earlier reports, whichever arrives first.
     pub(super) fn void_before(&mut self, report: Report) {
+        if report.status == Status::InError {
+            self.uncover(i64::MIN, report.as_of);
+        }
         let is_void = |as_of, borrower| as_of < report.as_of && voids(report, borrower);
         self.past.retain(|it| !is_void(it.observed_at, it.borrower));
         self.backfilled.retain(|it| !is_void(it.as_of, it.borrower));
@@ -42,7 +45,7 @@ impl Account {
 
     /// Adds a report that is not the latest to the history, unless a dispute has settled its time.
     pub(super) fn add_late(&mut self, report: Report) -> Answer {
-        let (Some(flag), person) = (report.flag(), report.borrower as usize) else {
+        let (Some(flag), person) = (self.flag_of(report), report.borrower as usize) else {
             return Answer::Done;
         };
         if self.is_void(report)
@@ -72,18 +75,22 @@ impl Account {
     pub(super) fn past_correction(&self, nth: usize, status: Status) -> Option<Report> {
         let wrong = *self.delivered.iter().nth_back(nth + 1)?;
         let is_plain = |it: &Report| it.status != Status::InError && !it.status.is_sale();
+        let latest = self.flag_of(self.stored()?);
         let is_possible = self.stored().is_some_and(|it| is_plain(&it))
             && wrong.api == Api::Reports
             && is_plain(&wrong)
             && !(wrong.correction || wrong.new_facts || self.is_void(wrong))
-            && self.flag.is_none_or(|it| it.observed_at > wrong.as_of)
+            && self.flag.is_none_or(|it| it.observed_at > wrong.as_of || Some(it) == latest)
+            // An error would take the documents with it.
+            && (status != Status::InError || self.stored().is_some_and(|it| !it.by_phone))
             && policy::severity(status) != policy::severity(wrong.status);
-        is_possible.then_some(Report { status, correction: true, ..wrong })
+        is_possible.then_some(Report { status, correction: true, by_phone: false, ..wrong })
     }
 
     fn correct_past(&mut self, correction: Report) -> Answer {
         let wrong = self.delivered.iter_mut().find(|it| it.as_of == correction.as_of);
         self.replaced.push(std::mem::replace(wrong.expect("it was delivered"), correction));
+        self.uncover(correction.as_of, correction.as_of);
         self.forget(correction.as_of);
         self.has_new_passport = false;
         self.void_before(correction);
@@ -139,6 +146,9 @@ impl Model {
             }
             Op::CorrectPast(_, nth, status) => {
                 let sent = account.past_correction(nth, status).expect("the change is possible");
+                self.accounts.entry(loan).or_default().covered.remove(&sent.as_of);
+                self.cover(loan, sent);
+                account = self.account(loan);
                 (sent, account.correct_past(sent))
             }
             _ => unreachable!("{op:?} does not change the past"),

@@ -1,7 +1,8 @@
 //! When each operation can happen.
 
 use super::policy::{self, DAY};
-use super::{Api, KEY_RETENTION, Model, Report, Sharing, TICK, ends_loan};
+use super::{Api, KEY_RETENTION, Model, Sharing, TICK, ends_loan};
+use crate::lifecycle::cast::Loan;
 use crate::lifecycle::history::{Op, Status};
 
 const MAX_ROTATIONS: u32 = 2;
@@ -11,8 +12,20 @@ const MAX_DURATION: i64 = 1_000 * DAY;
 impl Model {
     /// Whether an operation can happen now.
     pub(crate) fn allows(&self, op: Op) -> bool {
-        let account = op.loan().map(|loan| self.account(loan)).unwrap_or_default();
-        let uses_reports = op.loan().is_some_and(|loan| self.api(loan.0) == Api::Reports);
+        let is_specified = || {
+            let mut after = self.clone();
+            after.apply(op);
+            !after.is_unspecified
+        };
+        !(self.sharing == Sharing::CounterDown && self.needs_counter(op))
+            && op.loan().map_or_else(|| self.allows_other(op), |it| self.allows_on_loan(it, op))
+            && ((self.renewing.is_empty() && self.withheld.is_empty()) || is_specified())
+    }
+
+    fn allows_on_loan(&self, loan: Loan, op: Op) -> bool {
+        let (account, uses_reports) = (self.account(loan), self.api(loan.0) == Api::Reports);
+        let has_borrower = account.stored().is_some_and(|it| it.status != Status::InError);
+        let is_plain = has_borrower && account.stored().is_some_and(|it| !it.correction);
         let is_sold = account.truth.is_some_and(|it| it.status.is_sale());
         let can_become = |status| match status {
             Status::InError => account.truth.is_some(),
@@ -23,16 +36,20 @@ impl Model {
             _ => !is_sold,
         };
         match op {
-            _ if self.sharing == Sharing::CounterDown && self.needs_counter(op) => false,
-            Op::UseCounter => self.now == 0,
-            Op::StopCounter => self.can_stop_counter(),
-            Op::StartCounter => self.sharing == Sharing::CounterDown,
-            Op::DisputePhone(..) => self.uses_counter() && !self.phone_uses.is_empty(),
             Op::Grant(loan) => {
                 let has_ended = account.delivered.iter().any(|it| ends_loan(it.status));
                 !uses_reports && loan.is_shared() && !has_ended
             }
             Op::Report(_, status) => can_become(status),
+            Op::ByPhone(_, status) => {
+                let stays_valid = account.delayed.iter().all(|it| it.status != Status::InError);
+                has_borrower && stays_valid && can_become(status)
+            }
+            Op::NextDay(_) => {
+                let is_in_arrears = account.truth.is_some_and(|it| it.flag().is_some());
+                uses_reports && is_in_arrears && self.allows_other(Op::WaitDays(1))
+            }
+            Op::Stray(..) => has_borrower,
             // Among statements only flags carry a date, so the others cannot arrive late.
             Op::Delay(_, status) => {
                 can_become(status) && (uses_reports || policy::severity(status).is_some())
@@ -46,30 +63,24 @@ impl Model {
                 it.api == Api::Reports
                     || (has_key && !matches!(it.status, Status::Sold | Status::InError))
             }),
-            Op::Batch(lender, _) => self.batch_of(lender).len() > 1,
             Op::Correct(_, change) | Op::Contradict(_, change) => {
                 account.correction(change).is_some_and(|it| self.is_recent(it))
             }
+            Op::CorrectByDate(_, change, _) => {
+                let mut dates = account.delivered.iter().rev().map(|it| it.as_of / DAY);
+                let (last, previous) = (dates.next(), dates.next());
+                is_plain && last != previous && self.allows_on_loan(loan, Op::Correct(loan, change))
+            }
             Op::CorrectPast(_, nth, status) => account.past_correction(nth, status).is_some(),
             Op::Backfill(..) => uses_reports,
-            Op::AddPassport(_) => {
-                let is_plain = |it: Report| !it.correction && it.status != Status::InError;
-                account.stored().is_some_and(is_plain) && !account.has_new_passport
-            }
+            Op::AddPassport(_) => is_plain && !account.has_new_passport,
             Op::Erase(loan) => self.can_erase(loan),
-            Op::FillQuota(lender, _) => {
-                self.api(lender) == Api::Reports && self.full_quota.is_none()
-            }
-            Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
             Op::NewFacts(_) => uses_reports && account.upheld_at != [None; 2] && !is_sold,
             Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
             Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
             Op::RepaidThenError(loan) => {
                 let is_split = self.split.contains(&self.borrower(loan));
                 !uses_reports && account.flag.is_some() && !is_split
-            }
-            Op::Recall(lender) => {
-                self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
             }
             Op::Disown(..) if !self.has_rules_3 => false,
             Op::Dispute(loan, _) | Op::Disown(loan, _) => {
@@ -81,9 +92,31 @@ impl Model {
             Op::Resolve(loan, _) => {
                 self.dispute_covering(loan).is_some_and(|it| it.is_open && it.loan == loan)
             }
+            Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
+            _ => true,
+        }
+    }
+
+    fn allows_other(&self, op: Op) -> bool {
+        match op {
+            Op::UseCounter => self.now == 0,
+            Op::StopCounter => self.can_stop_counter(),
+            Op::StartCounter => self.sharing == Sharing::CounterDown,
+            Op::DisputePhone(..) => self.uses_counter() && !self.phone_uses.is_empty(),
+            Op::Batch(lender, _) => self.batch_of(lender).len() > 1,
+            Op::FillQuota(lender, _) => {
+                self.api(lender) == Api::Reports && self.full_quota.is_none()
+            }
+            Op::RenewEvery(lender) => {
+                self.api(lender) == Api::Reports && !self.renewing.contains(&lender)
+            }
+            Op::Backup(lender) => self.api(lender) == Api::Reports,
+            Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
+            Op::Recall(lender) => {
+                self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
+            }
             Op::DisputeActivity(_, person) => self.counts(person).1 > 0,
             Op::DisputeApplications(_, person, _) => self.counts(person).0 > 0,
-            Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
             Op::Reregister(lender, person, _) => self.can_renew(lender, person),
             Op::Protect(..) => self.has_rules_3,
             Op::Unprotect(lender, person) => self.between(lender, person).protected.is_some(),

@@ -1,0 +1,67 @@
+//! Sequences of operations on one loan, which independent draws would rarely produce.
+
+use proptest::prelude::{Just, Strategy, prop_oneof};
+use proptest::sample::select;
+use proptest::test_runner::{Config, RngSeed, TestRunner};
+
+use super::Status::{Current, InError, Overdue, Settled, WrittenOff};
+use super::{Change, Excess, Machine, Op, TimeOfDay, draw};
+use crate::lifecycle::cast::Loan;
+use crate::lifecycle::model::policy;
+
+/// Adds an episode after some loan reports of arrears, if `wanted` accepts all of its operations.
+pub(super) fn add_episodes(seed: u64, ops: &[Op], wanted: impl Fn(Op) -> bool) -> Vec<Op> {
+    let runner =
+        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(!seed), ..Config::default() });
+    let mut all = Vec::new();
+    for op in ops {
+        all.push(*op);
+        if let Op::Report(loan, status) = *op
+            && policy::severity(status).is_some()
+            && all.contains(&Op::UseReports(loan.0))
+            && let Some(episode) = draw(&proptest::option::weighted(0.6, any_episode(loan)), runner)
+            && episode.iter().all(|op| wanted(*op))
+        {
+            all.extend(episode);
+        }
+    }
+    all
+}
+
+/// Every episode has one of these operations, which occur nowhere else.
+pub(super) fn marks_episode(op: Op) -> bool {
+    matches!(op, Op::NextDay(_) | Op::Stray(..) | Op::Backup(_))
+}
+
+fn any_episode(loan: Loan) -> impl Strategy<Value = Vec<Op>> {
+    let (lender, daily) = (loan.0, Op::NextDay(loan));
+    let status = || select(&[Current, Settled, Overdue(1), Overdue(60), Overdue(90), WrittenOff]);
+    let change = prop_oneof![3 => status().prop_map(Change::To), 1 => Just(Change::OtherBorrower)];
+    let time = select(&[TimeOfDay::Earlier, TimeOfDay::Later]);
+    let correct = || status().prop_map(move |it| Op::Correct(loan, Change::To(it)));
+    let after_cover = prop_oneof![
+        2 => Just(daily),
+        1 => correct(),
+        1 => select(&[Current, Overdue(1), InError]).prop_map(move |it| Op::CorrectPast(loan, 0, it)),
+    ];
+    let lost = (
+        prop_oneof![Just(daily), status().prop_map(move |it| Op::Report(loan, it))],
+        prop_oneof![1 => Just(daily), 2 => correct(), 3 => Just(Op::Erase(loan))],
+        select(&[Machine::Same, Machine::New]),
+    );
+    let fill =
+        select(&[Excess::Held, Excess::Refused]).prop_map(move |it| Op::FillQuota(lender, it));
+    prop_oneof![
+        after_cover.prop_map(move |op| vec![Op::RenewEvery(lender), daily, op]),
+        (status(), status())
+            .prop_map(move |(new, late)| vec![Op::ByPhone(loan, new), Op::Stray(loan, late)]),
+        (change, time).prop_map(move |(it, at)| vec![daily, Op::CorrectByDate(loan, it, at)]),
+        lost.prop_map(move |(first, second, on)| vec![
+            Op::Backup(lender),
+            first,
+            second,
+            Op::Restore(lender, on)
+        ]),
+        fill.prop_map(move |fill| vec![fill, daily, fill, Op::Report(loan, Overdue(1))]),
+    ]
+}

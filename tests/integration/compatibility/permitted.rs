@@ -193,6 +193,42 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*SIMULATED_APART*",
         extent: Extent::RestOfRun,
     },
+    Permitted {
+        corrects: "A report moved a loan to another borrower without a warning.",
+        run: "loans.*",
+        call: r#"* *Loans *"L-2"*"correction":false*"#,
+        path: "/body/outcomes/0/why",
+        released: r#""""#,
+        today: "*was reported for another borrower before*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A report moved a loan to another borrower without a warning.",
+        run: "loans.*",
+        call: r#"* *Loans *"L-2"*"correction":false*"#,
+        path: "/body/outcomes/0/whyDiagnostic",
+        released: "null",
+        today: "*LOAN_BORROWER_CHANGED*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A history flag over the quota was never signed unless its report was sent again.",
+        run: "quota.*",
+        call: r#"* *Loans {"backfill"*"#,
+        path: "/body/outcomes/0/why",
+        released: "*send the report again when there is room*",
+        today: "*the node signs it when there is room*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "The quota refused an easing, and so kept the more severe flag in force.",
+        run: "quota.*",
+        call: r#"* PreviewLoans *"daysOverdue":31,*"#,
+        path: "/body/outcomes/0/whyDiagnostic/code",
+        released: "*OVER_QUOTA_REFUSED*",
+        today: "*LOAN_FLAG_WAITS*",
+        extent: Extent::RestOfRun,
+    },
 ];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.

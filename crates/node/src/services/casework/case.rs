@@ -176,7 +176,7 @@ impl CaseworkService {
             overdue_days: self.charters.now().policy_at(at).overdue_days.to_vec(),
             ..Default::default()
         };
-        case.truncated = keep_latest(&mut case.flags, |it| it.flag.as_ref()?.time)
+        case.truncated = keep_counting_and_latest(&mut case.flags)
             | keep_latest(&mut case.disputes, |it| it.since)
             | keep_latest(&mut case.follow_ups, |it| it.at)
             | keep_latest(&mut case.activities, |it| it.observed_at)
@@ -270,6 +270,21 @@ fn keep_latest<T>(list: &mut Vec<T>, time: fn(&T) -> Option<prost_types::Timesta
     list.drain(..list.len().saturating_sub(MAX_LISTED)).count() > 0
 }
 
+/// As [`keep_latest`], but daily reports on one loan do not push out an older flag that still counts.
+fn keep_counting_and_latest(flags: &mut Vec<v1::FlagHistory>) -> bool {
+    let time = |it: &v1::FlagHistory| it.flag.as_ref()?.time.map(|at| (at.seconds, at.nanos));
+    flags.sort_by_key(time);
+    let mut excess = flags.len().saturating_sub(MAX_LISTED);
+    let is_cut = excess > 0;
+    flags.retain(|it| {
+        let is_kept = excess == 0 || it.flag.as_ref().is_some_and(|it| it.points > 0);
+        excess -= usize::from(!is_kept);
+        is_kept
+    });
+    flags.drain(..excess);
+    is_cut
+}
+
 /// Fills in the measure and end of a manual action from its detail, such as `at most REVIEW until
 /// TIME`. Once the action has ended, only the journal has them otherwise.
 fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
@@ -278,4 +293,20 @@ fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
         (action.measure, action.until) = (entry.measure, entry.until);
     }
     action
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_old_flag_that_counts_outlasts_newer_ones_that_have_ended() {
+        let flag = |points| v1::FlagHistory {
+            flag: Some(v1::FlagAccount { points, ..Default::default() }),
+            ..Default::default()
+        };
+        let mut flags = [vec![flag(80)], vec![flag(0); 730]].concat();
+        assert!(keep_counting_and_latest(&mut flags));
+        assert_eq!((flags.len(), &flags[0]), (MAX_LISTED, &flag(80)));
+    }
 }

@@ -33,7 +33,7 @@ pub fn group_periods<T>(items: &[T], flag: impl Fn(&T) -> &FlagView) -> Vec<Vec<
 
 fn is_repeat(previous: &FlagView, next: &FlagView) -> bool {
     use Standing::{Expired, Replaced, Settled, TakenBack};
-    let state = |it: &FlagView| (it.severity, it.standing, it.dispute_deadline);
+    let state = |it: &FlagView| (it.severity, it.standing, it.cured, it.dispute_deadline);
     let times = previous.observed_at.zip(next.observed_at);
     matches!(next.standing, Expired | Replaced | Settled | TakenBack)
         && state(previous) == state(next)
@@ -66,6 +66,7 @@ mod tests {
     #[test]
     fn only_ended_repeats_of_one_case_form_a_period() {
         assert_eq!(sizes(&[], |_| ()), [6]);
+        assert_eq!(sizes(&[3, 4, 5], |it| it.cured = 100), [3, 3]);
         assert_eq!(sizes(&[1, 3, 5], |it| it.case_ref.push('0')), [3, 3]);
         assert_eq!(sizes(&[1, 3, 5], |it| it.issuer.push('b')), [3, 3]);
         assert_eq!(sizes(&[3], |it| it.set_severity(v1::Severity::Low)), [3, 1, 1, 1]);

@@ -19,9 +19,6 @@ impl Model {
             self.backup = Some(Backup { lender, taken_at: self.now, lost: Vec::new() });
             return;
         }
-        if let Op::Restore(lender, _) = op {
-            return self.restore(lender);
-        }
         let Some(mut backup) = self.backup.take() else { return };
         let is_recoverable = match op {
             _ if answer == Answer::Refused || op.loan().is_some_and(|it| it.0 != backup.lender) => {
@@ -35,19 +32,5 @@ impl Model {
         };
         backup.lost.extend(op.loan().zip(self.sent));
         self.backup = is_recoverable.then_some(backup);
-    }
-
-    fn restore(&mut self, lender: Lender) {
-        // A restore repeats the reports of running loans.
-        self.is_unspecified |= self.withheld.iter().any(|(loan, _)| loan.0 == lender);
-        let Some(backup) = self.backup.take().filter(|it| it.lender == lender) else { return };
-        for (loan, report) in backup.lost {
-            let account = self.account(loan);
-            if account.delivered.contains(&report)
-                && account.flag_of(report).is_some_and(|it| !account.past.contains(&it))
-            {
-                self.withheld.push((loan, report));
-            }
-        }
     }
 }

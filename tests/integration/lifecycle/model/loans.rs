@@ -152,7 +152,6 @@ impl Model {
 
     fn deliver(&mut self, loan: Loan, sent: Report) -> Answer {
         self.note_report(loan, sent);
-        self.is_unspecified |= self.withheld.contains(&(loan, sent));
         let is_new = !self.accounts[&loan].delivered.contains(&sent);
         if is_new {
             self.cover(loan, sent);

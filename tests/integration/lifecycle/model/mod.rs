@@ -92,8 +92,6 @@ pub(super) struct Model {
     /// Whether a report was sent for which the node may or may not sign a flag. No history has one.
     is_unspecified: bool,
     pub(super) backup: Option<Backup>,
-    /// The resent reports whose flags had been erased. They may flag again once the loss is acknowledged.
-    withheld: Vec<(Loan, Report)>,
     /// The report that the last operation sent.
     pub(super) sent: Option<Report>,
     /// The reports of the last `Batch`, in request order, with their answers.

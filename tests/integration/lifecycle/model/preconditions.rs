@@ -19,7 +19,7 @@ impl Model {
         };
         !(self.sharing == Sharing::CounterDown && self.needs_counter(op))
             && op.loan().map_or_else(|| self.allows_other(op), |it| self.allows_on_loan(it, op))
-            && ((self.renewing.is_empty() && self.withheld.is_empty()) || is_specified())
+            && (self.renewing.is_empty() || is_specified())
     }
 
     fn allows_on_loan(&self, loan: Loan, op: Op) -> bool {

@@ -45,6 +45,7 @@ pages! { check,
     json: "guides/json";
     laws: "guides/laws";
     loans: "guides/loans";
+    nightly_reports: "guides/nightly-reports";
     pepper: "guides/pepper";
     policy: "guides/policy";
     reports: "guides/reports";

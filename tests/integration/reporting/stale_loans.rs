@@ -95,7 +95,7 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
     assert_findings(acme, "MEMBER_SILENT", &[]);
     report(acme, "unpaid", 47, OVERDUE);
 
-    advance(&consortium, 57).await;
+    advance(&consortium, 60).await;
     eventually("a scrape has started a new scan", async || {
         let silent = metric(&metrics, "interlock_peer_unreported_flags{peer=\"bolt\"}").await;
         (silent.as_deref() == Some("2")).then_some(()).ok_or_else(|| format!("{silent:?}"))
@@ -105,9 +105,9 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
     for node in [acme, coin] {
         assert_findings(node, "MEMBER_SILENT", &["bolt has reported no arrears"]);
     }
-    report(bolt, "unpaid", 57, OVERDUE);
+    report(bolt, "unpaid", 60, OVERDUE);
     for loan in ["unpaid", "written-off", "monthly"] {
-        report(acme, loan, 57, "SETTLED");
+        report(acme, loan, 60, "SETTLED");
     }
 
     // Only the flag of acme's sold loan is left.
@@ -150,4 +150,19 @@ async fn with_renew_every_the_warning_comes_before_the_standing_flag_decays() {
         advance(&consortium, today).await;
         assert_eq!(stale(acme), expected, "day {today}");
     }
+}
+
+#[tokio::test]
+async fn a_held_flag_does_not_hide_the_decay_of_the_one_that_counts() {
+    let consortium = start(&["acme"], 2, "").await;
+    let acme = &consortium.nodes[0];
+    report(acme, "L-1", 1, "OVERDUE --days-overdue 85 --applied-measure LOCK");
+    let line = format!(
+        "loan report L-1 --id-number 11010519491231002X --as-of {} --status {OVERDUE} --node {}",
+        day(10),
+        acme.api()
+    );
+    assert_eq!(say(&line.split(' ').collect::<Vec<_>>()).json["result"], "HELD");
+    advance(&consortium, 45).await;
+    assert_eq!(stale(acme), ["L-1"]);
 }

@@ -75,23 +75,25 @@ impl ArrearsReader {
 
     /// The latest flag of each unpaid case of an active member, if it is old enough for a warning.
     fn old_unpaid_flags<'a>(&self, known: &'a SubjectEvidence) -> Vec<(StatementId, &'a Flag)> {
-        let mut latest = BTreeMap::new();
-        for (index, flag) in arrears_flags(known) {
-            latest.insert((flag.position.member, &flag.case), (index, flag));
-        }
-        latest.retain(|(member, _), (_, flag)| {
-            self.thresholds.is_old(flag.observed_at, self.now) && self.is_active(*member)
-        });
-        if latest.is_empty() {
+        let is_old = |flag: &Flag| {
+            self.thresholds.is_old(flag.observed_at, self.now)
+                && self.is_active(flag.position.member)
+        };
+        if !arrears_flags(known).any(|(_, flag)| is_old(flag)) {
             return Vec::new();
         }
         let setting = EvaluationContext::consortium(&self.charters);
-        let scores = explain(&setting, &known.evidence, self.now).flags;
-        let unpaid = latest.into_values().filter(|(index, _)| {
-            let score = &scores[*index];
-            matches!(score.standing, FlagStatus::Counts | FlagStatus::Held)
-                && score.factors.cured == 100
-        });
+        let (scores, mut latest) =
+            (explain(&setting, &known.evidence, self.now).flags, BTreeMap::new());
+        // A held flag does not replace the one that counts.
+        for standing in [FlagStatus::Held, FlagStatus::Counts] {
+            for (index, flag) in arrears_flags(known) {
+                if (scores[index].standing, scores[index].factors.cured) == (standing, 100) {
+                    latest.insert((flag.position.member, &flag.case), (index, flag));
+                }
+            }
+        }
+        let unpaid = latest.into_values().filter(|(_, flag)| is_old(flag));
         unpaid.map(|(index, flag)| (known.ids.flags[index], flag)).collect()
     }
 

@@ -4,8 +4,6 @@ use interlock_engine::local::LoanSettings;
 use interlock_engine::policy::Policy;
 use interlock_record::{Reason, Span, Time};
 
-/// The longest calendar month.
-const MONTH: Span = Span::from_days(31);
 /// The longest normal gap between two monthly reports: a month and a long weekend.
 const MONTHLY_GAP: Span = Span::from_days(34);
 /// How long before the decay a lender is warned, at most.
@@ -54,7 +52,7 @@ impl Thresholds {
 
     /// When a member that reports monthly would have signed its next flag, whatever its `renew_every`.
     pub(super) const fn silent_at(self, last_flag: Time) -> Time {
-        last_flag.plus(MONTH).plus(self.max_renewal)
+        last_flag.plus(MONTHLY_GAP).plus(self.max_renewal)
     }
 
     /// Whether a member left a flag out of a whole month of later reports, as it does after a sale.

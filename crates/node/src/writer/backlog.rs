@@ -45,6 +45,8 @@ pub(super) struct Backlog {
     full_step: AtomicU64,
     /// When the running step began, in microseconds since `created`; [`IDLE`] between steps.
     running_since: AtomicU64,
+    /// When the latest step began, even if it continues a divided write.
+    part_since: AtomicU64,
     /// Writes refused since the start.
     refused: AtomicU64,
 }
@@ -83,6 +85,7 @@ impl Backlog {
             single_writes: AtomicU64::new(0),
             full_step: AtomicU64::new(micros(FIRST_FULL_STEP)),
             running_since: AtomicU64::new(IDLE),
+            part_since: AtomicU64::new(0),
             refused: AtomicU64::new(0),
         }
     }
@@ -95,7 +98,12 @@ impl Backlog {
     pub(super) fn admit(self: &Arc<Self>, statements: usize) -> Result<Place, Overloaded> {
         let ahead = if is_bulk(statements) { &self.statements } else { &self.single_writes };
         let ahead = ahead.load(Ordering::Relaxed);
-        if ahead > 0 && self.wait_behind(ahead) > MAX_WAIT {
+        // A single write waits for only one part of a divided write.
+        let [part, whole] =
+            [&self.part_since, &self.running_since].map(|it| it.load(Ordering::Relaxed));
+        let done =
+            Duration::from_micros(if is_bulk(statements) { 0 } else { part.saturating_sub(whole) });
+        if ahead > 0 && self.wait_behind(ahead).saturating_sub(done) > MAX_WAIT {
             return Err(self.refuse());
         }
         Ok(self.place(statements))
@@ -143,7 +151,9 @@ impl Backlog {
 
     /// Notes that the writer begins a step. All steps until [`Self::end_step`] count as one.
     pub(super) fn begin_step(&self) {
-        self.running_since.fetch_min(micros(self.created.elapsed()), Ordering::Relaxed);
+        let now = micros(self.created.elapsed());
+        self.part_since.store(now, Ordering::Relaxed);
+        self.running_since.fetch_min(now, Ordering::Relaxed);
     }
 
     /// Notes that the writer can take the next step, and how long the last one lasted.
@@ -214,6 +224,8 @@ mod tests {
         let refused = backlog.admit(1).expect_err("the step lasts too long");
         assert!(refused.retry_after > MAX_WAIT / 2, "{refused:?}");
         drop(backlog.place(1));
+        backlog.begin_step();
+        backlog.admit(1).expect("only the next part of a divided write is ahead");
         backlog.end_step(Fill::Partial);
         backlog.admit(1).expect("it has ended");
         drop(place);

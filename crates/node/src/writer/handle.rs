@@ -51,6 +51,10 @@ impl Command {
         }
     }
 
+    fn is_in_bulk_lane(&self) -> bool {
+        is_bulk(self.statements()) || matches!(self, Self::Write(it, _) if it.follows_batches())
+    }
+
     pub(super) fn is_bulk_preview(&self) -> bool {
         matches!(self, Self::Write(it, _) if it.is_bulk_preview())
     }
@@ -203,7 +207,7 @@ impl WriterHandle {
         let (reply, result) = oneshot::channel();
         let command = command(reply);
         let statements = command.statements();
-        let lane = if is_bulk(statements) { &self.queue.bulk } else { &self.queue.single };
+        let lane = if command.is_in_bulk_lane() { &self.queue.bulk } else { &self.queue.single };
         let (lane, place) = if command.is_bulk_preview() {
             (&self.queue.previews, None)
         } else if command.is_by_person() {
@@ -216,5 +220,30 @@ impl WriterHandle {
             TrySendError::Closed(_) => NotQueued::Gone(WriterGone),
         })?;
         Ok(result.await.map_err(|_| WriterGone)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::replica::SaltedDraft;
+    use interlock_record::{Dispute, Recall, Statement, StatementId, WithdrawCause};
+
+    use super::*;
+
+    #[test]
+    fn a_recall_does_not_overtake_the_batches_that_it_takes_back() {
+        let recall = Recall {
+            from: None,
+            to: None,
+            rule_version: None,
+            reason: None,
+            cause: WithdrawCause::Error,
+        };
+        let dispute = Dispute { flag: StatementId([1; 32]), ground: None };
+        let lanes = [Statement::Recall(recall), Statement::Dispute(dispute)].map(|it| {
+            let request = vec![SaltedDraft::new([0; 16], it)].into();
+            Command::Write(Box::new(request), oneshot::channel().0).is_in_bulk_lane()
+        });
+        assert_eq!(lanes, [true, false]);
     }
 }

@@ -64,8 +64,8 @@ struct Lane {
     is_paused: bool,
 }
 
-/// Whether a write with this many statements is a batch. Even a small one is, because the last batch
-/// of a job must not overtake the others.
+/// Whether a write with this many statements is a batch. Even a small one is, so that a job's
+/// batches keep their order.
 pub(super) const fn is_bulk(statements: usize) -> bool {
     statements > 1
 }

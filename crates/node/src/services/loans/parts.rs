@@ -1,5 +1,5 @@
 //! Divides a backend's call into parts, so that application checks do not wait for all of its loans.
-//! It is divided only where that does not change an outcome.
+//! It is not divided between reports that share a loan, or an identifier of a borrower in arrears.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -91,16 +91,17 @@ fn may_exceed(quota: QuotaUse, reports: &[LoanReport]) -> bool {
 fn part_lengths(reports: &[LoanReport]) -> Vec<usize> {
     let indexed = || reports.iter().enumerate();
     let last_of_loan: HashMap<_, _> = indexed().map(|(index, it)| (&it.loan, index)).collect();
-    let in_arrears = reports.iter().filter(|it| is_in_arrears(it)).flat_map(flagged_tags);
-    let mut last_of_borrower: HashMap<_, _> = in_arrears.map(|tag| (tag, 0)).collect();
+    let in_arrears = reports.iter().filter(|it| is_in_arrears(it)).flat_map(|it| &it.borrower);
+    let mut last_of_borrower: HashMap<_, _> = in_arrears.map(|it| (it.current, 0)).collect();
     for (index, report) in indexed() {
-        for tag in flagged_tags(report) {
+        for tag in report.borrower.iter().map(|it| it.current) {
             last_of_borrower.entry(tag).and_modify(|last| *last = index);
         }
     }
     let (mut lengths, mut length, mut last_related) = (Vec::new(), 0, 0);
     for (index, report) in indexed() {
-        let related = flagged_tags(report).filter_map(|tag| last_of_borrower.get(&tag).copied());
+        let related =
+            report.borrower.iter().filter_map(|it| last_of_borrower.get(&it.current).copied());
         last_related = related.fold(last_related.max(last_of_loan[&report.loan]), usize::max);
         length += 1;
         if (length >= PART_REPORTS && last_related == index) || index + 1 == reports.len() {
@@ -122,9 +123,10 @@ fn flagged_tags(report: &LoanReport) -> impl Iterator<Item = SubjectTag> {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::ledger::rows::LoanState;
-    use interlock_engine::local::{ActionError, Actor};
+    use interlock_engine::ledger::rows::{LoanState, LoanStatus};
+    use interlock_engine::local::{ActionError, Actor, IdentifierTags};
     use interlock_engine::replica::{Seed, WriteMode};
+    use interlock_record::IdType;
 
     use super::*;
 
@@ -155,6 +157,17 @@ mod tests {
             assert!(LoanParts::take(&mut request).is_none());
             assert_eq!(request.write.items(), 300);
         }
+    }
+
+    #[test]
+    fn a_report_by_phone_stays_with_the_arrears_of_its_owner() {
+        let Write::Loans(LoanBatch { mut reports, .. }) = request().write else { unreachable!() };
+        let identifiers = [(1, IdType::IdNumber), (2, IdType::Phone)]
+            .map(|(tag, it)| IdentifierTags::of_tag(SubjectTag([tag; 32]), Some(it)));
+        (reports[0].borrower, reports[199].borrower) =
+            (identifiers[1..].into(), identifiers.into());
+        reports[199].state.status = LoanStatus::Overdue.into();
+        assert_eq!(part_lengths(&reports), [200, 100]);
     }
 
     #[test]

@@ -67,6 +67,18 @@ impl WriteRequest {
             }
     }
 
+    /// Whether it must not overtake batches that arrived before it, because it continues or ends their work.
+    pub fn follows_batches(&self) -> bool {
+        self.author.import.is_some()
+            || match &self.write {
+                Write::Statements { drafts, .. } => drafts
+                    .iter()
+                    .any(|it| matches!(it.statement, Statement::Recall(_) | Statement::Erase(_))),
+                Write::Loans(batch) => batch.reports.iter().any(|it| it.correction),
+                write => matches!(write, Write::FinishImport(_) | Write::UndoImport(_)),
+            }
+    }
+
     /// Whether a person waits for it. There are few such writes, and one may be what ends an overload.
     pub fn is_interactive(&self) -> bool {
         self.mode != WriteMode::Commit

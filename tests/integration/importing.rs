@@ -260,6 +260,19 @@ async fn past_lists_wait_for_the_quota_until_every_flag_is_signed() {
 }
 
 #[tokio::test]
+async fn every_batch_of_a_long_list_is_sent_once() {
+    let consortium = with_quota("500/1h").await;
+    let lines: Vec<_> = (0..2_500).map(|it| format!("L-{it},1391234{it:04},CURRENT")).collect();
+    let list = format!("loan,phone,status\n{}\n", lines.join("\n"));
+    for expected in [[2_500, 0, 0, 0], [0, 2_500, 0, 0]] {
+        assert_eq!(
+            rows(&import(&consortium.nodes[0], &format!("{LIST} @2"), &list)),
+            (0, expected)
+        );
+    }
+}
+
+#[tokio::test]
 async fn a_list_eases_a_flag_although_the_quota_is_used_up() {
     let consortium = with_quota("1/12h").await;
     let acme = &consortium.nodes[0];

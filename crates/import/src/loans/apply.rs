@@ -11,12 +11,15 @@ use interlock_wire::{time, timestamp};
 
 use super::plan::{code, history_waits};
 use super::{Plan, Queued, Quota, Remaining, Turn};
-use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
+use crate::pipeline::{batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
 use crate::status::DAY;
 use crate::{Error, OnProgress, RowOutcome, Stage};
+
+/// How many reports are sent before the progress and the use of the quota are updated.
+const MAX_TOGETHER: usize = 16 * MAX_BATCH;
 
 const WAITING: &str = "waiting for room in the quota or the daily limit";
 const RELIEF: &str = "its withdrawals and cures do not wait";
@@ -68,29 +71,17 @@ impl Plan {
                 is_grouped = false;
                 self.queue.sort_unstable();
             }
-            let repayments =
-                self.queue.iter().take(MAX_BATCH).take_while(|it| it.turn == Turn::First).count();
-            let urgent = self.queue.iter().take(MAX_BATCH).take_while(|it| it.turn <= Turn::AtOnce);
-            let fitting = if is_full { 0 } else { self.fitting_of(MAX_BATCH) };
             let size = if is_grouped {
-                self.whole_borrowers(fitting)
-            } else if is_approved && repayments > 0 {
-                // Easings that have to wait may exceed the approved effect, and must not hold up repayments.
-                repayments
+                self.whole_borrowers(self.fitting_of(MAX_BATCH))
             } else {
-                fitting.max(urgent.count())
+                self.next_size(is_approved, is_full)
             };
-            let batch = self.queue[..size].to_vec();
-            if batch.is_empty() {
+            if size == 0 {
                 break Ok(());
             }
-            let outcomes = match self.send(node, batch.iter().map(|it| it.id)).await {
-                Ok(outcomes) => outcomes,
-                Err(error) => break Err(error),
-            };
-            self.queue.drain(..batch.len());
-            meter.advance(batch.len());
-            for (queued, outcome) in batch.into_iter().zip(outcomes) {
+            let (answered, result) = self.send(node, size).await;
+            meter.advance(answered.len());
+            for (queued, outcome) in answered {
                 let at = match (outcome.result(), code(&outcome)) {
                     (LoanResult::Refused, DiagnosticCode::OverQuotaRefused) => {
                         is_full = true;
@@ -122,11 +113,30 @@ impl Plan {
                     LoanResult::Held | LoanResult::NotInEffect
                 ));
             }
+            if result.is_err() {
+                break result;
+            }
         };
         self.queue.append(&mut postponed);
         self.queue.sort_unstable();
         self.defer(0, now, room_at);
         if result.is_ok() && self.queue.is_empty() { self.input.close(node).await } else { result }
+    }
+
+    /// How many reports to send next from the sorted queue. It is more than one batch only if their order does not matter.
+    fn next_size(&self, is_approved: bool, is_full: bool) -> usize {
+        let leading =
+            |turn, most| self.queue.iter().take(most).take_while(|it| it.turn <= turn).count();
+        let urgent = leading(Turn::AtOnce, MAX_BATCH);
+        match self.queue.first().map(|it| it.turn) {
+            // Easings that have to wait may exceed the approved effect, and must not hold up repayments.
+            Some(Turn::First) if is_approved => leading(Turn::First, MAX_BATCH),
+            _ if is_full => urgent,
+            Some(turn) if !is_approved && self.has_room_for_all() => {
+                leading(turn, MAX_TOGETHER).max(self.fitting_of(MAX_BATCH))
+            }
+            _ => urgent.max(self.fitting_of(MAX_BATCH)),
+        }
     }
 
     /// Groups each borrower's reports. Sent separately, a repayment and new arrears would
@@ -164,22 +174,46 @@ impl Plan {
         item_tree(accepted.map(|id| self.request([id].into_iter()).into_batch()))
     }
 
+    /// Sends this many reports from the front of the queue, and takes out those that were answered.
     async fn send(
         &mut self,
         node: &Client,
-        ids: impl Iterator<Item = ItemId>,
-    ) -> Result<Vec<v1::LoanOutcome>, Error> {
+        size: usize,
+    ) -> (Vec<(Queued, v1::LoanOutcome)>, Result<(), Error>) {
+        let front = self.queue[..size].to_vec();
+        let mut batches: Vec<_> = front.chunks(MAX_BATCH).collect();
+        let (this, patient) = (&*self, &node.with_timeout(batch_timeout(node.timeout(), size)));
+        let (answers, failure) =
+            send_together(&batches, |batch| this.send_batch(patient, batch)).await;
+        let mut result = match failure {
+            Some(error) => Err(self.input.send_error(node, error).await),
+            None => Ok(()),
+        };
+        let mut answered = Vec::with_capacity(size);
+        for (batch, answer) in answers {
+            self.update_quota(&answer);
+            match one_each(answer.outcomes, batch.len()) {
+                Ok(outcomes) => {
+                    answered.extend(batch.iter().copied().zip(outcomes));
+                    batches.retain(|it| *it != batch);
+                }
+                Err(error) => result = Err(error.into()),
+            }
+        }
+        self.queue.splice(..size, batches.concat());
+        (answered, result)
+    }
+
+    async fn send_batch(
+        &self,
+        node: &Client,
+        batch: &[Queued],
+    ) -> Result<v1::ReportLoansResponse, interlock_client::Error> {
         let request = v1::ReportLoansRequest {
             over_quota: v1::OverQuota::Refuse.into(),
-            ..self.request(ids)
+            ..self.request(batch.iter().map(|it| it.id))
         };
-        let count = request.loans.len() + request.backfill.len();
-        let answer = match self.input.send(node, request).await {
-            Ok(answer) => answer,
-            Err(error) => return Err(self.input.send_error(node, error).await),
-        };
-        self.update_quota(&answer);
-        Ok(one_each(answer.outcomes, count)?)
+        self.input.send(node, request).await
     }
 
     pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {

@@ -26,15 +26,14 @@ fn restored(lost: &Lender, settings: LoanSettings) -> Lender {
         from: feed(1, 1).member,
         records: records(&lost.lone.ledger),
     }]);
-    let mut lender = lender.configured(settings);
     let mut draft = Draft::new(&lender.lone.ledger);
     draft.put(
         MetaKey::Loss.bytes().to_vec(),
-        &LossRow::of_restore(day(0).micros(), day(21).micros()),
+        &LossRow { journaled: true, ..LossRow::of_restore(day(0).micros(), day(21).micros()) },
     );
     let loss = draft.into_changes();
     lender.lone.ledger.take(loss);
-    lender
+    lender.configured(settings)
 }
 
 #[test]

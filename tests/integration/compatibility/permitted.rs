@@ -221,6 +221,15 @@ pub(super) const PERMITTED: &[Permitted] = &[
         extent: Extent::Value,
     },
     Permitted {
+        corrects: "An import said that loans missing from its list stay flagged, although their flags decay.",
+        run: "*",
+        call: "* loan import *",
+        path: "/stdout/*",
+        released: "*They stay flagged until you list them*",
+        today: "*decay and expire unless you list them again*",
+        extent: Extent::Value,
+    },
+    Permitted {
         corrects: "The quota refused an easing, and so kept the more severe flag in force.",
         run: "quota.*",
         call: r#"* PreviewLoans *"daysOverdue":31,*"#,

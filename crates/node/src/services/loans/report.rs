@@ -15,6 +15,19 @@ use crate::config::Amount;
 /// More days than this are a date or an amount in the wrong field.
 const MAX_DAYS_OVERDUE: u32 = 36_500;
 
+/// The path of a report's field. It is formatted only if the field is invalid.
+struct Field<'a> {
+    list: &'a str,
+    index: usize,
+    name: &'static str,
+}
+
+impl From<Field<'_>> for String {
+    fn from(Field { list, index, name }: Field<'_>) -> Self {
+        format!("{list}[{index}].{name}")
+    }
+}
+
 impl LoansService {
     /// The report at `index` of a request's list, and what the node cannot know about its borrower.
     pub(super) fn read_report(
@@ -23,10 +36,10 @@ impl LoansService {
         (list, index): (&str, usize),
         item: &mut v1::LoanReport,
     ) -> Validated<(LoanReport, Option<Gap>)> {
-        let at = |name: &str| format!("{list}[{index}].{name}");
+        let at = |name| Field { list, index, name };
         let mut violations = Violations::default();
         let borrower = resolver.borrower(
-            &at("borrower"),
+            &String::from(at("borrower")),
             item.borrower.as_mut(),
             Usage::Record,
             &mut violations,
@@ -68,10 +81,10 @@ impl LoansService {
         Ok((report, gap))
     }
 
-    fn read_state(
+    fn read_state<'a>(
         &self,
         item: &v1::LoanReport,
-        at: impl Fn(&str) -> String,
+        at: impl Fn(&'static str) -> Field<'a>,
         violations: &mut Violations,
     ) -> Option<LoanState> {
         let status = LoanStatus::try_from(item.status).map_err(|_| "expected a loan status");

@@ -18,7 +18,8 @@ pub const NEWEST_FORMAT: u32 = BASE_FORMAT
     + Feature::TrimmedJournal as u32
     + Feature::CompactRows as u32
     + Feature::Counter as u32
-    + Feature::BatchedRows as u32;
+    + Feature::BatchedRows as u32
+    + Feature::PackedLoans as u32;
 
 // Every version up to the newest is opened, so an unused bit below it could never be given to a feature.
 const _: () = assert!((NEWEST_FORMAT - BASE_FORMAT + 1).is_power_of_two());
@@ -49,6 +50,8 @@ pub enum Feature {
     Counter = 512,
     /// Rows may be in [`Encoding::Batched`]. The member opts in to this.
     BatchedRows = 1024,
+    /// Loan rows may have [`Repeats`](super::rows::Repeats). The member opts in to this, and can opt out again.
+    PackedLoans = 2048,
 }
 
 impl Feature {

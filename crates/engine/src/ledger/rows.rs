@@ -38,7 +38,7 @@ pub use imports::{
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loans::{
     DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
-    LoanStatus, WaitingFlag,
+    LoanStatus, PackedLoanRow, Repeats, WaitingFlag,
 };
 pub use local::{
     ActRow, AuditFacts, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow,
@@ -143,7 +143,6 @@ stored! {
     ShownHeadRow => Meta,
     RetentionRow => Retention,
     PurgeRow => Retention,
-    LoanRow => Retention,
 }
 
 /// As `stored!`, for rows that also have a compact encoding.

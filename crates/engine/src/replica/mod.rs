@@ -343,6 +343,7 @@ impl Replica {
         work.draft.prefetch_keys(Column::Meta, [MetaKey::Format.bytes()].into_iter())?;
         work.draft.set_encoding(self.encoding)?;
         work.uses_counter = self.decisions.settings.uses_counter;
+        work.packs_loans = self.decisions.settings.loans.renew_every.is_some();
         let member = Some(self.feeds.own.member);
         Ok(Work { member, trusted: self.feeds.clock.trusted(), limits: self.limits, ..work })
     }

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::Context as _;
 use interlock_cluster::{Database, Head, Keys, Position};
 use interlock_engine::ledger::rows::{
-    AuditHeadRow, AuditRow, CountersRow, JournalRow, LoanRow, SealedRow, StoredRow,
+    AuditHeadRow, AuditRow, CountersRow, JournalRow, PackedLoanRow, SealedRow, StoredRow,
 };
 use interlock_engine::ledger::{
     CUSTOMER_CHANGES, Column, LOANS, Ledger as _, MetaKey, Row, number_key,
@@ -148,7 +148,7 @@ pub(super) fn entry_time(column: Column, key: &[u8], value: &[u8]) -> Option<Tim
         Column::Journal => <JournalRow as StoredRow>::decode(value).ok()?.recorded_at,
         Column::Audit => audit_row(value)?.at,
         Column::Retention if key.starts_with(LOANS) => {
-            <LoanRow as StoredRow>::decode(value).ok()?.reported_at
+            PackedLoanRow::decode(value).ok()?.0.reported_at
         }
         Column::Meta if key.starts_with(CUSTOMER_CHANGES) => {
             i64::from_be_bytes(value.try_into().ok()?)

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use interlock_engine::ledger::rows::{LoanRow, PurgeRow, StoredRow};
+use interlock_engine::ledger::rows::{PackedLoanRow, PurgeRow, StoredRow as _};
 use interlock_engine::ledger::{Column, LOANS, LedgerError, PURGES};
 use interlock_record::StatementId;
 use prost::Message as _;
@@ -64,8 +64,10 @@ impl Store {
     fn live_loans(&self) -> Result<Vec<StatementId>, StoreError> {
         let (mut ids, mut failed) = (Vec::new(), None);
         let scanned = self.scan(Column::Retention, |key, value| {
-            match key.starts_with(LOANS).then(|| <LoanRow as StoredRow>::decode(value)) {
-                Some(Ok(row)) => ids.extend(StatementId::from_slice(&row.content_id)),
+            match key.starts_with(LOANS).then(|| PackedLoanRow::decode(value)) {
+                Some(Ok(PackedLoanRow(row))) => {
+                    ids.extend(StatementId::from_slice(&row.content_id));
+                }
                 Some(Err(error)) => failed = Some(error),
                 None => {}
             }
@@ -80,7 +82,7 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
     rows.retain(|row| !row.key.starts_with(PURGES));
     let loans: Vec<_> = rows.extract_if(.., |row| row.key.starts_with(LOANS)).collect();
     let ids = loans.iter().map(|row| {
-        let id = StatementId::from_slice(&<LoanRow as StoredRow>::decode(&row.value)?.content_id);
+        let id = StatementId::from_slice(&PackedLoanRow::decode(&row.value)?.0.content_id);
         let (column, what) = (Column::Retention.name(), "a loan without a content id");
         id.ok_or_else(|| LedgerError::Corrupt { column, what: what.to_owned() })
     });

@@ -38,6 +38,7 @@ mod limits;
 mod loan_documents;
 mod loan_history;
 mod loan_intent;
+mod loan_packing;
 mod loan_quota;
 mod loan_recalls;
 mod loan_renewals;

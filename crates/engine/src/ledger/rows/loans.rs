@@ -1,8 +1,11 @@
 //! The reported state of this member's loans. Times are in µs.
 
+mod repeats;
+
 use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
 use prost::{Enumeration, Message};
 
+pub use self::repeats::{PackedLoanRow, Repeats};
 use crate::local::IdentifierTags;
 
 /// The status of a loan. The numbers are those of the API.
@@ -131,6 +134,9 @@ pub struct DatedState {
     /// Whether its flag was withheld after a restore. Only a correction can still raise it.
     #[prost(bool, tag = "9")]
     pub is_withheld: bool,
+    /// The similar states that follow it. Only a [`PackedLoanRow`] has them.
+    #[prost(message, optional, tag = "10")]
+    pub repeats: Option<Repeats>,
 }
 
 /// A flag that the node signs by itself once there is room.
@@ -375,10 +381,22 @@ impl LoanRow {
 
     /// Drops the states that are past the retention, except the one to show. Returns whether there were any.
     pub(crate) fn drop_expired_states(&mut self, retention: Span, now: Time) -> bool {
-        let (shown, count) = (self.shown().as_of, self.history.len());
+        let (shown, count) = (self.shown().as_of, self.state_count());
         let is_recent = |as_of| Time::from_micros(as_of).is_some_and(|at| now < at.plus(retention));
-        self.history.retain(|it| it.state.as_of == shown || is_recent(it.state.as_of));
-        self.history.len() < count
+        self.drop_states(|as_of| as_of != shown && !is_recent(as_of));
+        self.state_count() < count
+    }
+
+    /// Drops states by their `as_of`, the oldest first. Once a state is kept, so is the rest of its run.
+    pub(crate) fn drop_states(&mut self, mut is_dropped: impl FnMut(i64) -> bool) {
+        self.history.retain_mut(|it| {
+            while is_dropped(it.state.as_of) {
+                if !it.advance() {
+                    return false;
+                }
+            }
+            true
+        });
     }
 
     /// The latest report that says whether the loan is in arrears. A sale does not.

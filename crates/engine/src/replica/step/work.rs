@@ -62,6 +62,8 @@ pub(crate) struct Work<'a> {
     pub disputes: Vec<Dispute>,
     /// Whether activity goes to a counter.
     pub uses_counter: bool,
+    /// Whether runs of similar loan states are stored packed.
+    pub packs_loans: bool,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
     pub contested: BTreeSet<StatementId>,
     /// Whether a loan with waiting flags has been queued.
@@ -111,6 +113,7 @@ impl<'a> Work<'a> {
             unerased: BTreeMap::new(),
             disputes: Vec::new(),
             uses_counter: false,
+            packs_loans: false,
             contested: BTreeSet::new(),
             has_queued_flags: false,
             import: None,
@@ -131,6 +134,7 @@ impl<'a> Work<'a> {
             member: self.member,
             trusted: self.trusted,
             uses_counter: self.uses_counter,
+            packs_loans: self.packs_loans,
             import: self.import.clone(),
             limits: self.limits,
             ..Work::new(&self.draft, self.now, self.counters, false, self.mode)

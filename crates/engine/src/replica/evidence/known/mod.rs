@@ -13,7 +13,7 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::assemble;
-use crate::ledger::rows::{LoanRow, PositionedStatement};
+use crate::ledger::rows::{LoanRow, PackedLoanRow, PositionedStatement};
 use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::policy::{CureScope, Policy};
 use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
@@ -56,12 +56,20 @@ impl<'a> EvidenceReader<'a> {
 
     /// The row of a loan, unless it has expired.
     pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
+        Ok(self.unexpired(row(self.ledger, &loan_key(number))?))
+    }
+
+    /// Like [`Self::loan_row`], without unpacking its states.
+    pub(crate) fn packed_loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
+        Ok(self.unexpired(row::<PackedLoanRow>(self.ledger, &loan_key(number))?.map(|it| it.0)))
+    }
+
+    fn unexpired(self, mut row: Option<LoanRow>) -> Option<LoanRow> {
         let retention = self.charters.limits_at(self.now).retention;
-        let mut row = row::<LoanRow>(self.ledger, &loan_key(number))?;
         if let Some(row) = &mut row {
             row.drop_expired_states(retention, self.now);
         }
-        Ok(row.filter(|row| self.now < row.expires_at(retention)))
+        row.filter(|row| self.now < row.expires_at(retention))
     }
 
     /// The statement with this id, unless its content is missing or destroyed.

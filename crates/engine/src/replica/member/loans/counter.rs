@@ -6,7 +6,8 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, DatedState, LoanRow, LoanStatus, OutboxItem, RequestRow, StoredRow as _,
+    CountedLoanRow, DatedState, LoanRow, LoanStatus, OutboxItem, PackedLoanRow, RequestRow,
+    StoredRow as _,
 };
 use crate::ledger::{
     Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
@@ -76,11 +77,11 @@ impl LoanRow {
         }
     }
 
-    fn defaults(&self, now: Time) -> impl Iterator<Item = &DatedState> {
-        self.history.iter().filter(move |DatedState { state, .. }| {
-            let is_default =
-                state.status() == LoanStatus::WrittenOff || state.days_overdue >= DEFAULT_DAYS;
-            is_default && now.since(time(state.as_of)) < DEFAULT_SENT_FOR
+    fn defaults(&self, now: Time) -> impl Iterator<Item = DatedState> {
+        let from = now.minus(DEFAULT_SENT_FOR).micros() + 1;
+        let candidates = self.history.iter().filter(|it| !it.state.status().is_paid());
+        candidates.flat_map(move |it| it.run_from(from)).filter(|DatedState { state, .. }| {
+            state.status() == LoanStatus::WrittenOff || state.days_overdue >= DEFAULT_DAYS
         })
     }
 }
@@ -211,7 +212,7 @@ impl DefaultWatch {
             work.draft.range(Column::Retention, &from, &end_of_prefix(LOANS), RECHECK.1 + 1)?;
         self.from = rows.drain(RECHECK.1.min(rows.len())..).next().map(|(key, _)| key);
         for (_, value) in rows {
-            let row = LoanRow::decode(&value)?;
+            let PackedLoanRow(row) = PackedLoanRow::decode(&value)?;
             if row.counted.is_some_and(|it| it.has_defaulted || row.defaults(now).next().is_some())
             {
                 reassess(row, feeds, work)?;
@@ -272,8 +273,9 @@ impl EvidenceReader<'_> {
         let history = self.history(row.borrower().into_iter().flat_map(|it| it.all))?;
         let flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
+        let defaults: Vec<_> = row.defaults(self.now).collect();
         let is_default = |it: &KnownFlag<'_>| {
-            row.defaults(self.now).any(|dated| dated.is_flagged_by(it.flag.observed_at))
+            defaults.iter().any(|dated| dated.is_flagged_by(it.flag.observed_at))
                 && scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
                     .iter()
                     .any(|scored| scored.position == it.placed.position)

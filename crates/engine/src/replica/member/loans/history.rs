@@ -10,7 +10,7 @@ use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::limits::is_flag;
-use crate::replica::member::loans::merge::{is_listed, time};
+use crate::replica::member::loans::merge::{MergedLoan, is_listed, time};
 use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::FlagStatus;
 
@@ -20,6 +20,23 @@ struct Cleared {
     upheld_at: Option<Time>,
     /// No arrears up to this time may be flagged.
     until: Option<Time>,
+}
+
+impl MergedLoan {
+    /// Unpacks the states that may need a history flag.
+    pub(super) fn unpack_incomplete(&mut self) {
+        let runs =
+            self.row.history.iter().filter(|it| it.repeats.is_some() && !self.is_complete(it));
+        let starts: Vec<_> = runs.map(|it| it.state.as_of).collect();
+        self.unpack(|it| starts.contains(&it.state.as_of));
+    }
+
+    /// Whether a state has every flag that it could need.
+    fn is_complete(&self, DatedState { state, flagged, .. }: &DatedState) -> bool {
+        !state.status().is_in_arrears()
+            || state.is_trivial
+            || (!flagged.is_empty() && self.documents().all(|it| is_listed(flagged, it)))
+    }
 }
 
 impl<'a> Derivation<'a> {
@@ -45,14 +62,10 @@ impl<'a> Derivation<'a> {
         flags.retain(|it| !self.is_retracted(it.placed.id));
         let cleared = self.cleared(&flags);
         self.derived.cleared_until = cleared.until.map(Time::micros);
-        let documents: Vec<_> = loan.documents().collect();
         for dated in loan.row.history.iter().rev() {
             let is_reported = loan.is_due(dated.state.as_of);
             // Nearly all states are complete, and searching the flags for each would take quadratic time.
-            let is_complete = !dated.state.status().is_in_arrears()
-                || (!dated.flagged.is_empty()
-                    && documents.iter().all(|it| is_listed(&dated.flagged, it)));
-            if is_complete && !is_reported {
+            if !is_reported && loan.is_complete(dated) {
                 continue;
             }
             if let Err(why) = self.complete_state(dated, &flags, &cleared, is_reported)
@@ -150,13 +163,15 @@ impl<'a> Derivation<'a> {
         {
             return None;
         }
-        let voided_at = row.voided_at.filter(|at| row.state_at(*at).is_none());
+        let voided_at =
+            row.voided_at.filter(|at| row.states_from(*at).all(|it| it.state.as_of != *at));
+        let stored: Vec<_> = row.states_from(i64::MIN).map(|it| it.observed_at()).collect();
         let mut flags = self.all_flags();
         flags.retain(|it| {
             let observed_at = it.flag.observed_at.micros();
             (it.stands() || Some(observed_at) <= voided_at)
                 && !self.is_retracted(it.placed.id)
-                && row.history.iter().all(|dated| dated.observed_at() != observed_at)
+                && !stored.contains(&observed_at)
         });
         flags.iter().map(|it| it.flag.observed_at).max().map(LoanCaveat::HistoryIncomplete)
     }

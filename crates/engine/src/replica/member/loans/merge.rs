@@ -13,9 +13,7 @@ use interlock_record::{IdType, SubjectTag, Time};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{
-    DatedState, GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus,
-};
+use crate::ledger::rows::{DatedState, GrantRow, LoanRow, LoanState, LoanStatus};
 use crate::local::IdentifierTags;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
@@ -25,7 +23,8 @@ pub(super) use self::states::upgrade;
 /// The most identifiers kept for a loan; the least preferred are dropped.
 const MAX_IDENTIFIERS: usize = 64;
 
-/// A loan while the reports of one batch are merged into it.
+/// A loan while the reports of one batch are merged into it. Its rows stay packed while reports only add
+/// to the end of its history.
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about a batch")]
 pub(super) struct MergedLoan {
@@ -332,12 +331,6 @@ impl MergedLoan {
         }
         self.borrower.sort_by_key(IdentifierTags::rank);
         self.borrower.truncate(MAX_IDENTIFIERS);
-    }
-
-    /// The merged row with its identifiers.
-    pub(super) fn to_row(&self) -> LoanRow {
-        let identifiers = self.borrower.iter().map(LoanIdentifierRow::from);
-        LoanRow { identifiers: identifiers.collect(), ..self.row.clone() }
     }
 }
 

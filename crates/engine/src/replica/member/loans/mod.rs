@@ -31,7 +31,7 @@ pub(crate) use waiting::WaitingQueue;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 
-use crate::ledger::rows::LoanRow;
+use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
 use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::evidence::known::EvidenceReader;
@@ -177,17 +177,13 @@ pub(crate) fn report_loans(
         {
             note(write, write.report, signed, &mut answer);
         }
-        for write in &writes {
+        for write in &mut writes {
             let number = &batch.reports[write.report].loan;
+            let simulated = write.simulated.as_ref().map(|flag| draft(flag, write, &mut seed));
             store(number, write, &mut seed, feeds, work)?;
             audit::audit(batch, write, &answer.outcomes, work)?;
-            if let Some(flag) = &write.simulated
-                && let Err(refused) = publisher.raise_simulated(
-                    &[draft(flag, write, &mut seed)],
-                    None,
-                    feeds,
-                    work,
-                )?
+            if let Some(flag) = simulated
+                && let Err(refused) = publisher.raise_simulated(&[flag], None, feeds, work)?
             {
                 return Ok(Err(refused));
             }
@@ -235,14 +231,17 @@ fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDra
     SaltedDraft { notice, ..SaltedDraft::new(seed.bytes(), statement.clone()) }
 }
 
+/// Moves the merged row out of a write and into the ledger.
 fn store(
     number: &str,
-    LoanWrite { loan, derived, is_refused, .. }: &LoanWrite,
+    LoanWrite { loan, derived, is_refused, .. }: &mut LoanWrite,
     seed: &mut Seed,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let (key, mut row) = (loan_key(number), loan.to_row());
+    let (key, derives_current) = (loan_key(number), loan.is_current() || loan.is_restored());
+    let mut row = std::mem::take(&mut loan.row);
+    row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
     if *is_refused {
         // Only the ids of the statements are new. A waiting renewal must not bring back what they have ended.
         let mut stored = loan.stored.clone();
@@ -269,7 +268,7 @@ fn store(
     }
     if loan.stored.simulated {
         // The current flag is derived again, and so replaced.
-        let replaced = loan.tags().filter(|_| loan.is_current() || loan.is_restored());
+        let replaced = loan.tags().filter(|_| derives_current);
         for tag in replaced.chain(loan.retracted.iter().copied()) {
             drop_simulated_case(tag, number, work)?;
         }
@@ -278,6 +277,14 @@ fn store(
         counter::queue(number, loan, &mut row, feeds, work)?;
     }
     waiting::enqueue(number, &key, &mut row, work);
+    if work.packs_loans {
+        row.pack();
+    } else {
+        row.unpack(|_| true);
+    }
+    if row.is_packed() {
+        work.draft.add_feature(Feature::PackedLoans)?;
+    }
     work.draft.put(key, &row);
     derived.links.store(work)?;
     work.draft.add_feature(Feature::Loans)

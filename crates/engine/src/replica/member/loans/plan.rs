@@ -118,8 +118,11 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
-        let mut loan =
-            MergedLoan::new(self.reader.loan_row(number)?, self.reader.now, self.batch.is_backfill);
+        let mut loan = MergedLoan::new(
+            self.reader.packed_loan_row(number)?,
+            self.reader.now,
+            self.batch.is_backfill,
+        );
         let mut accepted = self.merge(&mut loan, reports)?;
         let rank = |it: &Merged| match it.result {
             LoanResult::Stored => 3 - u8::from(it.is_past),
@@ -228,6 +231,13 @@ impl Planner<'_> {
         loan: &mut MergedLoan,
         indexes: &[usize],
     ) -> Result<Vec<(usize, Merged)>, LedgerError> {
+        let mut reports = indexes.iter().map(|it| &self.reports[*it]);
+        if self.undo.is_some()
+            || self.batch.is_backfill
+            || reports.any(|it| it.correction || it.state.as_of < loan.newest_as_of())
+        {
+            loan.unpack(|_| true);
+        }
         Ok(if let Some(scope) = &mut self.undo {
             vec![(indexes[0], loan.undo(scope.import, &scope.states(&loan.row)?))]
         } else if self.batch.signs_waiting {

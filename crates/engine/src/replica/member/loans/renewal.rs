@@ -20,6 +20,7 @@ pub(super) fn derive_news(
     history: &History<'_>,
     interval: Option<Span>,
 ) -> Derived {
+    loan.unpack_incomplete();
     if let Some(interval) = interval {
         for (as_of, observed_at) in Derivation::new(number, loan, history).covered_states(interval)
         {
@@ -32,6 +33,7 @@ pub(super) fn derive_news(
     if derived.uncovered.is_empty() {
         return derived;
     }
+    loan.unpack(|_| true);
     for as_of in derived.uncovered {
         if let Some(dated) = loan.row.state_at_mut(as_of) {
             (dated.covered_by, dated.flagged) = (None, Vec::new());
@@ -64,7 +66,7 @@ impl Derivation<'_> {
         let at =
             flags.iter().map(|it| it.flag.observed_at).filter(|at| *at <= new.observed_at).max()?;
         let mut between =
-            row.history.iter().filter(|it| (at.micros()..state.as_of).contains(&it.state.as_of));
+            row.states_from(at.micros()).take_while(|it| it.state.as_of < state.as_of);
         if at == new.observed_at
             || new.observed_at.since(at) >= interval
             || between.any(|it| self.severity(&it.state) != Some(severity))
@@ -108,12 +110,12 @@ impl Derivation<'_> {
                     && ends().all(|end| row.has_derived(end.id))
             }
         };
-        if row.history.iter().all(|it| it.covered_by.is_none())
+        if row.history.iter().all(|it| it.covered_by.is_none() && it.repeats.is_none())
             || !self.signed.iter().any(is_corrected)
         {
             return Vec::new();
         }
-        let is_uncovered = |DatedState { state, covered_by, .. }: &&DatedState| {
+        let is_uncovered = |DatedState { state, covered_by, .. }: &DatedState| {
             let facts = (*covered_by, self.severity(state), measure(state.applied_measure));
             let mut covering = self.signed.iter().filter(|KnownFlag { flag, .. }| {
                 (Some(flag.observed_at.micros()), Some(flag.severity), flag.applied_measure)
@@ -121,7 +123,7 @@ impl Derivation<'_> {
             });
             covering.next_back().is_some_and(is_corrected)
         };
-        row.history.iter().filter(is_uncovered).map(|it| it.state.as_of).collect()
+        row.states_from(i64::MIN).filter(is_uncovered).map(|it| it.state.as_of).collect()
     }
 }
 

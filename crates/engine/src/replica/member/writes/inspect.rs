@@ -7,7 +7,7 @@ use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
 use super::Executor;
-use crate::ledger::rows::{AuditFacts, CustomerRow, LoanRow};
+use crate::ledger::rows::{AuditFacts, CustomerRow, LoanRow, PackedLoanRow};
 use crate::ledger::{LedgerError, customer_key, loan_key};
 use crate::local::AuditDetail;
 use crate::replica::evidence::index::subject_of;
@@ -170,8 +170,9 @@ impl Executor<'_, '_> {
             Write::Loans(batch) => {
                 for report in &batch.reports {
                     let stored = draft
-                        .row::<LoanRow>(&loan_key(&report.loan))?
+                        .row::<PackedLoanRow>(&loan_key(&report.loan))?
                         .unwrap_or_default()
+                        .0
                         .borrower();
                     tags.extend(
                         report

@@ -1,9 +1,10 @@
 //! Destroys loan rows, and drops their past states, once their retention has passed.
+//! The same scan unpacks the rows of a member that no longer packs them.
 
 use interlock_record::{Span, StatementId, Time};
 
-use crate::ledger::rows::{LoanRow, StoredRow as _};
-use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
+use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
+use crate::ledger::{Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::work::Work;
 
@@ -24,6 +25,8 @@ pub(super) struct LoanExpiry {
     next_key: Option<Vec<u8>>,
     /// The keys of the expired rows that it has found.
     expired: Vec<Vec<u8>>,
+    /// Whether packing has been off since the scan started.
+    unpacks: bool,
 }
 
 impl LoanExpiry {
@@ -36,15 +39,19 @@ impl LoanExpiry {
         let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {
             (self.started_at, self.next_key) = (Some(now), Some(LOANS.to_vec()));
+            self.unpacks = true;
         }
+        self.unpacks &= !work.packs_loans;
         let Some(from) = self.next_key.take() else { return Ok(()) };
         let end = end_of_prefix(LOANS);
         let rows = work.draft.range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
         for (key, value) in &rows {
-            let mut row = LoanRow::decode(value)?;
+            let PackedLoanRow(mut row) = PackedLoanRow::decode(value)?;
+            let unpacks = self.unpacks && row.is_packed();
             if row.expires_at(retention) <= now {
                 self.expired.push(key.clone());
-            } else if row.drop_expired_states(retention, now) {
+            } else if row.drop_expired_states(retention, now) || unpacks {
+                row.unpack(|_| unpacks);
                 work.draft.put(key.clone(), &row);
             }
         }
@@ -55,8 +62,14 @@ impl LoanExpiry {
                 let row = work.draft.row::<LoanRow>(&key)?;
                 if let Some(row) = row.filter(|row| row.expires_at(retention) <= now) {
                     destroy_loan(&key, &row, work);
+                } else {
+                    // It may still be packed.
+                    self.unpacks = false;
                 }
             }
+        }
+        if self.next_key.is_none() && self.unpacks {
+            work.draft.remove_feature(Feature::PackedLoans)?;
         }
         Ok(())
     }

@@ -46,30 +46,35 @@ impl MergedLoan {
         self.corrected.extend(is_correction.then_some(state.as_of));
     }
 
+    /// Unpacks the runs whose first state matches. The two rows stay comparable.
+    pub(in crate::replica::member::loans) fn unpack(
+        &mut self,
+        filter: impl Fn(&DatedState) -> bool,
+    ) {
+        self.stored.unpack(&filter);
+        self.row.unpack(&filter);
+    }
+
     /// Whether a past state would be dropped at once.
     pub(in crate::replica::member::loans) fn is_too_old(
         &self,
         as_of: i64,
         retention: Span,
     ) -> bool {
+        let later = self.row.history.iter().filter(|it| it.state.as_of > as_of);
         time(as_of).plus(retention) <= self.now
-            || self
-                .row
-                .history
-                .iter()
-                .nth_back(MAX_STATES - 1)
-                .is_some_and(|it| as_of < it.state.as_of)
+            || later.map(DatedState::count).sum::<usize>() >= MAX_STATES
     }
 
     /// Drops the states that are past the retention or the limit.
     pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span) {
         let row = &mut self.row;
         row.drop_expired_states(retention, self.now);
-        let mut excess = row.history.len().saturating_sub(MAX_STATES);
-        row.history.retain(|it| {
-            let is_kept = excess == 0 || it.state.as_of == row.latest.as_of;
+        let (mut excess, latest) = (row.state_count().saturating_sub(MAX_STATES), row.latest.as_of);
+        row.drop_states(|as_of| {
+            let is_dropped = excess > 0 && as_of != latest;
             excess = excess.saturating_sub(1);
-            is_kept
+            is_dropped
         });
         row.past_corrections.drain(..row.past_corrections.len().saturating_sub(MAX_STATES));
     }

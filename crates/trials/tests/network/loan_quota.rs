@@ -4,7 +4,7 @@ use interlock_engine::ledger::rows::LoanStatus::{Current, Settled, WrittenOff};
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::LoanResult::{Held, Refused, Stored, Superseded, Unchanged};
-use interlock_engine::replica::{EffectWarning, Input, LoanBatch, LoanCaveat};
+use interlock_engine::replica::{Input, LoanBatch, LoanCaveat};
 use interlock_record::Severity::{Critical, Low};
 use interlock_record::{
     Erase, EraseGround, IdType, Measure, Outcome, Span, Statement, StatementId, Withdraw,
@@ -20,13 +20,13 @@ use crate::network::loan_renewals::every;
 use crate::network::world::withdraw;
 
 /// A CRITICAL flag as of day 1 has used up the quota.
-fn at_quota() -> (Lender, StatementId) {
+pub(super) fn at_quota() -> (Lender, StatementId) {
     let mut lender = Lender::with(3, Some((1, "1h")), "").configured(LoanSettings::default());
     let flag = lender.report(overdue(95, 1)).ids[0];
     (lender, flag)
 }
 
-fn wait(lender: &mut Lender, hours: u32) {
+pub(super) fn wait(lender: &mut Lender, hours: u32) {
     for _ in 0..hours {
         lender.now = lender.now.plus(Span::from_secs(3_600));
         lender.step(vec![Input::Tick]);
@@ -206,11 +206,6 @@ fn ending_the_eased_flag_cancels_the_easing_and_needs_a_second_person() {
         });
         let preview = lender.previewed(lender.by_li(end.clone()));
         assert!(preview.preview.is_some_and(|it| it.needs_approval), "{cause:?}");
-        let warning = EffectWarning::Loan(LoanCaveat::RecallIncomplete);
-        assert_eq!(
-            preview.effect.is_some_and(|it| it.warnings.contains(&warning)),
-            cause.is_none()
-        );
         lender.publish(end);
         wait(&mut lender, 2);
         assert_eq!(lender.flags(1), [], "{cause:?}");

@@ -3,13 +3,17 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
-use interlock_engine::replica::{EvidenceReader, LoanCaveat, LoanResult, preview_recall};
-use interlock_record::Severity::Critical;
-use interlock_record::{Outcome, Recall, Statement, StatementId, Withdraw, WithdrawCause};
+use interlock_engine::local::LoanSettings;
+use interlock_engine::replica::{
+    EvidenceReader, Input, LoanCaveat, LoanResult, RecallPreview, SaltedDraft, Seed, preview_recall,
+};
+use interlock_record::Severity::{Critical, Low};
+use interlock_record::{Flag, Outcome, Recall, Statement, StatementId, Withdraw, WithdrawCause};
 use interlock_trials::consortium::feed;
 
 use crate::network::lender::{Lender, day, overdue, report};
 use crate::network::loan_history::{corrected, of_other, sold_to};
+use crate::network::loan_quota::{at_quota, wait};
 use crate::network::world::withdraw;
 
 pub(super) fn recall() -> Recall {
@@ -23,6 +27,19 @@ fn with_faulty_report() -> (Lender, [StatementId; 2]) {
     faulty.state.rule_version = recall().rule_version;
     let flags = [overdue(95, 1), faulty].map(|it| lender.report(it).ids[0]);
     (lender, flags)
+}
+
+fn preview(lender: &Lender, recall: &Recall) -> RecallPreview {
+    let EvidenceReader { ledger, charters, member, now } = lender.reader();
+    preview_recall(ledger, charters, (member, recall), (&[], &mut BTreeSet::new()), now)
+        .expect("memory")
+}
+
+/// Reports 5 days of arrears as of day 5, and returns the recall of that moment.
+fn faulty_easing(lender: &mut Lender) -> Recall {
+    let from = Some(lender.now);
+    assert!(matches!(lender.report(overdue(5, 5)).caveat, Some(LoanCaveat::FlagWaits(_))));
+    Recall { from, to: Some(lender.now), rule_version: None, ..recall() }
 }
 
 #[test]
@@ -52,10 +69,7 @@ fn a_recall_restores_only_a_flag_that_is_still_true() {
     for (index, (event, restored)) in events.into_iter().enumerate() {
         let (mut lender, flags) = with_faulty_report();
         event(&mut lender, flags);
-        let EvidenceReader { ledger, charters, member, now } = lender.reader();
-        let preview =
-            preview_recall(ledger, charters, (member, &recall()), (&[], &mut BTreeSet::new()), now);
-        assert_eq!(preview.expect("memory").replaced.len(), restored, "event {index}");
+        assert_eq!(preview(&lender, &recall()).replaced.len(), restored, "event {index}");
     }
 }
 
@@ -71,4 +85,65 @@ fn resending_the_report_before_a_recalled_one_says_what_to_do() {
     );
     lender.report(corrected(overdue(99, 5)));
     assert_eq!(lender.flags(1), [Critical]);
+}
+
+#[test]
+fn a_recall_takes_back_a_flag_that_was_signed_after_its_period() {
+    let (mut lender, _) = at_quota();
+    let recall = faulty_easing(&mut lender);
+    wait(&mut lender, 1);
+    lender.publish(Statement::Recall(Recall {
+        rule_version: Some("other".to_owned()),
+        ..recall.clone()
+    }));
+    assert_eq!((lender.flags(1), preview(&lender, &recall).flags), (vec![Low], 1));
+    lender.publish(Statement::Recall(recall.clone()));
+    assert_eq!(lender.flags(1), []);
+    let again = preview(&lender, &recall);
+    assert_eq!((again.changes_evidence, again.replaced.len()), (false, 1));
+}
+
+#[test]
+fn the_node_finishes_a_recall_of_late_flags_after_a_restart() {
+    let (mut lender, _) = at_quota();
+    let recall = faulty_easing(&mut lender);
+    wait(&mut lender, 1);
+    // Without a seed, the write itself adds no withdrawals.
+    let draft = SaltedDraft::new([9; 16], Statement::Recall(recall));
+    lender.step(vec![Input::publish(1, vec![draft], None)]);
+    let mut lender = lender.configured(LoanSettings::default());
+    wait(&mut lender, 1);
+    assert_eq!(lender.flags(1), []);
+}
+
+#[test]
+fn a_recall_restores_the_flag_that_a_waiting_easing_has_withdrawn() {
+    for hours in [0, 1] {
+        let (mut lender, _) = at_quota();
+        let recall = faulty_easing(&mut lender);
+        wait(&mut lender, hours);
+        let mut found = preview(&lender, &recall);
+        assert_eq!((found.flags, found.changes_evidence, found.replaced.len()), (1, true, 1));
+        let flag = Flag { case_ref: Some("L-1".to_owned()), ..found.replaced.remove(0).1 };
+        let seed = Some(Seed::new([4; 32]));
+        let drafts = vec![
+            SaltedDraft { seed, ..SaltedDraft::new([8; 16], Statement::Recall(recall)) },
+            SaltedDraft::new([9; 16], Statement::Flag(flag)),
+        ];
+        lender.now = day(21);
+        lender.step(vec![Input::publish(1, drafts, None)]);
+        wait(&mut lender, 3);
+        assert_eq!(lender.flags(1), [Critical], "after {hours} hours");
+    }
+}
+
+#[test]
+fn a_restore_respects_the_true_easings_before_and_after_the_faulty_one() {
+    let (mut lender, _) = at_quota();
+    lender.report(overdue(6, 2));
+    let recall = faulty_easing(&mut lender);
+    let (_, flag) = preview(&lender, &recall).replaced.remove(0);
+    assert_eq!((flag.severity, flag.observed_at), (Low, day(2)));
+    lender.report(overdue(6, 6));
+    assert!(preview(&lender, &recall).replaced.is_empty());
 }

@@ -2,11 +2,12 @@
 
 mod repeats;
 
-use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
+use interlock_record::{IdType, Severity, Span, StatementId, SubjectTag, Time};
 use prost::{Enumeration, Message};
 
 pub use self::repeats::{PackedLoanRow, Repeats};
 use crate::local::IdentifierTags;
+use crate::policy::Policy;
 
 /// The status of a loan. The numbers are those of the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
@@ -96,6 +97,16 @@ impl LoanState {
             _ => None,
         };
         Self { is_trivial: owed.is_some() && owed < minimum, ..self }
+    }
+
+    /// The severity of the flag that it calls for, if any.
+    pub(crate) fn severity(&self, policy: &Policy) -> Option<Severity> {
+        match self.status() {
+            _ if self.is_trivial => None,
+            LoanStatus::WrittenOff => Some(Severity::Critical),
+            LoanStatus::Overdue => policy.overdue_severity(self.days_overdue),
+            _ => None,
+        }
     }
 
     /// Whether it says that nothing is overdue, or less than the member's minimum.

@@ -87,6 +87,10 @@ impl FanOut {
                 fan_out.statements =
                     on_all_copies(&draft.statement, *target, &draft.borrower, reader)?;
             }
+            // Further pages follow in later steps.
+            Statement::Recall(recall) => {
+                fan_out.statements = reader.late_withdrawals(recall, reader.now, &[])?.0;
+            }
             Statement::Erase(erase) => {
                 fan_out.statements = on_loan_copies(&draft.statement, erase.statement, reader)?;
             }

@@ -256,7 +256,10 @@ pub(crate) fn with_copies(
     let (mut drafts, mut statements) = (drafts.to_vec(), Vec::new());
     routing::route(&mut drafts, reader)?;
     for draft in drafts {
-        statements.extend(FanOut::of(&draft, reader)?.statements);
+        // A recall stays the same request while the node signs more of the flags that it matches.
+        if !matches!(draft.statement, Statement::Recall(_)) {
+            statements.extend(FanOut::of(&draft, reader)?.statements);
+        }
         statements.push(draft.statement);
     }
     Ok(statements)

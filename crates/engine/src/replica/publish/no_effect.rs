@@ -140,7 +140,7 @@ fn flag_in_vain(
         let is_older = !is_new
             && flag.observed_at < live.flag.observed_at
             && ((case.is_some() && live.has_case(case)) || is_at_most(flag, live.flag));
-        if is_over || is_older {
+        if (is_over || is_older) && !reader.is_late_and_recalled(live.placed.id, recalls)? {
             let why = if is_over { NoEffect::Expired } else { NoEffect::Older };
             return Ok(Some((AnswerTarget::Statement(live.placed.id), why, Some(live.placed.id))));
         }

@@ -9,13 +9,13 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::{assemble, recalls};
-use crate::ledger::rows::PositionedStatement;
+use crate::ledger::rows::{PositionedStatement, measure};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
-    RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence,
+    RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence, subject_of,
 };
-use crate::replica::evidence::known::{EvidenceReader, KnownFlag};
-use crate::replica::publish::own_case_number;
+use crate::replica::evidence::known::{DELAYS, Delay, EvidenceReader};
+use crate::replica::publish::{own_case_number, withdrawal};
 use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
 /// How much one call looks at.
@@ -57,8 +57,20 @@ pub fn preview_recall(
 ) -> Result<RecallPreview, LedgerError> {
     let at = Position::last(member, now);
     let mut limits = LIMITS;
-    let found = recalled_subjects((recall, at), from, &mut limits, charters, ledger)?;
-    let RecalledSubjects { subjects, next } = found;
+    // The search reads the records first, and then the reports whose flags had to wait.
+    let (RecalledSubjects { mut subjects, mut next }, from) = if from.starts_with(DELAYS) {
+        (RecalledSubjects::default(), from)
+    } else {
+        (recalled_subjects((recall, at), from, &mut limits, charters, ledger)?, DELAYS)
+    };
+    if next.is_none() {
+        let reader = EvidenceReader { ledger, charters, member, now };
+        let (delays, rest) = reader.recalled_delays(recall, from)?;
+        for id in delays.iter().filter_map(Delay::id) {
+            subjects.extend(subject_of(ledger, id)?);
+        }
+        next = rest;
+    }
     let mut preview = RecallPreview { next, ..RecallPreview::default() };
     for subject in subjects.into_iter().filter(|subject| seen.insert(*subject)) {
         preview.add(ledger, charters, (recall, at), subject)?;
@@ -129,18 +141,15 @@ impl RecallPreview {
         let policies = charters.policies();
         let setting = EvaluationContext::consortium(charters);
         let parts: Vec<_> = by_reason(recall).collect();
-        let is_recalled = |placed: &PositionedStatement, flag: &Flag| {
-            let version = flag.rule_version.as_deref();
-            placed.position.member == at.member
-                && parts.iter().any(|it| recalls(it, placed.position.time, flag.reason, version))
-        };
+        let reader = EvidenceReader { ledger, charters, member: at.member, now: at.time };
+        let mut added: Vec<_> = parts.iter().cloned().map(Statement::Recall).collect();
         let standings = explain(&setting, &known.evidence, at.time).flags;
         let history: BTreeSet<_> = scored_arrears(&setting, &known.evidence, at.time)
             .iter()
             .map(|it| it.position)
             .collect();
         // This member's flags, by reason and case, with what the recall does to each.
-        let mut own: BTreeMap<_, Vec<(&PositionedStatement, &Flag, bool)>> = BTreeMap::new();
+        let mut own: BTreeMap<_, Vec<(StatementId, bool)>> = BTreeMap::new();
         let flags = known.statements.iter().filter_map(|placed| match &placed.statement {
             Statement::Flag(flag) => Some((placed, flag)),
             _ => None,
@@ -149,24 +158,33 @@ impl RecallPreview {
             if placed.position.member != at.member {
                 continue;
             }
-            let recalled = is_recalled(placed, flag);
+            let (time, version) = (placed.position.time, flag.rule_version.as_deref());
+            let is_late = recall.to.is_some_and(|to| to <= time)
+                && reader.delay(placed.id)?.is_some_and(|it| it.matches(recall));
+            added.extend(is_late.then_some(withdrawal(placed.id, recall.cause)));
+            let recalled =
+                is_late || parts.iter().any(|it| recalls(it, time, flag.reason, version));
             // A flag and its renewals count once.
             let is_renewed = account.standing == FlagStatus::Replaced
                 && flag.expires_at != Some(flag.observed_at);
             let is_history = history.contains(&placed.position) && !is_renewed;
             self.flags += u64::from(recalled && (!account.standing.has_ended() || is_history));
             let case = flag.case_ref.as_deref().filter(|_| policies.at(at.time).has_cases());
-            own.entry((flag.reason, case)).or_default().push((placed, flag, recalled));
+            own.entry((flag.reason, case)).or_default().push((placed.id, recalled));
         }
-        if !own.values().flatten().any(|(.., recalled)| *recalled) {
+        let mut is_affected = false;
+        for flags in own.values() {
+            is_affected |= self.add_case(reader, recall, subject, flags)?;
+        }
+        if !is_affected {
             return Ok(());
         }
         self.subjects += 1;
 
         let mut statements = known.statements.clone();
-        statements.extend(parts.into_iter().map(|part| PositionedStatement {
+        statements.extend(added.into_iter().map(|statement| PositionedStatement {
             position: at,
-            statement: Statement::Recall(part),
+            statement,
             id: StatementId([0xff; 32]),
             held: false,
         }));
@@ -175,51 +193,105 @@ impl RecallPreview {
         let before = timeline(&setting, &known.evidence).announced(at.time);
         let after = timeline(&setting, &after).announced(at.time);
         *self.changes.entry((before, after)).or_default() += 1;
+        Ok(())
+    }
 
-        for flags in own.values() {
-            let Some((next, ..)) = flags.iter().rev().take_while(|(.., recalled)| *recalled).last()
-            else {
-                continue;
+    /// Adds a case's waiting easing and its flag to restore. `flags` says of each flag whether it is
+    /// recalled. Returns whether the recall concerns the case.
+    fn add_case(
+        &mut self,
+        reader: EvidenceReader<'_>,
+        recall: &Recall,
+        subject: SubjectTag,
+        flags: &[(StatementId, bool)],
+    ) -> Result<bool, LedgerError> {
+        let Some(place) = flags.iter().rposition(|it| !it.1) else { return Ok(true) };
+        let (id, later) = (flags[place].0, &flags[place + 1..]);
+        let easings = reader.easings(id)?;
+        if later.is_empty() {
+            let Some(waiting) = easings.last().filter(|it| it.matches(recall)) else {
+                return Ok(flags.iter().any(|it| it.1));
             };
-            let earlier = flags.iter().rev().find(|(.., recalled)| !recalled);
-            let Some((placed, flag, _)) = earlier else { continue };
-            let just_before =
-                Time::from_micros(next.position.time.micros() - 1).unwrap_or(Time::MIN);
-            let place = known.ids.flags.iter().position(|id| *id == placed.id);
-            let stood = place.is_some_and(|place| {
-                let account = &explain(&setting, &known.evidence, just_before).flags[place];
-                matches!(account.standing, FlagStatus::Counts | FlagStatus::NotPropagated)
-            });
-            let reader = EvidenceReader { ledger, charters, member: at.member, now: at.time };
-            let last = flags.last().map_or(next.id, |it| it.0.id);
-            if stood
-                && flag.expires_at.is_none_or(|end| end > at.time)
-                && is_still_true(reader, (placed.id, flag), last)?
-            {
-                self.replaced.push((placed.id, (*flag).clone()));
+            if !reader.has_recalled(waiting)? {
+                self.flags += 1;
+                self.changes_evidence = true;
             }
         }
-        Ok(())
+        if let Some(flag) = still_true(reader, recall, (subject, id), later)? {
+            let flag = with_true_easing(reader, recall, (id, flag), &easings)?;
+            self.replaced.extend(flag.map(|flag| (id, flag)));
+        }
+        Ok(true)
     }
 }
 
-/// Whether nothing but its replacement has ended a flag. `last` is the last flag of its case.
-fn is_still_true(
+/// The flag `id`, if nothing has ended it but a waiting easing or the `later` flags of its case.
+fn still_true(
     reader: EvidenceReader<'_>,
-    (id, flag): (StatementId, &Flag),
-    last: StatementId,
-) -> Result<bool, LedgerError> {
-    let history = reader.history([flag.subject])?;
-    let is_intact =
-        |it: &KnownFlag<'_>| it.placed.id == id && it.stands() && it.closed_at().is_none();
-    let is_case_closed = history
-        .withdrawals(last)
-        .any(|(_, cause)| !matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault));
-    if is_case_closed || history.own_flags(is_intact).is_empty() {
-        return Ok(false);
+    recall: &Recall,
+    (subject, id): (SubjectTag, StatementId),
+    later: &[(StatementId, bool)],
+) -> Result<Option<Flag>, LedgerError> {
+    let history = reader.history([subject])?;
+    let find = |id: StatementId| history.own_flags(|it| it.placed.id == id).pop();
+    let Some(old) = find(id) else { return Ok(None) };
+    let replaced_at = later.first().and_then(|it| find(it.0)).map(|it| it.placed.position.time);
+    let ended_at = replaced_at.into_iter().chain(old.closed_at()).min();
+    let known = &old.on.known;
+    let place = known.ids.flags.iter().position(|it| *it == id);
+    let stood = place.zip(ended_at).is_some_and(|(place, end)| {
+        let account = &explain(&reader.setting(), &known.evidence, end.just_before()).flags[place];
+        matches!(account.standing, FlagStatus::Counts | FlagStatus::NotPropagated)
+    });
+    let is_only_eased = history.withdrawals(id).count() == 1 && !reader.easings(id)?.is_empty();
+    let is_intact = old.stands() && (old.closed_at().is_none() || is_only_eased);
+
+    // The withdrawals for a recalled easing, and for the recall itself, do not close the case.
+    let last = later.last().map_or(id, |it| it.0);
+    let is_eased = reader.easings(last)?.last().is_some_and(|it| it.matches(recall));
+    let is_withdrawn_by_recall = reader.is_late_and_recalled(last, &[])?;
+    let is_open = history.withdrawals(last).skip(usize::from(is_eased)).all(|(_, cause)| {
+        matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault)
+            || (is_withdrawn_by_recall && cause == recall.cause)
+    });
+    if !(stood && is_intact && is_open && old.flag.expires_at.is_none_or(|end| end > reader.now)) {
+        return Ok(None);
     }
-    match own_case_number(reader.ledger, id)?.filter(|_| flag.reason == Reason::Overdue) {
-        Some(number) => Ok(!reader.have_arrears_ended(&number, flag.observed_at)?),
-        None => Ok(true),
+    if old.flag.reason == Reason::Overdue
+        && let Some(number) = own_case_number(reader.ledger, id)?
+        && reader.have_arrears_ended(&number, old.flag.observed_at)?
+    {
+        return Ok(None);
     }
+    Ok(Some(old.flag.clone()))
+}
+
+/// A flag with the facts of its last easing that the recall spares, if there is one. `None` if that
+/// report has been recalled, overwritten or undone.
+fn with_true_easing(
+    reader: EvidenceReader<'_>,
+    recall: &Recall,
+    (id, flag): (StatementId, Flag),
+    easings: &[Delay],
+) -> Result<Option<Flag>, LedgerError> {
+    let Some(easing) = easings.iter().rfind(|it| !it.matches(recall)) else {
+        return Ok(Some(flag));
+    };
+    let is_overwritten =
+        easings.iter().rfind(|it| it.eased_as_of == easing.eased_as_of) != Some(easing);
+    if is_overwritten || reader.has_recalled(easing)? {
+        return Ok(None);
+    }
+    let Some(number) = own_case_number(reader.ledger, id)? else { return Ok(None) };
+    Ok(reader.loan_row(&number)?.and_then(|row| {
+        let dated = row.state_at(easing.eased_as_of?)?;
+        let severity = dated.state.severity(reader.policy())?;
+        Some(Flag {
+            severity,
+            applied_measure: measure(dated.state.applied_measure),
+            observed_at: Time::from_micros(dated.observed_at())?,
+            rule_version: dated.state.rule_version.clone(),
+            ..flag
+        })
+    }))
 }

@@ -11,10 +11,11 @@ use interlock_record::{Position, Statement};
 use crate::charter::Charters;
 use crate::ledger::rows::{ErasureRow, RecallTaskRow, StatementRow, StoredRow as _};
 use crate::ledger::{
-    Column, Feature, Ledger, LedgerError, RECALL_TASKS, evidence_of, recall_of_task,
-    recall_task_key,
+    Column, Feature, Ledger, LedgerError, RECALL_TASKS, end_of_prefix, evidence_of, recall_key,
+    recall_of_task, recall_task_key,
 };
 use crate::replica::evidence::index::{SearchLimits, add_evidence, recalled_subjects};
+use crate::replica::evidence::known::{DELAYS, LATE_RECALLS};
 use crate::replica::replication::erasure::update_erased;
 use crate::replica::step::work::Work;
 
@@ -26,6 +27,11 @@ pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), Ledg
     let key = recall_task_key(work.counters.arrivals, at);
     work.draft.put(key, &RecallTaskRow::default());
     work.revisits = true;
+    if work.member == Some(at.member)
+        && !work.draft.range(Column::Meta, DELAYS, &end_of_prefix(DELAYS), 1)?.is_empty()
+    {
+        work.draft.put_key(Column::Meta, [LATE_RECALLS, recall_key(at).as_slice()].concat());
+    }
     // An older program would drop the task.
     work.draft.add_feature(Feature::UnfinishedRecall)
 }

@@ -262,10 +262,6 @@ pub(in crate::services) fn describe(
             Code::LoanBeforeRestore.into(),
             "not flagged: the report dates from before this node lost data, and its flag may have been corrected or erased since; if the arrears are true, send it as a correction or with today's as_of".into(),
         ),
-        LoanCaveat::RecallIncomplete => (
-            Code::LoanRecallIncomplete.into(),
-            "some loans' flags waited for the quota in this period. The recall cancels those that still wait, but misses those signed after its end, and restores no flag that a waiting one has eased: report those loans again as corrections".into(),
-        ),
         LoanCaveat::FlagLeft(at) => (
             Code::LoanFlagLeft.with("at", at),
             format!("a loan stays flagged as of {at}, by another call or by a report that this node has lost: if that flag is wrong too, report the loan as REPORTED_IN_ERROR"),

@@ -69,10 +69,11 @@ pub(super) async fn first_attempt(
     read_store(move || {
         let (charters, mut drafts, mut restored) = (this.charters.now(), Vec::new(), Vec::new());
         for (index, id) in first.statements.iter().enumerate() {
-            let flag = this
-                .evidence_reader(&charters)
-                .statement(*id)?
-                .filter(|it| matches!(it, Statement::Flag(_)));
+            let statement = this.evidence_reader(&charters).statement(*id)?;
+            if matches!(statement, Some(Statement::Withdraw(_))) {
+                break;
+            }
+            let flag = statement.filter(|it| matches!(it, Statement::Flag(_)));
             let is_skipped =
                 matches!(first.outcomes.get(index), Some(NoEffect { .. } | OverQuota { .. }));
             restored.extend((flag.is_some() || is_skipped).then_some(index));

@@ -1,5 +1,6 @@
 //! A borrower's evidence across all their tags, as the writer consults it before signing.
 
+mod delays;
 mod digests;
 mod erased_repayments;
 
@@ -22,6 +23,7 @@ use crate::timeline::{
     closed_disputes, dispute_state, explain,
 };
 
+pub(crate) use delays::{DELAYS, Delay, LATE_RECALLS};
 use digests::DigestCache;
 pub(crate) use digests::{case_digest, history_digest, is_digest, is_signed_case};
 pub use digests::{is_case, is_history_of};

@@ -156,14 +156,7 @@ impl<'a> Derivation<'a> {
 
     /// The severity of the flag that a state calls for, if any.
     pub(super) fn severity(&self, state: &LoanState) -> Option<Severity> {
-        match state.status() {
-            _ if state.is_trivial => None,
-            LoanStatus::WrittenOff => Some(Severity::Critical),
-            LoanStatus::Overdue => {
-                self.history.reader.policy().overdue_severity(state.days_overdue)
-            }
-            _ => None,
-        }
+        state.severity(self.history.reader.policy())
     }
 
     /// The current flag of a state, on an identifier.

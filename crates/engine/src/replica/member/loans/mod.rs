@@ -156,6 +156,7 @@ pub(crate) fn report_loans(
             let statements = std::mem::take(&mut write.statements);
             for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
                 note(write, *report, (id, sequence), &mut answer);
+                write.loan.note_late_flag(id, statement, work);
                 if matches!(statement, Statement::Cure(_) | Statement::Withdraw(_)) {
                     write.loan.mark_end(id);
                 }
@@ -240,12 +241,10 @@ fn store(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let (key, derives_current) = (loan_key(number), loan.is_current() || loan.is_restored());
-    let mut row = std::mem::take(&mut loan.row);
-    row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
     if *is_refused {
         // Only the ids of the statements are new. A waiting renewal must not bring back what they have ended.
         let mut stored = loan.stored.clone();
-        if stored.latest != row.latest
+        if stored.latest != loan.row.latest
             && !derived.statements.is_empty()
             && let Some(dated) = loan.stored.payment().and_then(|it| stored.state_at_mut(it.as_of))
         {
@@ -256,6 +255,9 @@ fn store(
         }
         return Ok(());
     }
+    loan.note_eased_flags(number, feeds, work)?;
+    let mut row = std::mem::take(&mut loan.row);
+    row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
     if row.content_id.is_empty()
         || !loan.retracted.is_empty()
         || (row.history.is_empty() && !loan.undone.is_empty())

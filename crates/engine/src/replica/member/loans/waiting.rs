@@ -3,15 +3,16 @@
 //! A waiting flag is only a mark on its state. It is derived again when its turn comes, so it follows every
 //! report, cure and dispute in between.
 
-use interlock_record::{MemberId, Position, Reason, Recall, Span, Statement, Time, WithdrawCause};
+use interlock_record::{Reason, Recall, Span, Statement, StatementId, Time, WithdrawCause};
 
 use crate::evidence::recalls;
-use crate::ledger::rows::{DatedState, LoanRow, StatementRow, StoredRow as _, WaitingFlag};
-use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix, recall_key};
-use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::ledger::rows::{DatedState, LoanRow, StoredRow as _, WaitingFlag};
+use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
+use crate::replica::evidence::known::{Delay, EvidenceReader, History};
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::Trend;
 use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::publish::reader;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
 use crate::replica::step::work::Work;
@@ -120,7 +121,7 @@ fn hour_key(at: Time) -> Vec<u8> {
 }
 
 impl EvidenceReader<'_> {
-    /// Whether flags began to wait during a recall's period, to the hour. The recall may not be enough for their loans.
+    /// Whether flags began to wait during a recall's period, to the hour. It may cancel them without changing any evidence.
     pub(crate) fn has_waited_during(self, recall: &Recall) -> Result<bool, LedgerError> {
         let policy = self.policy().reasons.get(&Reason::Overdue);
         let Some(policy) = policy.filter(|_| recall.reason.is_none_or(|it| it == Reason::Overdue))
@@ -134,6 +135,60 @@ impl EvidenceReader<'_> {
 }
 
 impl MergedLoan {
+    /// Remembers when a flag that has just been signed was reported, if it has waited.
+    pub(super) fn note_late_flag(
+        &self,
+        id: StatementId,
+        statement: &Statement,
+        work: &mut Work<'_>,
+    ) {
+        let Statement::Flag(flag) = statement else { return };
+        let dated = self.stored.history.iter().rfind(|it| {
+            it.observed_at() == flag.observed_at.micros()
+                && !self.corrected.contains(&it.state.as_of)
+        });
+        if let Some(WaitingFlag { since, .. }) = dated.and_then(|it| it.waiting) {
+            let rule_version = flag.rule_version.clone();
+            Delay { since, flag: id.0.to_vec(), eased_as_of: None, rule_version }
+                .store(&mut work.draft);
+        }
+    }
+
+    /// Remembers which withdrawn flags a new waiting easing stands for. The withdrawals must be signed.
+    pub(super) fn note_eased_flags(
+        &self,
+        number: &str,
+        feeds: &Feeds,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        let Some(DatedState { state, waiting: Some(waiting), .. }) = self.row.dated_payment()
+        else {
+            return Ok(());
+        };
+        let known = self.stored.state_at(state.as_of).and_then(|it| it.waiting);
+        if !waiting.is_easing || known == Some(*waiting) {
+            return Ok(());
+        }
+        let eased: Vec<_> = {
+            let history = reader(feeds, work).history(self.tags())?;
+            let mut flags = history
+                .own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
+            let last = flags.last().map(|it| it.placed.position.time);
+            flags.retain(|it| {
+                it.closed_at() > last
+                    && history
+                        .withdrawals(it.placed.id)
+                        .all(|(end, _)| self.row.has_derived(end.id))
+            });
+            flags.iter().map(|it| it.placed.id.0.to_vec()).collect()
+        };
+        for flag in eased {
+            let (eased_as_of, rule_version) = (Some(state.as_of), state.rule_version.clone());
+            Delay { since: waiting.since, flag, eased_as_of, rule_version }.store(&mut work.draft);
+        }
+        Ok(())
+    }
+
     /// Marks the states whose flags have to wait, and unmarks the others that were derived.
     /// `since` is the time that the feed's next record would have.
     pub(super) fn mark_waiting(&mut self, derived: &Derived, since: Time) {
@@ -168,24 +223,19 @@ impl MergedLoan {
     pub(super) fn cancel_waiting(&mut self, history: &History<'_>) -> Result<(), LedgerError> {
         let waiting = || self.row.history.iter().filter_map(|it| Some((&it.state, it.waiting?)));
         let Some(first) = waiting().map(|(_, it)| it.since).min() else { return Ok(()) };
-        let from = recall_key(Position::last(history.reader.member, time(first).just_before()));
-        let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
-        let mut later_recalls = Vec::new();
-        for (_, value) in history.reader.ledger.range(Column::Recalls, &from, &to, usize::MAX)? {
-            let placed = StatementRow::from_bytes(Column::Recalls, &value)?.placed()?;
-            if let Statement::Recall(recall) = placed.statement {
-                later_recalls.push((placed.position.time, recall));
-            }
-        }
-        let cancelled = waiting().filter(|(state, flag)| {
+        let later_recalls = history.reader.recalls_since(time(first))?;
+        let mut cancelled = Vec::new();
+        for (state, flag) in waiting() {
             let (since, version) = (time(flag.since), state.rule_version.as_deref());
             let is_recalled = later_recalls
                 .iter()
                 .any(|(at, it)| *at >= since && recalls(it, since, Reason::Overdue, version));
-            !self.corrected.contains(&state.as_of)
-                && (is_recalled || self.has_lost_predecessor(*flag, history))
-        });
-        let cancelled: Vec<_> = cancelled.map(|(state, _)| state.as_of).collect();
+            if !self.corrected.contains(&state.as_of)
+                && (is_recalled || self.has_lost_predecessor(flag, history)?)
+            {
+                cancelled.push(state.as_of);
+            }
+        }
         for as_of in cancelled {
             if self.row.payment().is_some_and(|it| it.as_of == as_of) {
                 self.row.flagged_as_of = Some(as_of);
@@ -200,18 +250,23 @@ impl MergedLoan {
         Ok(())
     }
 
-    fn has_lost_predecessor(&self, flag: WaitingFlag, history: &History<'_>) -> bool {
-        let Some(prefix) = flag.follows else { return false };
+    fn has_lost_predecessor(
+        &self,
+        flag: WaitingFlag,
+        history: &History<'_>,
+    ) -> Result<bool, LedgerError> {
+        let Some(prefix) = flag.follows else { return Ok(false) };
         let previous = history.own_statements().find(|it| LoanRow::id_prefix(it.id) == prefix);
-        previous.is_none_or(|previous| {
-            flag.is_current
-                && history.withdrawals(previous.id).any(|(end, cause)| {
-                    // After a repayment, the arrears still count as history.
-                    cause != WithdrawCause::Repaid
-                        && end.position.time.micros() >= flag.since
-                        && !self.row.has_derived(end.id)
-                })
-        })
+        let Some(previous) = previous else { return Ok(true) };
+        let is_withdrawn = flag.is_current
+            && history.withdrawals(previous.id).any(|(end, cause)| {
+                // After a repayment, the arrears still count as history.
+                cause != WithdrawCause::Repaid
+                    && end.position.time.micros() >= flag.since
+                    && !self.row.has_derived(end.id)
+            });
+        // A recall of the earlier report says nothing about this one.
+        Ok(is_withdrawn && !history.reader.is_late_and_recalled(previous.id, &[])?)
     }
 }
 

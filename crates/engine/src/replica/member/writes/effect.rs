@@ -7,8 +7,8 @@ use crate::ledger::LedgerError;
 use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
 use crate::replica::step::interface::{
-    Action, EffectSummary, EffectWarning, LoanCaveat, LoanResult, SaltedDraft, StatementOutcome,
-    Write, WriteOutcome, WriteWarning,
+    Action, EffectSummary, EffectWarning, LoanResult, SaltedDraft, StatementOutcome, Write,
+    WriteOutcome, WriteWarning,
 };
 use crate::replica::step::work::Work;
 
@@ -123,11 +123,9 @@ impl EffectNotes {
         for (_, SaltedDraft { statement, borrower, .. }) in &self.doubtful {
             let warning = after.warning(statement, borrower, after.now)?;
             futile += usize::from(match statement {
-                Statement::Recall(recall) if after.has_waited_during(recall)? => {
-                    self.warnings.push(EffectWarning::Loan(LoanCaveat::RecallIncomplete));
-                    false
+                Statement::Recall(recall) => {
+                    comparison.subjects.is_empty() && !after.has_waited_during(recall)?
                 }
-                Statement::Recall(_) => comparison.subjects.is_empty(),
                 _ => matches!(warning, Some(NoCureRule | NothingMatched(_) | StillFlagged(_))),
             });
             self.warnings.extend(warning.map(EffectWarning::Shortfall));

@@ -57,6 +57,8 @@ pub(crate) struct WriteTimers {
     undo: UndoProgress,
     /// One for each queue of waiting flags.
     waiting: [WaitingPass; 3],
+    /// When a recall's late flags last could not be withdrawn.
+    recall_failed_at: Option<Time>,
 }
 
 /// Executes writes, on the replica's state or on a copy.
@@ -77,6 +79,7 @@ impl Executor<'_, '_> {
         self.end_due_requests()?;
         self.remove_expired_links()?;
         self.continue_undo()?;
+        self.continue_late_recalls()?;
         self.sign_waiting_flags()
     }
 

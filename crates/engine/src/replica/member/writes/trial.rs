@@ -10,7 +10,7 @@ use super::{Executor, WriteTimers};
 use crate::ledger::{Column, LedgerError, MetaKey, row};
 use crate::local::{ActionError, Actor};
 use crate::replica::evidence::index::SearchLimits;
-use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::evidence::known::{EvidenceReader, LATE_RECALLS};
 use crate::replica::publish::reader;
 use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::recalls::run_recall;
@@ -202,7 +202,14 @@ impl Executor<'_, '_> {
     ) -> Result<bool, LedgerError> {
         let queued = self.work.draft.written_keys(Column::Revisits).into_iter();
         let mut tasks: VecDeque<_> = queued.map(|key| (key, Vec::new())).collect();
+        let mut late = self.work.draft.written_keys(Column::Meta);
+        late.retain(|key| key.starts_with(LATE_RECALLS));
         loop {
+            while let Some(task) = late.last()
+                && !self.withdraw_late_flags(task)?
+            {
+                late.pop();
+            }
             let Self { feeds, decisions, work, .. } = self;
             let mut limits = FOLLOW_UP;
             while !limits.are_reached()
@@ -218,9 +225,11 @@ impl Executor<'_, '_> {
             }
             decisions.decide_touched(&feeds.charters, &feeds.heads, work)?;
             let is_undoing = self.timers.undo.has_next_page();
-            let has_more = is_undoing || !tasks.is_empty();
+            let has_more = is_undoing
+                || !tasks.is_empty()
+                || (!late.is_empty() && self.timers.recall_failed_at.is_none());
             if !has_more || !may_continue.as_mut().is_some_and(|it| it()) {
-                return Ok(has_more);
+                return Ok(has_more || !late.is_empty());
             }
             if is_undoing {
                 self.continue_undo()?;

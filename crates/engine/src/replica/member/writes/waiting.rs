@@ -1,12 +1,16 @@
-//! Signs the loans' flags that have waited for room, one page in each tick.
+//! Signs the loans' flags that have waited for room, one page in each tick, and withdraws
+//! those whose reports are recalled afterwards.
 
-use interlock_record::{Reason, Time};
+use interlock_record::{Reason, Statement, Time};
 
 use super::{BACK_OFF, Executor};
-use crate::ledger::LedgerError;
+use crate::ledger::rows::StatementRow;
+use crate::ledger::{Column, Ledger as _, LedgerError, end_of_prefix};
 use crate::local::Actor;
+use crate::replica::evidence::known::{Delay, LATE_RECALLS};
 use crate::replica::member::loans::{Recovery, WaitingQueue};
-use crate::replica::step::interface::{LoanBatch, Write, WriteOutcome};
+use crate::replica::publish::reader;
+use crate::replica::step::interface::{LoanBatch, SaltedDraft, Write, WriteOutcome};
 
 /// The progress through one queue. The queue itself is in the ledger, so a restart loses nothing.
 #[derive(Debug, Default)]
@@ -50,6 +54,63 @@ impl Executor<'_, '_> {
             }
         }
         Ok(())
+    }
+
+    /// Continues the oldest recall that has late flags left, or else removes expired delays.
+    pub(super) fn continue_late_recalls(&mut self) -> Result<(), LedgerError> {
+        let (now, end) = (self.work.now, end_of_prefix(LATE_RECALLS));
+        if self.timers.recall_failed_at.is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now)) {
+            return Ok(());
+        }
+        if let Some((task, _)) = self.work.draft.range(Column::Meta, LATE_RECALLS, &end, 1)?.pop() {
+            return self.withdraw_late_flags(&task).map(drop);
+        }
+        let retention = self.feeds.charters.limits_at(now).retention;
+        Delay::remove_before(self.work.horizon().minus(retention), &mut self.work.draft)
+    }
+
+    /// Withdraws one page of a recall's late flags. Returns whether more are left.
+    pub(super) fn withdraw_late_flags(&mut self, task: &[u8]) -> Result<bool, LedgerError> {
+        let Some(from) = self.work.draft.get(Column::Meta, task)? else { return Ok(false) };
+        // Without the row, the recall was retracted meanwhile.
+        if let Some(bytes) = self.work.draft.get(Column::Recalls, &task[LATE_RECALLS.len()..])?
+            && let row = StatementRow::from_bytes(Column::Recalls, &bytes)?
+            && let Statement::Recall(recall) = row.placed()?.statement
+        {
+            let (withdrawals, next) = reader(self.feeds, self.work).late_withdrawals(
+                &recall,
+                row.position.time,
+                &from,
+            )?;
+            if !withdrawals.is_empty() && !self.sign_withdrawals(withdrawals)? {
+                self.timers.recall_failed_at = Some(self.work.now);
+                return Ok(true);
+            }
+            if let Some(next) = next {
+                self.work.draft.put_bytes(Column::Meta, task.to_vec(), next);
+                return Ok(true);
+            }
+        }
+        self.work.draft.remove(Column::Meta, task.to_vec());
+        Ok(false)
+    }
+
+    /// Returns whether all were signed. They leave a part of the daily limit for new flags.
+    fn sign_withdrawals(&mut self, withdrawals: Vec<Statement>) -> Result<bool, LedgerError> {
+        let Ok(mut seed) = self.seed() else { return Ok(false) };
+        let Self { feeds, publisher, work, .. } = self;
+        let count = withdrawals.len();
+        let room =
+            (1..=count).take_while(|it| feeds.has_room_for_activities(work.now, *it)).count();
+        let drafts: Vec<_> = withdrawals
+            .into_iter()
+            .take(room)
+            .map(|it| SaltedDraft::new(seed.bytes(), it))
+            .collect();
+        Ok(room > 0
+            && publisher.check_up_to_date(feeds, work)?.is_ok()
+            && publisher.sign_derived(&drafts, Vec::new(), feeds, work)?.is_ok()
+            && room == count)
     }
 
     fn sign_page(&mut self, queue: WaitingQueue) -> Result<WaitingPass, LedgerError> {

@@ -228,6 +228,4 @@ pub enum LoanCaveat {
     BeforeRestore,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.
     FlagLeft(Time),
-    /// Flags waited for the quota during a recall's period.
-    RecallIncomplete,
 }

@@ -220,7 +220,9 @@ impl fmt::Display for Undone {
             printable(&file.name),
             counted(effect.items, item)
         )?;
-        effect.render(f)?;
+        // Once the undo has finished, no flag waits for the quota.
+        let over_quota = if *state == ImportState::Undone { 0 } else { effect.over_quota };
+        UndoPreviewView { over_quota, ..effect.clone() }.render(f)?;
         warnings.iter().try_for_each(|it| write!(f, "\nWarning: {}", it.shown()))?;
         if *irreversible > 0 {
             write!(
@@ -283,4 +285,22 @@ fn write_measures(f: &mut fmt::Formatter<'_>, changes: &[ChangeView]) -> fmt::Re
     changes.iter().try_for_each(|ChangeView { from, to, subjects }| {
         write!(f, "\n  {from} -> {to}: {subjects}")
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Undone, v1};
+
+    #[test]
+    fn a_finished_undo_does_not_warn_of_the_quota() {
+        for (state, warns) in [(v1::ImportState::Undoing, true), (v1::ImportState::Undone, false)] {
+            let undone = Undone {
+                import: v1::Import { state: state.into(), ..Default::default() }.into(),
+                effect: v1::PreviewUndoResponse { over_quota: 1, ..Default::default() }.into(),
+                warnings: Vec::new(),
+                dry_run: false,
+            };
+            assert_eq!(undone.to_string().contains("quota"), warns, "{undone}");
+        }
+    }
 }

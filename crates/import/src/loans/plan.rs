@@ -76,6 +76,10 @@ impl LoanList {
             // A correction also stands for the list that it replaces.
             let before = if correction { as_of.plus(Span::from_millis(1)) } else { as_of };
             plan.missing = standing.missing(node, before, is_listed).await?;
+            let unnamed = plan.missing.extract_if(.., |it| it.starts_with("sha256:")).count();
+            if unnamed > 0 {
+                plan.input.warnings.push(format!("this node lacks the loan numbers of some of your flags ({unnamed}), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first"));
+            }
         }
         plan.defer(plan.fitting(), now, None);
         Ok(plan)
@@ -256,6 +260,13 @@ impl Plan {
             _ if count > 0 && !has_relief => Class::Renewal,
             _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
             _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
+            _ if outcome.already_signed => {
+                if is_in_arrears {
+                    Class::Renewal
+                } else {
+                    Class::Repayment
+                }
+            }
             _ => Class::Other,
         };
         let severity = Reverse(flags().map(|it| it.severity).max().unwrap_or_default());

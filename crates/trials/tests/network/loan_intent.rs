@@ -1,14 +1,17 @@
 //! The node does not guess what a report corrects.
 
-use interlock_engine::ledger::rows::LoanStatus::Current;
-use interlock_engine::local::LoanSettings;
-use interlock_engine::replica::LoanResult::{Refused, Stored, Superseded, Unchanged};
-use interlock_engine::replica::{LoanCaveat, LoanReport};
+use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError};
+use interlock_engine::local::{ActionError, LoanSettings};
+use interlock_engine::replica::LoanResult::{Held, Refused, Stored, Superseded, Unchanged};
+use interlock_engine::replica::{Action, EffectWarning, Input, LoanCaveat, LoanReport, Write};
 use interlock_record::IdType;
 use interlock_record::Severity::{Critical, Low};
-use interlock_trials::consortium::feed;
+use interlock_trials::consortium::{Consortium, feed, member};
 
-use crate::network::lender::{Lender, day, kinds, named, overdue, report};
+use crate::network::changes;
+use crate::network::lender::{
+    Lender, batch, day, identifier, kinds, named, numbered, overdue, repaid, report,
+};
 use crate::network::loan_history::{backfill, corrected, of_other, sold_to};
 
 const HOUR: i64 = 3_600_000_000;
@@ -161,4 +164,89 @@ fn corrections_that_are_dated_now_can_go_back_and_forth() {
         );
     }
     assert_eq!(lender.report(at_hour(11, corrected(overdue(95, 5)))).result, Refused, "a retry");
+}
+
+#[test]
+fn an_earlier_hour_matches_an_error_or_a_change_of_borrower() {
+    for wrong in [report(ReportedInError, 5), of_other(overdue(95, 5))] {
+        let mut lender = Lender::new(3);
+        lender.report(at_hour(12, overdue(95, 5)));
+        lender.report(at_hour(12, corrected(wrong)));
+        let outcome = lender.report(at_hour(9, corrected(of_other(overdue(5, 5)))));
+        assert!(matches!(outcome.caveat, Some(LoanCaveat::CorrectionMatched(_))), "{outcome:?}");
+        assert_eq!((lender.flags(1), lender.flags(2)), (vec![], vec![Low]));
+    }
+}
+
+#[test]
+fn a_correction_warns_if_its_date_has_reports_on_both_borrowers() {
+    let mut lender = Lender::new(3);
+    lender.report(at_hour(10, overdue(95, 5)));
+    lender.report(at_hour(12, of_other(overdue(95, 5))));
+    let outcome = lender.report(at_hour(9, corrected(of_other(overdue(5, 5)))));
+    assert!(matches!(outcome.caveat, Some(LoanCaveat::NothingCorrected(_))), "{outcome:?}");
+    assert_eq!(lender.flags(2), [Critical]);
+}
+
+#[test]
+fn a_held_flag_hides_no_warning() {
+    use LoanCaveat::{BorrowerChanged, FlaggedAfterSale, NothingCorrected};
+    for (first, second, warning) in [
+        (report(Current, 1), of_other(overdue(95, 2)), BorrowerChanged),
+        (report(Current, 1), corrected(overdue(95, 2)), NothingCorrected(Some(day(1)))),
+        (sold_to(member(1).as_str(), 1), overdue(95, 2), FlaggedAfterSale(day(1))),
+    ] {
+        let mut lender = Lender::with(3, Some((1, "1h")), "");
+        lender.report(numbered("L-2", overdue(5, 1)));
+        lender.report(first);
+        let effect = lender.previewed(batch(vec![second.clone()]).into()).effect;
+        assert!(
+            effect.expect("a preview has one").warnings.contains(&EffectWarning::Loan(warning))
+        );
+        let outcome = lender.report(second);
+        assert_eq!(outcome.result, Held);
+        assert_eq!(outcome.further_warnings().collect::<Vec<_>>(), [warning]);
+    }
+}
+
+#[test]
+fn a_pending_correction_is_outdated_when_the_report_of_its_date_changes() {
+    for (meanwhile, is_outdated) in [
+        (at_hour(12, corrected(report(Current, 5))), true),
+        (at_hour(15, overdue(95, 5)), true),
+        (overdue(99, 9), false),
+    ] {
+        let mut lender = Lender::new(3);
+        lender.restart(true);
+        lender.report(at_hour(12, overdue(95, 5)));
+        let mut request = lender.by_li(repaid(1, "L-1"));
+        request.write = Write::Loans(batch(vec![at_hour(9, corrected(overdue(65, 5)))]));
+        let id = lender.waits(request).expect("it waits");
+        lender.report(meanwhile);
+        let refusal = lender.answer(Action::Approve(id), changes::named("wang")).err();
+        assert_eq!(refusal, is_outdated.then_some(ActionError::Outdated(id)));
+    }
+}
+
+#[test]
+fn only_a_report_with_a_document_moves_the_loan_to_a_new_pepper_epoch() {
+    let mut lender = Lender::new(3);
+    lender.report(overdue(95, 1));
+    let first = &lender.lone.replica.charters().chain()[0];
+    let rotate = |text: String| {
+        text.replace("pepper_epoch = 1", "pepper_epoch = 2")
+            .replace(&first.pepper_check.to_string(), &"ab".repeat(32))
+    };
+    let rotated = Consortium::amendment(first, day(21), rotate, &[member(0), member(1)]);
+    lender.now = day(21);
+    lender.step(vec![Input::Charters { from: member(1), charters: vec![rotated] }]);
+    for (as_of, id_type, tags, epoch) in
+        [(2, IdType::Phone, [3, 4], 1), (3, IdType::IdNumber, [1, 2], 2)]
+    {
+        let borrower = vec![identifier(id_type, &tags)];
+        let outcome =
+            lender.report(LoanReport { borrower, epochs: vec![1, 2], ..overdue(95, as_of) });
+        assert_eq!(outcome.result, Stored);
+        assert_eq!(lender.loan("L-1").map(|it| it.row.epoch), Some(epoch));
+    }
 }

@@ -6,7 +6,7 @@ use interlock_engine::ledger::{Draft, MetaKey};
 use interlock_engine::local::{Actor, LoanSettings};
 use interlock_engine::replica::LoanResult::NotInEffect;
 use interlock_engine::replica::{
-    EffectWarning, Input, LoanCaveat, Write, WriteOutcome, WriteRequest,
+    EffectWarning, Input, LoanBatch, LoanCaveat, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::Severity::{Critical, Low};
 use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Statement};
@@ -14,8 +14,8 @@ use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
 
-use crate::network::lender::{Lender, day, kinds, numbered, overdue, report, with_activity};
-use crate::network::loan_history::{corrected, of_other};
+use crate::network::lender::{Lender, batch, day, kinds, numbered, overdue, report, with_activity};
+use crate::network::loan_history::{corrected, of_other, sold_to};
 use crate::network::loan_renewals::every;
 use crate::network::world::withdraw;
 
@@ -109,10 +109,8 @@ fn the_undo_of_a_resent_import_lifts_the_flag_or_says_what_it_leaves() {
         }
         let mut lender = restored(&lost, LoanSettings::default());
         let import = lender.import(list);
-        let response =
-            lender.previewed(WriteRequest::new(Write::UndoImport(import), Actor::node()));
         let left = has_later_report.then(|| EffectWarning::Loan(LoanCaveat::FlagLeft(day(2))));
-        assert_eq!(response.effect.expect("a preview has one").warnings, Vec::from_iter(left));
+        assert_eq!(undo_warnings(&mut lender, import), Vec::from_iter(left));
         lender.undo(import);
         assert_eq!(lender.counting(1), (Vec::from_iter(has_later_report.then_some(Critical)), 0));
     }
@@ -147,5 +145,57 @@ fn the_undo_of_resent_activity_withdraws_it() {
         lender.unsupervised(lender.by_li(activity.clone()).write, author);
         lender.undo(id);
         assert_eq!(lender.counting(1).1, running);
+    }
+}
+
+fn undo_warnings(lender: &mut Lender, import: u64) -> Vec<EffectWarning> {
+    let response = lender.previewed(WriteRequest::new(Write::UndoImport(import), Actor::node()));
+    response.effect.expect("a preview has one").warnings
+}
+
+#[test]
+fn an_undo_says_that_a_returned_repayment_or_sale_stays() {
+    for wrong in [report(Current, 2), sold_to(feed(1, 1).member.as_str(), 2)] {
+        let mut lost = Lender::new(3).configured(LoanSettings::default());
+        lost.report(overdue(95, 1));
+        let import = lost.import(vec![wrong.clone()]);
+        assert_eq!(undo_warnings(&mut lost, import), []);
+        let mut lender = restored(&lost, LoanSettings::default());
+        lender.report(overdue(95, 1));
+        let import = lender.import(vec![wrong]);
+        let warnings = undo_warnings(&mut lender, import);
+        assert!(
+            warnings
+                .iter()
+                .any(|it| matches!(it, EffectWarning::Loan(LoanCaveat::RepaymentLeft(_)))),
+            "{warnings:?}"
+        );
+        lender.undo(import);
+        lender.report(overdue(115, 21));
+        assert_eq!(lender.flags(1), [Critical], "the warning's advice works");
+    }
+}
+
+#[test]
+fn an_undo_warns_of_the_flags_of_rows_that_were_not_resent() {
+    let list = [overdue(95, 1), numbered("L-2", of_other(overdue(95, 1)))];
+    let mut lost = Lender::new(3);
+    lost.import(list.to_vec());
+    let mut lender = restored(&lost, LoanSettings::default());
+    for resent in [1, 2] {
+        let file = ImportFile { as_of: Some(day(1).micros()), ..ImportFile::default() };
+        let mut author = Actor::node();
+        let WriteOutcome::Import(id) =
+            lender.unsupervised(Write::StartImport(file), author.clone())
+        else {
+            unreachable!()
+        };
+        author.import = Some(id);
+        let rows = LoanBatch { author: author.clone(), ..batch(list[..resent].to_vec()) };
+        lender.unsupervised(Write::Loans(rows), author);
+        let left = EffectWarning::Loan(LoanCaveat::ReturnedFlagsLeft(day(1)));
+        assert_eq!(undo_warnings(&mut lender, id).contains(&left), resent == 1);
+        lender.undo(id);
+        assert_eq!((lender.flags(1).len(), lender.flags(2).len()), (0, 2 - resent));
     }
 }

@@ -20,7 +20,7 @@ use crate::ledger::{
 use crate::replica::evidence::index::{KnownStatement, known_statement};
 use crate::replica::evidence::known::is_digest;
 use crate::replica::publish::activities::activity_case;
-use crate::replica::publish::cases::{case_number, flag_case_number, hash_of};
+use crate::replica::publish::cases::{case_number, flag_case_number, hash_of, keep_flag_case};
 use crate::replica::publish::import_claims::note_repeated;
 use crate::replica::publish::reader;
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
@@ -101,7 +101,7 @@ pub(super) fn keep_known_cases(
     Ok(())
 }
 
-/// Keeps the case number of one such activity.
+/// Keeps the case number of one such activity, or of a flag that peers have returned.
 pub(crate) fn keep_known_case(
     id: StatementId,
     case: &str,
@@ -109,8 +109,11 @@ pub(crate) fn keep_known_case(
 ) -> Result<(), LedgerError> {
     if !has_note(id, work)?
         && let Some(known) = known_statement(&work.draft, id)?
-        && let Some((salt, _)) = known.kept()
+        && let Some((salt, statement)) = known.kept()
     {
+        if let Some(Statement::Flag(flag)) = Statement::reread(statement) {
+            return keep_flag_case(&flag, &salt, case, work);
+        }
         work.draft.put_bytes(Column::Targets, known.key, sealed(&salt, case.as_bytes()));
     }
     Ok(())

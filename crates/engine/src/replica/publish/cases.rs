@@ -8,7 +8,7 @@
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use interlock_record::{
-    Activity, Cure, NEWEST_RULES, SALT_BYTES, Statement, StatementId, SubjectTag,
+    Activity, Cure, Flag, NEWEST_RULES, SALT_BYTES, Statement, StatementId, SubjectTag,
 };
 use sha2::{Digest as _, Sha256};
 
@@ -74,6 +74,24 @@ pub(crate) fn seal_cases(
         work.draft.put(key, &local);
     }
     Ok(sealed_cases)
+}
+
+/// Keeps the case number of a signed flag, unless its subject's row has it.
+pub(super) fn keep_flag_case(
+    flag: &Flag,
+    salt: &[u8; SALT_BYTES],
+    case: &str,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let key = flag.subject.0.to_vec();
+    let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
+    if let Some(digest) = flag.case_ref.clone().filter(|it| it != case)
+        && local.cases.iter().all(|known| known.digest != digest)
+    {
+        local.cases.push(CaseRow { digest, sealed: seal_under(&case_key(salt), case) });
+        work.draft.put(key, &local);
+    }
+    Ok(())
 }
 
 /// Puts the bytes of a statement in the place of others; returns whether it could be encoded.

@@ -18,6 +18,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         LoanResult::NotInEffect => v1::LoanResult::NotInEffect,
         LoanResult::Refused => v1::LoanResult::Refused,
     };
+    let further: Vec<_> = outcome.further_warnings().map(|it| describe(it, groups).0).collect();
     let (mut why, why_diagnostic) = match outcome.caveat {
         Some(caveat) => describe(caveat, groups),
         None if outcome.similar_cases.is_empty() => sentence_and_code(gap),
@@ -39,7 +40,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
     });
     v1::LoanOutcome {
         result: result.into(),
-        why,
+        why: [vec![why], further].concat().join("; also, "),
         why_diagnostic,
         statements: statements.collect(),
         before: measure_number(outcome.before),
@@ -49,6 +50,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         former_after: measure_number(outcome.former.1),
         imports: outcome.imports,
         standing_flag: outcome.standing_flag.map(|id| id.0.to_vec()).unwrap_or_default(),
+        already_signed: outcome.is_already_signed,
         room_at: match outcome.caveat {
             Some(LoanCaveat::OverQuota(at) | LoanCaveat::HistoryOverQuota(at)) => at.map(timestamp),
             Some(LoanCaveat::FlagWaits(at)) => Some(timestamp(at)),
@@ -261,6 +263,14 @@ pub(in crate::services) fn describe(
         LoanCaveat::BeforeRestore => (
             Code::LoanBeforeRestore.into(),
             "not flagged: the report dates from before this node lost data, and its flag may have been corrected or erased since; if the arrears are true, send it as a correction or with today's as_of".into(),
+        ),
+        LoanCaveat::RepaymentLeft(at) => (
+            Code::LoanRepaymentLeft.with("at", at),
+            format!("a loan stays cleared by a repayment or sale that was signed at {at}, for another call or for a report that this node has lost: if that is wrong too, report the arrears with a later as_of"),
+        ),
+        LoanCaveat::ReturnedFlagsLeft(at) => (
+            Code::LoanReturnedFlagsLeft.with("at", at),
+            format!("flags as of {at} that peers returned after a loss of data may stay: if rows of this list were not imported again since, import the whole list and undo that import too"),
         ),
         LoanCaveat::FlagLeft(at) => (
             Code::LoanFlagLeft.with("at", at),

@@ -18,13 +18,10 @@ pub(super) fn judge(
     loan: &MergedLoan,
     derived: &Derived,
 ) -> (LoanResult, Option<LoanCaveat>) {
-    use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport, NothingCorrected};
+    use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport};
     let past = derived.past_caveats.get(&report.state.as_of).copied();
     let waits = |it: &LoanCaveat| is_waiting_history(*it);
-    // A correction without a stored report may still overrule a flag from another call.
-    let reading = merged.reading.filter(|it| {
-        !(matches!(it, NothingCorrected(_)) && derived.statements.iter().any(is_error))
-    });
+    let reading = reading(merged, derived);
     let caveat = match merged.result {
         LoanResult::Superseded => {
             let unflagged = past.filter(|it| waits(it) || matches!(it, Held(_) | BeforeRestore));
@@ -72,6 +69,27 @@ pub(super) fn judge(
             .or(reading)
             .or(waiting),
     )
+}
+
+/// The warnings that no other caveat may hide.
+pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) -> Vec<LoanCaveat> {
+    use LoanCaveat as It;
+    let is_warning = |it: &It| match it {
+        // Withdrawals are signed even if a limit refuses the report.
+        It::BorrowerChanged | It::FlagLeft(_) | It::RepaymentLeft(_) => true,
+        It::BorrowerAssumed | It::NothingCorrected(_) | It::FlaggedAfterSale(_) => {
+            result != LoanResult::Refused && merged.dropped().is_none()
+        }
+        _ => false,
+    };
+    reading(merged, derived).into_iter().chain(derived.advice).filter(is_warning).collect()
+}
+
+/// How the report was understood. A correction without a stored report may still overrule a flag from another call.
+fn reading(merged: Merged, derived: &Derived) -> Option<LoanCaveat> {
+    merged.reading.filter(|it| {
+        !(matches!(it, LoanCaveat::NothingCorrected(_)) && derived.statements.iter().any(is_error))
+    })
 }
 
 /// The caveat of arrears that are unpaid by all later reports, of which the last has lost its flag.

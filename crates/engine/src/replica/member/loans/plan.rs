@@ -11,12 +11,11 @@ use crate::ledger::LedgerError;
 use crate::ledger::rows::{DatedState, ImportRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
-use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::adopt::adopt;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::limits::{Budget, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
-use crate::replica::member::loans::outcome::{judge, left_moot, similar_cases};
+use crate::replica::member::loans::outcome::{judge, left_moot, similar_cases, warnings};
 use crate::replica::member::loans::recovery::Recovery;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
@@ -28,7 +27,7 @@ use crate::timeline::timeline;
 pub(super) struct Plan {
     pub outcomes: Vec<LoanOutcome>,
     pub writes: Vec<LoanWrite>,
-    /// The activities that were recorded before, each with the index of a report on its loan.
+    /// The activities and the returned flags that were signed before, each with the index of a report on its loan.
     pub grants: Vec<(StatementId, usize)>,
 }
 
@@ -65,6 +64,7 @@ pub(super) fn plan(
     let refused = LoanOutcome {
         result: LoanResult::Refused,
         caveat: None,
+        warnings: Vec::new(),
         statements: Vec::new(),
         ids: Vec::new(),
         before: Measure::None,
@@ -76,6 +76,7 @@ pub(super) fn plan(
         similar_cases: Vec::new(),
         imports: Vec::new(),
         standing_flag: None,
+        is_already_signed: false,
     };
     let undo = batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten();
     let mut planner = Planner {
@@ -140,9 +141,8 @@ impl Planner<'_> {
         let before = self.measure(&named);
         let former: Vec<_> = loan.retracted.iter().filter_map(|it| history.tag(*it)).collect();
         let former = loan.borrower_corrected.then(|| (self.measure(&former), former));
-        let recorded = history.tags.iter().flat_map(|on| grants(&history, on, number));
-        self.plan.grants.extend(recorded.map(|(id, _)| (id, report)));
         let (mut derived, mut simulated) = self.derive(number, &mut loan, &accepted, &history)?;
+        self.plan.grants.extend(loan.numbered(number, &history).map(|id| (id, report)));
         let admitted = self.admit(&mut derived, &history);
         if admitted.is_ok() && !accepted.is_empty() {
             let next = self.feeds.heads.get(self.feeds.own).and_then(|it| it.time);
@@ -192,7 +192,7 @@ impl Planner<'_> {
         }
         let is_stored = admitted.is_ok() && !accepted.is_empty() && loan.is_changed();
         let is_change = is_stored || !statements.is_empty();
-        self.note_changes(&loan, (report, &accepted), is_change);
+        self.note_changes((&loan, &derived, &history), (report, &accepted), is_change);
         let import = self.batch.author.import;
         // A person's repeat needs no approval and has no undo, so it must not block a colleague's undo.
         let may_confirm = import.is_some() || self.batch.author.person.is_none();
@@ -257,12 +257,15 @@ impl Planner<'_> {
     /// Says in each accepted report's outcome how it relates to what was stored.
     fn note_changes(
         &mut self,
-        loan: &MergedLoan,
+        (loan, derived, history): (&MergedLoan, &Derived, &History<'_>),
         (report, accepted): (usize, &[(usize, Merged)]),
         is_change: bool,
     ) {
         for (index, merged) in accepted {
             let outcome = &mut self.plan.outcomes[*index];
+            outcome.warnings = warnings(outcome.result, *merged, derived);
+            outcome.is_already_signed = outcome.statements.is_empty()
+                && loan.is_already_signed(&self.reports[*index], history);
             outcome.is_change =
                 is_change && (*index == report || merged.result != LoanResult::Unchanged);
             outcome.is_correction =

@@ -3,19 +3,24 @@
 //! Peers return the signed records, but the rows that tied them to reports are lost. If a resent report has
 //! no flag among them, that flag may have been corrected or erased, and must not come back.
 
-use interlock_record::{Statement, Time, WithdrawCause};
+use interlock_record::{
+    FeedId, FeedNumber, Reason, Statement, StatementId, Time, WithdrawCause, statement_id,
+};
 
-use crate::ledger::rows::{LoanRow, LossRow, ReturnedRow};
+use crate::ledger::rows::{ImportRow, LoanRow, LossRow, ReturnedRow};
 use crate::ledger::{Ledger, LedgerError, MetaKey, row};
-use crate::replica::evidence::known::History;
+use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::Trend;
 use crate::replica::member::loans::limits::is_flag;
-use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::heads::record_at;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
+
+/// How many returned statements the preview of an undo searches. If there are more, it warns anyway.
+const MAX_SEARCHED: usize = 16_384;
 
 /// The state of a loss that no operator has acknowledged.
 #[derive(Debug, Clone, Copy, Default)]
@@ -117,7 +122,45 @@ impl MergedLoan {
         }
     }
 
+    /// The statements that get the loan's number if the node has lost it. Peers return only its digest.
+    pub(super) fn numbered(
+        &self,
+        number: &str,
+        history: &History<'_>,
+    ) -> impl Iterator<Item = StatementId> + use<> {
+        let recorded = history.tags.iter().flat_map(|on| grants(history, on, number));
+        let mut ids: Vec<_> = recorded.map(|(id, _)| id).collect();
+        if self.is_resent {
+            let flags = history.own_flags(|it| it.has_case(Some(number)) && it.is_live());
+            ids.extend(flags.iter().map(|it| it.placed.id));
+        }
+        ids.into_iter()
+    }
+
+    /// For a report that signs nothing: whether it is resent, and has found its flag or the loan that it repays.
+    pub(super) fn is_already_signed(&self, report: &LoanReport, history: &History<'_>) -> bool {
+        if !self.is_resent {
+            return false;
+        }
+        let (number, status) = (report.loan.as_str(), report.state.status());
+        let Some(dated) = self.row.state_at(report.state.as_of) else { return false };
+        let flags = history.own_flags(|it| {
+            it.flag.reason == Reason::Overdue && it.is_of_loan(number) && it.stands()
+        });
+        if status.is_in_arrears() {
+            return !dated.is_withheld
+                && flags.iter().any(|it| dated.is_flagged_by(it.flag.observed_at));
+        }
+        let mut recorded = history.tags.iter().flat_map(|on| grants(history, on, number));
+        status.is_paid()
+            && (history
+                .repayment(Reason::Overdue, Some(number))
+                .is_some_and(|it| it.position.time.micros() >= dated.observed_at())
+                || recorded.any(|(_, it)| it.withdrawn_at.is_some()))
+    }
+
     /// For an undo: takes the returned flags and activity that match its states as derived from them.
+    /// A cure has no `as_of` to match, and withdrawing a true one would restrict a borrower who has repaid.
     pub(super) fn claim_returned(
         &mut self,
         number: &str,
@@ -145,5 +188,44 @@ impl MergedLoan {
             }
         }
         Ok(())
+    }
+}
+
+impl EvidenceReader<'_> {
+    /// After an undo: the warning about returned flags of the list's date, whose rows may not have been resent.
+    pub(crate) fn returned_flags_left(
+        self,
+        import: &ImportRow,
+    ) -> Result<Option<LoanCaveat>, LedgerError> {
+        let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
+        let (Some(as_of), Some(ReturnedRow { feed: Some(number), latest_from, last, .. })) =
+            (import.file.as_of.map(time), returned)
+        else {
+            return Ok(None);
+        };
+        let (feed, mut searched) = (FeedId { member: self.member, number: FeedNumber(number) }, 0);
+        let warning = Some(LoanCaveat::ReturnedFlagsLeft(as_of));
+        for sequence in (latest_from..=last).rev() {
+            let Some(stored) = record_at(self.ledger, feed, sequence)? else { continue };
+            let record = stored.verified()?;
+            if record.header().time < as_of {
+                break;
+            }
+            searched += record.signed().body.len().max(1);
+            if searched > MAX_SEARCHED {
+                return Ok(warning);
+            }
+            for (index, entry) in (0..).zip(&record.signed().body) {
+                if let Some(Statement::Flag(flag)) = entry.statement().and_then(Statement::reread)
+                    && (flag.reason, flag.observed_at) == (Reason::Overdue, as_of)
+                {
+                    let (id, on) = (statement_id(&record.id(), index), self.tag(flag.subject)?);
+                    if on.flags().any(|it| it.placed.id == id && it.stands()) {
+                        return Ok(warning);
+                    }
+                }
+            }
+        }
+        Ok(None)
     }
 }

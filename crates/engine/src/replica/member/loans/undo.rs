@@ -3,7 +3,7 @@
 use interlock_record::{Flag, Reason, Statement, WithdrawCause};
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{LoanRow, LoanState};
+use crate::ledger::rows::{DatedState, LoanRow, LoanState};
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::{Derivation, Derived};
@@ -74,13 +74,38 @@ impl Derivation<'_> {
         }
     }
 
-    /// The warning about a flag that keeps the loan flagged after an undo, although no stored report calls for it.
+    /// The warning about a statement that keeps the loan flagged or cleared after an undo, although no stored report calls for it.
     pub(super) fn left_by_undo(&self) -> Option<LoanCaveat> {
         let (since, row) = (self.loan.undone.first()?.observed_at(), &self.loan.row);
         let open = self.flags().into_iter().filter(|it| self.is_open(it));
         open.map(|it| it.flag.observed_at)
             .find(|at| at.micros() >= since && row.history.iter().all(|it| !it.is_flagged_by(*at)))
             .map(LoanCaveat::FlagLeft)
+            .or_else(|| self.repayment_left())
+    }
+
+    /// The warning about an undone repayment or sale whose cure or withdrawal is not known to be its own.
+    fn repayment_left(&self) -> Option<LoanCaveat> {
+        let (loan, last) = (self.loan, self.flags().pop()?);
+        let clears = |it: &DatedState| {
+            it.state.as_of >= last.flag.observed_at.micros()
+                && (it.state.is_caught_up() || it.state.buyer.is_some())
+        };
+        if self.derived.is_flagged
+            || !loan.undone.iter().any(clears)
+            || loan.row.history.iter().any(clears)
+        {
+            return None;
+        }
+        let sales = self
+            .history
+            .withdrawals(last.placed.id)
+            .filter(|it| it.1 == WithdrawCause::ExpiredEarly);
+        sales
+            .map(|it| it.0)
+            .chain(self.history.repayment(Reason::Overdue, Some(self.number)))
+            .find(|it| it.position > last.placed.position && !loan.row.has_derived(it.id))
+            .map(|it| LoanCaveat::RepaymentLeft(it.position.time))
     }
 
     /// Refuses to flag a restored state whose flag had ended for another reason than the import.

@@ -7,8 +7,8 @@ use crate::ledger::LedgerError;
 use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
 use crate::replica::step::interface::{
-    Action, EffectSummary, EffectWarning, LoanResult, SaltedDraft, StatementOutcome, Write,
-    WriteOutcome, WriteWarning,
+    Action, EffectSummary, EffectWarning, LoanOutcome, LoanResult, SaltedDraft, StatementOutcome,
+    Write, WriteOutcome, WriteWarning,
 };
 use crate::replica::step::work::Work;
 
@@ -100,6 +100,8 @@ impl EffectNotes {
                     ))),
                 }));
                 let outcomes = reported.outcomes.iter();
+                let further = outcomes.clone().flat_map(LoanOutcome::further_warnings);
+                self.warnings.extend(further.map(EffectWarning::Loan));
                 outcomes.filter(|it| it.is_change || it.result == LoanResult::Stored).count()
             }
             WriteOutcome::Customers(changed) => {
@@ -130,9 +132,11 @@ impl EffectNotes {
             });
             self.warnings.extend(warning.map(EffectWarning::Shortfall));
         }
-        if let Some(id) = self.undo {
-            let import = ImportRow::find(after.ledger, id)?;
-            is_partial |= import.is_some_and(|it| it.state() == ImportState::Undoing);
+        if let Some(id) = self.undo
+            && let Some(import) = ImportRow::find(after.ledger, id)?
+        {
+            is_partial |= import.state() == ImportState::Undoing;
+            self.warnings.extend(after.returned_flags_left(&import)?.map(EffectWarning::Loan));
         }
         let moves = comparison.moves(&self.borrowers, self.counts_accounts, &mut self.warnings)?;
         let mut people = self.plan.unwrap_or_else(|| moves.into_iter().collect());

@@ -82,11 +82,14 @@ pub struct LoansReported {
 
 /// The outcome of one report.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a report")]
 pub struct LoanOutcome {
     /// What happened to the report.
     pub result: LoanResult,
     /// Why it was refused, or has less effect than its status suggests.
     pub caveat: Option<LoanCaveat>,
+    /// What the sender must learn whatever the caveat is. It may be one of them.
+    pub warnings: Vec<LoanCaveat>,
     /// The derived statements.
     pub statements: Vec<Statement>,
     /// Their ids; empty in a preview.
@@ -110,6 +113,15 @@ pub struct LoanOutcome {
     pub imports: Vec<u64>,
     /// The earlier flag that covers the report, which therefore signed none.
     pub standing_flag: Option<StatementId>,
+    /// Whether the report was resent after a restore, and the loan's statements already agree with it.
+    pub is_already_signed: bool,
+}
+
+impl LoanOutcome {
+    /// The warnings other than the caveat.
+    pub fn further_warnings(&self) -> impl Iterator<Item = LoanCaveat> {
+        self.warnings.iter().copied().filter(|it| Some(*it) != self.caveat)
+    }
 }
 
 /// What happened to a report.
@@ -228,4 +240,8 @@ pub enum LoanCaveat {
     BeforeRestore,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.
     FlagLeft(Time),
+    /// An undo leaves the repayment or sale that was signed at this time, which belongs to no stored report.
+    RepaymentLeft(Time),
+    /// An undo may leave flags that peers have returned, and that have this date of its list.
+    ReturnedFlagsLeft(Time),
 }

@@ -67,13 +67,22 @@ impl MergedLoan {
         // A report that was voided is no longer stored, and its correction must not hit another.
         if !report.correction
             || row.state_at(as_of).is_some()
-            || Some(as_of) <= row.voided_at
-            || Some(as_of) == row.corrected_until
+            || [row.voided_at, row.corrected_until].contains(&Some(as_of))
         {
             return None;
         }
         let zone = settings.time_zone.clone().unwrap_or(TimeZone::UTC);
         let stored = || row.history.iter().map(|it| it.state.as_of);
+        let is_voided = Some(as_of) < row.voided_at;
+        // Voided reports are brought back as corrections, which have nothing to match.
+        if is_voided && (self.is_backfill || !stored().any(|it| is_same_date(it, as_of, &zone))) {
+            return None;
+        }
+        // It may be meant for the former borrower's last report, if that has this date too.
+        let is_ambiguous = is_voided
+            && row
+                .voided_at
+                .is_some_and(|at| row.state_at(at).is_none() && is_same_date(at, as_of, &zone));
         let mut candidates = stored().filter(|it| is_same_date(*it, as_of, &zone)).map(|as_of| {
             let mut moved = LoanReport::clone(report);
             moved.state.as_of = as_of;
@@ -82,7 +91,9 @@ impl MergedLoan {
         let matched = if self.has_seen(report) {
             // A retry finds the same report, even if its date has another by now.
             candidates.find(|it| self.has_seen(it))?
-        } else if let (Some(only), None) = (candidates.next(), candidates.next()) {
+        } else if let (Some(only), None) = (candidates.next(), candidates.next())
+            && !is_ambiguous
+        {
             // If it changes nothing in that report, it can only be meant to overrule other calls.
             if only.state == row.latest
                 && as_of > row.latest.as_of

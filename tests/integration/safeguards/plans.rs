@@ -158,3 +158,20 @@ async fn the_warnings_of_a_plan_are_limited_and_may_not_name_a_borrower() {
     }
     start("w".repeat(100), 200).await.expect("it starts");
 }
+
+#[tokio::test]
+async fn an_approved_list_sends_its_repayments_before_an_easing_that_must_wait() {
+    let office = Office::with_quota(STRICT, ",quota=2/1h").await;
+    for loan in ["L-1 BOB", "L-2 ANN"] {
+        office.done("backend", &format!("loan report {loan} --as-of {} --status OVERDUE --days-overdue 95 --applied-measure LOCK", day(5)));
+    }
+    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{BOB},65\nL-2,{ANN},0\n"));
+    office.done("wang", &approve(office.request(LIST)));
+    // Without room for his milder flag, Bob would lose his measure, which exceeds the approval.
+    let stopped = office.run("li", LIST);
+    assert_eq!(
+        [office.announced(ANN).await, office.announced(BOB).await],
+        [Measure::None, Measure::Lock],
+        "{stopped:?}"
+    );
+}

@@ -1,0 +1,166 @@
+//! The plans and remarks of loan lists.
+
+use serde_json::{Value, json};
+
+use super::{LIST, POLICY, counts, day, import, moves, rows, with_quota};
+use crate::consortium::{Consortium, run};
+use crate::governed::{said, word};
+use crate::node::Node;
+
+#[tokio::test]
+async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let header = "借据号,身份证号,贷款状态,逾期天数\n";
+    let first =
+        format!("{header}A,#1,逾期,95\nB,#2,逾期,95\nC,#3,逾期,95\nD,#3,逾期,95\nE,#4,逾期,95\n");
+    let plan = import(acme, &format!("{LIST} @31 --dry-run"), &first);
+    assert_eq!((rows(&plan), moves(&plan)), ((0, [5, 0, 0, 0]), [&json!(4), &json!(0)]));
+    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), &first)), (0, [5, 0, 0, 0]));
+    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), &first)), (0, [0, 5, 0, 0]));
+
+    let second = format!(
+        "{header}A,#1,已结清,\nC,#3,逾期,125\nD,#5,逾期,125\nE,#4,已转让,\nF,#6,结清,0\n合计,,,\n"
+    );
+    let done = import(acme, &format!("{LIST} @2"), &second);
+    assert_eq!((rows(&done), moves(&done)), ((0, [5, 0, 1, 0]), [&json!(1), &json!(1)]));
+    let sent = ["repayments", "changes", "renewals", "others"].map(|name| &done.json[name]);
+    assert_eq!((json!(sent), &done.json["missing"]), (json!([1, 1, 1, 2]), &json!(["B"])));
+    for warning in
+        [":4: warning: this loan was reported for another", ":6: warning: it is repaid, but"]
+    {
+        assert!(done.stderr.contains(warning), "{done:?}");
+    }
+    assert_eq!(
+        said(&["loan", "show", "B", "--node", &acme.api()])["loans"][0]["status"],
+        "OVERDUE"
+    );
+    let third = import(acme, &format!("{LIST} @1 --dry-run"), &format!("{header}C,#3,逾期,126\n"));
+    assert_eq!(third.json["missing"], json!(["B", "D"]), "neither the repaid nor the sold loan");
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @20"), &format!("{header}A,#1,逾期,99\n"))),
+        (0, [1, 0, 0, 0])
+    );
+}
+
+#[tokio::test]
+async fn a_correction_counts_the_former_borrower_and_names_the_loans_that_it_drops() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @2"), "loan,id_number,dpd\nA,#1,95\nB,#2,95\n");
+    let done = import(acme, &format!("{LIST} @2 --correction"), "loan,id_number,dpd\nA,#3,95\n");
+    assert_eq!((moves(&done), &done.json["missing"]), ([&json!(1), &json!(1)], &json!(["B"])));
+}
+
+/// Acme, whose node exempts arrears below 100, and a second member that does not run.
+async fn with_minimum() -> Consortium {
+    let consortium = Consortium::found_with(&["acme", "bolt"], POLICY);
+    consortium.nodes[0].edit("node.toml", "[api]", "[loans]\nmin_overdue_amount = 100\n[api]");
+    consortium.run(1).await
+}
+
+fn shown(node: &Node, loan: &str) -> Value {
+    said(&["loan", "show", loan, "--node", &node.api()])["loans"][0].clone()
+}
+
+#[tokio::test]
+async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
+    let consortium = with_minimum().await;
+    let acme = &consortium.nodes[0];
+    let before = "loan,id_number,dpd\nA,#1,95\nB,#2,95\nC,#3,95\nD,#4,95\nE,#5,95\nF,#6,95\n";
+    import(acme, &format!("{LIST} @31"), before);
+    let list = "借据号,身份证号,逾期天数,贷款余额,逾期金额,欠息,受让方\n\
+        A,#1,125,900,15,,\nB,#2,125,12500.5,8200,,\nC,#3,125,900,0,400,\n\
+        D,#4,125,,,,bolt\nE,#5,125,,,,某资产管理公司\nF,#6,125,,,,acme\n";
+    for option in [" --dry-run", ""] {
+        let done = import(acme, &format!("{LIST} @1{option}"), list);
+        assert_eq!((rows(&done), moves(&done)), ((0, [6, 0, 0, 0]), [&json!(0), &json!(2)]));
+        let names = ["exempt", "sold", "renewals", "others", "repayments"];
+        assert_eq!(counts(&done, names), [1, 1, 2, 2, 0]);
+        for warning in [
+            ":2: warning: not flagged: the overdue amount is below",
+            ":6: warning: the flag stays in force, because the buyer is not",
+            ":7: warning: its amounts and buyer are not sent",
+        ] {
+            assert!(done.stderr.contains(warning), "{done:?}");
+        }
+    }
+    let state = &shown(acme, "B")["history"][1];
+    assert_eq!([&state["balance"], &state["overdue_amount"]], ["12500.50", "8200.00"]);
+    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), list)), (0, [0, 6, 0, 0]));
+    let sale = import(acme, &format!("{LIST} @0"), "loan,id_number,status\nA,#1,sold\n");
+    assert_eq!(counts(&sale, ["exempt", "others"]), [0, 1]);
+}
+
+#[tokio::test]
+async fn a_list_that_was_imported_without_amounts_can_be_imported_again() {
+    let consortium = with_minimum().await;
+    let (acme, command) = (&consortium.nodes[0], format!("{LIST} @1"));
+    import(acme, &command, "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,sold,\n");
+    let list = "loan,id_number,status,dpd,overdue amount,buyer\n\
+        A,#1,,95,15,\nB,#2,,95,8200,\nC,#3,sold,,,bolt\n";
+    let again = import(acme, &command, list);
+    assert_eq!(rows(&again), (0, [0, 3, 0, 0]));
+    assert!(again.stderr.contains("--correction replaces it (also line 4)"), "{again:?}");
+    let other_days = import(acme, &command, &list.replace("95,8200", "96,8200"));
+    assert_eq!(rows(&other_days), (5, [0, 2, 0, 1]));
+    let corrected = import(acme, &format!("{command} --correction"), list);
+    assert_eq!((rows(&corrected).0, moves(&corrected)), (0, [&json!(0), &json!(1)]));
+}
+
+#[tokio::test]
+async fn an_earlier_list_says_that_it_adds_history() {
+    let consortium = with_minimum().await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @1"), "loan,id_number,status\nA,#1,settled\n");
+    let list = "loan,id_number,dpd\nA,#1,95\n";
+    for option in [" --dry-run", ""] {
+        let done = import(acme, &format!("{LIST} @31{option}"), list);
+        assert_eq!((rows(&done), counts(&done, ["changes"])), ((0, [1, 0, 0, 0]), [1]));
+        assert!(done.stderr.contains("added to the loan's history"), "{done:?}");
+    }
+    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), list)), (0, [0, 0, 1, 0]));
+}
+
+#[tokio::test]
+async fn every_batch_of_a_long_list_is_sent_once() {
+    let consortium = with_quota("500/1h").await;
+    let lines: Vec<_> = (0..2_500).map(|it| format!("L-{it},1391234{it:04},CURRENT")).collect();
+    let list = format!("loan,phone,status\n{}\n", lines.join("\n"));
+    for expected in [[2_500, 0, 0, 0], [0, 2_500, 0, 0]] {
+        assert_eq!(
+            rows(&import(&consortium.nodes[0], &format!("{LIST} @2"), &list)),
+            (0, expected)
+        );
+    }
+}
+
+#[tokio::test]
+async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() {
+    let mut consortium = Consortium::found_with(&["acme", "bolt"], POLICY).run(2).await;
+    let acme = &consortium.nodes[0];
+    let (backup, data) = (acme.path("backup"), acme.path("data"));
+    run(&["backup", "--node", &acme.api(), "--out", word(&backup)]);
+    let (earlier, later) = (format!("{LIST} {}", day(31)), format!("{LIST} {}", day(2)));
+    let first = "loan,id_number,dpd\nA,#1,95\nB,#2,95\nC,#3,95\n";
+    let second = "loan,id_number,status,dpd\nA,#1,settled,0\nC,#3,,124\n";
+    import(acme, &earlier, first);
+    import(acme, &later, second);
+    consortium.agreed().await;
+    let acme = &mut consortium.nodes[0];
+    acme.terminate().await;
+    std::fs::remove_dir_all(&data).expect("the test made it");
+    run(&["restore", "--from", word(&backup), "--data", word(&data)]);
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+
+    let plan = import(acme, &format!("{later} --dry-run"), second);
+    assert_eq!(plan.json["missing"], json!([]));
+    assert!(plan.stderr.contains("lacks the loan numbers of some of your flags (1)"), "{plan:?}");
+    import(acme, &earlier, first);
+    let done = import(acme, &later, second);
+    assert_eq!(counts(&done, ["repayments", "renewals", "others"]), [1, 1, 0]);
+    assert_eq!(done.json["missing"], json!(["B"]));
+    assert!(!done.stderr.contains("matches no flag"), "{done:?}");
+}

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use interlock_engine::local::{ID_PREFERENCE, IdentifierTags};
+use interlock_engine::local::{ID_PREFERENCE, IdentifierTags, preference_key};
 use interlock_record::{IdType, NEWEST_RULES, Placeholders, SubjectTag, normalise};
 
 /// An identifier without its text.
@@ -50,8 +50,7 @@ impl Identifiers {
         if valid.len() > 1 && !valid.iter().all(|it| self.placeholders.contains(it)) {
             valid.retain(|it| !self.placeholders.contains(it));
         }
-        let rank = |id_type| ID_PREFERENCE.iter().position(|it| *it == id_type);
-        valid.sort_by(|a, b| (rank(a.id_type()), a.reveal()).cmp(&(rank(b.id_type()), b.reveal())));
+        valid.sort_by(|a, b| preference_key(a).cmp(&preference_key(b)));
         valid.dedup();
         let numbered = valid.iter().enumerate().map(|(place, it)| {
             let id_type = it.id_type();

@@ -4,13 +4,13 @@ use std::path::Path;
 
 use anyhow::{Context as _, ensure};
 use interlock_test_support::postgres::Postgres;
-use tokio::net::TcpStream;
-use tokio_postgres::{Client, Config, NoTls, Statement};
+use tokio_postgres::{Client, Statement};
 
 use crate::borrowers::Borrower;
 use crate::callers::{Caller, calling};
 use crate::cpu::Processes;
 use crate::harness::Case;
+use crate::peers::postgres::connect;
 
 /// The floor's database.
 const PLAIN: &str = "postgres";
@@ -79,7 +79,7 @@ impl Database {
                 .replace(":table", table)
                 .replace(":columns", columns)
                 .replace(":factor", &factor.to_string());
-            anyhow::Ok(self.connect(name).await?.batch_execute(&script).await?)
+            anyhow::Ok(connect(&self.server, name).await?.batch_execute(&script).await?)
         };
         tokio::try_join!(
             copy("counter_subjects", "sha256(subject || int4send(n)), version, due_at + n, value"),
@@ -99,7 +99,7 @@ impl Database {
     pub(super) async fn plain_case(&self, count: usize) -> anyhow::Result<Case<'static>> {
         let mut callers = Vec::new();
         for _ in 0..count {
-            let client = self.connect(PLAIN).await?;
+            let client = connect(&self.server, PLAIN).await?;
             callers.push(PlainChecks {
                 insert: client.prepare(INSERT).await?,
                 count: client.prepare(COUNT).await?,
@@ -107,15 +107,6 @@ impl Database {
             });
         }
         Ok(calling(callers).served_by(self.processes()))
-    }
-
-    async fn connect(&self, name: &str) -> anyhow::Result<Client> {
-        let stream = TcpStream::connect(("127.0.0.1", self.server.port())).await?;
-        stream.set_nodelay(true)?;
-        let config: Config = self.server.url(name).parse()?;
-        let (client, connection) = config.connect_raw(stream, NoTls).await?;
-        tokio::spawn(connection);
-        Ok(client)
     }
 }
 

@@ -52,12 +52,7 @@ impl PostgreSql {
     }
 
     pub(crate) async fn client(&self) -> anyhow::Result<Client> {
-        let stream = TcpStream::connect(("127.0.0.1", self.server.port())).await?;
-        stream.set_nodelay(true)?;
-        let config: Config = self.server.url(DATABASE).parse()?;
-        let (client, connection) = config.connect_raw(stream, NoTls).await?;
-        tokio::spawn(connection);
-        Ok(client)
+        connect(&self.server, DATABASE).await
     }
 
     /// Does now what autovacuum would do during a measurement.
@@ -65,6 +60,16 @@ impl PostgreSql {
         self.server.sql(DATABASE, "VACUUM ANALYZE blacklist")?;
         Ok(())
     }
+}
+
+/// Opens a connection to one of the server's databases.
+pub(crate) async fn connect(server: &Postgres, database: &str) -> anyhow::Result<Client> {
+    let stream = TcpStream::connect(("127.0.0.1", server.port())).await?;
+    stream.set_nodelay(true)?;
+    let config: Config = server.url(database).parse()?;
+    let (client, connection) = config.connect_raw(stream, NoTls).await?;
+    tokio::spawn(connection);
+    Ok(client)
 }
 
 impl Server for PostgreSql {

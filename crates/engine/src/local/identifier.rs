@@ -1,6 +1,6 @@
 //! An identifier as the engine sees it: its type, and its tag under each pepper.
 
-use interlock_record::{IdType, SubjectTag};
+use interlock_record::{IdType, Normalised, SubjectTag};
 
 /// Identifier types in the order in which all members prefer them as the subject of a statement.
 pub const ID_PREFERENCE: [IdType; 7] = [
@@ -42,7 +42,15 @@ impl IdentifierTags {
 
     /// The position of the type in [`ID_PREFERENCE`]; an unknown type comes last.
     pub fn rank(&self) -> usize {
-        let known = ID_PREFERENCE.iter().position(|id_type| Some(*id_type) == self.id_type);
-        known.unwrap_or(ID_PREFERENCE.len())
+        rank(self.id_type)
     }
+}
+
+/// The sort key of a borrower's identifiers, the preferred one first. It does not depend on the pepper.
+pub fn preference_key(value: &Normalised) -> (usize, &[u8]) {
+    (rank(Some(value.id_type())), value.reveal().as_bytes())
+}
+
+fn rank(id_type: Option<IdType>) -> usize {
+    ID_PREFERENCE.iter().position(|it| Some(*it) == id_type).unwrap_or(ID_PREFERENCE.len())
 }

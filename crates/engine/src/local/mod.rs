@@ -23,7 +23,7 @@ pub use apply::{Applied, AppliedReason, ApplyInputs, LEAST_BRAKED, MAX_OVERRIDE,
 pub use approval::{APPROVAL_LIFETIME, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS};
 pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
-pub use identifier::{ID_PREFERENCE, IdentifierTags};
+pub use identifier::{ID_PREFERENCE, IdentifierTags, preference_key};
 pub use overlay::Overlay;
 pub use person::{Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in};
 pub use profile::{Profile, TagRows};

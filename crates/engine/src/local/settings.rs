@@ -49,10 +49,10 @@ pub struct LoanSettings {
 impl LoanSettings {
     /// The cap on `renew_every`: a third of the age at which an OVERDUE flag first loses points.
     pub fn max_renewal(policy: &Policy) -> Span {
-        let reason = policy.reasons.get(&Reason::Overdue);
-        let age = reason
-            .map(|it| it.decay.first().map_or(it.max_life, |step| step.after.min(it.max_life)));
-        age.and_then(|it| Span::from_micros(it.micros() / 3)).unwrap_or(Span::ZERO)
+        let overdue = policy.reasons.get(&Reason::Overdue);
+        overdue
+            .and_then(|it| Span::from_micros(it.first_decay().micros() / 3))
+            .unwrap_or(Span::ZERO)
     }
 
     /// `renew_every` within its cap.

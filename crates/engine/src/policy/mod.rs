@@ -278,6 +278,12 @@ impl ReasonPolicy {
         self.decay.iter().rev().find(|step| step.after <= age).map_or(100, |step| step.percent)
     }
 
+    /// The age at which a flag first loses points, by decay or by expiry.
+    pub fn first_decay(&self) -> Span {
+        let first = self.decay.iter().find(|step| step.percent < 100);
+        first.map_or(self.max_life, |step| step.after.min(self.max_life))
+    }
+
     /// Base points of a severity.
     pub fn base(&self, severity: Severity) -> u64 {
         self.points[usize::from(severity.number() - 1)]

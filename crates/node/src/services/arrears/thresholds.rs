@@ -25,9 +25,7 @@ impl Thresholds {
     /// `None` if the policy does not support loan reports.
     pub(super) fn of(policy: &Policy) -> Option<Self> {
         let overdue = policy.reasons.get(&Reason::Overdue).filter(|_| policy.has_cases())?;
-        let (first, max_life) =
-            (overdue.decay.iter().find(|it| it.percent < 100), overdue.max_life);
-        let decay = first.map_or(max_life, |step| step.after.min(max_life));
+        let (decay, max_life) = (overdue.first_decay(), overdue.max_life);
         Some(Self { decay, max_life, max_renewal: LoanSettings::max_renewal(policy) })
     }
 

@@ -1,7 +1,7 @@
 //! Turns one identifier into its tags. The raw value is wiped, and the request gets the current tag
 //! in its place, so that the request's digest reveals nothing.
 
-use interlock_engine::local::IdentifierTags;
+use interlock_engine::local::{IdentifierTags, preference_key};
 use interlock_engine::replica::CustomerIdentifier;
 use interlock_record::{
     IdType, IdentifierError, NEWEST_RULES, Normalised, SubjectTag, normalise, tag,
@@ -40,8 +40,9 @@ impl Identifier {
 
     /// The sort key of preference. It depends neither on the request's order nor on the pepper.
     pub(super) fn preference(&self) -> (usize, bool, &[u8]) {
-        let value = self.value.as_ref().map(|value| value.reveal().as_bytes());
-        (self.tags.rank(), value.is_none(), value.unwrap_or(&self.tags.current.0))
+        let of_tag = || (self.tags.rank(), self.tags.current.0.as_slice());
+        let (rank, bytes) = self.value.as_ref().map_or_else(of_tag, preference_key);
+        (rank, self.value.is_none(), bytes)
     }
 }
 

@@ -342,6 +342,17 @@ ui_import_cause =
         [ONE_INSTALMENT] The row may be about one instalment, but the whole loan is reported as repaid.
         [AFTER_SALE] This loan was sold to a member, so the debt may count twice. Unless you have bought it back, correct the row to sold, with its buyer.
         [HISTORY_INCOMPLETE] Earlier arrears do not count under all of this borrower's documents. Import the past lists to add them.
+        [FLAG_WAITS] The renewed or milder flag waits for room in the quota. The node then sends it automatically.
+        [BORROWER_ASSUMED] This row has none of the borrower's known identifiers, but the loan keeps its borrower. To change the borrower, give an identity document.
+        [UNCONFIRMED_BORROWER] The loan's earlier reports name another borrower. If they were wrong, mark the list as a correction.
+        [UNCONFIRMED_BUY_BACK] This loan was sold to a member. If you have bought it back, mark the list as a correction.
+        [CORRECTION_MATCHED] This row corrects the only report with the same date.
+        [NOTHING_CORRECTED] This correction matches no report, and is stored as a new one. Check the date of the list.
+        [NO_LOAN_TO_CORRECT] This correction matches no report, and is stored as the loan's first. Check the loan number.
+        [BEFORE_RESTORE] Not flagged: this report dates from before the node lost data, and may have been corrected or erased since. If the arrears are true, mark the list as a correction, or use today's list.
+        [REPAYMENT_LEFT] A loan stays cleared by a repayment or sale from a separate entry, or from a report that this node has lost. If that is wrong too, report the arrears with a later date.
+        [RETURNED_FLAGS_LEFT] Flags of this date that other members returned after a loss of data may stay. If the list was not imported again in full, import it and undo that import too.
+        [FLAG_LEFT] A loan stays flagged by a separate entry, or by a report that this node has lost. If that flag is wrong too, report the loan as reported in error.
         [DISPUTE_MOOT] The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.
         [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
         [BAD_MARK] This must say yes or no.

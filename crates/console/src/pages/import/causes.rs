@@ -53,6 +53,17 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("AFTER_SALE", &["the debt may count twice"]),
     ("HISTORY_INCOMPLETE", &["do not count under all of its documents"]),
     ("DISPUTE_MOOT", &["nothing that the dispute covers counts"]),
+    ("FLAG_WAITS", &["the renewed or milder flag waits"]),
+    ("BORROWER_ASSUMED", &["the loan keeps its borrower"]),
+    ("UNCONFIRMED_BORROWER", &["earlier reports name another borrower"]),
+    ("UNCONFIRMED_BUY_BACK", &["if you have bought it back, mark"]),
+    ("CORRECTION_MATCHED", &["corrects the only report of that date"]),
+    ("NOTHING_CORRECTED", &["and is stored as a new one"]),
+    ("NO_LOAN_TO_CORRECT", &["and is stored as the loan's first"]),
+    ("BEFORE_RESTORE", &["from before this node lost data"]),
+    ("REPAYMENT_LEFT", &["a loan stays cleared by"]),
+    ("RETURNED_FLAGS_LEFT", &["that peers returned after a loss of data"]),
+    ("FLAG_LEFT", &["a loan stays flagged as of"]),
     ("BAD_ROLE", &["expected a role such as"]),
     ("BAD_MARK", &["expected yes or no"]),
     ("NOT_CHECKED", &["so it was not checked"]),
@@ -407,6 +418,27 @@ mod tests {
         let text = names.map(|name| sources(&crates.join(name).join("src"))).concat();
         for (code, phrases) in PHRASES {
             assert!(phrases.iter().any(|it| text.contains(it)), "{code}: {phrases:?}");
+        }
+    }
+
+    #[test]
+    fn the_nodes_remarks_on_renewals_corrections_and_restores_are_recognised() {
+        let source = include_str!("../../../../node/src/services/loans/outcome.rs");
+        for (caveat, expected) in [
+            ("FlagWaits(_)", "FLAG_WAITS"),
+            ("BorrowerAssumed", "BORROWER_ASSUMED"),
+            ("UnconfirmedBorrower", "UNCONFIRMED_BORROWER"),
+            ("UnconfirmedBuyBack(at)", "UNCONFIRMED_BUY_BACK"),
+            ("CorrectionMatched(at)", "CORRECTION_MATCHED"),
+            ("NothingCorrected(Some(at))", "NOTHING_CORRECTED"),
+            ("NothingCorrected(None)", "NO_LOAN_TO_CORRECT"),
+            ("BeforeRestore", "BEFORE_RESTORE"),
+            ("RepaymentLeft(at)", "REPAYMENT_LEFT"),
+            ("ReturnedFlagsLeft(at)", "RETURNED_FLAGS_LEFT"),
+            ("FlagLeft(at)", "FLAG_LEFT"),
+        ] {
+            let (_, arm) = source.split_once(&format!("::{caveat} => (")).expect(caveat);
+            assert_eq!(code(arm.split("LoanCaveat::").next().expect("a sentence")), expected);
         }
     }
 

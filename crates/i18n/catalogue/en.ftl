@@ -1217,6 +1217,9 @@ doctor_awaited_nodes = no leader is elected until these nodes run: { $nodes }
 doctor_awaited_nodes_why = the database was restored or restarted, and may lack commits that they have
 doctor_old_snapshot = a snapshot in PostgreSQL has been open for { $transactions } transactions
 doctor_old_snapshot_why = it keeps old rows from being removed, which slows every write and look-up
+doctor_zones_differ = the nodes have different time zones
+doctor_zones_differ_why = a takeover can change which loan report a correction matches, and the dates in notices
+doctor_zones_differ_fix = set the same time_zone on every node, and restart them one at a time
 doctor_versions_differ = the nodes run different versions
 doctor_versions_differ_why = a takeover can change which features are available
 

@@ -1189,6 +1189,9 @@ doctor_awaited_nodes = 以下节点启动之前不会选出主节点：{ $nodes 
 doctor_awaited_nodes_why = 数据库已恢复或重启，可能缺少这些节点已有的提交
 doctor_old_snapshot = PostgreSQL 中有一个快照已持续 { $transactions } 个事务
 doctor_old_snapshot_why = 旧数据行因此无法清理，每次写入和查询都会变慢
+doctor_zones_differ = 各节点的时区不一致
+doctor_zones_differ_why = 主节点切换后，更正所对应的借款报送以及告知书中的日期可能改变
+doctor_zones_differ_fix = 为所有节点设置相同的 time_zone，然后逐个重启
 doctor_versions_differ = 各节点的程序版本不一致
 doctor_versions_differ_why = 主节点切换后，可用的功能可能改变
 

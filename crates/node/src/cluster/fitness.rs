@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 use interlock_cluster::Node;
 use interlock_record::{Digest, FeedId, hex};
 use interlock_wire::v1::DegradedReason;
+use jiff::civil::date;
+use jiff::tz::TimeZone;
 
 use super::{Cluster, Leader};
 use crate::custody::peppers::Peppers;
@@ -47,14 +49,28 @@ struct Facts<'a> {
 }
 
 /// What a node registers about its configuration. A pepper's check is no secret: the charter has it too.
-pub(super) fn labels(feed: FeedId, peppers: &Peppers) -> BTreeSet<String> {
+pub(super) fn labels(feed: FeedId, peppers: &Peppers, zone: &TimeZone) -> BTreeSet<String> {
     let peppers = peppers.all().map(|(epoch, pepper)| pepper_label(epoch, pepper.check()));
-    peppers.chain([format!("feed-{}", feed.number.0)]).collect()
+    peppers.chain([format!("feed-{}", feed.number.0), zone_label(zone)]).collect()
 }
 
 /// The number of the feed whose key a node uses, if it says so.
 pub(super) fn feed_of(labels: &BTreeSet<String>) -> Option<u32> {
     labels.iter().find_map(|label| label.strip_prefix("feed-")?.parse().ok())
+}
+
+/// The offsets of a node's time zone. Nodes up to release 0.3.0 do not register them.
+pub(super) fn utc_offsets_of(labels: &BTreeSet<String>) -> Option<&str> {
+    labels.iter().find_map(|label| label.strip_prefix("zone-"))
+}
+
+/// The offsets in January and July, because a zone can have several names or none. A distant year
+/// has the zone's latest rules, and makes the label independent of when the node started.
+fn zone_label(zone: &TimeZone) -> String {
+    let [january, july] = [1, 7].map(|month| {
+        date(2100, month, 15).to_zoned(zone.clone()).expect("the date is in range").offset()
+    });
+    if january == july { format!("zone-{january}") } else { format!("zone-{january}/{july}") }
 }
 
 fn pepper_label(epoch: u32, check: Digest) -> String {
@@ -193,6 +209,7 @@ mod tests {
         let (fine, warned, out) = ([false; 3], [true, true, false], [true; 3]);
         for (case, own, leader, epoch, expected) in [
             ("alike", both, node(both, true), 2, fine),
+            ("another time zone", "feed-1 zone-+08", node("feed-1 zone-+00", true), 2, fine),
             ("before the epoch", first, node(both, true), 1, warned),
             ("in the epoch", first, node(both, true), 2, out),
             ("nobody has the pepper", first, node(first, true), 2, fine),
@@ -212,6 +229,19 @@ mod tests {
             ),
         ] {
             assert_eq!(verdict(own, &leader, epoch), expected, "{case}");
+        }
+    }
+
+    #[test]
+    fn time_zones_are_compared_by_their_offsets() {
+        for (name, offsets) in [
+            ("UTC", "+00"),
+            ("Etc/UTC", "+00"),
+            ("Asia/Shanghai", "+08"),
+            ("Europe/London", "+00/+01"),
+        ] {
+            let labels = BTreeSet::from([zone_label(&TimeZone::get(name).expect("a time zone"))]);
+            assert_eq!(utc_offsets_of(&labels), Some(offsets));
         }
     }
 }

@@ -149,7 +149,7 @@ impl Cluster {
         Ok(Arc::new(Self {
             name: config.name.clone(),
             registration,
-            labels: fitness::labels(node.feed, &node.peppers),
+            labels: fitness::labels(node.feed, &node.peppers, &node.config.time_zone()?),
             keys,
             database,
             reads: config.reads,

@@ -9,7 +9,7 @@ use interlock_cluster::{LEASE, Node, Roster};
 use interlock_wire::v1::{self, DegradedReason};
 
 use super::discarded::Discarded;
-use super::fitness::{Fitness, feed_of};
+use super::fitness::{Fitness, feed_of, utc_offsets_of};
 use super::state::RECONNECT_GRACE;
 use super::witnesses::{self, Witnesses};
 use crate::readiness::cluster::Health;
@@ -220,6 +220,7 @@ impl View {
             eligible: node.eligible,
             last_seen: (node.idle + roster_age).try_into().ok(),
             feed: feed_of(&node.labels),
+            utc_offsets: utc_offsets_of(&node.labels).map(str::to_owned),
         };
         v1::ClusterStatus {
             term: self.term,

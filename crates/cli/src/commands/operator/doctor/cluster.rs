@@ -6,6 +6,7 @@ use std::path::Path;
 use interlock_client::view::ClusterView;
 use interlock_i18n::{Message, msg};
 use interlock_node::cluster::{self, MembershipState};
+use interlock_wire::v1;
 
 use super::finding::{Finding, State, see};
 use super::site::Site;
@@ -106,6 +107,22 @@ pub(super) fn check_running(
     true
 }
 
+/// Warns if running nodes have different time zones. Nodes that do not report theirs are left out.
+pub(super) fn time_zones(status: &v1::ClusterStatus) -> Option<Finding> {
+    let view = ClusterView::from(status.clone());
+    let running = status.nodes.iter().zip(&view.nodes).filter(|(_, it)| !it.is_absent());
+    let zones: Vec<_> =
+        running.filter_map(|(it, _)| Some((&it.name, it.utc_offsets.as_ref()?))).collect();
+    if zones.iter().all(|(_, offsets)| *offsets == zones[0].1) {
+        return None;
+    }
+    let zones: Vec<_> =
+        zones.iter().map(|(name, offsets)| format!("{name}: UTC{offsets}")).collect();
+    let (what, why) = (msg!(doctor_zones_differ), msg!(doctor_zones_differ_why));
+    let finding = Finding::warning("CLUSTER_TIME_ZONES", what, why, msg!(doctor_zones_differ_fix));
+    Some(finding.saying(&zones.join(", ")))
+}
+
 /// Asks the database whether a stopped node could start.
 pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let command = |words: &str| {
@@ -192,8 +209,6 @@ fn versions(cluster: &ClusterView) -> Option<Finding> {
 
 #[cfg(test)]
 mod tests {
-    use interlock_wire::v1;
-
     use super::*;
 
     #[test]
@@ -209,5 +224,24 @@ mod tests {
         };
         assert!(versions(&cluster(1)).is_some());
         assert!(versions(&cluster(60)).is_none());
+    }
+
+    #[test]
+    fn only_the_known_time_zones_of_running_nodes_are_compared() {
+        let node = |offsets: Option<&str>, seconds| v1::ClusterNode {
+            utc_offsets: offsets.map(str::to_owned),
+            last_seen: Some(prost_types::Duration { seconds, nanos: 0 }),
+            ..Default::default()
+        };
+        for (offsets, seconds, differs) in [
+            (Some("+00"), 1, true),
+            (Some("+08"), 1, false),
+            (Some("+00"), 60, false),
+            (None, 1, false),
+        ] {
+            let nodes = vec![node(Some("+08"), 0), node(offsets, seconds)];
+            let finding = time_zones(&v1::ClusterStatus { nodes, ..Default::default() });
+            assert_eq!(finding.is_some(), differs, "{offsets:?}, {seconds}");
+        }
     }
 }

@@ -132,6 +132,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         return Ok((findings, None));
     };
     findings.push(running::running(&status));
+    findings.extend(status.cluster.as_ref().and_then(cluster::time_zones));
     if let Some(view) = status.cluster.clone().map(ClusterView::from) {
         if !cluster::check_running(&site, &view, &mut findings) {
             // Only a leader could answer the remaining checks.

@@ -329,3 +329,23 @@ test("a loan with two documents and past arrears is shown once", async (t) => {
   assert.equal(text.match(/Flagged: Overdue payment/g).length, 1);
   assert.equal(text.match(/Past arrears reported/g).length, 1);
 });
+
+test("daily reports are shown as periods, and every repayment ends one", async (t) => {
+  const daysOverdue = [1, 2, 3, 0, 1, 2, 3, 4, 0, 1, 2, 3, 4];
+  for (const [day, days] of daysOverdue.entries()) {
+    const report = {
+      loan: "L-71",
+      borrower: { identifiers: [subject(idNumber(71)).identifier] },
+      asOf: new Date(Date.now() - (daysOverdue.length - day) * 86_400_000).toISOString(),
+      status: days ? "LOAN_STATUS_OVERDUE" : "LOAN_STATUS_CURRENT",
+      daysOverdue: days,
+      appliedMeasure: days ? "MEASURE_LOCK" : "MEASURE_NONE",
+    };
+    await acme.call("Loans/ReportLoans", { loans: [report] });
+  }
+  const page = await signIn(t, site, reviewer);
+  await search(page, idNumber(71));
+  const history = (await page.locator("ol.history").allTextContents()).join();
+  // The last flag still counts, so it is not part of a period.
+  assert.deepEqual(history.match(/\d+(?= reports, from)/g), ["3", "4", "3"]);
+});

@@ -46,6 +46,7 @@ const fn at(seconds: i64) -> Timestamp {
 /// An explanation that uses every field.
 fn explanation() -> v1::ExplainResponse {
     let flag = |byte: u8, issuer: &str, standing: v1::Standing| v1::FlagAccount {
+        cured_at: None,
         statement: vec![byte; 32],
         issuer: issuer.to_owned(),
         subject: vec![0xcd; 32],

@@ -13,7 +13,7 @@ pub use jiff::tz::TimeZone;
 pub use self::activity::shared_counts;
 pub use self::sections::percent;
 pub use self::summary::activity_reason;
-use crate::view::{ExplanationView, FlagView, Term, group_periods};
+use crate::view::{CureTimes, ExplanationView, FlagView, Term, group_periods};
 
 /// An [`ExplanationView`] as sentences and tables.
 ///
@@ -114,8 +114,13 @@ impl Explanation {
     }
 
     /// As [`Self::new`], but each [period](group_periods) has one row, with the id of its last flag.
-    pub fn with_periods(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
-        let rows = group_periods(&account.flags, |flag| flag);
+    pub fn with_periods(
+        account: &ExplanationView,
+        cures: &CureTimes,
+        language: Language,
+        zone: &TimeZone,
+    ) -> Self {
+        let rows = group_periods(&account.flags, cures, |flag| flag);
         Self::write(&Writer { account, rows, language, zone })
     }
 

@@ -8,7 +8,8 @@ use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 
 use crate::view::{
-    ApplicationView, CustomerPage, ExplanationView, FlagPage, FlagView, LookupView, Notice,
+    ApplicationView, CureTimes, CustomerPage, ExplanationView, FlagPage, FlagView, LookupView,
+    Notice,
 };
 use crate::{Borrower, Client, Error, Paged as _};
 
@@ -44,6 +45,18 @@ impl Client {
         borrower: impl Into<Borrower>,
         at: Option<Time>,
     ) -> Result<ExplanationView, Error> {
+        Ok(self.explain_with_cures(borrower, at).await?.0)
+    }
+
+    /// As [`Self::explain`], with the times that divide the flags into periods.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn explain_with_cures(
+        &self,
+        borrower: impl Into<Borrower>,
+        at: Option<Time>,
+    ) -> Result<(ExplanationView, CureTimes), Error> {
         let (subject, borrower) = borrower.into().into_fields();
         let request =
             v1::ExplainRequest { subject, borrower, at: at.map(timestamp), ..Default::default() };
@@ -54,7 +67,8 @@ impl Client {
                 response.flags.extend(page.flags);
             }
         }
-        Ok(response.into())
+        let cures = CureTimes::new(&response.flags);
+        Ok((response.into(), cures))
     }
 
     /// The notice for a borrower about the decision at an instant, or now.

@@ -80,7 +80,7 @@ pub use pages::{
     QueuePage,
 };
 pub use peers::{PeerView, PeersView, RefusalView};
-pub use periods::group_periods;
+pub use periods::{CureTimes, group_periods};
 pub use policy::{MoveTotals, MoveView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use readiness::ReadinessView;

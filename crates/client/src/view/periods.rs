@@ -2,23 +2,42 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::Span;
+use interlock_record::{Span, Time, hex};
+use interlock_wire::v1;
 
-use super::{FlagView, Standing};
+use super::{FlagView, Standing, time};
 
 /// Shorter runs are listed flag by flag.
 const MIN_FLAGS: usize = 3;
 /// A longer time without a flag ends a period. Monthly reports stay within it.
 const MAX_GAP: Span = Span::from_days(35);
 
-/// Groups items into periods: runs of ended flags of one case, with the same severity and standing.
+/// When flags were first cured, which a [`FlagView`] does not say. Empty for nodes up to release 0.3.0.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CureTimes(BTreeMap<String, Time>);
+
+impl CureTimes {
+    /// Reads the times from the flags of a response.
+    pub fn new<'a>(flags: impl IntoIterator<Item = &'a v1::FlagAccount>) -> Self {
+        let cured =
+            flags.into_iter().filter_map(|it| time(it.cured_at).map(|at| (hex(&it.statement), at)));
+        Self(cured.collect())
+    }
+}
+
+/// Groups items into periods: runs of ended flags of one case, with the same severity, standing and cure.
 /// Every other flag is a group of its own. Groups are in the order of their first items.
-pub fn group_periods<T>(items: &[T], flag: impl Fn(&T) -> &FlagView) -> Vec<Vec<&T>> {
+pub fn group_periods<'a, T>(
+    items: &'a [T],
+    cures: &CureTimes,
+    flag: impl Fn(&T) -> &FlagView,
+) -> Vec<Vec<&'a T>> {
     let mut cases: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (index, it) in items.iter().map(&flag).enumerate() {
         // Without case references, only the severity separates a lender's loans.
         let case = (&it.case_ref, it.case_ref.is_empty().then(|| it.severity.name()));
-        let key = (&it.issuer, &it.subject, it.reason.name(), it.is_history(), case);
+        let cured_at = cures.0.get(&it.statement);
+        let key = (&it.issuer, &it.subject, it.reason.name(), it.is_history(), case, cured_at);
         cases.entry(key).or_default().push(index);
     }
     let mut groups: Vec<&[usize]> = Vec::new();
@@ -42,14 +61,13 @@ fn is_repeat(previous: &FlagView, next: &FlagView) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use interlock_wire::v1;
-
     use super::*;
 
     /// The sizes of the groups of six daily flags, after a change to the flags at these indices.
     fn sizes(changed: &[i64], change: fn(&mut v1::FlagAccount)) -> Vec<usize> {
-        let flags = [0, 1, 2, 3, 4, 5].map(|day| {
+        let flags = [0, 1, 2, 3, 4, 5].map(|day: i64| {
             let mut flag = v1::FlagAccount {
+                statement: day.to_be_bytes().to_vec(),
                 case_ref: "L-1".to_owned(),
                 standing: v1::Standing::Replaced.into(),
                 observed_at: Some(prost_types::Timestamp { seconds: day * 86_400, nanos: 0 }),
@@ -58,9 +76,10 @@ mod tests {
             if changed.contains(&day) {
                 change(&mut flag);
             }
-            FlagView::from(flag)
+            flag
         });
-        group_periods(&flags, |it| it).iter().map(Vec::len).collect()
+        let cures = CureTimes::new(&flags);
+        group_periods(&flags.map(FlagView::from), &cures, |it| it).iter().map(Vec::len).collect()
     }
 
     #[test]
@@ -73,5 +92,14 @@ mod tests {
         assert_eq!(sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::TakenBack)), [3, 3]);
         assert_eq!(sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::Held)), [3, 1, 1, 1]);
         assert_eq!(sizes(&[5], |it| it.observed_at.get_or_insert_default().seconds *= 8), [5, 1]);
+    }
+
+    #[test]
+    fn every_repayment_ends_a_period() {
+        let repaid_every_third_day = |it: &mut v1::FlagAccount| {
+            let day = it.observed_at.expect("the flag has a date").seconds / 86_400;
+            it.cured_at.get_or_insert_default().seconds = (day / 3 + 1) * 3 * 86_400;
+        };
+        assert_eq!(sizes(&[0, 1, 2, 3, 4, 5], repaid_every_third_day), [3, 3]);
     }
 }

@@ -37,7 +37,7 @@ pub use disputes::{
 pub use explain::{Explanation, FlagScore, MeasureScore, RuleEvaluation, explain};
 pub use periods::{Period, periods, protection};
 pub use tally::{MeasureTotals, entered, peer_permille};
-pub use weigh::{Factors, FlagStatus};
+pub use weigh::{Factors, FlagStatus, cured_at};
 
 use crate::charter::Charters;
 use crate::evidence::{Evidence, Ids};

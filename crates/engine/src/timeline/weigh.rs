@@ -167,19 +167,9 @@ impl<'a> Scales<'a> {
 
     /// The smallest percentage of the cures that `counts` lets in and that touch the flag.
     fn cured(&self, policy: &Policy, flag: &Flag, counts: impl Fn(&Cure) -> bool) -> u64 {
-        let percentages = self.evidence.cures.iter().filter_map(|cure| {
-            let rule = policy.cures.get(&cure.kind)?;
-            let own = cure.position.member == flag.position.member;
-            let in_scope = match &cure.case {
-                Some(case) => own && flag.case.as_ref() == Some(case),
-                None => own || rule.scope == CureScope::Any,
-            };
-            let touches = cure.position > flag.position
-                && rule.reasons.contains(&flag.reason)
-                && in_scope
-                && counts(cure);
-            touches.then_some(rule.percent)
-        });
+        let cures = self.evidence.cures.iter();
+        let percentages =
+            cures.filter_map(|cure| left_by(policy, cure, flag).filter(|_| counts(cure)));
         percentages.min().unwrap_or(100)
     }
 
@@ -214,4 +204,23 @@ impl<'a> Scales<'a> {
 
 fn in_force(cure: &Cure, at: Time) -> bool {
     cure.position.time <= at && cure.withdrawn_at.is_none_or(|end| at < end)
+}
+
+/// The time of the first cure that reduces a flag's points at `at`.
+pub fn cured_at(policy: &Policy, cures: &[Cure], flag: &Flag, at: Time) -> Option<Time> {
+    let reduces =
+        |cure: &&Cure| in_force(cure, at) && left_by(policy, cure, flag).is_some_and(|it| it < 100);
+    cures.iter().filter(reduces).map(|cure| cure.position.time).min()
+}
+
+/// The percentage of a flag's points that a cure leaves, if it applies to that flag.
+fn left_by(policy: &Policy, cure: &Cure, flag: &Flag) -> Option<u64> {
+    let rule = policy.cures.get(&cure.kind)?;
+    let own = cure.position.member == flag.position.member;
+    let in_scope = match &cure.case {
+        Some(case) => own && flag.case.as_ref() == Some(case),
+        None => own || rule.scope == CureScope::Any,
+    };
+    let applies = cure.position > flag.position && rule.reasons.contains(&flag.reason) && in_scope;
+    applies.then_some(rule.percent)
 }

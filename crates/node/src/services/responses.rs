@@ -10,11 +10,11 @@ use interlock_engine::ledger::rows::{
 use interlock_engine::local::{
     ActKind, ActionError, Applied, AppliedReason, ApplyInputs, LocalSettings, Mode,
 };
-use interlock_engine::policy::Schedule;
+use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::replica::{
     ClockState, ClockStatus, EndCause, Ending, PublishRefused, QuotaUse, SubjectEvidence,
 };
-use interlock_engine::timeline::{FlagScore, FlagStatus, MeasureScore};
+use interlock_engine::timeline::{FlagScore, FlagStatus, MeasureScore, cured_at};
 use interlock_record::{Measure, Statement, SubjectTag, Time};
 use interlock_wire::{
     ErrorReason, refusal, refusal_for_approval, refusal_for_now, sentence_and_code, timestamp, v1,
@@ -276,8 +276,10 @@ fn count_of_activities(step: &TransitionRow) -> u32 {
 pub(super) fn flag_accounts(
     known: &SubjectEvidence,
     accounts: &[FlagScore],
+    policy: &Policy,
+    at: Time,
 ) -> Vec<v1::FlagAccount> {
-    let mut accounts = accounts.iter();
+    let mut accounts = accounts.iter().zip(&known.evidence.flags);
     known
         .statements
         .iter()
@@ -286,7 +288,7 @@ pub(super) fn flag_accounts(
             _ => None,
         })
         .filter_map(|(placed, flag)| {
-            let account = accounts.next()?;
+            let (account, scored) = accounts.next()?;
             Some(v1::FlagAccount {
                 statement: placed.id.0.to_vec(),
                 issuer: placed.position.member.to_string(),
@@ -304,6 +306,7 @@ pub(super) fn flag_accounts(
                 trust: percent(account.factors.trust),
                 decay: percent(account.factors.decay),
                 cured: percent(account.factors.cured),
+                cured_at: cured_at(policy, &known.evidence.cures, scored, at).map(timestamp),
                 points: account.points,
                 supports: measure_number(account.supports),
                 case_ref: flag.case_ref.clone().unwrap_or_default(),

@@ -6,7 +6,9 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::explanation::Explanation;
-use interlock_client::view::{DecisionView, EndingView, ExplanationView, Hint, group_periods};
+use interlock_client::view::{
+    CureTimes, DecisionView, EndingView, ExplanationView, Hint, group_periods,
+};
 use interlock_i18n::{Language, msg};
 use jiff::tz::TimeZone;
 
@@ -70,13 +72,13 @@ impl Explain {
             output.result(&notice.shown())?;
             return Ok(Exit::Done);
         }
-        let account = node.explain(subject, at).await?;
+        let (account, cures) = node.explain_with_cures(subject, at).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff(if self.all_flags || !screen::is_for_people() {
                 Explanation::new(&account, language, &zone)
             } else {
-                in_periods(&account, language, &zone)
+                in_periods(&account, &cures, language, &zone)
             }))?;
         } else {
             warn_of_gap([&account.decision]);
@@ -87,9 +89,14 @@ impl Explain {
 }
 
 /// The explanation with periods and, if there are any, a note on how to see their flags.
-fn in_periods(account: &ExplanationView, language: Language, zone: &TimeZone) -> Explanation {
-    let mut explanation = Explanation::with_periods(account, language, zone);
-    if group_periods(&account.flags, |flag| flag).len() < account.flags.len() {
+fn in_periods(
+    account: &ExplanationView,
+    cures: &CureTimes,
+    language: Language,
+    zone: &TimeZone,
+) -> Explanation {
+    let mut explanation = Explanation::with_periods(account, cures, language, zone);
+    if group_periods(&account.flags, cures, |flag| flag).len() < account.flags.len() {
         let note = msg!(explain_note, note = msg!(explain_note_periods));
         explanation.notes.push(note.text(language));
     }

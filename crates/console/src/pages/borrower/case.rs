@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use interlock_client::view::{
-    ActivityView, ExplanationView, FlagView, LastCheckView, LoanView, Notice, Standing, Term,
+    ActivityView, CureTimes, ExplanationView, FlagView, LastCheckView, LoanView, Notice, Standing,
+    Term,
 };
 use interlock_client::{Error, Language, Reason, Severity, v1};
 use interlock_i18n::{Message, msg};
@@ -22,6 +23,7 @@ pub(crate) struct Case {
     /// The rules on applications and loans that trigger the measure.
     pub activity_rules: Vec<ActivityView>,
     pub flags: Vec<FlagHistory>,
+    pub cures: CureTimes,
     pub disputes: Vec<Dispute>,
     pub follow_ups: Vec<FollowUp>,
     pub loans: Vec<LoanView>,
@@ -67,7 +69,9 @@ impl Case {
         }
         let rules = explanation.borrower.as_ref().map(|part| part.activities.clone());
         let attributes = explanation.decision.iter().filter_map(|it| it.attributes.as_ref());
+        let flags = case.flags.iter().filter_map(|it| it.flag.as_ref());
         Ok(Self {
+            cures: CureTimes::new(flags.chain(&explanation.flags)),
             overdue: attributes.flat_map(|it| it.overdue.iter().copied()).collect(),
             account: explanation.into(),
             notice: notice.into(),

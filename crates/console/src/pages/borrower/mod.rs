@@ -117,7 +117,7 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
         *issuer = staff.member_name(issuer).into();
     }
     let mut explanation =
-        Explanation::with_periods(&account, staff.locale.language, &staff.locale.zone);
+        Explanation::with_periods(&account, &case.cures, staff.locale.language, &staff.locale.zone);
     explanation
         .sections
         .retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions | Topic::Ids));

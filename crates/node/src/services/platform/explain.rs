@@ -102,7 +102,10 @@ impl ReadContext {
         let charters = self.charters.now();
         let setting = EvaluationContext::consortium(&charters);
         let explanation = explain(&setting, &known.evidence, at);
-        (responses::flag_accounts(known, &explanation.flags), explanation)
+        (
+            responses::flag_accounts(known, &explanation.flags, charters.policy_at(at), at),
+            explanation,
+        )
     }
 
     /// Puts this member's case numbers back in the place of the digests that others get, and adds its references of

@@ -120,7 +120,8 @@ impl ReadContext {
             view: Perspective::Member(self.me),
         };
         let explanation = explain(&setting, &known.evidence, at);
-        let mut flags = responses::flag_accounts(&known, &explanation.flags);
+        let mut flags =
+            responses::flag_accounts(&known, &explanation.flags, view.policies.at(at), at);
         self.show_cases(subject, &mut flags)?;
         let (flags, flag_count) = weightiest(flags, measure);
         let mut people: Vec<Borrower> =

@@ -260,10 +260,10 @@ groups:
         for: 2h
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.peer }} has stopped reporting its arrears"
+          summary: "Unpaid arrears at {{ $labels.peer }} are no longer reported"
           description: >-
             Its {{ $value }} flags for unpaid arrears decay, so those borrowers will appear to have repaid. Ask the member
-            to check its reporting job.
+            whether its reporting job has stopped, or it has sold those loans outside the consortium.
           runbook: docs/guides/troubleshooting.md#a-member-has-stopped-reporting
 
       - alert: InterlockRecordsHeld

@@ -34,10 +34,15 @@ pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
     (code, findings)
 }
 
-fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
+/// The exit code and the JSON lines of `doctor`, including its notes.
+pub(crate) fn doctor_output(node: &Node) -> (Option<i32>, String) {
     let output = program().args(["doctor", "--config", &config(node), "-o", "json"]).output();
     let output = output.expect("the program starts");
-    let lines = text(&output.stdout);
+    (output.status.code(), text(&output.stdout))
+}
+
+fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
+    let (code, lines) = doctor_output(node);
     let findings = lines.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     // Disks and limits are those of the machine that runs the tests.
     let of_the_node = |finding: &Value| {
@@ -45,7 +50,7 @@ fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
         let is_bad = ["WRONG", "WARNING"].contains(&finding["state"].as_str().unwrap_or_default());
         is_bad && !check.starts_with("DISK") && check != "OPEN_FILES"
     };
-    (output.status.code(), findings.filter(of_the_node).collect())
+    (code, findings.filter(of_the_node).collect())
 }
 
 fn checks(findings: &[Value]) -> Vec<&str> {

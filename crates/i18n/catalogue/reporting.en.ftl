@@ -15,7 +15,10 @@ doctor_member_silent_why =
         [one] its { $count } flag for unpaid arrears decays, so that borrower will appear to have repaid
        *[other] its { $count } flags for unpaid arrears decay, so those borrowers will appear to have repaid
     }
-doctor_member_silent_fix = ask that member to check its reporting job; { $see }
+doctor_member_silent_fix = ask that member whether its reporting job has stopped, or it has sold those loans outside the consortium; { $see }
+doctor_own_silence = other members are warned that you have reported no arrears since { $since }
+doctor_own_silence_why = your flags for unpaid arrears decay (flags: { $count }), and other members cannot see a sale outside the consortium
+doctor_own_silence_fix = if you have sold those loans, tell the other members, and do not report the loans again; { $see }
 doctor_arrears_unchecked = the node is still checking for unreported arrears
 doctor_arrears_unchecked_why = this takes longer with a large store
 doctor_arrears_unchecked_fix = run this command again in a few minutes

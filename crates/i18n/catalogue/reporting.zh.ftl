@@ -7,7 +7,10 @@ doctor_stale_loans_fix =
     { $command }
 doctor_member_silent = { $member } 自 { $since } 起未再报送逾期
 doctor_member_silent_why = 该机构 { $count } 条未还清的逾期标记会逐步衰减，相关借款人将看似已还清
-doctor_member_silent_fix = 请该机构检查其报送任务；{ $see }
+doctor_member_silent_fix = 请向该机构确认：是报送任务已停止，还是这些借款已转让给联盟以外的机构；{ $see }
+doctor_own_silence = 其他成员会收到提醒：本机构自 { $since } 起未再报送逾期
+doctor_own_silence_why = 本机构 { $count } 条未还清的逾期标记会逐步衰减，而其他成员看不到向联盟以外的转让
+doctor_own_silence_fix = 如这些借款已转让，请告知其他成员，不要再次报送；{ $see }
 doctor_arrears_unchecked = 节点仍在检查未再报送的逾期
 doctor_arrears_unchecked_why = 存储较大时，此项检查耗时较长
 doctor_arrears_unchecked_fix = 请几分钟后再次运行本命令

@@ -4,7 +4,7 @@ use interlock_record::{Span, Time};
 use serde_json::Value;
 
 use crate::consortium::{Consortium, run};
-use crate::doctoring::doctor;
+use crate::doctoring::{doctor, doctor_output};
 use crate::eventually;
 use crate::flooding::metric;
 use crate::governed::say;
@@ -16,15 +16,16 @@ const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const OVERDUE: &str = "OVERDUE --days-overdue 95 --applied-measure LOCK";
 
 fn day(number: u16) -> String {
-    let start: Time = "2025-01-01T00:00:00Z".parse().expect("the time is valid");
+    let start: Time = "2090-01-01T00:00:00Z".parse().expect("the time is valid");
     start.plus(Span::from_days(number)).to_string()
 }
 
 /// Nodes whose clocks stand at day 10. Only the first gets `settings`.
 async fn start(members: &[&str], quota: u32, settings: &str) -> Consortium {
-    let consortium =
-        Consortium::found_fully(members, POLICY, "", |_, _| format!(",quota={quota}/1h"))
-            .configure("seen_every = \"36500d\"\n");
+    let consortium = Consortium::found_fully(members, POLICY, "", |_, _| {
+        format!(",governance,quota={quota}/1h")
+    })
+    .configure("seen_every = \"36500d\"\n");
     for node in &consortium.nodes {
         node.edit("node.toml", "[api]", &format!("[clock]\nstands_at = \"{}\"\n[api]", day(10)));
     }
@@ -114,6 +115,29 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
     advance(&consortium, 100).await;
     assert_findings(coin, "MEMBER_SILENT", &[]);
     assert_findings(acme, "STALE_LOANS", &[]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_seller_knows_that_it_is_named_and_a_former_member_is_not_named() {
+    let consortium = start(&["acme", "bolt", "coin"], 500, "").await;
+    let [acme, bolt, _] = &consortium.nodes[..] else { panic!("three nodes") };
+    report(bolt, "sold", 9, OVERDUE);
+    report(bolt, "sold", 10, "SOLD --buyer collector");
+    advance(&consortium, 60).await;
+    assert_findings(acme, "MEMBER_SILENT", &["sold those loans outside the consortium"]);
+    let notes = doctor_output(bolt).1;
+    assert!(
+        notes.lines().any(|it| it.contains("OWN_SILENCE") && it.contains("(flags: 2)")),
+        "{notes}"
+    );
+    assert!(stale(bolt).is_empty());
+
+    consortium.amend(
+        acme,
+        &["--remove", "bolt", "--effective-from", &day(61)],
+        &["acme", "bolt", "coin"],
+    );
+    assert_findings(acme, "MEMBER_SILENT", &[]);
 }
 
 #[tokio::test]

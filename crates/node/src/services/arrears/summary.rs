@@ -29,7 +29,7 @@ pub(super) struct Summary {
     oldest: Option<Time>,
     /// When each member last signed a flag for arrears.
     last_flag: BTreeMap<MemberId, Time>,
-    /// For each other member: the number of its old, unpaid flags, and when it signed the last of them.
+    /// For each member: the number of its old, unpaid flags, and when it signed the last of them.
     unpaid: BTreeMap<MemberId, (u64, Time)>,
     buckets: BTreeMap<i64, Bucket>,
 }
@@ -75,11 +75,9 @@ impl Summary {
             }
         }
         for (id, flag) in self.reader.old_unpaid_flags(&known) {
-            if flag.position.member != self.reader.context.me {
-                let (count, last) =
-                    self.unpaid.entry(flag.position.member).or_insert((0, Time::MIN));
-                (*count, *last) = (*count + 1, flag.position.time.max(*last));
-            } else if self.stale.len() < MAX_STALE_COUNTED
+            let (count, last) = self.unpaid.entry(flag.position.member).or_insert((0, Time::MIN));
+            (*count, *last) = (*count + 1, flag.position.time.max(*last));
+            if self.stale.len() < MAX_STALE_COUNTED
                 && let Some(stale) = self.reader.stale_loan(id, flag)?
             {
                 self.stale.insert(stale.loan);
@@ -102,13 +100,16 @@ impl Summary {
                 unpaid_flags,
             })
         });
+        let (mut own, silent_members): (Vec<_>, Vec<_>) =
+            silent.partition(|it| it.member == context.me.as_str());
         // `renew_every` does nothing for a member that only raises flags itself.
         let loans = context.store.range(Column::Retention, LOANS, &end_of_prefix(LOANS), 1)?;
         Ok(v1::ReportingStatus {
             checked_at: Some(timestamp(*now)),
             stale_loans: self.stale.len() as u64,
             first_decay_at: self.oldest.map(|at| timestamp(at.plus(thresholds.decay))),
-            silent_members: silent.collect(),
+            silent_members,
+            own_silence: own.pop(),
             repeated_flags: if loans.is_empty() { 0 } else { self.most_repeats() },
         })
     }

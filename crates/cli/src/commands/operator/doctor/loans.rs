@@ -35,7 +35,7 @@ pub(super) async fn check(
     };
     match &reporting {
         Some(reporting) => {
-            findings.extend(stale_loans(site, reporting));
+            findings.extend(stale_loans(site, reporting).or_else(|| own_silence(reporting)));
             findings.extend(reporting.silent_members.iter().filter_map(silent_member));
         }
         None => findings.push(Finding::note(
@@ -71,6 +71,18 @@ fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding>
         msg!(doctor_stale_loans, count = status.stale_loans, checked),
         msg!(doctor_stale_loans_why, decay),
         msg!(doctor_stale_loans_fix, command = site.ask("export stale-loans")),
+    ))
+}
+
+/// Tells a lender that has nothing to report why the other members are warned about it.
+fn own_silence(status: &v1::ReportingStatus) -> Option<Finding> {
+    let silent = status.own_silence.as_ref()?;
+    let since = time(silent.last_flag_at)?;
+    Some(Finding::note(
+        "OWN_SILENCE",
+        msg!(doctor_own_silence, since),
+        msg!(doctor_own_silence_why, count = silent.unpaid_flags),
+        msg!(doctor_own_silence_fix, see = see(manual::SILENT_MEMBER)),
     ))
 }
 

@@ -67,6 +67,7 @@ async fn a_trimmed_journal_changes_no_answer() {
         Restore(Acme, New),
         RotatePepper,
         Recall(Acme),
+        Report(Loan(Bolt, Ann, 1), Overdue(60)),
         WaitDays(95),
         Report(Loan(Acme, Ann, 2), Overdue(60)),
         RotateKey(Acme),

@@ -40,6 +40,7 @@ pub(super) enum Check {
     Casework,
     Flags,
     Loans,
+    UnreportedArrears,
     Disputes,
     MissingPepper,
     LossAlarm,

@@ -22,6 +22,7 @@ mod reports;
 mod restore;
 mod retention;
 mod stream;
+mod unreported;
 mod views;
 mod withdrawals;
 mod writes;
@@ -177,6 +178,7 @@ impl Driver<'_> {
                 self.check_casework(lender, before).await?;
             }
             self.check_stream(lender).await?;
+            self.check_unreported_arrears(lender).await?;
         }
         if let (Op::Resolve(_, outcome), Answer::Done) = (self.op, answer)
             && self.cluster.target.is_current

@@ -9,7 +9,7 @@ use crate::lifecycle::history::Status;
 /// Times and durations are in seconds.
 pub(crate) const DAY: i64 = 86_400;
 pub(crate) const NOTICE_DELAY: i64 = 2;
-pub(super) const FLAG_LIFE: i64 = 100 * DAY;
+pub(crate) const FLAG_LIFE: i64 = 100 * DAY;
 pub(crate) const DISPUTE_DEADLINE: i64 = 20 * DAY;
 pub(super) const DISPUTE_REST: i64 = 90 * DAY;
 pub(super) const APPLICATION_WINDOW: i64 = 7 * DAY;

@@ -19,6 +19,14 @@ import interlock.client.Measure;
 import interlock.client.Reason;
 import interlock.client.Severity;
 import interlock.client.Subject;
+import interlock.v1.LoansGrpc;
+import interlock.v1.LoansOuterClass;
+import interlock.v1.LoansOuterClass.ReportLoansRequest;
+import interlock.v1.LoansOuterClass.ReportLoansResponse;
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -186,6 +194,39 @@ class SandboxTest {
     node.reportLoans(List.of(conflicting), LoanOptions.defaults());
     assertEquals(1, NightlyJob.run(node, database, today));
     assertEquals(15, node.getLoans(loans).get("L-161").daysOverdue());
+  }
+
+  @Test
+  void resendsANightlyReportOnceTheQuotaHasRoom() throws Exception {
+    use(Database.POSTGRES);
+    String loan = lend(170, LoanStatus.OVERDUE, 25);
+    var address = new InetSocketAddress("127.0.0.1", 0);
+    Server server = NettyServerBuilder.forAddress(address).addService(new FullQuota()).build();
+    var builder = InterlockClient.builder().target("http://127.0.0.1:" + server.start().getPort());
+    try (InterlockClient full = builder.deadline(Duration.ofSeconds(60)).build()) {
+      assertEquals(Map.of(LoanResult.REFUSED, 1), new LoanBook(full, database, today).reportAll(1));
+    } finally {
+      server.shutdownNow();
+    }
+    new LoanBook(node, database, today).reportDue();
+    assertEquals(25, node.getLoans(List.of(loan)).get(loan).daysOverdue());
+    new LoanBook(node, database, day(1)).reportDue();
+    assertEquals(35, node.getLoans(List.of(loan)).get(loan).daysOverdue());
+  }
+
+  /** A node whose quota has no room until tomorrow. */
+  private final class FullQuota extends LoansGrpc.LoansImplBase {
+    @Override
+    public void reportLoans(ReportLoansRequest request, StreamObserver<ReportLoansResponse> reply) {
+      ReportLoansResponse.Builder response = ReportLoansResponse.newBuilder();
+      for (int i = 0; i < request.getLoansCount(); i++) {
+        var outcome = response.addOutcomesBuilder();
+        outcome.setResult(LoansOuterClass.LoanResult.LOAN_RESULT_REFUSED);
+        outcome.getRoomAtBuilder().setSeconds(day(1).instant().getEpochSecond());
+      }
+      reply.onNext(response.build());
+      reply.onCompleted();
+    }
   }
 
   private Instant midnight() {

@@ -131,3 +131,43 @@ fn report(row: &Row) -> LoanReport {
         new_facts: false,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::ledger::rows::LoanStatus;
+    use interlock_engine::policy::{Policy, Schedule};
+    use interlock_engine::timeline::Perspective;
+    use interlock_record::{IdType, Measure};
+
+    use super::*;
+    use crate::identifiers::Identifiers;
+
+    #[test]
+    fn rows_that_the_engine_refuses_are_counted_for_the_warning() {
+        let lender: MemberId = "acme".parse().expect("a member");
+        let document = (IdType::IdNumber, "11010519491231002X".to_owned());
+        let borrower = Identifiers::default().add(&[document]).expect("a valid number");
+        let conflicting = [5, 95].map(|days_overdue| Row {
+            lender,
+            loan: 0,
+            as_of: "2026-10-31T00:00:00Z".parse().expect("a time"),
+            line: 2,
+            borrower: borrower.clone(),
+            status: LoanStatus::Overdue,
+            days_overdue,
+            applied_measure: Measure::Lock.number().into(),
+            is_trivial: false,
+            buyer: None,
+        });
+        let policy = Policy::from_toml("p", include_str!("../../../node-config/policy.toml"));
+        let context = EvaluationContext {
+            policies: &Schedule::constant(policy.expect("a valid policy")),
+            members: &BTreeSet::from([lender]),
+            view: Perspective::Consortium,
+        };
+        let mut warnings = ListWarnings::default();
+        let chunk = Chunk { subjects: Vec::new(), loans: vec![conflicting.as_slice()] };
+        chunk.replay(&context, &mut warnings).expect("the rows are replayed");
+        assert_eq!(warnings.refused, 1);
+    }
+}

@@ -167,17 +167,12 @@ fn a_loan_that_is_sold_to_a_member_is_one_witness() {
 }
 
 #[test]
-fn rows_that_an_import_or_a_node_would_refuse_get_a_warning() {
+fn rows_that_an_import_would_refuse_get_a_warning() {
     let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,,")]);
-    let mut list = "loan,id_number,dpd\nmistyped,110105194912310021,95\n".to_owned();
-    // A member may flag one person 1,000 times a day.
-    for loan in 0..1_002 {
-        writeln!(list, "L{loan},{ANN},95").expect("a string");
-    }
+    let list = format!("loan,id_number,dpd\nL1,110105194912310021,95\nL2,{ANN},95\n");
     fs::write(directory.path().join("0.csv"), list).expect("it is writable");
     let done = backtest(&directory, &arguments);
-    for part in ["0.csv:2: ID_NUMBER", "an import would refuse", "a node would refuse them: 2 rows"]
-    {
+    for part in ["0.csv:2: ID_NUMBER", "an import would refuse"] {
         assert!(done.stderr.contains(part), "{part}: {done:?}");
     }
     done.ended(0);

@@ -132,11 +132,7 @@ async fn a_seller_knows_that_it_is_named_and_a_former_member_is_not_named() {
     );
     assert!(stale(bolt).is_empty());
 
-    consortium.amend(
-        acme,
-        &["--remove", "bolt", "--effective-from", &day(61)],
-        &["acme", "bolt", "coin"],
-    );
+    consortium.amend(acme, &["--remove", "bolt", "--effective-from", &day(61)], &["acme", "coin"]);
     assert_findings(acme, "MEMBER_SILENT", &[]);
 }
 

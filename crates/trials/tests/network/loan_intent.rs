@@ -250,3 +250,15 @@ fn only_a_report_with_a_document_moves_the_loan_to_a_new_pepper_epoch() {
         assert_eq!(lender.loan("L-1").map(|it| it.row.epoch), Some(epoch));
     }
 }
+
+#[test]
+fn the_correction_of_a_voided_report_does_not_hit_another_of_its_date() {
+    for last in [report(ReportedInError, 5), of_other(overdue(95, 5))] {
+        let mut lender = Lender::new(3);
+        lender.report(at_hour(9, overdue(95, 5)));
+        lender.report(at_hour(12, overdue(95, 5)));
+        lender.report(at_hour(12, corrected(last)));
+        lender.report(at_hour(9, corrected(overdue(65, 5))));
+        assert_eq!(lender.flags(1), []);
+    }
+}

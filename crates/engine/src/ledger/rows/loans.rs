@@ -276,6 +276,9 @@ pub struct LoanRow {
     /// Set once the loan has been queued for a counter.
     #[prost(message, optional, tag = "23")]
     pub counted: Option<super::CountedLoanRow>,
+    /// The latest `as_of` of a state that was dropped as void, or `i64::MIN`. Releases up to 0.3.0 do not set it.
+    #[prost(sint64, optional, tag = "24")]
+    pub last_dropped: Option<i64>,
 }
 
 /// A document that a report has named.

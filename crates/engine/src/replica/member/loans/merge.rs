@@ -253,6 +253,7 @@ impl MergedLoan {
     /// Forgets the borrower and everything that was reported about them.
     fn retract(&mut self) {
         self.former.append(&mut self.borrower);
+        self.note_dropped(self.row.latest.as_of);
         let row = &mut self.row;
         (row.flagged_as_of, row.cleared_until) = (None, None);
         row.leading_types.clear();
@@ -263,10 +264,11 @@ impl MergedLoan {
 
     /// Voids the reports that precede an error or a change of borrower, whenever they arrive.
     fn void_before(&mut self, as_of: i64) {
-        let row = &mut self.row;
-        if row.voided_at >= Some(as_of) {
+        if self.row.voided_at >= Some(as_of) {
             return;
         }
+        self.note_dropped(as_of);
+        let row = &mut self.row;
         row.voided_at = Some(as_of);
         row.history.retain(|it| it.state.as_of >= as_of);
         row.previous.take_if(|it| it.as_of < as_of);

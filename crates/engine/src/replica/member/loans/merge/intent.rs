@@ -78,11 +78,9 @@ impl MergedLoan {
         if is_voided && (self.is_backfill || !stored().any(|it| is_same_date(it, as_of, &zone))) {
             return None;
         }
-        // It may be meant for the former borrower's last report, if that has this date too.
+        // It may be meant for a voided report of that date.
         let is_ambiguous = is_voided
-            && row
-                .voided_at
-                .is_some_and(|at| row.state_at(at).is_none() && is_same_date(at, as_of, &zone));
+            && row.last_dropped.is_none_or(|at| at >= as_of || is_same_date(at, as_of, &zone));
         let mut candidates = stored().filter(|it| is_same_date(*it, as_of, &zone)).map(|as_of| {
             let mut moved = LoanReport::clone(report);
             moved.state.as_of = as_of;
@@ -113,6 +111,12 @@ impl MergedLoan {
         };
         *report = Cow::Owned(matched);
         Some(LoanCaveat::CorrectionMatched(time(report.state.as_of)))
+    }
+
+    /// Remembers the last state before `as_of`, which is about to be dropped.
+    pub(super) fn note_dropped(&mut self, as_of: i64) {
+        let last = self.row.history.iter().map(|it| it.state.as_of).rfind(|it| *it < as_of);
+        self.row.last_dropped = self.row.last_dropped.max(last).or(Some(i64::MIN));
     }
 
     /// Refuses a change of borrower, and arrears of a loan that a member has bought.

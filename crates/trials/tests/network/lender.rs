@@ -131,8 +131,17 @@ impl Lender {
     }
 
     pub(crate) fn with(rules: u32, quota: Option<(u64, &str)>, limits: &str) -> Self {
+        Self::with_feeds(1, rules, quota, limits)
+    }
+
+    pub(crate) fn with_feeds(
+        feeds: u32,
+        rules: u32,
+        quota: Option<(u64, &str)>,
+        limits: &str,
+    ) -> Self {
         let policy = format!("[limits]\n{limits}\n[policy]\nversion = {rules}{POLICY}");
-        let shape = Shape { members: 2, quota, policy: &policy, ..Shape::default() };
+        let shape = Shape { members: 2, feeds, quota, policy: &policy, ..Shape::default() };
         Self { lone: Lone::new(Consortium::new(&shape), feed(0, 1)), now: day(20), tags: vec![1] }
     }
 

@@ -3,18 +3,24 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
+use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::{
-    EvidenceReader, Input, LoanCaveat, LoanResult, RecallPreview, SaltedDraft, Seed, preview_recall,
+    EvidenceReader, Input, LoanCaveat, LoanReport, LoanResult, RecallPreview, SaltedDraft, Seed,
+    preview_recall,
 };
 use interlock_record::Severity::{Critical, Low};
-use interlock_record::{Flag, Outcome, Recall, Statement, StatementId, Withdraw, WithdrawCause};
+use interlock_record::{
+    Erase, EraseGround, Flag, IdType, Outcome, Recall, Statement, StatementId, Withdraw,
+    WithdrawCause,
+};
+use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
 
-use crate::network::lender::{Lender, day, overdue, report};
+use crate::network::lender::{Lender, batch, day, named, numbered, overdue, report};
 use crate::network::loan_history::{corrected, of_other, sold_to};
 use crate::network::loan_quota::{at_quota, wait};
-use crate::network::world::withdraw;
+use crate::network::world::{Lone, withdraw};
 
 pub(super) fn recall() -> Recall {
     let rule_version = Some("faulty".to_owned());
@@ -146,4 +152,107 @@ fn a_restore_respects_the_true_easings_before_and_after_the_faulty_one() {
     assert_eq!((flag.severity, flag.observed_at), (Low, day(2)));
     lender.report(overdue(6, 6));
     assert!(preview(&lender, &recall).replaced.is_empty());
+}
+
+#[test]
+fn a_late_flag_is_retracted_whatever_the_cause_of_the_recall() {
+    for cause in [WithdrawCause::Other, WithdrawCause::Repaid, WithdrawCause::DisputeUpheld] {
+        let (mut lender, _) = at_quota();
+        let recall = faulty_easing(&mut lender);
+        wait(&mut lender, 1);
+        lender.publish(Statement::Recall(Recall { cause, ..recall }));
+        assert!(
+            lender.evidence(1).flags.last().is_some_and(|it| it.retracted_at.is_some()),
+            "{cause}"
+        );
+    }
+}
+
+#[test]
+fn a_recall_withdraws_several_pages_of_late_flags() {
+    let mut lender = Lender::with(3, Some((400, "1h")), "");
+    let book = |report: LoanReport| {
+        let loan = |it: u16| {
+            named(
+                &[(IdType::IdNumber, u8::try_from(it / 2).expect("small"))],
+                numbered(&it.to_string(), report.clone()),
+            )
+        };
+        batch((0..400).map(loan).collect())
+    };
+    let flags = |it: &Lender| (0..200).map(|tag| it.flags(tag).len()).sum::<usize>();
+    lender.submit(book(overdue(95, 1)));
+    let from = Some(lender.now);
+    lender.submit(book(overdue(5, 5)));
+    let recall = Recall { from, to: Some(lender.now), rule_version: None, ..recall() };
+    lender = lender.configured(LoanSettings::default());
+    wait(&mut lender, 30);
+    assert_eq!(flags(&lender), 400);
+    lender.publish(Statement::Recall(recall));
+    wait(&mut lender, 3);
+    assert_eq!(flags(&lender), 0);
+}
+
+#[test]
+fn a_restore_does_not_sign_a_recalled_correction_again() {
+    let (mut lender, _) = at_quota();
+    lender.report(overdue(5, 5));
+    let mut faulty = corrected(overdue(95, 5));
+    faulty.state.rule_version = recall().rule_version;
+    lender.report(faulty);
+    assert_eq!(preview(&lender, &recall()).replaced, []);
+}
+
+#[test]
+fn a_restore_yields_to_a_true_renewal_that_waits() {
+    let (mut lender, mut faulty) = (Lender::with(3, Some((2, "1h")), ""), overdue(5, 5));
+    faulty.state.rule_version = recall().rule_version;
+    for it in [overdue(95, 1), faulty, overdue(6, 6)] {
+        lender.report(it);
+    }
+    assert_eq!(preview(&lender, &recall()).replaced, []);
+}
+
+#[test]
+fn withdrawing_a_recalled_late_flag_still_cancels_its_successor() {
+    for (withdraws, expected) in [(false, vec![Low]), (true, vec![])] {
+        let mut lender = Lender::with(3, Some((1, "1h")), "").configured(LoanSettings::default());
+        lender.report(overdue(95, 1));
+        let recall = faulty_easing(&mut lender);
+        wait(&mut lender, 1);
+        let late = lender.loan("L-1").and_then(|it| it.flag).expect("it is signed");
+        lender.report(overdue(6, 6));
+        lender.publish(Statement::Recall(recall));
+        if withdraws {
+            lender.publish(withdraw(late));
+        }
+        wait(&mut lender, 2);
+        assert_eq!(lender.flags(1), expected);
+    }
+}
+
+#[test]
+fn erasing_a_flag_removes_its_delay() {
+    let (mut lender, _) = at_quota();
+    let statement = lender.loan("L-1").and_then(|it| it.flag).expect("it is signed");
+    let rows =
+        |it: &Lender| it.lone.ledger.prefix(Column::Meta, b"loan-delay/").expect("memory").len();
+    faulty_easing(&mut lender);
+    assert_eq!(rows(&lender), 2);
+    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law }));
+    assert_eq!(rows(&lender), 0);
+}
+
+#[test]
+fn a_recall_on_another_feed_signs_nothing_here() {
+    let mut lender =
+        Lender::with_feeds(2, 3, Some((1, "1h")), "").configured(LoanSettings::default());
+    lender.report(overdue(95, 1));
+    let recall = faulty_easing(&mut lender);
+    wait(&mut lender, 1);
+    let mut other = Lone::new(lender.lone.consortium.clone(), feed(0, 2));
+    other.step(lender.now, vec![lender.request(1, Statement::Recall(recall))]);
+    lender.step(vec![Input::Records { from: feed(1, 1).member, records: records(&other.ledger) }]);
+    wait(&mut lender, 1);
+    assert_eq!((records(&other.ledger).len(), lender.flags(1)), (1, vec![Low]));
 }

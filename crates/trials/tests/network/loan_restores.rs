@@ -9,13 +9,14 @@ use interlock_engine::replica::{
     EffectWarning, Input, LoanBatch, LoanCaveat, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::Severity::{Critical, Low};
-use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Statement};
+use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Recall, Statement};
 use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
 
 use crate::network::lender::{Lender, batch, day, kinds, numbered, overdue, report, with_activity};
 use crate::network::loan_history::{corrected, of_other, sold_to};
+use crate::network::loan_recalls::recall;
 use crate::network::loan_renewals::every;
 use crate::network::world::withdraw;
 
@@ -197,5 +198,19 @@ fn an_undo_warns_of_the_flags_of_rows_that_were_not_resent() {
         assert_eq!(undo_warnings(&mut lender, id).contains(&left), resent == 1);
         lender.undo(id);
         assert_eq!((lender.flags(1).len(), lender.flags(2).len()), (0, 2 - resent));
+    }
+}
+
+#[test]
+fn a_recall_of_a_period_before_the_loss_warns_that_it_may_miss_late_flags() {
+    let mut lost = Lender::new(3);
+    lost.report(overdue(95, 5));
+    let mut lender = restored(&lost, LoanSettings::default());
+    lender.report(overdue(95, 5));
+    for (end, warns) in [(19, true), (21, false)] {
+        let recall = Statement::Recall(Recall { to: Some(day(end)), ..recall() });
+        let Input::Write { request, .. } = lender.request(1, recall) else { unreachable!() };
+        let warnings = lender.previewed(*request).effect.expect("a preview has one").warnings;
+        assert_eq!(warnings.contains(&EffectWarning::Loan(LoanCaveat::RecallIncomplete)), warns);
     }
 }

@@ -9,13 +9,13 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::{assemble, recalls};
-use crate::ledger::rows::{PositionedStatement, measure};
+use crate::ledger::rows::{DatedState, PositionedStatement, measure};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
     RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence, subject_of,
 };
-use crate::replica::evidence::known::{DELAYS, Delay, EvidenceReader};
-use crate::replica::publish::{own_case_number, withdrawal};
+use crate::replica::evidence::known::{DELAYS, Delay, EvidenceReader, late_withdrawal};
+use crate::replica::publish::own_case_number;
 use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
 /// How much one call looks at.
@@ -161,7 +161,7 @@ impl RecallPreview {
             let (time, version) = (placed.position.time, flag.rule_version.as_deref());
             let is_late = recall.to.is_some_and(|to| to <= time)
                 && reader.delay(placed.id)?.is_some_and(|it| it.matches(recall));
-            added.extend(is_late.then_some(withdrawal(placed.id, recall.cause)));
+            added.extend(is_late.then_some(late_withdrawal(placed.id, recall)));
             let recalled =
                 is_late || parts.iter().any(|it| recalls(it, time, flag.reason, version));
             // A flag and its renewals count once.
@@ -249,21 +249,43 @@ fn still_true(
     // The withdrawals for a recalled easing, and for the recall itself, do not close the case.
     let last = later.last().map_or(id, |it| it.0);
     let is_eased = reader.easings(last)?.last().is_some_and(|it| it.matches(recall));
-    let is_withdrawn_by_recall = reader.is_late_and_recalled(last, &[])?;
-    let is_open = history.withdrawals(last).skip(usize::from(is_eased)).all(|(_, cause)| {
-        matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault)
-            || (is_withdrawn_by_recall && cause == recall.cause)
-    });
+    let is_open = history
+        .withdrawals(last)
+        .skip(usize::from(is_eased))
+        .all(|(_, cause)| matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault));
     if !(stood && is_intact && is_open && old.flag.expires_at.is_none_or(|end| end > reader.now)) {
         return Ok(None);
     }
     if old.flag.reason == Reason::Overdue
         && let Some(number) = own_case_number(reader.ledger, id)?
-        && reader.have_arrears_ended(&number, old.flag.observed_at)?
+        && (reader.have_arrears_ended(&number, old.flag.observed_at)?
+            || has_milder_report(reader, recall, &number, old.flag)?)
     {
         return Ok(None);
     }
     Ok(Some(old.flag.clone()))
+}
+
+/// Whether a milder flag waits for a report that the recall spares.
+fn has_milder_report(
+    reader: EvidenceReader<'_>,
+    recall: &Recall,
+    number: &str,
+    old: &Flag,
+) -> Result<bool, LedgerError> {
+    let row = reader.packed_loan_row(number)?.unwrap_or_default();
+    let Some(DatedState { state, waiting: Some(waiting), .. }) = row.dated_payment() else {
+        return Ok(false);
+    };
+    let delay = Delay {
+        since: waiting.since,
+        rule_version: state.rule_version.clone(),
+        ..Delay::default()
+    };
+    let facts = (state.severity(reader.policy()), measure(state.applied_measure));
+    Ok(facts < (Some(old.severity), old.applied_measure)
+        && !delay.matches(recall)
+        && !reader.has_recalled(&delay)?)
 }
 
 /// A flag with the facts of its last easing that the recall spares, if there is one. `None` if that
@@ -284,7 +306,9 @@ fn with_true_easing(
     }
     let Some(number) = own_case_number(reader.ledger, id)? else { return Ok(None) };
     Ok(reader.loan_row(&number)?.and_then(|row| {
-        let dated = row.state_at(easing.eased_as_of?)?;
+        let dated = row.state_at(easing.eased_as_of?).filter(|DatedState { state, .. }| {
+            Delay::facts(state) == easing.facts && state.rule_version == easing.rule_version
+        })?;
         let severity = dated.state.severity(reader.policy())?;
         Some(Flag {
             severity,

@@ -272,6 +272,10 @@ pub(in crate::services) fn describe(
             Code::LoanReturnedFlagsLeft.with("at", at),
             format!("flags as of {at} that peers returned after a loss of data may stay: if rows of this list were not imported again since, import the whole list and undo that import too"),
         ),
+        LoanCaveat::RecallIncomplete => (
+            Code::LoanRecallIncomplete.into(),
+            "this node has lost data since, so the recall may miss loan flags that waited for the quota and were signed after its period: recall by rule_version alone, or report those loans again as corrections".into(),
+        ),
         LoanCaveat::FlagLeft(at) => (
             Code::LoanFlagLeft.with("at", at),
             format!("a loan stays flagged as of {at}, by another call or by a report that this node has lost: if that flag is wrong too, report the loan as REPORTED_IN_ERROR"),

@@ -4,15 +4,15 @@
 //! signed after the recall's period. The index names statements, and no loan or borrower.
 
 use interlock_record::{
-    MemberId, Position, Reason, Recall, Statement, StatementId, Time, Withdraw,
+    MemberId, Position, Reason, Recall, Statement, StatementId, Time, Withdraw, WithdrawCause,
 };
 use prost::Message;
 
 use super::{EvidenceReader, KnownFlag};
-use crate::evidence::{recalls, retracts};
-use crate::ledger::rows::StatementRow;
-use crate::ledger::{Column, Draft, Ledger as _, LedgerError, end_of_prefix, recall_key};
-use crate::replica::evidence::index::subject_of;
+use crate::evidence::recalls;
+use crate::ledger::rows::{LoanState, StatementRow};
+use crate::ledger::{Column, Draft, Ledger as _, LedgerError, Row, end_of_prefix, recall_key};
+use crate::replica::evidence::index::{Eligibility, subject_of};
 
 /// The key prefix of the delays by time, in the column `meta`.
 pub(crate) const DELAYS: &[u8] = b"loan-delay/time/";
@@ -41,9 +41,17 @@ pub(crate) struct Delay {
     /// The report's rule version.
     #[prost(string, optional, tag = "4")]
     pub rule_version: Option<String>,
+    /// See [`Delay::facts`]. Set with `eased_as_of`.
+    #[prost(uint32, repeated, tag = "5")]
+    pub facts: Vec<u32>,
 }
 
 impl Delay {
+    /// What decides a report's flag. It shows whether the report has been corrected since.
+    pub(crate) fn facts(state: &LoanState) -> Vec<u32> {
+        vec![state.status.cast_unsigned(), state.days_overdue, state.applied_measure]
+    }
+
     pub(crate) fn store(&self, draft: &mut Draft<'_>) {
         for key in self.keys() {
             draft.put_bytes(Column::Meta, key, self.encode_to_vec());
@@ -52,7 +60,16 @@ impl Delay {
 
     /// Removes one page of the delays that began before `end`.
     pub(crate) fn remove_before(end: Time, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
-        for (_, value) in draft.range(Column::Meta, DELAYS, &time_key(end.micros()), PAGE)? {
+        Self::remove(draft.range(Column::Meta, DELAYS, &time_key(end.micros()), PAGE)?, draft)
+    }
+
+    /// Removes the delays of an erased flag.
+    pub(crate) fn remove_of(flag: StatementId, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+        Self::remove(draft.prefix(Column::Meta, &[BY_FLAG, &flag.0].concat())?, draft)
+    }
+
+    fn remove(rows: Vec<Row>, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+        for (_, value) in rows {
             for key in Self::read(&value)?.keys() {
                 draft.remove(Column::Meta, key);
             }
@@ -116,16 +133,13 @@ impl EvidenceReader<'_> {
             return Ok((Vec::new(), None));
         }
         let (delays, next) = self.recalled_delays(recall, from)?;
-        let (cause, mut withdrawals) = (recall.cause, Vec::new());
-        let is_left = |it: &KnownFlag<'_>| {
-            !it.is_recalled_by(recall)
-                && it.retracted_at().is_none()
-                && (retracts(cause) || it.closed_at().is_none())
-        };
+        let mut withdrawals = Vec::new();
+        let is_left =
+            |it: &KnownFlag<'_>| !it.is_recalled_by(recall) && it.retracted_at().is_none();
         for statement in delays.iter().filter(|it| it.eased_as_of.is_none()).filter_map(Delay::id) {
             let Some(tag) = subject_of(self.ledger, statement)? else { continue };
             if self.tag(tag)?.flags().any(|it| it.placed.id == statement && is_left(&it)) {
-                withdrawals.push(Statement::Withdraw(Withdraw { statement, cause }));
+                withdrawals.push(late_withdrawal(statement, recall));
             }
         }
         Ok((withdrawals, next))
@@ -155,24 +169,41 @@ impl EvidenceReader<'_> {
         Ok(self.recalls_since(delay.time())?.iter().any(|(_, it)| delay.matches(it)))
     }
 
-    /// This member's recalls from a time on, each with its time.
+    /// This member's valid recalls from a time on, each with its time.
     pub(crate) fn recalls_since(self, since: Time) -> Result<Vec<(Time, Recall)>, LedgerError> {
         let from = recall_key(Position::last(self.member, since.just_before()));
         let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
         let mut found = Vec::new();
         for (_, value) in self.ledger.range(Column::Recalls, &from, &to, usize::MAX)? {
-            let placed = StatementRow::from_bytes(Column::Recalls, &value)?.placed()?;
-            if let Statement::Recall(recall) = placed.statement {
-                found.push((placed.position.time, recall));
-            }
+            found.extend(self.valid_recall(&value)?.map(|(at, recall)| (at.time, recall)));
         }
         Ok(found)
+    }
+
+    /// The recall in a row, unless it does not count.
+    pub(crate) fn valid_recall(
+        self,
+        row: &[u8],
+    ) -> Result<Option<(Position, Recall)>, LedgerError> {
+        let row = StatementRow::from_bytes(Column::Recalls, row)?;
+        let (placed, ineligible) = Eligibility::new(self.ledger, self.charters).check(&row)?;
+        Ok(match (placed.statement, ineligible) {
+            (Statement::Recall(recall), None) => Some((placed.position, recall)),
+            _ => None,
+        })
     }
 
     fn delays(self, flag: StatementId) -> Result<Vec<Delay>, LedgerError> {
         let rows = self.ledger.prefix(Column::Meta, &[BY_FLAG, flag.0.as_slice()].concat())?;
         rows.iter().map(|(_, it)| Delay::read(it)).collect()
     }
+}
+
+/// A recall retracts flags whatever its cause, but a withdrawal only as a mistake.
+pub(crate) fn late_withdrawal(flag: StatementId, recall: &Recall) -> Statement {
+    let is_error = recall.cause == WithdrawCause::Error;
+    let cause = if is_error { recall.cause } else { WithdrawCause::SystemFault };
+    Statement::Withdraw(Withdraw { statement: flag, cause })
 }
 
 fn time_key(micros: i64) -> Vec<u8> {

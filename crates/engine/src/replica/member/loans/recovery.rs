@@ -4,11 +4,11 @@
 //! no flag among them, that flag may have been corrected or erased, and must not come back.
 
 use interlock_record::{
-    FeedId, FeedNumber, Reason, Statement, StatementId, Time, WithdrawCause, statement_id,
+    FeedId, FeedNumber, Reason, Recall, Statement, StatementId, Time, WithdrawCause, statement_id,
 };
 
 use crate::ledger::rows::{ImportRow, LoanRow, LossRow, ReturnedRow};
-use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
@@ -192,6 +192,27 @@ impl MergedLoan {
 }
 
 impl EvidenceReader<'_> {
+    /// The warning about a recall whose period ends before the last lost record. Any later flag may have waited since then.
+    pub(crate) fn late_flags_unknown(
+        self,
+        recall: &Recall,
+    ) -> Result<Option<LoanCaveat>, LedgerError> {
+        let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
+        if let Some(ReturnedRow { feed: Some(number), last, .. }) = returned
+            && let (Some(end), None | Some(Reason::Overdue)) = (recall.to, recall.reason)
+            && Feature::Loans.is_used_by(self.ledger)?
+            && let Some(last) = record_at(
+                self.ledger,
+                FeedId { member: self.member, number: FeedNumber(number) },
+                last,
+            )?
+            && last.verified()?.header().time >= end
+        {
+            return Ok(Some(LoanCaveat::RecallIncomplete));
+        }
+        Ok(None)
+    }
+
     /// After an undo: the warning about returned flags of the list's date, whose rows may not have been resent.
     pub(crate) fn returned_flags_left(
         self,

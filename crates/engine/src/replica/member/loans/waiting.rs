@@ -149,7 +149,7 @@ impl MergedLoan {
         });
         if let Some(WaitingFlag { since, .. }) = dated.and_then(|it| it.waiting) {
             let rule_version = flag.rule_version.clone();
-            Delay { since, flag: id.0.to_vec(), eased_as_of: None, rule_version }
+            Delay { since, flag: id.0.to_vec(), rule_version, ..Delay::default() }
                 .store(&mut work.draft);
         }
     }
@@ -184,7 +184,14 @@ impl MergedLoan {
         };
         for flag in eased {
             let (eased_as_of, rule_version) = (Some(state.as_of), state.rule_version.clone());
-            Delay { since: waiting.since, flag, eased_as_of, rule_version }.store(&mut work.draft);
+            Delay {
+                since: waiting.since,
+                flag,
+                eased_as_of,
+                rule_version,
+                facts: Delay::facts(state),
+            }
+            .store(&mut work.draft);
         }
         Ok(())
     }
@@ -258,15 +265,15 @@ impl MergedLoan {
         let Some(prefix) = flag.follows else { return Ok(false) };
         let previous = history.own_statements().find(|it| LoanRow::id_prefix(it.id) == prefix);
         let Some(previous) = previous else { return Ok(true) };
-        let is_withdrawn = flag.is_current
-            && history.withdrawals(previous.id).any(|(end, cause)| {
-                // After a repayment, the arrears still count as history.
-                cause != WithdrawCause::Repaid
-                    && end.position.time.micros() >= flag.since
-                    && !self.row.has_derived(end.id)
-            });
         // A recall of the earlier report says nothing about this one.
-        Ok(is_withdrawn && !history.reader.is_late_and_recalled(previous.id, &[])?)
+        let by_recall = usize::from(history.reader.is_late_and_recalled(previous.id, &[])?);
+        let ends =
+            history.withdrawals(previous.id).filter(|(end, _)| !self.row.has_derived(end.id));
+        // After a repayment, the arrears still count as history.
+        Ok(flag.is_current
+            && ends.skip(by_recall).any(|(end, cause)| {
+                cause != WithdrawCause::Repaid && end.position.time.micros() >= flag.since
+            }))
     }
 }
 

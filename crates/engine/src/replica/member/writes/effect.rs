@@ -126,6 +126,8 @@ impl EffectNotes {
             let warning = after.warning(statement, borrower, after.now)?;
             futile += usize::from(match statement {
                 Statement::Recall(recall) => {
+                    self.warnings
+                        .extend(after.late_flags_unknown(recall)?.map(EffectWarning::Loan));
                     comparison.subjects.is_empty() && !after.has_waited_during(recall)?
                 }
                 _ => matches!(warning, Some(NoCureRule | NothingMatched(_) | StillFlagged(_))),

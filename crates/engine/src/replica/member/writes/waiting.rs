@@ -4,7 +4,6 @@
 use interlock_record::{Reason, Statement, Time};
 
 use super::{BACK_OFF, Executor};
-use crate::ledger::rows::StatementRow;
 use crate::ledger::{Column, Ledger as _, LedgerError, end_of_prefix};
 use crate::local::Actor;
 use crate::replica::evidence::known::{Delay, LATE_RECALLS};
@@ -72,16 +71,13 @@ impl Executor<'_, '_> {
     /// Withdraws one page of a recall's late flags. Returns whether more are left.
     pub(super) fn withdraw_late_flags(&mut self, task: &[u8]) -> Result<bool, LedgerError> {
         let Some(from) = self.work.draft.get(Column::Meta, task)? else { return Ok(false) };
-        // Without the row, the recall was retracted meanwhile.
+        // Without the row, the recall was retracted meanwhile. Another feed's was previewed and approved without these flags.
         if let Some(bytes) = self.work.draft.get(Column::Recalls, &task[LATE_RECALLS.len()..])?
-            && let row = StatementRow::from_bytes(Column::Recalls, &bytes)?
-            && let Statement::Recall(recall) = row.placed()?.statement
+            && let Some((at, recall)) = reader(self.feeds, self.work).valid_recall(&bytes)?
+            && at.feed == self.feeds.own.number
         {
-            let (withdrawals, next) = reader(self.feeds, self.work).late_withdrawals(
-                &recall,
-                row.position.time,
-                &from,
-            )?;
+            let (withdrawals, next) =
+                reader(self.feeds, self.work).late_withdrawals(&recall, at.time, &from)?;
             if !withdrawals.is_empty() && !self.sign_withdrawals(withdrawals)? {
                 self.timers.recall_failed_at = Some(self.work.now);
                 return Ok(true);

@@ -244,4 +244,6 @@ pub enum LoanCaveat {
     RepaymentLeft(Time),
     /// An undo may leave flags that peers have returned, and that have this date of its list.
     ReturnedFlagsLeft(Time),
+    /// The node has lost track of which flags waited for the quota during a recall's period.
+    RecallIncomplete,
 }

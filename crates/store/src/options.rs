@@ -5,7 +5,7 @@ use rocksdb::{BlockBasedOptions, Cache, ColumnFamilyDescriptor, DBCompressionTyp
 
 use crate::open_files;
 
-/// The default size of the block cache, which all columns share. It also holds indexes and filters.
+/// The default size of the block cache, which all columns but `retention` share. It also holds indexes and filters.
 pub const DEFAULT_CACHE_BYTES: usize = 256 * 1024 * 1024;
 /// A column's newest rows are kept in memory up to this many bytes before they are flushed.
 const MEMTABLE_BYTES: usize = 32 * 1024 * 1024;
@@ -15,6 +15,12 @@ const MEMTABLE_BLOOM: f64 = 0.02;
 const BLOOM_BITS: f64 = 10.0;
 /// The block size of columns that are read in order. Neighbouring rows there share much of their content.
 const SEQUENTIAL_BLOCK_BYTES: usize = 32 * 1024;
+/// The block size of `retention`, where each read of a loan decompresses a block.
+const LOAN_BLOCK_BYTES: usize = 1024;
+/// How many flushes of `retention` are compacted together. Each compaction rewrites much of the loan book.
+const LOAN_FLUSHES: i32 = 8;
+/// Table files reach the disk in pieces of this size, so that a commit's fsync never waits for a whole one.
+const SYNC_BYTES: u64 = 1024 * 1024;
 /// Compresses a block if that saves 2%. Rows are mostly hashes, and many blocks miss the default of 12.5%.
 /// The Rust API has no setter for this.
 const COMPRESSION_THRESHOLD: &str = "compression_opts={max_compressed_bytes_per_kb=1000}";
@@ -39,6 +45,7 @@ pub(crate) fn database_options() -> Options {
     options.set_atomic_flush(true);
     // Only the writer's thread writes, so inserts need no synchronisation.
     options.set_allow_concurrent_memtable_write(false);
+    options.set_bytes_per_sync(SYNC_BYTES);
     options.set_keep_log_file_num(4);
     // At its default level, RocksDB's own log contains the keys of compacted ranges.
     options.set_log_level(rocksdb::LogLevel::Warn);
@@ -66,10 +73,17 @@ fn column_options(column: Column, cache: &Cache) -> Options {
     options.set_write_buffer_size(MEMTABLE_BYTES);
     options.set_max_compaction_bytes(compaction_files(column) * TABLE_BYTES);
     let mut blocks = BlockBasedOptions::default();
-    blocks.set_block_cache(cache);
-    // Indexes and filters are not partitioned: that makes reads of absent keys 50% slower.
-    blocks.set_cache_index_and_filter_blocks(true);
-    blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
+    if column == Column::Retention {
+        // A nightly job reads each loan once, and would evict the blocks that look-ups need.
+        blocks.disable_cache();
+        blocks.set_block_size(LOAN_BLOCK_BYTES);
+        options.set_level_zero_file_num_compaction_trigger(LOAN_FLUSHES);
+    } else {
+        blocks.set_block_cache(cache);
+        // Indexes and filters are not partitioned: that makes reads of absent keys 50% slower.
+        blocks.set_cache_index_and_filter_blocks(true);
+        blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
+    }
     match column {
         // Filters only help reads of absent keys, and these columns have hardly any.
         Column::Log | Column::Journal | Column::Timers => {

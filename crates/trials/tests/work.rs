@@ -194,7 +194,7 @@ fn reports(loans: usize, night: u16, status: LoanStatus) -> Input {
 #[test]
 fn an_unchanged_report_after_a_year() {
     for (status, reads, allocations) in
-        [(LoanStatus::Current, 4, 65), (LoanStatus::Overdue, 6, 1_681)]
+        [(LoanStatus::Current, 4, 62), (LoanStatus::Overdue, 6, 594)]
     {
         let year = (0..365).map(|night| reports(20, night, status)).collect();
         assert_work_after(

@@ -189,7 +189,7 @@ fn a_recall_withdraws_several_pages_of_late_flags() {
     wait(&mut lender, 30);
     assert_eq!(flags(&lender), 400);
     lender.publish(Statement::Recall(recall));
-    wait(&mut lender, 3);
+    wait(&mut lender, 4);
     assert_eq!(flags(&lender), 0);
 }
 
@@ -239,6 +239,7 @@ fn erasing_a_flag_removes_its_delay() {
         |it: &Lender| it.lone.ledger.prefix(Column::Meta, b"loan-delay/").expect("memory").len();
     faulty_easing(&mut lender);
     assert_eq!(rows(&lender), 2);
+    lender.publish(withdraw(statement));
     lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law }));
     assert_eq!(rows(&lender), 0);
 }

@@ -161,19 +161,25 @@ fn an_undo_says_that_a_returned_repayment_or_sale_stays() {
         lost.report(overdue(95, 1));
         let import = lost.import(vec![wrong.clone()]);
         assert_eq!(undo_warnings(&mut lost, import), []);
-        let mut lender = restored(&lost, LoanSettings::default());
-        lender.report(overdue(95, 1));
-        let import = lender.import(vec![wrong]);
-        let warnings = undo_warnings(&mut lender, import);
-        assert!(
-            warnings
+        for resends_arrears in [false, true] {
+            let mut lender = restored(&lost, LoanSettings::default());
+            if resends_arrears {
+                lender.report(overdue(95, 1));
+            }
+            let import = lender.import(vec![wrong.clone()]);
+            let warnings = undo_warnings(&mut lender, import);
+            let warns = warnings
                 .iter()
-                .any(|it| matches!(it, EffectWarning::Loan(LoanCaveat::RepaymentLeft(_)))),
-            "{warnings:?}"
-        );
-        lender.undo(import);
-        lender.report(overdue(115, 21));
-        assert_eq!(lender.flags(1), [Critical], "the warning's advice works");
+                .any(|it| matches!(it, EffectWarning::Loan(LoanCaveat::RepaymentLeft(_))));
+            lender.undo(import);
+            assert_eq!(
+                warns,
+                lender.flags(1).is_empty(),
+                "{wrong:?}, {resends_arrears}: {warnings:?}"
+            );
+            lender.report(overdue(115, 21));
+            assert_eq!(lender.flags(1), [Critical]);
+        }
     }
 }
 

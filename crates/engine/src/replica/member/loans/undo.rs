@@ -97,14 +97,13 @@ impl Derivation<'_> {
         {
             return None;
         }
-        let sales = self
-            .history
-            .withdrawals(last.placed.id)
-            .filter(|it| it.1 == WithdrawCause::ExpiredEarly);
+        let sales = self.history.withdrawals(last.placed.id).filter(|(end, cause)| {
+            *cause == WithdrawCause::ExpiredEarly && !loan.row.has_derived(end.id)
+        });
         sales
             .map(|it| it.0)
             .chain(self.history.repayment(Reason::Overdue, Some(self.number)))
-            .find(|it| it.position > last.placed.position && !loan.row.has_derived(it.id))
+            .find(|it| it.position > last.placed.position && !loan.is_undone_end(it.id))
             .map(|it| LoanCaveat::RepaymentLeft(it.position.time))
     }
 

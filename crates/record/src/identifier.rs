@@ -3,10 +3,14 @@
 //! A raw identifier never leaves the member's node and is never stored or logged. Therefore the
 //! result is wiped from memory and cannot be printed by accident, and no error quotes it.
 
+mod country;
+mod dialling;
 mod error;
+mod national;
 mod passport;
 mod permits;
 mod placeholders;
+mod schemes;
 
 use std::fmt;
 
@@ -17,7 +21,8 @@ use crate::characters::{ascii_form, is_invisible};
 use crate::limits::MAX_DEVICE_BYTES;
 use crate::{IdType, Span, Time};
 
-pub use error::IdentifierError;
+pub use country::{Country, UnknownCountry};
+pub use error::{IdentifierError, NumberFault};
 pub use placeholders::{BadPlaceholder, Placeholders};
 
 /// The first version of the consortium's rules under which capitals do not make another device of a hexadecimal number.
@@ -41,10 +46,21 @@ impl Normalised {
         &self.text
     }
 
-    /// Whether it is an identity number with a birth date after `now`, in any time zone.
+    /// An identity number from outside China, without its country. As secret as [`Self::reveal`].
+    pub fn foreign_number(&self) -> Option<&str> {
+        let has_country = self.id_type == IdType::IdNumber && self.text.as_bytes()[3] == b' ';
+        has_country.then(|| &self.text[4..])
+    }
+
+    /// A phone of a country other than China, without its calling code. As secret as [`Self::reveal`].
+    pub fn phone_in(&self, country: Country) -> Option<&str> {
+        (self.id_type == IdType::Phone).then(|| dialling::national_part(&self.text, country))?
+    }
+
+    /// Whether it is a Chinese identity number with a birth date after `now`, in any time zone.
     pub fn is_unborn(&self, now: Time) -> bool {
         const DAY: Span = Span::from_secs(86_400);
-        if self.id_type != IdType::IdNumber {
+        if self.id_type != IdType::IdNumber || self.foreign_number().is_some() {
             return false;
         }
         self.text[6..14].parse().is_ok_and(|born: i32| born > now.plus(DAY).date_number())
@@ -57,23 +73,37 @@ impl fmt::Debug for Normalised {
     }
 }
 
+/// As [`normalise_in`] China.
+///
+/// # Errors
+/// As [`normalise_in`].
+pub fn normalise(id_type: IdType, raw: &str, rules: u32) -> Result<Normalised, IdentifierError> {
+    normalise_in(Country::CHINA, id_type, raw, rules)
+}
+
 /// Normalises an identifier under a version of the consortium's rules. White space (Unicode `White_Space`) around it is
 /// dropped. Numbers may have blanks, dashes and invisible characters in them, and full-width digits; a device is taken as it
 /// is, but that hexadecimal digits become small letters from rules 2 on.
 ///
 /// The result may be of another kind: where a permit has an identity number, it is an [`IdType::IdNumber`], so that nobody
-/// is two people.
+/// is two people. An identity number or phone that names no country is one of `home`.
 ///
 /// # Errors
 /// When it is not a valid identifier of its type, or these rules do not know that. The error does not contain it.
-pub fn normalise(id_type: IdType, raw: &str, rules: u32) -> Result<Normalised, IdentifierError> {
+pub fn normalise_in(
+    home: Country,
+    id_type: IdType,
+    raw: &str,
+    rules: u32,
+) -> Result<Normalised, IdentifierError> {
     if rules < id_type.since_rules() {
         return Err(IdentifierError::Rules { id_type, rules });
     }
     let raw = raw.trim();
     let text = match id_type {
-        IdType::IdNumber => id_number(id_type, raw),
-        IdType::Phone => phone(raw),
+        IdType::IdNumber => national::id_number(raw, home),
+        IdType::Phone if home == Country::CHINA => phone(raw),
+        IdType::Phone => dialling::phone(raw, home),
         IdType::BankCard => bank_card(raw),
         IdType::Device => device(raw, rules),
         IdType::Passport | IdType::TravelPermit | IdType::ResidencePermit
@@ -186,12 +216,17 @@ fn only(
     Ok(text)
 }
 
+/// The digits of a phone number, with its plus sign.
+fn dialled(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
+    let is_part = |at, c: char| c.is_ascii_digit() || (at == 0 && c == '+');
+    only(IdType::Phone, raw, &[' ', '-', '.', '(', ')'], is_part)
+}
+
 /// ITU-T E.164; a number without a country code is one of mainland China: a mobile number, or one that begins with the 0
 /// that is dialled there before an area code.
 fn phone(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
     let id_type = IdType::Phone;
-    let is_part = |at, c: char| c.is_ascii_digit() || (at == 0 && c == '+');
-    let dialled = only(id_type, raw, &[' ', '-', '.', '(', ')'], is_part)?;
+    let dialled = dialled(raw)?;
     let mut text = room_for(dialled.len() + 3);
     text.push('+');
     if let Some(digits) = dialled.strip_prefix('+').or_else(|| dialled.strip_prefix("00")) {

@@ -39,8 +39,8 @@ pub use feed::{ChainError, FeedHead};
 pub use fork::{BadFork, ForkProof, VerifiedFork};
 pub use header::Header;
 pub use identifier::{
-    BadPlaceholder, IdentifierError, Normalised, Placeholders, find_identifier,
-    has_card_check_digit, has_id_number, normalise,
+    BadPlaceholder, Country, IdentifierError, Normalised, NumberFault, Placeholders,
+    UnknownCountry, find_identifier, has_card_check_digit, has_id_number, normalise, normalise_in,
 };
 pub use ids::{
     BadId, ConsortiumId, Digest, FeedId, FeedNumber, MemberId, Position, RecordId, StatementId,

@@ -5,7 +5,7 @@ use std::fmt::Display;
 
 use interlock_engine::proof::Difference;
 use interlock_engine::replica::{ClockProblem, MissingHead, NotSigning, SignedHead};
-use interlock_record::IdentifierError;
+use interlock_record::{IdentifierError, NumberFault};
 
 use crate::v1::{Diagnostic, DiagnosticCode as Code};
 
@@ -133,6 +133,19 @@ impl Diagnose for IdentifierError {
             Self::Impossible { id_type } => (Code::IdentifierImpossible.into(), id_type),
             Self::Country { id_type } => (Code::IdentifierCountry.into(), id_type),
             Self::Placeholder { id_type } => (Code::IdentifierPlaceholder.into(), id_type),
+            Self::Foreign { id_type, country, fault } => {
+                let diagnostic = match fault {
+                    NumberFault::Length(length) => Code::IdentifierLength.with("length", length),
+                    NumberFault::Character(at) => Code::IdentifierCharacter.with("position", at),
+                    NumberFault::CheckDigit => Code::IdentifierCheckDigit.into(),
+                    NumberFault::Date => Code::IdentifierDate.into(),
+                    NumberFault::Impossible | NumberFault::Prefix => {
+                        Code::IdentifierImpossible.into()
+                    }
+                    NumberFault::Ambiguous => Code::IdentifierCountry.into(),
+                };
+                (diagnostic.with("country", country), id_type)
+            }
             Self::Rules { id_type, rules } => {
                 let required = id_type.since_rules();
                 (Code::IdentifierRules.with("rules", rules).with("required", required), id_type)

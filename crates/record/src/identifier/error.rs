@@ -1,5 +1,7 @@
 //! Why an identifier is refused.
 
+use super::Country;
+use super::schemes::Scheme;
 use crate::IdType;
 
 /// Why an identifier is invalid. Never contains the identifier.
@@ -39,7 +41,7 @@ pub enum IdentifierError {
         /// The kind of identifier expected.
         id_type: IdType,
     },
-    /// It is not clear which country issued the passport.
+    /// It is not clear which country issued the document.
     #[error(
         "{id_type}: it is not clear which country issued it: write the country's three letters and a blank before the number, as in USA 123456789"
     )]
@@ -66,6 +68,42 @@ pub enum IdentifierError {
         /// The kind of identifier expected.
         id_type: IdType,
     },
+    /// An identity number or phone does not have the format of a country other than China.
+    #[error("{id_type}: expected {}, {fault}", expected_in(*.country, *.id_type))]
+    Foreign {
+        /// The kind of identifier expected.
+        id_type: IdType,
+        /// The country that the number names, or else the node's.
+        country: Country,
+        /// What is wrong.
+        fault: NumberFault,
+    },
+}
+
+/// How a number differs from its country's format.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum NumberFault {
+    /// It has this many letters and digits.
+    #[error("got a length of {0}")]
+    Length(usize),
+    /// The character at this position, from 1, does not belong there.
+    #[error("but character {0} is something else")]
+    Character(usize),
+    /// A check digit is wrong.
+    #[error("but the check digit does not fit")]
+    CheckDigit,
+    /// The birth date is not a day of the calendar.
+    #[error("but the birth date in it does not exist")]
+    Date,
+    /// No such number is issued.
+    #[error("but no such number can exist")]
+    Impossible,
+    /// A phone without `+` could be several numbers.
+    #[error("but this one is ambiguous without + and its calling code")]
+    Ambiguous,
+    /// An international phone has a trunk prefix, or an outdated form.
+    #[error("but a trunk prefix or an outdated form follows the calling code")]
+    Prefix,
 }
 
 impl IdentifierError {
@@ -80,6 +118,14 @@ impl IdentifierError {
             Self::Country { .. } => "IDENTIFIER_COUNTRY",
             Self::Rules { .. } => "IDENTIFIER_RULES",
             Self::Placeholder { .. } => "IDENTIFIER_PLACEHOLDER",
+            Self::Foreign { fault, .. } => match fault {
+                NumberFault::Length(_) => "IDENTIFIER_LENGTH",
+                NumberFault::Character(_) => "IDENTIFIER_CHARACTER",
+                NumberFault::CheckDigit => "IDENTIFIER_CHECK_DIGIT",
+                NumberFault::Date => "IDENTIFIER_DATE",
+                NumberFault::Impossible | NumberFault::Prefix => "IDENTIFIER_IMPOSSIBLE",
+                NumberFault::Ambiguous => "IDENTIFIER_COUNTRY",
+            },
         }
     }
 
@@ -93,15 +139,27 @@ impl IdentifierError {
             | Self::Impossible { id_type }
             | Self::Country { id_type }
             | Self::Rules { id_type, .. }
+            | Self::Foreign { id_type, .. }
             | Self::Placeholder { id_type } => *id_type,
         }
+    }
+}
+
+fn expected_in(country: Country, id_type: IdType) -> String {
+    let description = Scheme::of(country).description;
+    match id_type {
+        IdType::Phone => format!("a phone number in E.164 form, or as it is dialled in {country}"),
+        _ if country.has_scheme() => description.to_owned(),
+        _ => format!("an identity number of {country} ({description})"),
     }
 }
 
 /// What a right identifier looks like, for people.
 const fn expected(id_type: IdType) -> &'static str {
     match id_type {
-        IdType::IdNumber => "18 digits (the last may be X), or 15 digits of the old form",
+        IdType::IdNumber => {
+            "18 digits (the last may be X) or the old 15 for China, or another country's code and number"
+        }
         IdType::Phone => {
             "a phone number in E.164 form (+ and 8 to 15 digits), or a number of mainland China as it is dialled there"
         }

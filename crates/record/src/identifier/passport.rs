@@ -9,7 +9,7 @@ use super::{IdentifierError, room_for, typed};
 use crate::IdType;
 
 /// The known countries: three letters, and what else stands for the same country.
-const COUNTRIES: &str = include_str!("countries.txt");
+pub(super) const COUNTRIES: &str = include_str!("countries.txt");
 /// What people and machines write between the country and the number, and within that.
 const SEPARATORS: [char; 12] = [' ', '-', '/', ':', '.', ',', '_', '<', '(', ')', '#', '№'];
 /// The fewest letters and digits of a number.

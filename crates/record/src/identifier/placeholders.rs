@@ -6,7 +6,7 @@ use std::str::FromStr as _;
 
 use zeroize::Zeroizing;
 
-use super::{IdentifierError, Normalised, normalise};
+use super::{Country, IdentifierError, Normalised, normalise_in};
 use crate::{IdType, UnknownTerm};
 
 /// The program's own list.
@@ -34,23 +34,24 @@ impl Default for Placeholders {
     /// Those that the program knows.
     fn default() -> Self {
         let mut known = Self(BTreeMap::new());
-        known.add(LIST).expect("a test reads the list");
+        known.add(LIST, Country::CHINA).expect("a test reads the list");
         known
     }
 }
 
 impl Placeholders {
     /// Adds those of a list: a kind of identifier and a value on each line; `#` begins a comment.
+    /// Numbers that name no country are those of `home`.
     ///
     /// # Errors
     /// The number of the first line that is wrong, from 1, and what is wrong.
-    pub fn add(&mut self, list: &str) -> Result<(), (u32, BadPlaceholder)> {
+    pub fn add(&mut self, list: &str, home: Country) -> Result<(), (u32, BadPlaceholder)> {
         for (number, line) in (1..).zip(list.lines()) {
             let line = line.trim();
             if line.is_empty() || line.starts_with('#') {
                 continue;
             }
-            let (id_type, text) = placeholder(line).map_err(|error| (number, error))?;
+            let (id_type, text) = placeholder(line, home).map_err(|error| (number, error))?;
             self.0.entry(id_type).or_default().insert(text);
         }
         Ok(())
@@ -63,17 +64,18 @@ impl Placeholders {
         let is_nothing = match id.id_type() {
             IdType::Device => text.bytes().all(|byte| byte == b'0'),
             IdType::Passport | IdType::TravelPermit => repeats_one_character(text),
-            IdType::IdNumber | IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
+            IdType::IdNumber => id.foreign_number().is_some_and(repeats_one_character),
+            IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
         };
         is_nothing || self.0.get(&id.id_type()).is_some_and(|listed| listed.contains(text))
     }
 }
 
-fn placeholder(line: &str) -> Result<(IdType, String), BadPlaceholder> {
+fn placeholder(line: &str, home: Country) -> Result<(IdType, String), BadPlaceholder> {
     let (id_type, value) = line.split_once(char::is_whitespace).ok_or(BadPlaceholder::NoValue)?;
     let id_type = IdType::from_str(id_type).map_err(BadPlaceholder::IdType)?;
     let rules = id_type.since_rules();
-    let id = normalise(id_type, value, rules).map_err(BadPlaceholder::Identifier)?;
+    let id = normalise_in(home, id_type, value, rules).map_err(BadPlaceholder::Identifier)?;
     Ok((id.id_type(), compared(&id).to_string()))
 }
 
@@ -101,6 +103,7 @@ fn compared(id: &Normalised) -> Zeroizing<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::normalise;
 
     #[test]
     fn what_many_people_have_is_nobody() {
@@ -117,6 +120,9 @@ mod tests {
             (IdType::Device, "N/A"),
             (IdType::Device, "02-00-00-00-00-00"),
             (IdType::IdNumber, "111111111111111"),
+            (IdType::IdNumber, "BRA 111.111.111-11"),
+            (IdType::IdNumber, "KEN 99999999"),
+            (IdType::IdNumber, "MEX XEXX010101HNEXXXA4"),
             (IdType::Phone, "+86 138 0013 8000"),
             (IdType::BankCard, "4242 4242 4242 4242"),
             (IdType::Passport, "CN G00000000"),
@@ -146,7 +152,7 @@ mod tests {
     #[test]
     fn members_add_their_own() {
         let mut known = Placeholders::default();
-        known.add("# ours\n\nDEVICE Shop-Tablet 7\n").expect("it is right");
+        known.add("# ours\n\nDEVICE Shop-Tablet 7\n", Country::CHINA).expect("it is right");
         let tablet = normalise(IdType::Device, "shop-tablet-7", 1).expect("it is valid");
         assert!(known.contains(&tablet));
         for (list, line, expected) in [
@@ -154,7 +160,7 @@ mod tests {
             ("GADGET a", 1, "expected one of"),
             ("PHONE 123", 1, "this is refused without being listed"),
         ] {
-            let (found, error) = known.add(list).expect_err(list);
+            let (found, error) = known.add(list, Country::CHINA).expect_err(list);
             assert_eq!(found, line, "{list}");
             assert!(error.to_string().contains(expected), "{error}");
         }

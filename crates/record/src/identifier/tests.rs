@@ -1,5 +1,6 @@
 //! Case tables of normalisation: raw text and what becomes of it. The persons do not exist.
 
+mod countries;
 mod documents;
 
 use super::*;
@@ -17,6 +18,7 @@ fn outcome(id_type: IdType, raw: &str) -> String {
             IdentifierError::Date { .. } => "date".to_owned(),
             IdentifierError::Impossible { .. } => "impossible".to_owned(),
             IdentifierError::Country { .. } => "country".to_owned(),
+            IdentifierError::Foreign { fault, .. } => format!("{fault:?}"),
             IdentifierError::Rules { .. } | IdentifierError::Placeholder { .. } => {
                 unreachable!("these rules know all, and nothing is compared here")
             }

@@ -7,7 +7,7 @@ use interlock_record::{
     Activity, CompactTree, ConsortiumId, Cure, Digest, Dispute, Domain, Entry, Erase, FeedHead,
     FeedId, FeedNumber, Flag, NEWEST_RULES, Pepper, PublicKey, Recall, Receipt, RecordId, Release,
     Resolve, SALT_BYTES, SealContext, Seen, SeenHead, SignedRecord, SigningKey, Statement,
-    StatementId, Time, VerifiedRecord, Withdraw, hex, inclusion_proof, leaf_hash, normalise,
+    StatementId, Time, VerifiedRecord, Withdraw, hex, inclusion_proof, leaf_hash, normalise_in,
     root_of_leaves, seal, statement_id, tag, unhex, verify, verify_inclusion,
 };
 
@@ -95,7 +95,8 @@ fn identifier(block: &Block) -> Results {
     // Quotes show where white space is part of the text.
     let raw = block.get("raw").trim_matches('"');
     let id_type = block.value("id_type");
-    match normalise(id_type, raw, block.optional("rules").unwrap_or(1)) {
+    let home = block.optional("country").unwrap_or_default();
+    match normalise_in(home, id_type, raw, block.optional("rules").unwrap_or(1)) {
         Err(error) => vec![result("error", error.code())],
         Ok(normalised) => {
             let pepper = Pepper::from_bytes(block.array("pepper"));

@@ -1,0 +1,143 @@
+//! Phone numbers at a node outside China.
+//!
+//! An international number is tagged digit for digit at every node. So a spelling that would give a phone a second
+//! tag, such as +62 0812, cannot be corrected here, and is refused.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::LazyLock;
+
+use zeroize::Zeroizing;
+
+use super::{Country, IdentifierError, NumberFault, dialled, room_for};
+use crate::IdType;
+
+static PLANS: LazyLock<BTreeMap<&str, Plan>> = LazyLock::new(|| {
+    let lines = include_str!("dialling.txt").lines().filter(|line| !line.starts_with('#'));
+    lines.map(|line| (&line[..3], Plan::parse(line).expect("a test reads the table"))).collect()
+});
+
+/// A country's numbering plan. A national number is what follows the calling code.
+struct Plan {
+    country: Country,
+    calling_code: &'static str,
+    /// Empty if there is none.
+    trunk_prefix: &'static str,
+    lengths: RangeInclusive<usize>,
+    mobile_lengths: RangeInclusive<usize>,
+}
+
+/// The E.164 form of a number that is international, or written as in `country`.
+pub(super) fn phone(raw: &str, country: Country) -> Result<Zeroizing<String>, IdentifierError> {
+    let refusal = |fault| IdentifierError::Foreign { id_type: IdType::Phone, country, fault };
+    let in_country = |error| match error {
+        IdentifierError::Length { length, .. } => refusal(NumberFault::Length(length)),
+        IdentifierError::Character { position, .. } => refusal(NumberFault::Character(position)),
+        _ => refusal(NumberFault::Impossible),
+    };
+    let digits = dialled(raw).map_err(in_country)?;
+    let plan = PLANS.get(country.code());
+    let international = if digits.starts_with('+') {
+        digits
+    } else if let Some(rest) = digits.strip_prefix("00") {
+        // In many countries, the digits after 00 choose a carrier.
+        if !plan.is_some_and(|plan| rest.starts_with(plan.calling_code)) {
+            return Err(refusal(NumberFault::Ambiguous));
+        }
+        digits
+    } else {
+        plan.ok_or(NumberFault::Ambiguous).and_then(|it| it.complete(&digits)).map_err(refusal)?
+    };
+    let text = super::phone(&international).map_err(in_country)?;
+    let is_misspelt = match plan.and_then(|it| Some((it, text[1..].strip_prefix(it.calling_code)?)))
+    {
+        Some((plan, national)) => !plan.is_well_formed(national),
+        None => raw.contains("(0)") && !text.starts_with("+86"),
+    };
+    if is_misspelt { Err(refusal(NumberFault::Prefix)) } else { Ok(text) }
+}
+
+/// The national part of a normalised number, if it is one of `country`.
+pub(super) fn national_part(text: &str, country: Country) -> Option<&str> {
+    text.strip_prefix('+')?.strip_prefix(PLANS.get(country.code())?.calling_code)
+}
+
+impl Country {
+    /// Whether a text can be a mobile number of this country. Always false for China.
+    pub fn has_mobile(self, raw: &str) -> bool {
+        phone(raw, self).is_ok_and(|text| {
+            national_part(&text, self).is_some_and(|number| PLANS[self.code()].is_mobile(number))
+        })
+    }
+}
+
+impl Plan {
+    fn parse(line: &'static str) -> Option<Self> {
+        let range = |text: &str| {
+            let (least, most) = text.split_once('-').unwrap_or((text, text));
+            Some(least.parse().ok()?..=most.parse().ok()?)
+        };
+        let mut words = line.split(' ');
+        Some(Self {
+            country: words.next()?.parse().ok()?,
+            calling_code: words.next()?,
+            trunk_prefix: words.next()?.trim_matches('-'),
+            lengths: range(words.next()?)?,
+            mobile_lengths: range(words.next()?)?,
+        })
+    }
+
+    /// Adds the calling code to digits that have exactly one reading.
+    fn complete(&self, digits: &str) -> Result<Zeroizing<String>, NumberFault> {
+        let dialled = [digits.strip_prefix(self.trunk_prefix), self.after_other_prefix(digits)];
+        // Spreadsheets drop a leading zero or plus sign. A landline could then also lack its area code.
+        let shortened = [Some(digits), digits.strip_prefix(self.calling_code)];
+        let mut readings = (dialled.into_iter().flatten().filter(|it| self.is_national(it)))
+            .chain(shortened.into_iter().flatten().filter(|it| self.is_mobile(it)));
+        let national = readings.next().ok_or(NumberFault::Impossible)?;
+        if readings.any(|other| other != national) {
+            return Err(NumberFault::Ambiguous);
+        }
+        let mut text = room_for(4 + national.len());
+        text.extend(["+", self.calling_code, national]);
+        Ok(text)
+    }
+
+    /// What follows a Brazilian carrier's code, or a prefix that Mexico abolished in 2019.
+    fn after_other_prefix<'a>(&self, digits: &'a str) -> Option<&'a str> {
+        match self.country {
+            Country::BRAZIL => digits.strip_prefix('0')?.get(2..),
+            Country::MEXICO => {
+                ["01", "044", "045", "521"].into_iter().find_map(|it| digits.strip_prefix(it))
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether a national number has no prefix left in it, and no digit missing that has since been added.
+    fn is_well_formed(&self, national: &str) -> bool {
+        match (self.country, national.as_bytes()) {
+            (Country::BRAZIL, [b'1'..=b'9', b'1'..=b'9', first, rest @ ..]) => {
+                matches!((first, rest.len()), (b'9', 8) | (b'2'..=b'5', 7))
+            }
+            (Country::BRAZIL, _) => false,
+            (Country::MEXICO, _) => national.len() == 10 && !national.starts_with(['0', '1']),
+            _ => self.trunk_prefix.is_empty() || !national.starts_with('0'),
+        }
+    }
+
+    fn is_national(&self, digits: &str) -> bool {
+        self.lengths.contains(&digits.len()) && self.is_well_formed(digits)
+    }
+
+    fn is_mobile(&self, digits: &str) -> bool {
+        let begins_right = match self.country {
+            Country::INDONESIA => digits.starts_with('8'),
+            Country::INDIA => digits.starts_with(['6', '7', '8', '9']),
+            Country::KENYA => digits.starts_with(['1', '7']),
+            Country::NIGERIA => digits.starts_with(['7', '8', '9']),
+            _ => true,
+        };
+        begins_right && self.mobile_lengths.contains(&digits.len()) && self.is_national(digits)
+    }
+}

@@ -1,0 +1,81 @@
+//! Decides which country an identity number belongs to, and builds the text that is tagged.
+
+use zeroize::Zeroizing;
+
+use super::schemes::Scheme;
+use super::{Country, IdentifierError, NumberFault, room_for, typed};
+use crate::IdType;
+
+/// What people write after the country, and within a number.
+const SEPARATORS: [char; 9] = [' ', '-', '.', '/', ':', ',', '_', '(', ')'];
+/// Numbers that begin with two letters, such as British and Moroccan ones, have up to this many more characters.
+const MAX_AFTER_SERIES: usize = 7;
+
+/// The country's three letters, a space and the number. A Chinese number stands alone.
+pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, IdentifierError> {
+    let id_type = IdType::IdNumber;
+    let (country, skipped) = named_country(raw, home)?.unwrap_or((home, 0));
+    if country == Country::CHINA {
+        let start = raw.char_indices().nth(skipped).map_or(raw.len(), |(start, _)| start);
+        return super::id_number(id_type, &raw[start..]).map_err(|error| match error {
+            IdentifierError::Character { position, .. } => {
+                IdentifierError::Character { id_type, position: position + skipped }
+            }
+            other => other,
+        });
+    }
+    let refusal = |fault| IdentifierError::Foreign { id_type, country, fault };
+    let scheme = Scheme::of(country);
+    let mut given = room_for(raw.len());
+    for (position, c) in typed(raw, &SEPARATORS).filter(|(position, _)| *position > skipped) {
+        if !(scheme.allows)(given.len(), c) {
+            return Err(refusal(NumberFault::Character(position)));
+        }
+        given.push(c.to_ascii_uppercase());
+    }
+    let number = if country.has_scheme() { &given } else { without_padding(&given, country) };
+    if !scheme.lengths.contains(&number.len()) {
+        return Err(refusal(NumberFault::Length(number.len())));
+    }
+    (scheme.check)(number).map_err(refusal)?;
+    let number = number.trim_start_matches('0');
+    let mut text = room_for(4 + scheme.lengths.end());
+    text.extend([country.code(), " "]);
+    text.extend((number.len()..scheme.width).map(|_| '0'));
+    text.push_str(number);
+    Ok(text)
+}
+
+/// The country that a text begins with, and how many characters precede the number.
+fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, IdentifierError> {
+    if raw.starts_with(|c: char| c.is_ascii_digit()) {
+        return Ok(None);
+    }
+    let characters = || typed(raw, &[]).map(|(_, c)| c).skip_while(|c| SEPARATORS.contains(c));
+    let mut code = room_for(4);
+    code.extend(characters().take_while(char::is_ascii_alphabetic).take(4));
+    let mut number = typed(raw, &SEPARATORS).skip(code.len());
+    let (Ok(country), Some((position, _))) = (code.parse::<Country>(), number.next()) else {
+        return Ok(None);
+    };
+    let is_word = characters().nth(code.len()).is_some_and(|c| SEPARATORS.contains(&c));
+    let named = Some((country, position - 1));
+    if code.len() == 3 {
+        return Ok(named.filter(|_| is_word || country.has_scheme()));
+    }
+    // Two letters may be a label, as in "No. 23456789", or the number's own series.
+    let may_be_series = !home.has_scheme() && number.count() < MAX_AFTER_SERIES;
+    if is_word && (may_be_series || !country.has_scheme()) {
+        return Err(IdentifierError::Country { id_type: IdType::IdNumber });
+    }
+    Ok(named.filter(|_| is_word))
+}
+
+/// Spreadsheets drop leading zeros, and some cards, such as Ghana's, print the country as part of the number.
+fn without_padding(mut number: &str, country: Country) -> &str {
+    while let Some(rest) = number.strip_prefix('0').or_else(|| number.strip_prefix(country.code()))
+    {
+        number = rest;
+    }
+    number
+}

@@ -1,0 +1,73 @@
+//! Properties of numbers from other countries. The published vectors have the single cases.
+
+use super::*;
+
+const HOMES: [&str; 10] = ["CN", "ID", "IN", "KE", "MX", "BR", "NG", "GH", "IT", "AR"];
+
+fn homes() -> impl Iterator<Item = Country> {
+    HOMES.into_iter().map(|code| code.parse().expect("a country"))
+}
+
+#[test]
+fn a_number_with_its_country_is_the_same_at_every_node() {
+    for (code, number, tagged) in [
+        ("CHN", "110105491231002", "11010519491231002X"),
+        ("IDN", "99.0101.550390.0001", "IDN 9901015503900001"),
+        ("IND", "2341 2341 2346", "IND 234123412346"),
+        ("KEN", "990001", "KEN 00990001"),
+        ("MEX", "boxw310820hnerxn09", "MEX BOXW310820HNERXN09"),
+        ("BRA", "390.533.447-05", "BRA 39053344705"),
+        ("NGA", "09900000001", "NGA 09900000001"),
+        ("GHA", "GHA-990000001-2", "GHA 9900000012"),
+        ("HKG", "Z990001(2)", "HKG Z9900012"),
+    ] {
+        let country = code.parse().expect("a country");
+        let local = normalise_in(country, IdType::IdNumber, number, 1).expect(number);
+        assert_eq!(local.reveal(), tagged);
+        assert!(!local.is_unborn("2026-01-01T00:00:00Z".parse().expect("a time")));
+        for home in homes() {
+            let named = normalise_in(home, IdType::IdNumber, &format!("{code} {number}"), 1);
+            assert_eq!(named.as_ref(), Ok(&local), "{code} in {home}");
+        }
+    }
+}
+
+#[test]
+fn a_refusal_names_the_expected_country() {
+    let names = ["China", "Indonesia", "India", "Kenya", "Mexico", "Brazil", "Nigeria", "GHA"];
+    for (home, name) in homes().zip(names) {
+        let error = normalise_in(home, IdType::IdNumber, "987", 1).expect_err("too short");
+        assert!(error.to_string().contains(name) && !error.to_string().contains("987"), "{error}");
+    }
+}
+
+proptest::proptest! {
+    /// `id_number` is all that releases up to 0.3.0 applied.
+    #[test]
+    fn a_text_without_a_country_is_read_in_china_as_before(
+        raw in "[-\u{200b}]?[0-9１]{6}[ -]?(19)?[0-9]{2}0[0-9][0-3][0-9]{4}[0-9xX]?|[0-9xX.+-]{0,20}",
+    ) {
+        let read = normalise(IdType::IdNumber, &raw, 1).map(|it| it.text);
+        assert_eq!(read, id_number(IdType::IdNumber, &raw));
+    }
+
+    #[test]
+    fn an_international_phone_never_gets_a_second_tag(
+        raw in "(\\+|00)(86|62|91|254|52|55|234|39)[01]?[0-9]{8,11}",
+    ) {
+        for id in homes().filter_map(|home| normalise_in(home, IdType::Phone, &raw, 1).ok()) {
+            assert_eq!(Ok(id.text), phone(&raw));
+        }
+    }
+
+    #[test]
+    fn the_tagged_text_is_its_own_spelling_at_a_node_without_a_country(
+        raw in "(KE|ＫＥＮ|GHA|CHN|MEX|0|é)?[ :]?(GHA|[A-Z]{4})?[0-9]{0,16}",
+    ) {
+        for (home, id_type) in homes().flat_map(|it| [(it, IdType::IdNumber), (it, IdType::Phone)]) {
+            if let Ok(id) = normalise_in(home, id_type, &raw, 1) {
+                assert_eq!(normalise(id_type, id.reveal(), 1), Ok(id));
+            }
+        }
+    }
+}

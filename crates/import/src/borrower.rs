@@ -2,8 +2,10 @@
 
 use std::sync::LazyLock;
 
-use interlock_record::{IdType, NEWEST_RULES, Placeholders, normalise};
-use interlock_tables::{IdentifierCell, Row};
+use interlock_record::{
+    Country, IdType, NEWEST_RULES, Placeholders, find_identifier, normalise, normalise_in,
+};
+use interlock_tables::{IdentifierCell, Row, clean, plain_number};
 
 use crate::items::{Identifier, preference};
 
@@ -15,7 +17,7 @@ static PLACEHOLDERS: LazyLock<Placeholders> = LazyLock::new(Placeholders::defaul
 /// left out, so that a mistyped document does not move the report to a phone.
 ///
 /// # Errors
-/// When a cell that is not optional is masked or damaged.
+/// When a cell that is not optional is masked or damaged, or a foreign phone would be recorded as a Chinese one.
 pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>), String> {
     let cells: Vec<IdentifierCell> = row.identifier_cells().collect();
     let is_valid = |cell: &IdentifierCell| {
@@ -25,6 +27,9 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
     let has_document =
         cells.len() > 1 && preferred.is_some_and(|it| it.id_type.is_document() && is_valid(it));
     let (mut identifiers, mut warnings) = (Vec::new(), Vec::new());
+    if let Some(IdentifierCell { id_type: IdType::Phone, value: Ok(phone), .. }) = preferred {
+        warnings.extend(check_country(row, phone)?);
+    }
     for cell in cells {
         if has_document && !is_valid(&cell) {
             let title = &row.titles()[cell.place];
@@ -39,6 +44,38 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
         }
     }
     Ok((identifiers, warnings))
+}
+
+/// Many foreign mobile numbers are also valid in China, where they are somebody else's. Such a phone is refused
+/// beside an identity number of its other country. Otherwise it gets a warning, unless it is a Chinese mobile number.
+fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
+    const ADVICE: &str = "set `country` on the node, or write + and the calling code";
+    let read = normalise(IdType::Phone, phone, NEWEST_RULES).ok();
+    let Some(read) = read.filter(|it| it.reveal().starts_with("+86")) else { return Ok(None) };
+    let is_mobile = find_identifier(read.reveal()).is_some();
+    let mut warning = None;
+    for country in Country::with_schemes().filter(|it| it.has_mobile(phone)) {
+        let is_id_number = |cell: &str| {
+            let text = plain_number(clean(cell).into_owned());
+            // One in a hundred loan numbers is a valid CPF, but has no such punctuation.
+            (!is_mobile || (text.contains('.') && text.contains('-')))
+                && (country.has_distinctive_numbers() || text.bytes().all(|it| it.is_ascii_digit()))
+                && normalise_in(country, IdType::IdNumber, &text, NEWEST_RULES).is_ok()
+                && (is_mobile || !is_valid(IdType::Phone, &text))
+        };
+        if row.cells().any(is_id_number) {
+            return Err(format!(
+                "PHONE: expected a number in China, but the row seems to be from {country}: {ADVICE}"
+            ));
+        }
+        // Nearly every Chinese landline fits the plans of these two.
+        if !is_mobile && !matches!(country, Country::BRAZIL | Country::MEXICO) {
+            warning = Some(format!(
+                "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
+            ));
+        }
+    }
+    Ok(warning)
 }
 
 fn is_valid(id_type: IdType, value: &str) -> bool {

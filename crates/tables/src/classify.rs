@@ -5,7 +5,10 @@
 
 use std::fmt;
 
+use interlock_record::Country;
+
 use crate::cell::{clean, identifier_type, is_blank, is_placeholder};
+use crate::country::resembles;
 use crate::header::{Column, Header};
 use crate::matcher::{Matcher, is_titles};
 use crate::source::Record;
@@ -108,11 +111,12 @@ impl fmt::Display for Skip {
 /// What a row of a sheet that is read is, by its place and content.
 pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Outcome {
     let (first, last) = header.lines;
+    let names_borrower = || {
+        let mut cells = header.identifiers.iter().filter_map(|(_, place)| record.cells.get(*place));
+        cells.any(|cell| resembles(&clean(cell), matcher.options.country).is_some())
+    };
     if record.line < first {
-        let is_data = header.identifiers.iter().any(|(_, place)| {
-            identifier_type(&clean(record.cells.get(*place).unwrap_or_default())).is_some()
-        });
-        return if is_data {
+        return if names_borrower() {
             Outcome::Refused(format!(
                 "this row holds an identifier, but is above the header on line {last}"
             ))
@@ -126,13 +130,19 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     if let Some(fault) = record.fault {
         return Outcome::Refused(fault.to_owned());
     }
-    if record.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some()) {
+    // Elsewhere, what looks like a Chinese mobile number may be a total in rupiah.
+    let has_identifier = if matcher.options.country == Country::CHINA {
+        record.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some())
+    } else {
+        names_borrower()
+    };
+    if has_identifier {
         return Outcome::Data;
     }
     let skip = if is_header(record, header, matcher) {
         Some(Skip::Header)
     } else {
-        total_or_note(record, header, matcher.columns)
+        total_or_note(record, header, matcher)
             .or_else(|| is_heading(record, header, matcher.columns).then_some(Skip::Heading))
     };
     if skip.is_some() && record.cells.iter().any(|cell| names_several_pages(&clean(cell))) {
@@ -183,7 +193,8 @@ pub(crate) fn is_other_header(record: &Record, matcher: &Matcher<'_>) -> bool {
 }
 
 /// A total or note has its label no later than the first value that is read.
-fn total_or_note(record: &Record, header: &Header, columns: &[Column]) -> Option<Skip> {
+fn total_or_note(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Option<Skip> {
+    let (columns, country) = (matcher.columns, matcher.options.country);
     let cell = |place: usize| clean(record.cells.get(place).unwrap_or_default());
     let values = || header.read_places().filter(|place| !is_placeholder(&cell(*place)));
     let is_rule = |cell: &str| cell.bytes().all(|byte| b"-+=| ".contains(&byte));
@@ -204,7 +215,7 @@ fn total_or_note(record: &Record, header: &Header, columns: &[Column]) -> Option
                     && column.id_type().is_none()
                     && places.iter().any(|it| *it != place && !is_placeholder(&cell(*it)))
             });
-        (!is_remark && others.all(|other| is_amount(&cell(other)))).then_some(Skip::Total)
+        (!is_remark && others.all(|other| is_amount(&cell(other), country))).then_some(Skip::Total)
     })
 }
 
@@ -266,11 +277,11 @@ fn is_note(cell: &str) -> bool {
 }
 
 /// Whether a cell is a sum or a count, with any unit.
-fn is_amount(cell: &str) -> bool {
-    const MAX_DIGITS: usize = 10;
+fn is_amount(cell: &str, country: Country) -> bool {
+    let max_digits = if country == Country::CHINA { 10 } else { 15 };
     let number = cell.trim_matches(|letter: char| !letter.is_ascii() || " $%".contains(letter));
     let number = number.strip_prefix('-').unwrap_or(number);
     !number.is_empty()
         && number.bytes().all(|byte| byte.is_ascii_digit() || b",.".contains(&byte))
-        && (number.len() <= MAX_DIGITS || number.contains([',', '.']))
+        && (number.len() <= max_digits || number.contains([',', '.']))
 }

@@ -1,8 +1,11 @@
 //! The columns of identifiers: their titles, and their values.
 
-use interlock_record::{IdType, IdentifierError, has_card_check_digit, normalise};
+use interlock_record::{
+    Country, IdType, IdentifierError, has_card_check_digit, normalise, normalise_in,
+};
 
 use crate::cell::plain_number;
+use crate::country::qualified;
 use crate::header::Column;
 use crate::mask::mask_identifiers;
 use crate::rounded::ends_in_zeros;
@@ -184,7 +187,8 @@ pub struct IdentifierCell {
     pub id_type: IdType,
     /// Its column's position in the row.
     pub place: usize,
-    /// The identifier, which has not been validated; or why the cell is unusable, with its title.
+    /// The identifier, which may be invalid; or why the cell is unusable, with its title. Outside China, an identity
+    /// number or phone names its country.
     pub value: Result<String, String>,
 }
 
@@ -268,15 +272,28 @@ impl Row<'_> {
         if value == "0" {
             return Ok(None);
         }
-        if let Some(cause) = unusable(column, &value) {
+        // A CURP has an X for each letter that a name lacks.
+        let is_curp = || self.country == Country::MEXICO && self.is_id_number(&value);
+        if let Some(cause) = unusable(column, &value).filter(|_| !is_curp()) {
             return Err(format!("{}: {cause}", self.header.name(place)));
         }
         let id_type =
             if column == IdType::IdNumber { self.document(place, &value)? } else { column };
-        Ok(Some((
-            id_type,
-            if id_type == IdType::Passport { self.with_country(value)? } else { value },
-        )))
+        let value = if id_type == IdType::Passport {
+            self.with_country(value)?
+        } else {
+            qualified(id_type, value, self.country).map_err(|error| error.to_string())?
+        };
+        Ok(Some((id_type, value)))
+    }
+
+    /// Whether a text is an identity number, and could hardly be that of another document.
+    fn is_id_number(&self, text: &str) -> bool {
+        if self.country == Country::CHINA {
+            return text.len() >= 18;
+        }
+        self.country.has_distinctive_numbers()
+            && normalise_in(self.country, IdType::IdNumber, text, 1).is_ok()
     }
 
     /// What the number in the column of identity numbers is, according to the document type.
@@ -289,8 +306,8 @@ impl Row<'_> {
         let name = folded(&text);
         match DOCUMENT_TYPES.iter().find(|(_, words)| has_word(&name, words)) {
             Some((Some(id_type), _)) => Ok(*id_type),
-            // Lenders have their own codes. Only an identity number has 18 characters and its check digit.
-            None if number.len() >= 18 => Ok(IdType::IdNumber),
+            // Lenders have their own codes.
+            None if self.is_id_number(number) => Ok(IdType::IdNumber),
             _ => Err(format!(
                 "{} {:?}: this document type is not supported, so {} does not identify a borrower",
                 self.header.name(type_place),

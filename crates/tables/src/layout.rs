@@ -3,6 +3,7 @@
 use std::fmt;
 
 use interlock_engine::text::FileError;
+use interlock_record::Country;
 
 use crate::limits::Limits;
 use crate::mistakes::{FileErrors, error};
@@ -21,6 +22,8 @@ pub struct Options {
     pub ignored: Vec<String>,
     /// Whether hidden rows count.
     pub hidden_rows: HiddenRows,
+    /// The country of identity numbers and phones that name none.
+    pub country: Country,
     /// How large the file may be.
     pub limits: Limits,
     /// The columns that the caller compares with the others.

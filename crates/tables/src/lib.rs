@@ -8,6 +8,7 @@
 
 mod cell;
 mod classify;
+mod country;
 mod decode;
 mod header;
 mod identifiers;

@@ -2,7 +2,7 @@
 
 use std::io::Cursor;
 
-use interlock_record::IdType;
+use interlock_record::{Country, IdType};
 
 use crate::cell::clean;
 use crate::classify::{Outcome, Skip};
@@ -28,6 +28,8 @@ pub struct ListOptions {
     pub ignored: Vec<String>,
     /// As [`Options::hidden_rows`].
     pub hidden_rows: HiddenRows,
+    /// As [`Options::country`].
+    pub country: Country,
 }
 
 /// Every non-empty row of a list, and what reading it has shown.
@@ -94,6 +96,7 @@ pub fn read_list(
             .collect(),
         ignored: options.ignored.iter().chain(filtered).cloned().collect(),
         hidden_rows: options.hidden_rows,
+        country: options.country,
         ..Options::default()
     };
     let content = source::open(file, Cursor::new(bytes), table_options.limits)?;

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use interlock_record::characters::{ascii_form, is_invisible};
+use interlock_record::{IdType, normalise};
 
 use crate::moment::{UtcOffset, moment};
 
@@ -28,7 +29,9 @@ pub fn mask_identifiers(text: &str) -> String {
     let narrow = letters.iter().map(|it| Some(ascii_form(*it)).filter(char::is_ascii));
     let narrow: String = narrow.map(|it| it.unwrap_or('?')).collect();
     let (mut masked, mut done) = (String::new(), 0);
-    for code in codes(&narrow).into_iter().filter(|it| may_identify(&narrow[it.clone()])) {
+    let is_hidden =
+        |code: &Range<usize>| may_identify(&narrow[code.clone()]) || follows_country(&narrow, code);
+    for code in codes(&narrow).into_iter().filter(is_hidden) {
         masked.extend(&letters[done..code.start]);
         done = code.end;
         masked += &mask(&narrow[code]);
@@ -58,6 +61,14 @@ fn codes(text: &str) -> Vec<Range<usize>> {
     codes
 }
 
+/// Whether a code and the capitals before it are an identity number, which may be short or look like a date.
+fn follows_country(text: &str, code: &Range<usize>) -> bool {
+    let before = text[..code.start].trim_end_matches([' ', ':']);
+    let start = before.trim_end_matches(|it: char| it.is_ascii_uppercase()).len();
+    // "MAR 2026" is a month.
+    code.len() > 4 && normalise(IdType::IdNumber, &text[start..code.end], 1).is_ok()
+}
+
 fn may_identify(code: &str) -> bool {
     let count = |text: &str, is: fn(&u8) -> bool| text.bytes().filter(is).count();
     let (digits, length) =
@@ -84,6 +95,12 @@ mod tests {
             ("1381234\u{200b}5678", "13****78"),
             ("got \"13,812,345,678\"", "got \"13****78\""),
             ("13812345678.00", "13****00"),
+            ("NIK 99.0101.550390.0001", "NIK 99.****001"),
+            ("2341 2341 2346", "23****46"),
+            ("KEN 9900002", "KEN 9****2"),
+            ("KEN 20261130, due 20261130", "KEN 2****0, due 20261130"),
+            ("BOXW310820HNERXN09", "BOX****N09"),
+            ("390.533.447-05", "39****05"),
             ("USA AB123456", "USA A****6"),
             ("aa:bb:cc:dd:ee:0f", "aa:****:0f"),
             ("list-13812345678.csv", "list-13****78.csv"),

@@ -1,7 +1,7 @@
 //! The cells of one row.
 
 use csv::StringRecord;
-use interlock_record::find_identifier;
+use interlock_record::{Country, find_identifier};
 
 use crate::cell::{clean, damage, is_placeholder};
 use crate::header::{Column, Header};
@@ -19,6 +19,8 @@ pub struct Row<'a> {
     pub heading: Option<&'a str>,
     /// The first cell of each row above its header.
     pub captions: &'a [String],
+    /// As [`Options::country`](crate::Options::country).
+    pub country: Country,
     pub(crate) record: &'a StringRecord,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],

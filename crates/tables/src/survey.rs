@@ -3,9 +3,10 @@
 use std::fmt;
 
 use interlock_engine::text::FileError;
-use interlock_record::IdType;
+use interlock_record::{Country, IdType};
 
-use crate::cell::{clean, identifier_type, is_placeholder};
+use crate::cell::{clean, is_placeholder};
+use crate::country::resembles;
 use crate::header::Header;
 use crate::moment::{UtcOffset, is_no_date, moment};
 use crate::owner::Owner;
@@ -180,13 +181,13 @@ impl Survey {
         }
     }
 
-    pub(crate) fn add(&mut self, record: &Record) {
+    pub(crate) fn add(&mut self, record: &Record, country: Country) {
         let cell = |place: usize| record.cells.get(place).unwrap_or_default();
         for (place, numbers) in &mut self.read {
             numbers.count(record.line, &clean(cell(*place)));
         }
         for (place, values) in &mut self.unread {
-            values.add(cell(*place));
+            values.add(cell(*place), country);
         }
     }
 
@@ -228,7 +229,7 @@ impl Survey {
 }
 
 impl Values {
-    fn add(&mut self, cell: &str) {
+    fn add(&mut self, cell: &str, country: Country) {
         let is_sampled = self.sampled < SAMPLE;
         let text = clean(cell);
         self.has_zero |= text.starts_with('0') && text.parse::<f64>().is_ok_and(|it| it == 0.0);
@@ -243,7 +244,7 @@ impl Values {
             // Here such a number is more likely an amount than a spreadsheet's number of days.
             let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
             self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
-            let id_type = identifier_type(&text);
+            let id_type = resembles(&text, country);
             self.identifiers += u64::from(id_type.is_some());
             self.id_type = self.id_type.or(id_type);
         }

@@ -243,6 +243,7 @@ impl<'a> Table<'a> {
             sheet: name.as_deref(),
             heading: self.heading.as_deref(),
             captions: &self.captions,
+            country: self.matcher.options.country,
             record: cells,
             header,
             columns: self.matcher.columns,
@@ -264,7 +265,7 @@ impl<'a> Table<'a> {
         match outcome {
             Outcome::Data => {
                 self.counts.data += 1;
-                self.parts[self.current].1.add(&self.record);
+                self.parts[self.current].1.add(&self.record, self.matcher.options.country);
             }
             Outcome::Skipped(skip) => {
                 self.counts.skipped += 1;

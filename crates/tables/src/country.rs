@@ -1,0 +1,86 @@
+//! Identity numbers and phones in the lists of a lender outside China.
+
+use interlock_record::{Country, IdType, IdentifierError, NEWEST_RULES, normalise_in};
+
+use crate::cell::{identifier_type, plain_number};
+use crate::moment::{UtcOffset, moment};
+
+/// An identifier in a spelling that means the same in every country. In China it stays as it is, unvalidated.
+pub(crate) fn qualified(
+    id_type: IdType,
+    value: String,
+    country: Country,
+) -> Result<String, IdentifierError> {
+    if country == Country::CHINA || !matches!(id_type, IdType::IdNumber | IdType::Phone) {
+        return Ok(value);
+    }
+    let read = |text: &str| normalise_in(country, id_type, text, NEWEST_RULES);
+    let is_number = id_type == IdType::IdNumber;
+    let id = read(&value).or_else(|error| {
+        // Spreadsheets drop the zeros with which many CPFs begin. Two check digits confirm the repair.
+        let may_lack_zeros = is_number && country == Country::BRAZIL && value.len() >= 8;
+        may_lack_zeros.then(|| read(&format!("{value:0>11}")).ok()).flatten().ok_or(error)
+    })?;
+    let prefix = if is_number && id.foreign_number().is_none() { "CHN " } else { "" };
+    Ok(format!("{prefix}{}", id.reveal()))
+}
+
+/// The type of identifier that a cleaned cell looks like. Outside China this is weak evidence: it counts only for a
+/// whole column, or in a column of identifiers.
+pub(crate) fn resembles(text: &str, country: Country) -> Option<IdType> {
+    /// Shorter numbers are more often amounts.
+    const MIN_SERIAL_DIGITS: usize = 8;
+    if country == Country::CHINA {
+        return identifier_type(text);
+    }
+    let number = plain_number(text.to_owned());
+    let is_number = country.has_scheme()
+        && normalise_in(country, IdType::IdNumber, &number, NEWEST_RULES).is_ok();
+    let is_date = || moment(text, UtcOffset::default()).is_ok();
+    let is_serial = text.len() >= MIN_SERIAL_DIGITS && text.bytes().all(|it| it.is_ascii_digit());
+    if is_number && country.has_distinctive_numbers() {
+        Some(IdType::IdNumber)
+    } else if text.starts_with(['0', '+', '(']) && country.has_mobile(text) && !is_date() {
+        Some(IdType::Phone)
+    } else if is_number && is_serial && !country.has_mobile(text) && !is_date() {
+        Some(IdType::IdNumber)
+    } else {
+        identifier_type(text)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_get_their_country() {
+        for (country, given, expected) in [
+            (Country::CHINA, "99000002", Some("99000002")),
+            (Country::KENYA, "99000002", Some("KEN 99000002")),
+            (Country::KENYA, "CN 999999199001010016", Some("CHN 999999199001010016")),
+            (Country::BRAZIL, "1234567890", Some("BRA 01234567890")),
+            (Country::BRAZIL, "1234567891", None),
+            (Country::NIGERIA, "1234567890", None),
+            (Country::INDONESIA, "9901015503900000", None),
+        ] {
+            let read = qualified(IdType::IdNumber, given.to_owned(), country);
+            assert_eq!(read.ok().as_deref(), expected, "{given}");
+        }
+    }
+
+    #[test]
+    fn only_the_lenders_own_country_is_recognised() {
+        for (country, text, expected) in [
+            (Country::CHINA, "9901015503900001", None),
+            (Country::INDONESIA, "9901015503900001", Some(IdType::IdNumber)),
+            (Country::INDONESIA, "850000000", None),
+            (Country::NIGERIA, "08030000001", Some(IdType::Phone)),
+            (Country::KENYA, "99000002", Some(IdType::IdNumber)),
+            (Country::KENYA, "20261130", None),
+            (Country::KENYA, "125000.50", None),
+        ] {
+            assert_eq!(resembles(text, country), expected, "{text}");
+        }
+    }
+}

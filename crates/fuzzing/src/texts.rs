@@ -262,7 +262,7 @@ pub fn identifier(bytes: &[u8]) {
                 assert_eq!(tag(&pepper, &again), tag(&pepper, &id));
                 let shown = format!("{id:?}");
                 assert!(!is_long_number(id.reveal()) || !shown.contains(id.reveal()));
-                if id.id_type() == IdType::IdNumber {
+                if id.id_type() == IdType::IdNumber && id.foreign_number().is_none() {
                     assert_eq!(find_identifier(id.reveal()), Some(IdType::IdNumber));
                 }
             }

@@ -4,6 +4,7 @@ mod address;
 mod api;
 mod cluster;
 mod counter;
+mod country;
 mod database;
 mod environment;
 mod files;
@@ -23,7 +24,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_engine::ledger::rows::Encoding;
-use interlock_record::{MemberId, Span};
+use interlock_record::{Country, MemberId, Span};
 use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
 use serde::Deserialize;
@@ -119,6 +120,9 @@ pub struct Config {
     pub loans: LoansConfig,
     /// The time zone of the dates that borrowers are told, such as `Asia/Shanghai`. Default: the machine's.
     pub time_zone: Option<String>,
+    /// The country of identity numbers and phones that name none. Default: China.
+    #[serde(default)]
+    pub country: Country,
     /// How borrowers reach this member, as its notices say. Default: `borrower_contact` in the charter.
     pub borrower_contact: Option<String>,
     /// The brake on measures that come to many customers at once; none: there is none.

@@ -189,6 +189,7 @@ impl Node {
             first_record: Arc::default(),
             arrears: Arc::default(),
             clock: clock.clone(),
+            country: config.country,
             time_zone: config.time_zone()?,
             borrower_contact: config.borrower_contact.as_deref().map(Into::into),
             strict_input: config.api.strict_input,
@@ -418,6 +419,7 @@ fn open_store(
 ) -> anyhow::Result<(Store, LastCommitFile)> {
     let mut store = config.open_store()?;
     config.keep_counter(&store)?;
+    config.keep_country(&store, clock.now())?;
     let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
     if store.is_replicated()? {
         ensure!(

@@ -69,6 +69,7 @@ impl Activities for ActivitiesService {
         let cause = violations.check("cause", request.cause().try_into());
         let cases = OwnCase::read_all(&resolver, &mut request.activities, &mut violations);
         let (cause, cases) = violations.finish(cause.zip(cases))?;
+        resolver.check_audited(&origin, &[])?;
         need_rules(resolver.rules)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
@@ -96,6 +97,7 @@ impl Activities for ActivitiesService {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let (resolver, dispute) = self.read_dispute(&mut request).await?;
+        resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let person = person::or_account(&request.by, &request.why, &origin)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
@@ -136,6 +138,7 @@ impl ActivitiesService {
         let resolver = self.resolver(names).await?;
         let latest = self.latest_observation();
         let (drafted, malformed) = statements(&resolver, &mut request, latest)?;
+        resolver.check_audited(origin, &[])?;
         if self.settings.mode == Mode::Simulated {
             return Ok(Response::new(v1::PublishResponse {
                 simulated: true,

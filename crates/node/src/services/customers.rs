@@ -55,7 +55,7 @@ impl Customers for CustomersService {
         let mut request = call.into_inner();
         let count = request.customers.len();
         let (customers, answer) =
-            run_batch(count, pin!(self.read_customers(&mut request, 0))).await?;
+            run_batch(count, pin!(self.read_customers(&mut request, 0, Some(&origin)))).await?;
         if request.correction && !Caller::require()?.has_any(&[v1::Role::Review]) {
             let why = "a correction can lift manual actions, so it also needs the role review";
             return Err(refusal(ErrorReason::MissingRole, why));
@@ -79,7 +79,7 @@ impl Customers for CustomersService {
         let mut request = v1::AddCustomersRequest { customers: add, partial: true, correction };
         let count = request.customers.len();
         let (customers, answer) =
-            run_batch(count, pin!(self.read_customers(&mut request, remove.len()))).await?;
+            run_batch(count, pin!(self.read_customers(&mut request, remove.len(), None))).await?;
         let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
         let (kind, mut preview) = (kind(correction), CustomersPreview::new());
         let added = preview
@@ -199,6 +199,7 @@ impl CustomersService {
         &self,
         request: &mut v1::AddCustomersRequest,
         others: usize,
+        origin: Option<&person::Origin>,
     ) -> Result<(Vec<(u32, CustomerDraft)>, v1::AddCustomersResponse), Status> {
         let mut violations = Violations::default();
         let count = request.customers.len() + others;
@@ -230,6 +231,7 @@ impl CustomersService {
                 }
             }
         }
+        origin.map_or(Ok(()), |origin| resolver.check_audited(origin, &[]))?;
         let groups = customers.iter().map(|(_, it)| &it.group).filter(|group| !group.is_empty());
         let unknown = groups.filter(|group| !self.settings.groups.contains_key(*group));
         let groups_without_limit = unknown.cloned().collect::<BTreeSet<_>>().into_iter().collect();

@@ -121,6 +121,9 @@ impl LoansService {
                 Err(status) => invalid.push((index, InvalidItem(status))),
             }
         }
+        if let Action::Report(origin) = action {
+            resolver.check_audited(origin, &[])?;
+        }
         let author = match action {
             Action::Report(origin) => origin.account(),
             Action::Preview => Actor::node(),

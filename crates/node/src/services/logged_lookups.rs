@@ -70,6 +70,7 @@ impl ReadContext {
             }
         }
         requests::free_text("purpose", purpose, &mut violations);
+        resolver.check_foreign("purpose", purpose, None, &mut violations);
         resolver.check_text("consent", consent, &mut violations);
         violations.finish(Some(()))
     }

@@ -58,6 +58,11 @@ impl Origin {
         self.caller.person()
     }
 
+    /// The reason in the call's header.
+    pub(super) fn reason(&self) -> Option<&str> {
+        self.reason.as_deref()
+    }
+
     pub(super) const fn is_import(&self) -> bool {
         self.import.is_some()
     }

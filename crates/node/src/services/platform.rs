@@ -111,6 +111,7 @@ impl Platform for PlatformService {
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
         let (statement, borrower) = requests::dispute(&resolver, &mut request)?;
+        resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
@@ -149,6 +150,7 @@ impl Platform for PlatformService {
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
         let resolver = self.resolver(names).await?;
         let (statement, borrower) = requests::cure(&resolver, &mut request)?;
+        resolver.check_audited(&origin, &[])?;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let borrower = self.with_customer(borrower).await?;
@@ -172,6 +174,7 @@ impl Platform for PlatformService {
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(request.subject.as_ref(), None)).await?;
         let draft = requests::receipt(&resolver, &mut request)?;
+        resolver.check_audited(&origin, &[])?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.write
             .publish_drafts(
@@ -328,6 +331,7 @@ impl PlatformService {
         let latest = resolver.now.plus(self.charters.now().newest().limits.max_clock_skew);
         let rules = FlagRules { latest, needs_notice: self.needs_notice };
         let flags = requests::flags(&resolver, &mut request, rules)?;
+        resolver.check_audited(origin, &[])?;
         let FlagStatements { statements, malformed } = flags;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);

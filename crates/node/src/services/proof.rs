@@ -67,6 +67,7 @@ impl Proof for ProofService {
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
         let borrower = resolver.either("", fields, Usage::Read, &mut violations);
         let borrower = violations.finish(borrower)?;
+        resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
         // Other proofs are logged like explanations, which need neither text.
         let required = if request.names_lenders { self.lookup_log.required() } else { &[] };

@@ -7,7 +7,7 @@ use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Ledger as _, LedgerError};
 use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::EvidenceReader;
-use interlock_record::{FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
+use interlock_record::{Country, FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
 use interlock_store::Store;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
@@ -76,6 +76,8 @@ pub(crate) struct ReadState {
     pub clock: Clock,
     /// The time zone of the dates that borrowers are told.
     pub time_zone: TimeZone,
+    /// The country of identity numbers and phones that name none.
+    pub country: Country,
     /// The configured contact for borrowers, which takes precedence over the charter's.
     pub borrower_contact: Option<Arc<str>>,
     /// The setting `api.strict_input`.

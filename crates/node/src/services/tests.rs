@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use interlock_engine::charter::Charters;
 use interlock_engine::replica::{Replica, SEEN_EVERY, SigningPrecondition};
-use interlock_record::{Signer, SubjectTag};
+use interlock_record::{Country, Signer, SubjectTag};
 use interlock_store::{ContentKeys, Store};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_wire::v1::operator_server::Operator as _;
@@ -86,6 +86,7 @@ impl StoppedNode {
             recent_pages: Arc::default(),
             first_record: Arc::default(),
             arrears: Arc::default(),
+            country: Country::CHINA,
             time_zone: jiff::tz::TimeZone::UTC,
             borrower_contact: None,
             strict_input: true,

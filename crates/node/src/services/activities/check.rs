@@ -75,6 +75,7 @@ impl Application {
                 .add("case_ref", "required: with it, an application that is tried again is one");
         }
         let journey = journey("journey".into(), &request.journey, &mut violations);
+        resolver.check_foreign("journey", &request.journey, None, &mut violations);
         let read = recorded.first().and_then(|it| Some((it.current, it.id_type?))).zip(observed_at);
         let activity = read.and_then(|((subject, id_type), observed_at)| {
             let kind = ActivityKind::Applied;
@@ -121,6 +122,7 @@ impl ActivitiesService {
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
         let application = Application::read(&resolver, &mut request, self.latest_observation())?;
+        resolver.check_audited(origin, &[])?;
         let tags: Vec<SubjectTag> = application.applicant.borrower.tags().collect();
         self.sandbox.disturb(&tags).await?;
         let texts = (request.purpose, request.consent);

@@ -84,6 +84,7 @@ pub(super) fn activity(
     resolver.check_reference(at("case_ref"), &draft.case_ref, borrower.as_ref(), violations);
     let case_ref = non_empty(&draft.case_ref);
     let journey = journey(at("journey"), &draft.journey, violations);
+    resolver.check_foreign(at("journey"), &draft.journey, borrower.as_ref(), violations);
     let mut identifiers = borrower?.identifiers;
     identifiers[0].id_type = id_type;
     let subject = identifiers[0].current;

@@ -4,7 +4,7 @@
 use interlock_engine::local::{IdentifierTags, preference_key};
 use interlock_engine::replica::CustomerIdentifier;
 use interlock_record::{
-    IdType, IdentifierError, NEWEST_RULES, Normalised, SubjectTag, normalise, tag,
+    IdType, IdentifierError, NEWEST_RULES, Normalised, SubjectTag, normalise, normalise_in, tag,
 };
 use interlock_wire::v1;
 use zeroize::Zeroizing;
@@ -88,7 +88,7 @@ impl Resolver {
     }
 
     pub(super) fn read_raw(&self, id_type: IdType, raw: &str) -> Result<Identifier, SubjectError> {
-        let value = normalise(id_type, raw, self.rules)?;
+        let value = normalise_in(self.country, id_type, raw, self.rules)?;
         if value.is_unborn(self.now) {
             return Err(IdentifierError::Date { id_type }.into());
         }

@@ -6,6 +6,7 @@
 mod applicant;
 mod attributes;
 mod decision;
+mod foreign;
 mod identifier;
 mod names;
 mod references;

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::replica::IdempotencyKey;
 use interlock_record::characters::ascii_form;
 use interlock_record::{
-    IdType, Normalised, SubjectTag, find_identifier, has_id_number, normalise, tag,
+    IdType, Normalised, SubjectTag, find_identifier, has_id_number, normalise, normalise_in, tag,
 };
 use interlock_wire::Violations;
 use prost::Message;
@@ -50,7 +50,9 @@ impl Resolver {
         borrower: Option<&Borrower>,
         violations: &mut Violations,
     ) {
-        if let Some(id_type) = self.identifier_in(text, borrower) {
+        if let Some(id_type) = self.find_foreign(text, borrower) {
+            report(field, id_type, self.is_strict || id_type.is_document(), violations);
+        } else if let Some(id_type) = self.identifier_in(text, borrower) {
             report(field, id_type, self.is_strict || has_id_number(text), violations);
         }
     }
@@ -62,7 +64,9 @@ impl Resolver {
         borrower: Option<&Borrower>,
         violations: &mut Violations,
     ) {
-        if let Some(id_type) = self.identifier_in(text, borrower) {
+        if let Some(id_type) = self.find_foreign(text, borrower) {
+            report("case_ref", id_type, id_type.is_document(), violations);
+        } else if let Some(id_type) = self.identifier_in(text, borrower) {
             report("case_ref", id_type, id_type.is_document() && has_id_number(text), violations);
         }
     }
@@ -84,18 +88,24 @@ impl Resolver {
         text: &str,
         violations: &mut Violations,
     ) {
+        if let Some(id_type) = self.find_foreign(text, None) {
+            return report(field, id_type, self.is_strict || id_type.is_document(), violations);
+        }
         let found = self.find_given(text).or_else(|| {
             if self.names.has_tag || text.is_empty() {
                 return find_identifier(text);
             }
-            let identifiers =
-                self.customers.values().flat_map(|row| row.identifier_tags(self.epoch));
-            let all = Borrower { identifiers: identifiers.collect(), ..Borrower::default() };
-            self.find_registered(text, &all)
+            self.find_registered(text, &self.all_customers())
         });
         if let Some(id_type) = found {
             report(field, id_type, self.is_strict || find_identifier(text).is_some(), violations);
         }
+    }
+
+    /// The identifiers of all customers that the request names.
+    pub(super) fn all_customers(&self) -> Borrower {
+        let identifiers = self.customers.values().flat_map(|row| row.identifier_tags(self.epoch));
+        Borrower { identifiers: identifiers.collect(), ..Borrower::default() }
     }
 
     /// Checks the request's idempotency key.
@@ -132,8 +142,8 @@ impl Resolver {
         }
         let pairs = self.names.raw.iter().filter_map(|(id_type, raw)| {
             let id_type = IdType::try_from(*id_type).ok()?;
-            let (now, then) =
-                (normalise(id_type, raw, self.rules).ok()?, normalise(id_type, raw, rules).ok()?);
+            let under = |rules| normalise_in(self.country, id_type, raw, rules).ok();
+            let (now, then) = (under(self.rules)?, under(rules)?);
             let (current, other) = (self.peppers.of(self.epoch)?, self.peppers.of(epoch)?);
             (epoch != self.epoch || now != then).then(|| (tag(current, &now), tag(other, &then)))
         });
@@ -155,7 +165,7 @@ impl Resolver {
     fn given_spellings(&self) -> Spellings {
         let mut all = Spellings::new();
         let values = self.names.raw.iter().filter_map(|(id_type, raw)| {
-            normalise((*id_type).try_into().ok()?, raw, self.rules).ok()
+            normalise_in(self.country, (*id_type).try_into().ok()?, raw, self.rules).ok()
         });
         for value in values.filter(|value| !self.placeholders.contains(value)) {
             for spelling in spellings(&value) {
@@ -176,11 +186,16 @@ impl Resolver {
         };
         let found = CANDIDATES.into_iter().find(|&(id_type, length)| {
             let mut read =
-                parts(&text, length).filter_map(|part| self.read_raw(id_type, part).ok());
-            may_have(id_type)
-                && read.any(|it| customer.tags().any(|tag| it.tags.all.contains(&tag)))
+                parts(&text, length).filter_map(|part| normalise(id_type, part, self.rules).ok());
+            may_have(id_type) && read.any(|value| self.belongs_to(&value, customer))
         });
         found.map(|(id_type, _)| id_type)
+    }
+
+    /// Whether a borrower has this identifier, under any pepper.
+    pub(super) fn belongs_to(&self, value: &Normalised, borrower: &Borrower) -> bool {
+        let mut tags = self.peppers.all().map(|(_, pepper)| tag(pepper, value));
+        tags.any(|tag| borrower.tags().any(|own| own == tag))
     }
 }
 
@@ -202,6 +217,7 @@ fn report(
 fn spellings(value: &Normalised) -> Vec<Zeroizing<String>> {
     let text = value.reveal();
     let mut forms = match value.id_type() {
+        IdType::IdNumber if value.foreign_number().is_some() => Vec::new(),
         // Without the check digit, and in the old form without the century.
         IdType::IdNumber => vec![fold(&text[..17]), [&text[..6], &text[8..17]].concat().into()],
         IdType::Phone => vec![fold(text.strip_prefix("+86").unwrap_or(text))],
@@ -228,7 +244,7 @@ fn significant(text: &str) -> impl Iterator<Item = char> {
     text.chars().map(ascii_form).filter(char::is_ascii_alphanumeric).take(MAX_SEARCHED)
 }
 
-fn parts(folded: &str, length: usize) -> impl Iterator<Item = &str> {
+pub(super) fn parts(folded: &str, length: usize) -> impl Iterator<Item = &str> {
     (length..=folded.len()).map(move |end| &folded[end - length..end])
 }
 

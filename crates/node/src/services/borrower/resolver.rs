@@ -6,13 +6,14 @@ use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::rows::CustomerRow;
 use interlock_engine::replica::CustomerIdentifier;
-use interlock_record::{IdType, Placeholders, SubjectTag, Time};
+use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time};
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
 use super::super::diagnostics::{Gap, SubjectError};
 use super::super::requests::Validated;
 use super::super::{ReadContext, read_store, warning};
+use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
@@ -38,12 +39,15 @@ pub(in crate::services) struct Resolver {
     pub now: Time,
     /// The setting `api.strict_input`.
     pub is_strict: bool,
+    /// The setting `country`.
+    pub(super) country: Country,
     pub(super) peppers: Arc<Peppers>,
     pub(super) placeholders: Arc<Placeholders>,
     /// The version of the rules in the first charter.
     pub(super) first_rules: u32,
     pub(super) names: Names,
     pub(super) spellings: OnceLock<Spellings>,
+    pub(super) foreign_numbers: OnceLock<ForeignNumbers>,
     missing_pepper: Option<u32>,
     pub(super) customers: BTreeMap<String, CustomerRow>,
 }
@@ -79,11 +83,13 @@ impl ReadContext {
             rules,
             now,
             is_strict: self.strict_input,
+            country: self.country,
             peppers: self.peppers.clone(),
             placeholders: self.placeholders.clone(),
             first_rules: charters.chain()[0].rules,
             names,
             spellings: OnceLock::new(),
+            foreign_numbers: OnceLock::new(),
             missing_pepper: self.peppers.missing_before(epoch, &charters).pop(),
             customers,
         })
@@ -317,11 +323,13 @@ impl Resolver {
             rules,
             now,
             is_strict: true,
+            country: Country::CHINA,
             peppers: Arc::new(peppers),
             placeholders: Arc::default(),
             first_rules: 1,
             names,
             spellings: OnceLock::new(),
+            foreign_numbers: OnceLock::new(),
             missing_pepper: None,
             customers: BTreeMap::new(),
         }

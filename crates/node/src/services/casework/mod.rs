@@ -67,6 +67,7 @@ impl Casework for CaseworkService {
             strict_four_eyes: self.settings.strict_four_eyes,
             uses_counter: self.uses_counter(),
             consent_required: self.lookup_log.required().contains(&RequiredField::Consent),
+            country: self.country.to_string(),
             lookups_logged: self.lookup_log.is_on(),
         }))
     }

@@ -29,6 +29,7 @@ impl PlatformService {
         origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
         let (resolver, _, drafts) = self.protection(&mut request).await?;
+        resolver.check_audited(origin, &[&request.why, &request.by])?;
         let person = Some(person::or_account(&request.by, &request.why, origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);

@@ -135,6 +135,7 @@ impl Reports for ReportsService {
             resolver.borrower("borrower", request.borrower.as_mut(), Usage::Read, &mut violations);
         let borrower = violations.finish(borrower)?;
         let requester = or_account(&request.by, &request.why, &origin)?;
+        resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
         self.check_lookup_texts(&resolver, &texts, &[])?;
         let subject = borrower.preferred().current;

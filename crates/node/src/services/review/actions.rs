@@ -62,6 +62,7 @@ impl ReviewService {
         let (resolver, read) = self.read_action(&mut request, &mut violations).await?;
         let Common { by, why, key, .. } = request.common();
         resolver.check_key(key, &mut violations);
+        resolver.check_audited(&origin, &[why, by])?;
         let person = person::required(by, why, &origin, &mut violations);
         let ((borrower, action), person) = violations.finish(read.zip(person))?;
         let request = resolver.idempotency(origin.method.name(), key.to_owned(), &request);

@@ -117,6 +117,20 @@ fn row(facts: &Value, device: &str) -> Vec<v1::Subject> {
 }
 
 #[tokio::test]
+async fn a_counter_and_the_outcomes_work_in_another_country() {
+    let address = reserve_address();
+    let sandbox =
+        Sandbox::start(&["--country", "MX", "--counter", "--listen", &address, "-o", "json"]).await;
+    let facts = sandbox.facts();
+    let mut api = Api::of(&facts).await;
+    for (device, measure) in [("dev-locked", Measure::Lock), ("dev-asks", Measure::Review)] {
+        let curp = row(&facts, device).swap_remove(1);
+        assert_eq!(api.check_application(curp).await.apply(), measure, "{device}");
+    }
+    sandbox.end().await;
+}
+
+#[tokio::test]
 async fn each_identifier_brings_its_outcome() {
     let sandbox = Sandbox::start(&["--listen", &reserve_address(), "-o", "json"]).await;
     let facts = sandbox.facts();

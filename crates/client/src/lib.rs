@@ -44,7 +44,7 @@ pub use client::{Client, Messages, Options};
 pub use error::{Error, Refusal};
 pub use follow::{Followed, Follower, Start, Watch, decisions_from};
 pub use interlock_i18n::Language;
-pub use interlock_record::{ActivityKind, IdType, Measure, Reason, Severity, Time};
+pub use interlock_record::{ActivityKind, Country, IdType, Measure, Reason, Severity, Time};
 pub use interlock_wire::{timestamp, v1};
 pub use methods::{
     KnownRules, MAX_SUBJECTS, RecallPreview, RecallResult, Restore, RestoreCounts, RestoreOrder,

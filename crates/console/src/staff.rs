@@ -13,7 +13,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::{self, Role};
 use interlock_client::view::DegradedReason;
-use interlock_client::{Client, Error};
+use interlock_client::{Client, Country, Error};
 use interlock_i18n::{Message, msg};
 use interlock_report::Source;
 use tonic::Code;
@@ -50,6 +50,8 @@ pub(crate) struct Staff {
     pub uses_counter: bool,
     pub consent_required: bool,
     pub lookups_logged: bool,
+    /// The country of identity numbers and phones that name none.
+    pub country: Country,
     /// If false, everything here is from an earlier request.
     pub is_node_reachable: bool,
     /// The requested path and query, if they can be requested again.
@@ -114,6 +116,8 @@ impl Staff {
             uses_counter: caller.uses_counter,
             consent_required: caller.consent_required,
             lookups_logged: caller.lookups_logged,
+            // Older nodes name none.
+            country: caller.country.parse().unwrap_or_default(),
             is_node_reachable: true,
             path: path.map(ToString::to_string),
             status_interval: app.sessions.status_interval(),

@@ -38,12 +38,12 @@ Borrower = Union[Subject, Sequence[Subject], CustomerRef]
 
 
 def id_number(value: str) -> Identifier:
-    """A resident identity number."""
+    """An identity number of the node's `country`, or one that names its own, as in "KEN 999000001"."""
     return Identifier(IdType.ID_NUMBER, value)
 
 
 def phone(value: str) -> Identifier:
-    """A telephone number."""
+    """A telephone number. Without + and a calling code, it is one of the node's `country`."""
     return Identifier(IdType.PHONE, value)
 
 

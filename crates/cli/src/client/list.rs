@@ -5,7 +5,7 @@ use std::fmt;
 use std::path::Path;
 
 use clap::Args;
-use interlock_record::{IdType, NEWEST_RULES, normalise};
+use interlock_record::{Country, IdType, NEWEST_RULES, normalise};
 use interlock_sim::events::FLAG_COLUMNS;
 use interlock_tables::{
     Column, Concern, FileErrors, HiddenRows, ListOptions, ListRow, ListValue, Mistakes, OpenError,
@@ -103,12 +103,13 @@ impl<'a> ListUse<'a> {
     ///
     /// # Errors
     /// When it has no identifier, was damaged by a spreadsheet, or cannot be used as it is.
-    pub(super) fn read(self, id_type: IdType) -> anyhow::Result<Listed> {
+    pub(super) fn read(self, id_type: IdType, country: Country) -> anyhow::Result<Listed> {
         let unused: Vec<Column> = match self {
             Self::Flags(_) => FLAG_COLUMNS.into_iter().chain([CASE]).collect(),
             Self::Lookup(_) | Self::Other => Vec::new(),
         };
-        let options = self.args().map(ListArgs::options).unwrap_or_default();
+        let options =
+            ListOptions { country, ..self.args().map(ListArgs::options).unwrap_or_default() };
         let list = read_list(FILE, read_bytes(Path::new("-"))?, id_type, &unused, &options)
             .map_err(|error| self.with_advice(error))?;
         self.check_columns(id_type, &list.summary)?;
@@ -241,6 +242,7 @@ impl ListArgs {
             sheets: self.sheet.clone(),
             ignored: self.ignore_column.clone(),
             hidden_rows: if self.include_hidden { HiddenRows::Read } else { HiddenRows::Skip },
+            ..ListOptions::default()
         }
     }
 }

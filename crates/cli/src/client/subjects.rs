@@ -2,8 +2,8 @@
 //! tag.
 
 use clap::Args;
-use interlock_client::{MAX_SUBJECTS, identifier};
-use interlock_record::{IdType, NEWEST_RULES, SubjectTag, normalise};
+use interlock_client::{Client, MAX_SUBJECTS, identifier};
+use interlock_record::{Country, IdType, NEWEST_RULES, SubjectTag, normalise};
 use interlock_wire::v1::{self, subject::By};
 
 use super::list::{ListArgs, ListUse, Origin};
@@ -15,12 +15,13 @@ const STDIN: &str = "-";
 /// Which borrowers it is about.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SubjectArgs {
-    /// A resident identity number (18 digits, or the old 15); - reads stdin, either one number per
+    /// An identity number of the node's country, or with its own, such as "KEN 999000001"; - reads
+    /// stdin, either one number per
     /// line or a table (CSV or Excel), which keeps them out of the shell history and the process
     /// list.
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
     id_number: Vec<String>,
-    /// A telephone number, default region CN; - reads stdin.
+    /// A telephone number, by default in the node's country; - reads stdin.
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
     phone: Vec<String>,
     /// A bank card number; - reads stdin.
@@ -76,27 +77,42 @@ impl SubjectArgs {
     /// # Errors
     /// [`Failure`] when there are too many, or when stdin does not give them.
     pub(crate) fn any(&self) -> anyhow::Result<Vec<Named>> {
-        Ok(self.read(ListUse::Other)?.named)
+        // Only the node validates these values, and it applies its own country.
+        Ok(self.read(ListUse::Other, Country::default())?.named)
     }
 
     /// The subjects of flags, at least one. A table that says what its flags are would be half read, and is refused.
     ///
     /// # Errors
     /// [`Failure`] as for [`Self::some`].
-    pub(crate) fn flagged(&self, list: &ListArgs) -> anyhow::Result<Vec<Named>> {
-        some(self.read(ListUse::Flags(list))?.named)
+    pub(crate) fn flagged(&self, list: &ListArgs, country: Country) -> anyhow::Result<Vec<Named>> {
+        some(self.read(ListUse::Flags(list), country)?.named)
     }
 
     /// The subjects of a look-up, at least one.
     ///
     /// # Errors
     /// [`Failure`] as for [`Self::some`].
-    pub(crate) fn looked_up(&self, list: &ListArgs) -> anyhow::Result<Subjects> {
-        let Subjects { named, has_refused } = self.read(ListUse::Lookup(list))?;
+    pub(crate) fn looked_up(&self, list: &ListArgs, country: Country) -> anyhow::Result<Subjects> {
+        let Subjects { named, has_refused } = self.read(ListUse::Lookup(list), country)?;
         Ok(Subjects { named: some(named)?, has_refused })
     }
 
-    fn read(&self, list: ListUse<'_>) -> anyhow::Result<Subjects> {
+    /// The country in which to read stdin. The node is asked only if that has identity numbers or phones.
+    ///
+    /// # Errors
+    /// [`Failure`] when the node cannot be reached.
+    pub(crate) async fn list_country(
+        &self,
+        node: impl Future<Output = Result<Client, Failure>>,
+    ) -> Result<Country, Failure> {
+        if !self.id_number.iter().chain(&self.phone).any(|value| value == STDIN) {
+            return Ok(Country::default());
+        }
+        Ok(node.await?.country().await?)
+    }
+
+    fn read(&self, list: ListUse<'_>, country: Country) -> anyhow::Result<Subjects> {
         let (mut named, mut has_refused) = (Vec::new(), false);
         let mut stdin_read = false;
         for (name, id_type, values) in [
@@ -129,7 +145,7 @@ impl SubjectArgs {
                         Failure::usage("expected - once: stdin can be read only once").into()
                     );
                 }
-                let listed = list.read(id_type)?;
+                let listed = list.read(id_type, country)?;
                 has_refused = listed.has_refused;
                 for (origin, value) in listed.values {
                     let place = listed.has_gaps.then(|| format!("on {origin}"));
@@ -168,8 +184,7 @@ impl SubjectArgs {
     /// [`Failure`] also for a list in stdin or two different ID numbers: those are several people.
     pub(super) fn of_one_person(&self) -> anyhow::Result<Vec<Named>> {
         let named = self.without_list()?;
-        let number = |raw| normalise(IdType::IdNumber, raw, NEWEST_RULES).ok();
-        if self.id_number.windows(2).any(|pair| number(&pair[0]) != number(&pair[1])) {
+        if self.id_number.windows(2).any(|pair| bare_number(&pair[0]) != bare_number(&pair[1])) {
             return Err(Failure::usage("expected one subject, got several").into());
         }
         Ok(named)
@@ -208,6 +223,13 @@ impl SubjectArgs {
             _ => Err(Failure::usage("expected one subject, got several").into()),
         }
     }
+}
+
+/// An identity number without its country and punctuation, for a comparison that does not know the node's country.
+fn bare_number(raw: &str) -> String {
+    let id = normalise(IdType::IdNumber, raw, NEWEST_RULES);
+    let number = id.as_ref().map_or(raw, |id| id.foreign_number().unwrap_or_else(|| id.reveal()));
+    number.replace(|c: char| !c.is_alphanumeric(), "").trim_start_matches('0').to_uppercase()
 }
 
 fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::charter::{Charter, Charters, SignedCharter};
-use interlock_record::FeedId;
+use interlock_record::{Country, FeedId};
 use interlock_wire::{charter_signature, v1};
-use tonic::Status;
+use tonic::{Code, Status};
 
 use crate::view::{HeldPage, HeldView, PeersView, StatusView};
 use crate::{Client, Error};
@@ -29,6 +29,23 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn status(&self) -> Result<StatusView, Error> {
         self.call(&v1::GetStatusRequest {}).await.map(Into::into)
+    }
+
+    /// The country of identity numbers and phones that name none. Any token may ask.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn country(&self) -> Result<Country, Error> {
+        // Older nodes know only China. They leave the field empty, or lack the method.
+        let lacks_method = |code| matches!(code, Code::Unimplemented | Code::PermissionDenied);
+        let code = match self.call(&v1::GetCallerRequest {}).await {
+            Err(error) if error.code().is_some_and(lacks_method) => String::new(),
+            caller => caller?.country,
+        };
+        if code.is_empty() {
+            return Ok(Country::CHINA);
+        }
+        code.parse().map_err(|error| Error::InvalidResponse(format!("country: {error}")))
     }
 
     /// The node's connections to the other members.

@@ -4,6 +4,7 @@
 use interlock_client::{Language, Time, timestamp, v1};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
+use interlock_record::{IdType, normalise_in};
 use jiff::civil::{self, Date};
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +46,12 @@ pub(super) struct Conditions {
 impl LogFilter {
     /// Replaces a typed borrower by a handle. Returns why the filter cannot go into a URL.
     pub(super) async fn resolve(&mut self, staff: &Staff) -> Result<Option<Message>, Problem> {
-        if identifier_in(&self.person).or_else(|| identifier_in(&self.action)).is_some() {
+        let is_identifier = |text: &str| {
+            identifier_in(text).is_some()
+                || (staff.country.has_distinctive_numbers()
+                    && normalise_in(staff.country, IdType::IdNumber, text, u32::MAX).is_ok())
+        };
+        if is_identifier(&self.person) || is_identifier(&self.action) {
             return Ok(Some(msg!(ui_log_misplaced_identifier)));
         }
         if !self.q.trim().is_empty() {

@@ -17,8 +17,8 @@ use crate::lifecycle::violation::Check;
 const HORIZONS: [i64; 4] = [120, 86_400, 25 * 86_400, 100 * 86_400];
 const FLAG: &str = "flag raise --reason OVERDUE --confidence 100";
 /// Two people outside the model.
-const DEBTOR: Identifier = Identifier(IdType::IdNumber, "999999199001010024");
-const STRANGER: Identifier = Identifier(IdType::IdNumber, "999999199001010032");
+const DEBTOR: Identifier = Identifier(IdType::IdNumber, "IDN 9999990101900002");
+const STRANGER: Identifier = Identifier(IdType::IdNumber, "KEN 999000003");
 
 impl Driver<'_> {
     pub(super) async fn act_alone(&mut self, lender: Lender) -> tonic::Result<()> {

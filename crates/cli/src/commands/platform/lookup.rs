@@ -103,7 +103,8 @@ impl Lookup {
         let Subjects { named, has_refused } = if is_customer {
             Subjects::default()
         } else {
-            self.subjects.subjects.looked_up(&self.list)?
+            let given = &self.subjects.subjects;
+            given.looked_up(&self.list, given.list_country(Box::pin(self.node.connect())).await?)?
         };
         let (applicant, labels) = self.subjects.applicant_of(&named);
         let (subjects, applicants) = if self.person || is_customer {

@@ -19,7 +19,7 @@ use interlock_client::view::ErrorReason;
 use interlock_client::{Borrower, Error, IdType, Time, identifier, v1};
 use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
 use interlock_i18n::{Message, msg};
-use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise, unhex};
+use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise_in, unhex};
 use interlock_tables::mask_identifiers;
 use jiff::civil::Date;
 use serde::Deserialize;
@@ -344,7 +344,10 @@ impl Work {
         let value = entries.identifier.trim();
         let id_type = SearchForm::TYPES
             .into_iter()
-            .find(|it| it.name() == entries.id_type && normalise(*it, value, u32::MAX).is_ok())
+            .find(|it| {
+                it.name() == entries.id_type
+                    && normalise_in(self.staff.country, *it, value, u32::MAX).is_ok()
+            })
             .ok_or_else(|| msg!(ui_search_not_of_type, id_type = entries.id_type))?;
         let mut borrower: v1::Borrower = Borrower::from(identifier(id_type, value)).into();
         borrower.identifiers.insert(0, document.clone());

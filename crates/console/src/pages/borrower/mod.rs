@@ -5,6 +5,7 @@ pub(crate) mod case;
 mod check;
 pub(crate) mod flags;
 mod history;
+mod readings;
 pub(crate) mod search;
 pub(crate) mod subject;
 mod timeline;

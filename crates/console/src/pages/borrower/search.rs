@@ -14,11 +14,12 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::{Borrower, Error, IdType, identifier, v1};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Language, Message, msg};
-use interlock_record::{IdentifierError, Normalised, normalise};
+use interlock_record::{Normalised, normalise, normalise_in};
 use interlock_tables::{clean, mask, mask_identifiers};
 use serde::Deserialize;
 
 use super::case::Case;
+use super::readings::Readings;
 use super::subject::{Subject, masked};
 use crate::filters;
 use crate::layout::Section;
@@ -140,7 +141,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     let country = Some(query.country.trim()).filter(|it| asks_country && !it.is_empty());
     let passport = country.map(|country| (IdType::Passport, format!("{country} {text}")));
     if let Some((id_type, value)) = passport.or_else(|| Some((chosen?, text.to_owned()))) {
-        if normalise(id_type, &value, u32::MAX).is_ok() {
+        if normalise_in(staff.country, id_type, &value, u32::MAX).is_ok() {
             return Ok(Redirect::to(&link(named(id_type, &value)).1).into_response());
         }
         return ask(
@@ -150,12 +151,12 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         );
     }
 
-    let identifiers = Readings::of(text);
+    let identifiers = Readings::of(text, staff.country);
     let found = find(&staff, text).await?;
     let records: Vec<_> = found.records.iter().map(|it| link(by_record(&staff, it))).collect();
     let own = by_reference(found, text).into_iter();
     let certain: Vec<_> =
-        own.chain(identifiers.certain.as_ref().map(by_identifier)).map(link).collect();
+        own.chain(identifiers.certain.iter().map(by_identifier)).map(link).collect();
     match &certain[..] {
         // A mistyped customer number may happen to be the reference of somebody else's record.
         _ if !records.is_empty() => {
@@ -193,7 +194,9 @@ pub(crate) async fn only_reading(
     text: &str,
 ) -> Result<Option<(Message, v1::Borrower)>, Error> {
     let mut readings = by_reference(find(staff, text).await?, text);
-    readings.extend(Readings::of(text).certain.map(|it| named(it.id_type(), text)));
+    readings.extend(
+        Readings::of(text, staff.country).certain.iter().map(|it| named(it.id_type(), text)),
+    );
     Ok(readings.pop().filter(|_| readings.is_empty()))
 }
 
@@ -261,74 +264,5 @@ fn check(staff: &Staff, text: &str, purpose: &str, consent: &str) -> Option<Mess
         Some(msg!(ui_search_needs_consent))
     } else {
         None
-    }
-}
-
-/// The identifiers that a text can be.
-struct Readings {
-    /// An ID number, mobile number or bank card, which other text hardly ever is by accident.
-    certain: Option<Normalised>,
-    /// The identity documents that it can be.
-    possible: Vec<Normalised>,
-    /// Whether it has the form of an ID number, but a wrong check digit or date.
-    is_mistyped_id: bool,
-}
-
-impl Readings {
-    fn of(text: &str) -> Self {
-        let read = |id_type| normalise(id_type, text, u32::MAX);
-        let has_id_length = text.chars().filter(|it| it.is_alphanumeric()).count() == 18;
-        let is_mistyped_id = has_id_length
-            && matches!(
-                read(IdType::IdNumber),
-                Err(IdentifierError::CheckDigit { .. } | IdentifierError::Date { .. })
-            );
-        let certain = identifier_in(text).filter(|_| !is_mistyped_id);
-        let possible = IdType::ALL
-            .iter()
-            .filter(|id_type| id_type.is_document())
-            .filter_map(|id_type| read(*id_type).ok().filter(|id| id.id_type() == *id_type));
-        Self {
-            certain: certain.and_then(|it| read(it).ok()),
-            possible: possible.collect(),
-            is_mistyped_id,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn certain(text: &str) -> Option<IdType> {
-        Readings::of(text).certain.as_ref().map(Normalised::id_type)
-    }
-
-    #[test]
-    fn identifiers_are_recognised_as_people_type_them() {
-        for text in
-            ["11010519491231002X", "110105 19491231 002x", "１１０１０５１９４９１２３１００２Ｘ"]
-        {
-            assert_eq!(certain(text), Some(IdType::IdNumber), "{text}");
-        }
-        for text in ["13912345678", "+86 139-1234-5678"] {
-            assert_eq!(certain(text), Some(IdType::Phone), "{text}");
-        }
-        for text in ["C-1001", "USA 910239248", "dev-7", "L-13912345678"] {
-            assert_eq!(certain(text), None, "{text}");
-        }
-    }
-
-    #[test]
-    fn a_mistyped_id_number_is_never_answered_as_something_else() {
-        // It begins like a UnionPay card, so some of the typing errors are valid card numbers.
-        let numbers = (1_230..1_250).map(|end| format!("62010219900307{end}"));
-        let valid = numbers.into_iter().find(|it| certain(it) == Some(IdType::IdNumber));
-        let valid = valid.expect("a check digit fits");
-        for (at, digit) in (0..18).flat_map(|at| ('0'..='9').map(move |digit| (at, digit))) {
-            let mut typed = valid.clone();
-            typed.replace_range(at..=at, &digit.to_string());
-            assert!(typed == valid || certain(&typed).is_none(), "digit {at} as {digit}");
-        }
     }
 }

@@ -91,6 +91,8 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("HASHED", &["this value is hashed"]),
     ("FORMULA", &["this formula has never", "a spreadsheet shows an error"]),
     ("CHECK_DIGIT", &["the check digit does not"]),
+    ("FOREIGN_PHONE", &["but the row seems to be from", "read as a landline in China"]),
+    ("PHONE_FORM", &["ambiguous without +", "follows the calling code"]),
     ("LENGTH", &["got a length of"]),
     ("CHARACTER", &["is something else"]),
     ("BIRTH_DATE", &["the birth date in it"]),
@@ -223,6 +225,9 @@ impl Cause {
                 // A warning for many rows names only the title.
                 let named = text.split(": this is ").next().unwrap_or(text);
                 Self::Known(code, Place::Title(title_of(named)))
+            }
+            Some(("LENGTH", at)) if text.contains(" for China") => {
+                Self::Known("CHINESE_LENGTH", Place::of("LENGTH", &text[..at]))
             }
             // The date is what the person needs to see.
             Some((code @ ("LIST_DATE" | "CAPTION_DATE"), at)) => {

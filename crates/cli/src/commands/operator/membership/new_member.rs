@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use interlock_engine::charter::{BORROWER_CONTACT_RULES, Charter};
 use interlock_import::loans::hourly_quota;
-use interlock_record::{MemberId, PublicKey, SigningKey};
+use interlock_record::{Country, MemberId, PublicKey, SigningKey};
 use interlock_tables::MAX_ROWS;
 
 use super::configuration::Configuration;
@@ -45,6 +45,9 @@ pub(super) struct MemberArgs {
     /// Contact details for borrowers, such as a service hotline. Notices show them.
     #[arg(long, value_name = "TEXT", value_parser = values::text)]
     borrower_contact: Option<String>,
+    /// The country of identity numbers and phones that name none, such as ID or KE. Default: CN.
+    #[arg(long, value_name = "CODE")]
+    country: Option<Country>,
     /// How many flags the member may raise per window; further flags are held until other members
     /// accept them.
     #[arg(long, value_name = "FLAGS/WINDOW", default_value = "500/1h")]
@@ -74,6 +77,7 @@ pub(super) struct NewMember {
     pub governance: Option<PathBuf>,
     /// The contact for borrowers, if the charter's rules are too old to hold it.
     local_contact: Option<String>,
+    country: Option<Country>,
     keys: Vec<NewKey>,
     owner: Option<Owner>,
 }
@@ -143,7 +147,7 @@ impl MemberArgs {
         }
         let flags = self.quota.flags.max(self.monthly_list.map_or(0, hourly_quota));
         line.set_quota(QuotaLine { flags, ..self.quota });
-        Ok(NewMember { line, files, governance, local_contact, keys, owner })
+        Ok(NewMember { line, files, governance, local_contact, country: self.country, keys, owner })
     }
 }
 
@@ -190,6 +194,9 @@ impl NewMember {
         text.set("", "member", self.line.id.as_str());
         if let Some(contact) = &self.local_contact {
             text.set("", "borrower_contact", contact.as_str());
+        }
+        if let Some(country) = self.country {
+            text.set("", "country", country.code());
         }
         for (key, path) in [
             ("charter", files.charters()),

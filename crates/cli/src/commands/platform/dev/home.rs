@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use interlock_node::system::clock::Clock;
+use interlock_record::Country;
 use tempfile::TempDir;
 use tokio::net::TcpSocket;
 
@@ -41,6 +42,7 @@ pub(super) struct Home {
     pub listen: SocketAddr,
     /// Whether the consortium was founded just now.
     pub is_new: bool,
+    pub country: Country,
     counter: Option<LocalCounter>,
 }
 
@@ -52,6 +54,7 @@ impl Home {
     pub(super) async fn open(
         directory: Option<PathBuf>,
         listen: Option<SocketAddr>,
+        country: Option<Country>,
     ) -> anyhow::Result<Self> {
         if let Some(listen) = listen.filter(|listen| !listen.ip().is_loopback()) {
             let message = format!(
@@ -68,11 +71,23 @@ impl Home {
         let unusable = || format!("cannot use the directory {}", directory.display());
         std::fs::create_dir_all(&directory).with_context(unusable)?;
         let directory = directory.canonicalize().with_context(unusable)?;
-        let mut home =
-            Self { directory, temporary, listen: DEFAULT_LISTEN, is_new: false, counter: None };
+        let mut home = Self {
+            directory,
+            temporary,
+            listen: DEFAULT_LISTEN,
+            is_new: false,
+            country: country.unwrap_or_default(),
+            counter: None,
+        };
         if home.config(OWN_MEMBER).exists() {
             let config = interlock_node::Config::load_file(&home.config(OWN_MEMBER));
             let config = config.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+            home.country = config.country;
+            if country.is_some_and(|country| country != home.country) {
+                let message =
+                    format!("--country: this sandbox is in {}: name a new directory", home.country);
+                return Err(Failure::usage(message).into());
+            }
             home.listen = available(listen.or(config.api.listen).unwrap_or(DEFAULT_LISTEN))?;
             return Ok(home);
         }
@@ -125,14 +140,17 @@ impl Home {
     pub(super) fn identifiers(&self) -> anyhow::Result<Vec<Identifiers>> {
         if self.has_counter() {
             let rows = IDENTIFIERS.into_iter().map(Identifiers::with_counter);
-            return Ok(rows.chain(COUNTER_IDENTIFIERS).collect());
+            return Ok(rows
+                .chain(COUNTER_IDENTIFIERS)
+                .map(|row| row.in_country(self.country))
+                .collect());
         }
         let charter: toml::Table = std::fs::read_to_string(self.path("charter.toml"))?.parse()?;
         let rules = charter.get("rules").and_then(toml::Value::as_integer).unwrap_or_default();
         let rules = u32::try_from(rules).unwrap_or_default();
         let lenders = self.lenders().len();
         let rows = IDENTIFIERS.iter().filter(|row| row.is_brought_by(lenders));
-        Ok(rows.map(|row| row.under(rules)).collect())
+        Ok(rows.map(|row| row.under(rules).in_country(self.country)).collect())
     }
 
     /// The configuration of a member's node.
@@ -179,10 +197,14 @@ impl Home {
         members.push((OWN_MEMBER, terms));
         let options = ["--name", "sandbox", "--max-clock-skew", MAX_CLOCK_SKEW];
         found(&self.directory, POLICY, &options, &members).await?;
-        std::fs::write(self.path("placeholders.txt"), placeholders())?;
-        let api = "\n[api]\nsocket = \"api.sock\"\n";
+        std::fs::write(self.path("placeholders.txt"), placeholders(self.country))?;
+        let country = match self.country {
+            Country::CHINA => String::new(),
+            other => format!("country = \"{other}\"\n"),
+        };
+        let api = format!("{country}\n[api]\nsocket = \"api.sock\"\n");
         for lender in LENDERS {
-            configure(&self.directory, lender, api)?;
+            configure(&self.directory, lender, &api)?;
         }
         let settings = format!(
             "placeholders = \"../placeholders.txt\"\n{api}listen = \"{}\"\ntokens = \"tokens.toml\"\n",
@@ -218,9 +240,11 @@ fn available(listen: SocketAddr) -> anyhow::Result<SocketAddr> {
 }
 
 /// The list of identifiers that the developer's node takes for nobody's.
-fn placeholders() -> String {
+fn placeholders(country: Country) -> String {
     let rows = IDENTIFIERS.iter().filter(|row| row.cause == Cause::Placeholder);
-    let lines = rows.flat_map(Identifiers::each).map(|(id_type, text)| format!("{id_type} {text}"));
+    let lines = rows
+        .flat_map(|row| row.in_country(country).each())
+        .map(|(id_type, text)| format!("{id_type} {text}"));
     lines.collect::<Vec<_>>().join("\n")
 }
 

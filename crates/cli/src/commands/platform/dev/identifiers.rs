@@ -1,7 +1,7 @@
 //! The sandbox's identifiers, each of which always brings the same outcome. All are valid, and nobody can have
 //! them: there is no region 999999, no country code 999, and no Utopia, which is the country of specimens of passports.
 
-use interlock_record::IdType;
+use interlock_record::{Country, IdType, normalise_in};
 use interlock_wire::v1::{ActivityKind, Reason, Severity};
 use serde::Serialize;
 
@@ -189,6 +189,26 @@ impl Identifiers {
         Self { passport: self.passport.filter(|_| is_known), ..self }
     }
 
+    /// With an identity number in a country's format. Not every format has numbers that nobody can have.
+    pub(super) fn in_country(self, country: Country) -> Self {
+        if country == Country::CHINA {
+            return self;
+        }
+        let candidates = (1..10_000).map(|serial: u32| match country {
+            Country::INDONESIA => format!("999999010190{serial:04}"),
+            Country::INDIA => format!("99990000{serial:04}"),
+            Country::KENYA => format!("99900{serial:04}"),
+            Country::MEXICO => format!("XEXX9001{:02}HNEXXX0{}", serial / 10, serial % 10),
+            _ => format!("9999900{serial:04}"),
+        });
+        let valid = candidates.filter(|it| normalise_in(country, IdType::IdNumber, it, 1).is_ok());
+        let mut rows = IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).zip(valid);
+        let (_, number) =
+            rows.find(|(row, _)| row.device == self.device).expect("every row is listed");
+        // A few dozen are made at the start, and used until the process ends.
+        Self { id_number: number.leak(), ..self }
+    }
+
     /// Each with its kind.
     pub(super) fn each(&self) -> impl Iterator<Item = (IdType, &'static str)> + use<> {
         let always = [
@@ -205,6 +225,15 @@ mod tests {
     use interlock_record::{Placeholders, normalise};
 
     use super::*;
+
+    #[test]
+    fn every_country_has_a_number_for_the_last_row() {
+        let [.., last] = COUNTER_IDENTIFIERS;
+        for country in Country::with_schemes().chain("PH".parse().ok()) {
+            let id = normalise_in(country, IdType::IdNumber, last.in_country(country).id_number, 1);
+            assert!(id.is_ok_and(|id| !Placeholders::default().contains(&id)), "{country}");
+        }
+    }
 
     #[test]
     fn all_are_valid_and_different() {

@@ -16,6 +16,7 @@ use std::pin::pin;
 use anyhow::{Context as _, anyhow};
 use clap::Args;
 use interlock_node::system::{hardening, open_files};
+use interlock_record::Country;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::commands::operator::node::log_to_stderr;
@@ -53,6 +54,10 @@ pub(crate) struct Dev {
     /// users of phones, cards and devices, and look-ups show no activity.
     #[arg(long, conflicts_with = "dir")]
     counter: bool,
+    /// The nodes' country, such as ID or KE. The test identity numbers then have its format. Default:
+    /// the country last used with --dir, otherwise CN.
+    #[arg(long, value_name = "CODE")]
+    country: Option<Country>,
 }
 
 impl Dev {
@@ -69,7 +74,7 @@ impl Dev {
         let mut home = tokio::select! {
             biased;
             () = &mut stop => return Ok(Exit::Done),
-            home = Home::open(self.dir, self.listen) => home?,
+            home = Home::open(self.dir, self.listen, self.country) => home?,
         };
         if self.counter {
             home.start_counter().await?;

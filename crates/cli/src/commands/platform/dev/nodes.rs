@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use interlock_client::{Client, Options};
 use interlock_node::{Config, LoadedConfig, Sandbox};
-use interlock_record::{Pepper, SubjectTag, normalise, tag};
+use interlock_record::{Country, Pepper, SubjectTag, normalise_in, tag};
 use interlock_wire::v1;
 
 use super::home::{Home, OWN_MEMBER};
-use super::identifiers::{COUNTER_IDENTIFIERS, Cause, IDENTIFIERS, Identifiers};
+use super::identifiers::{COUNTER_IDENTIFIERS, Cause, IDENTIFIERS};
 use crate::exit::Failure;
 use crate::founding::nodes::Nodes;
 use crate::secret::read_secret;
@@ -31,7 +31,7 @@ pub(super) fn start(home: &Home) -> anyhow::Result<Nodes> {
             materials(home, member).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
         if member == OWN_MEMBER {
             materials.config.api.listen = Some(home.listen);
-            materials.sandbox = faults(&pepper);
+            materials.sandbox = faults(&pepper, home.country);
         } else {
             materials.sandbox.unlimited_flags = true;
         }
@@ -45,14 +45,16 @@ fn materials(home: &Home, member: &str) -> anyhow::Result<LoadedConfig> {
 }
 
 /// What goes wrong with look-ups at the developer's own node.
-fn faults(pepper: &Pepper) -> Sandbox {
+fn faults(pepper: &Pepper, country: Country) -> Sandbox {
     let subjects = |cause: Cause| -> BTreeSet<SubjectTag> {
         let caused =
             IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).filter(|row| row.cause == cause);
-        let ids = caused.flat_map(Identifiers::each);
-        ids.filter_map(|(id_type, text)| normalise(id_type, text, id_type.since_rules()).ok())
-            .map(|id| tag(pepper, &id))
-            .collect()
+        let ids = caused.flat_map(|row| row.in_country(country).each());
+        ids.filter_map(|(id_type, text)| {
+            normalise_in(country, id_type, text, id_type.since_rules()).ok()
+        })
+        .map(|id| tag(pepper, &id))
+        .collect()
     };
     Sandbox {
         unavailable: subjects(Cause::Unavailable),

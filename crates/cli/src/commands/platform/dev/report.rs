@@ -68,8 +68,8 @@ impl fmt::Display for Report {
         let node = if is_found { String::new() } else { format!(" --node {address}") };
         writeln!(f, "export INTERLOCK_TOKEN={token}")?;
         writeln!(f, "interlock lookup --device dev-locked{node}")?;
-        if *has_counter {
-            let [Identifiers { id_number, device, .. }, ..] = COUNTER_IDENTIFIERS;
+        let ring = identifiers.iter().find(|row| row.device == COUNTER_IDENTIFIERS[0].device);
+        if let Some(Identifiers { id_number, device, .. }) = ring {
             writeln!(
                 f,
                 "interlock activity check --id-number {id_number} --device {device} --case-ref A-1{node}"

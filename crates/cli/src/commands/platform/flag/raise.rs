@@ -78,7 +78,8 @@ pub(crate) struct Raise {
 
 impl Raise {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let subjects = self.subjects.flagged(&self.list)?;
+        let country = self.subjects.list_country(Box::pin(self.write.connect())).await?;
+        let subjects = self.subjects.flagged(&self.list, country)?;
         if self.id_type.is_none() && subjects.iter().any(|named| named.id_type.is_none()) {
             return Err(
                 Failure::usage("expected --id-type with --tag: a tag does not show it").into()

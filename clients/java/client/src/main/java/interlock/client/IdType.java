@@ -2,7 +2,7 @@ package interlock.client;
 
 /** What kind of identifier a borrower is named by. */
 public enum IdType {
-  /** A resident identity number. */
+  /** A national identity number. */
   ID_NUMBER,
   /** A telephone number. */
   PHONE,

@@ -16,12 +16,15 @@ public final class Subject {
     this.type = type;
   }
 
-  /** By an 18-digit resident identity number; the node accepts the old 15 digits too. */
+  /**
+   * By an identity number of the node's {@code country}, or by one that names its own, as in {@code
+   * "KEN 999000001"}.
+   */
   public static Subject idNumber(String number) {
     return identifier(IdType.ID_NUMBER, number);
   }
 
-  /** By a telephone number; without a country code it is a Chinese one. */
+  /** By a telephone number; without a country code it is one of the node's country. */
   public static Subject phone(String number) {
     return identifier(IdType.PHONE, number);
   }

@@ -1,0 +1,20 @@
+//! Whether `country` still fits the stored data.
+
+use interlock_i18n::msg;
+
+use super::finding::Finding;
+use super::site::Site;
+use crate::output::quoted;
+
+pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
+    let config = site.config;
+    let stored = config.marked_country().ok()?.filter(|stored| *stored != config.country)?;
+    let (stored, country) = (stored.code(), config.country.code());
+    let command = format!("echo {country} > {}", quoted(&config.country_marker()));
+    Some(Finding::warning(
+        "COUNTRY_CHANGED",
+        msg!(doctor_country_changed, stored, country),
+        msg!(doctor_country_changed_why),
+        msg!(doctor_country_changed_fix, command),
+    ))
+}

@@ -8,6 +8,7 @@ mod country;
 mod database;
 mod environment;
 mod files;
+mod imports;
 mod keyholder;
 mod loans;
 mod local;
@@ -41,6 +42,7 @@ pub use counter::{CounterConfig, MISSING_COUNTER};
 pub use database::DatabaseConfig;
 pub use environment::{DEFAULT_COUNTER_PATH, DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
+pub use imports::ImportsConfig;
 pub use keyholder::SignerConfig;
 pub use loans::{Amount, LoansConfig};
 pub use local::{BrakeConfig, LocalConfig};
@@ -115,6 +117,9 @@ pub struct Config {
     /// What is this member's own.
     #[serde(default)]
     pub local: LocalConfig,
+    /// What is required of imported files.
+    #[serde(default)]
+    pub imports: ImportsConfig,
     /// How loan reports are read.
     #[serde(default)]
     pub loans: LoansConfig,

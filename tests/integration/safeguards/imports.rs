@@ -100,7 +100,7 @@ async fn check_admission(settings: &str) {
     };
     let items_root = ItemTree::new(batch("").leaves()).root().to_vec();
     let id = li
-        .call(&v1::StartImportRequest { file: Some(file), items_root, warnings: Vec::new() })
+        .call(&v1::StartImportRequest { file: Some(file), items_root, ..Default::default() })
         .await
         .expect("it starts")
         .id;
@@ -251,7 +251,7 @@ async fn the_repeat_of_an_undone_list_keeps_none_of_its_loans() {
             ..Default::default()
         };
         let items_root = ItemTree::new(batch.leaves()).root().to_vec();
-        let start = v1::StartImportRequest { file: Some(file), items_root, warnings: Vec::new() };
+        let start = v1::StartImportRequest { file: Some(file), items_root, ..Default::default() };
         let id = backend.call(&start).await.expect("it starts").id;
         let send = v1::SendImportBatchRequest { id, proofs: Vec::new(), batch: Some(batch) };
         backend.call(&send).await.expect("it is admitted");

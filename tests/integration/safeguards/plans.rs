@@ -148,6 +148,7 @@ async fn the_warnings_of_a_plan_are_limited_and_may_not_name_a_borrower() {
                 ..Default::default()
             }),
             items_root: vec![2; 32],
+            map_confirmed: false,
             warnings: vec![v1::EffectWarning { why, count: 1, ..Default::default() }; count],
         };
         office.client("backend").call(&request).await

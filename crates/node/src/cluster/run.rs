@@ -274,6 +274,9 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
     if config.loans.strict {
         hash.update("strict_loans");
     }
+    if config.imports.require_map {
+        hash.update("require_map");
+    }
     if let Some(brake) = settings.brake {
         hash.update(u64::from(brake.customers).to_be_bytes());
         hash.update(brake.within.micros().to_be_bytes());

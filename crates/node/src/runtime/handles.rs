@@ -23,7 +23,7 @@ use tonic::service::{Routes, RoutesBuilder};
 
 use crate::access::Access;
 use crate::cluster::Cluster;
-use crate::config::LoansConfig;
+use crate::config::{ImportsConfig, LoansConfig};
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
@@ -49,6 +49,7 @@ pub struct NodeHandles {
     pub(crate) links: Arc<Links>,
     pub(crate) needs_notice: bool,
     pub(crate) loans: LoansConfig,
+    pub(crate) imports: ImportsConfig,
     pub(crate) restrict_lender_names: bool,
     pub(crate) started_at: Time,
 }
@@ -102,7 +103,7 @@ impl NodeHandles {
             }))
             .add_service(CustomersServer::new(CustomersService { read: read(), write: write() }))
             .add_service(GovernanceServer::new(GovernanceService { read: read(), write: write() }))
-            .add_service(ImportsServer::new(ImportsService(loans.clone())))
+            .add_service(ImportsServer::new(ImportsService(loans.clone(), self.imports)))
             .add_service(LoansServer::new(loans))
             .add_service(ProofServer::new(ProofService {
                 read: read(),

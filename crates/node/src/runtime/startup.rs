@@ -206,6 +206,7 @@ impl Node {
             links: side.links,
             needs_notice: config.local.require_notice,
             loans: config.loans,
+            imports: config.imports,
             restrict_lender_names: config.api.restrict_lender_names,
             started_at: clock.now(),
         })

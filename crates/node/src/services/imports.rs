@@ -17,7 +17,7 @@ use interlock_wire::v1::imports_server::Imports;
 use interlock_wire::v1::loans_server::Loans as _;
 use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::send_import_batch_response::Outcome;
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
 use super::effect::encode_warning;
@@ -29,20 +29,27 @@ use super::{
     ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store, requests,
 };
 use crate::access::{Caller, require_role_of};
+use crate::config::ImportsConfig;
 
 const MAX_NAME_BYTES: usize = 255;
 const MAX_WARNING_BYTES: usize = 32_768;
+/// Newer importers stop before they start an import, so this is for those that know no confirmed maps.
+const MAP_REQUIRED: &str = "nothing was imported: this node requires a confirmed map ([imports] require_map). Import the file with a command or console newer than 0.3.0, and confirm its map there";
 
 /// The `Imports` service.
 #[derive(Clone)]
-pub(crate) struct ImportsService(pub LoansService);
+pub(crate) struct ImportsService(pub LoansService, pub ImportsConfig);
 
 #[tonic::async_trait]
 impl Imports for ImportsService {
     async fn start_import(&self, call: Call<v1::StartImportRequest>) -> Reply<v1::Import> {
         let origin = person::origin(&call)?;
+        let is_map_confirmed = call.get_ref().map_confirmed;
         let file = self.0.read_file(call.into_inner())?;
         require_role(file.kind())?;
+        if self.1.require_map && !is_map_confirmed {
+            return Err(refusal(ErrorReason::ImportRefused, MAP_REQUIRED));
+        }
         require_reason(&origin)?;
         self.submit(&origin, Write::StartImport(file)).await
     }
@@ -99,6 +106,7 @@ impl Imports for ImportsService {
         let last =
             violations.check("page", last.map_err(|_| "expected `next_page` of the previous page"));
         let (last, this) = (violations.finish(last)?, self.0.read.clone());
+        let require_map = self.1.require_map;
         let listed = read_store(move || {
             let mut rows = match id {
                 0 => ImportRow::list(&this.store, last, limit + 1)?,
@@ -122,7 +130,7 @@ impl Imports for ImportsService {
                 Ok(v1::Import { pending_undo: undo.map_or(0, |it| it.id), ..this.import(row)? })
             });
             let imports = imports.collect::<Result<_, LedgerError>>()?;
-            Ok(v1::ListImportsResponse { imports, next_page })
+            Ok(v1::ListImportsResponse { imports, next_page, require_map })
         });
         Ok(Response::new(listed.await?))
     }
@@ -219,7 +227,7 @@ impl ReadContext {
 
     fn read_file(
         &self,
-        v1::StartImportRequest { file, items_root, warnings }: v1::StartImportRequest,
+        v1::StartImportRequest { file, items_root, warnings, .. }: v1::StartImportRequest,
     ) -> Result<ImportFile, Status> {
         let v1::ImportFile {
             kind,

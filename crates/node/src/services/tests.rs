@@ -104,6 +104,7 @@ impl StoppedNode {
             links: Arc::default(),
             needs_notice: false,
             loans: crate::config::LoansConfig::default(),
+            imports: crate::config::ImportsConfig::default(),
             restrict_lender_names: false,
             started_at: clock.now(),
         };

@@ -65,7 +65,7 @@ pub(super) fn routes() -> Router {
 
 async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
     let request = v1::ListImportsRequest { limit: PAGE_SIZE, page, ..Default::default() };
-    let v1::ListImportsResponse { imports, next_page } = staff.client.call(&request).await?;
+    let v1::ListImportsResponse { imports, next_page, .. } = staff.client.call(&request).await?;
     let page = HistoryPage { imports: imports.into_iter().map(Into::into).collect(), next_page };
     Ok(staff.page(Section::Import, &msg!(ui_imports_title), &page))
 }

@@ -150,7 +150,7 @@ test("an import of activity and its undo say why they show no measures", async (
   assert.match(await text(page, "#sharing"), /no other lender receives them/);
   await page.locator("input[value=ACTIVITY]").check();
   const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
-  const buffer = Buffer.from(`loan no,id_number,loan date\nB-2,${idNumber(2)},${yesterday}\n`);
+  const buffer = Buffer.from(`case_ref,id_number,observed_at\nB-2,${idNumber(2)},${yesterday}\n`);
   await page.locator("#file").setInputFiles({ name: "book.csv", mimeType: "text/csv", buffer });
   await press(page, "Upload and check");
   await page.locator("input[value=GRANTED]").check();

@@ -99,7 +99,7 @@ async function upload(page, kind, content, name = "list.csv", map = undefined) {
 async function planLoans(page) {
   await page.locator("#as_of").fill(yesterday);
   await page.locator("#measure").selectOption("FREEZE");
-  await press(page, /Show the plan|预览/);
+  await press(page, /Show the plan|Show example rows|预览|查看示例/);
 }
 
 async function planCustomers(page, others) {
@@ -133,6 +133,9 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   await page.getByLabel("单据").selectOption("loan");
   await page.getByLabel("催收").selectOption("OVERDUE");
   await planLoans(page);
+  assert.match(await page.locator("#examples").innerText(), /借款 G-1 逾期 95 天，将报送标记。/);
+  await checkPage();
+  await press(page, "确认映射");
   assert.equal(await figures(page), "2 0 0 1");
   assert.match(await text(page), /身份证号：校验位不符/);
   await checkPage();
@@ -151,33 +154,60 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   assert.doesNotMatch(site.log, /999999\d{6}/);
 });
 
-test("the answers are saved as a map, with which the next file needs none", async (t) => {
+test("a map is confirmed once, and a later file is asked only about what is new", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const list = (days) =>
-    table("单据,身份证号,状态,逾期天数,逾期金额,客户经理,电话", 2, (n) =>
-      [`M-${n}`, idNumber(50 + n), n ? "还款中" : "已代偿", n ? 0 : days, 800 + n, "丙", "13912345678"].join(),
-    );
-  await upload(page, "LOANS", list(40));
-  assert.match(await text(page), /“客户经理” suggests that it is not the borrower's/);
+  const list = `单据,身份证号,状态,客户经理,电话\nM-1,${idNumber(50)},<b>丙档,丙,13912345678\n`;
+  const examples = () => page.locator("#examples").innerText();
+  const saveMap = async () => {
+    const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
+    return readFileSync(await download.path(), "utf8");
+  };
+  await upload(page, "LOANS", list);
+  assert.match(await text(page), /“客户经理” suggests that it is not the borrower's[^]*Columns that are not read/);
   await page.getByLabel("电话").selectOption("ignore");
   await page.getByLabel("单据").selectOption("loan");
-  await page.getByLabel("已代偿").selectOption("OVERDUE");
+  await page.getByLabel("<b>丙档").selectOption("OVERDUE");
   await planLoans(page);
-  assert.match(await text(page), /“逾期天数” and “逾期金额” contradict each other/);
+  assert.match(await text(page), /No column has the days overdue/);
+  await page.getByLabel("Days, at least").fill("31");
+  await planLoans(page);
+  assert.match(await examples(), /Loan M-1 is 31 days overdue, and is flagged/);
   await checkAllWidths(page);
-  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
 
-  assert.equal((await upload(page, "LOANS", list(70), "next.csv", "not a map")).status(), 422);
-  await upload(page, "LOANS", list(70), "next.csv", readFileSync(await download.path(), "utf8"));
-  assert.equal(await page.locator(".undecided").count(), 0);
+  await post(page, `${page.url()}/apply`, { why, version: await page.locator("[name=version]").inputValue() });
+  await page.reload();
+  await page.getByLabel("Days, at least").fill("61");
+  await press(page, "Confirm the map");
+  assert.match(await examples(), /61 days overdue, and is flagged/, "nothing was applied, and a change is shown first");
+  await press(page, "Confirm the map");
+  const map = await saveMap();
+  assert.match(map, /confirmed = true/);
+  await press(page, "Apply");
+
+  assert.equal((await upload(page, "LOANS", list, "next.csv", "not a map")).status(), 422);
+  await upload(page, "LOANS", list.replace("M-1", "M-2"), "next.csv", map);
+  assert.equal(await page.locator(".import-choices select:visible").count(), 0);
   await planLoans(page);
   assert.equal(await figures(page), "1 0 0 0");
+
+  await upload(page, "LOANS", list.replace("单据", "凭证").replace("<b>丙档", "了结"), "changed.csv", map);
+  assert.match(await text(page), /“单据” is no longer in the file/);
+  assert.deepEqual(await page.locator(".import-choices tbody th:visible").allInnerTexts(), ["凭证", "了结"]);
+  await checkAllWidths(page);
+  await page.getByLabel("凭证").selectOption("loan");
+  await page.getByLabel("了结").selectOption("SETTLED");
+  await page.getByLabel("This list corrects").check();
+  await planLoans(page);
+  assert.match(await examples(), /Loan M-1 is repaid, and its flag ends/);
+  await press(page, "Confirm the map");
+  assert.match(await saveMap(), /丙档.*days = 61/, "codes that this file lacks are kept");
 });
 
 test("a past list is loaded as history, under the date that the person confirms", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const list = table("数据日期：2020-01-31\r\nloan,id_number,dpd", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);
+  const list = table("数据日期：2020-01-31\r\nloan,id_number,days_overdue", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);
   await upload(page, "LOANS", list);
+  assert.match(await text(page), /This file needs no map/);
   await page.getByLabel("This is a past list").check();
   await page.getByLabel("Let other members count").check();
   await planLoans(page);
@@ -196,7 +226,7 @@ test("a past list is loaded as history, under the date that the person confirms"
 
 test("the quota interrupts an import, and a second upload continues it", async (t) => {
   const page = await signIn(t, boltSite, await bolt.createToken("wang", ["flag"]), { language: "en" });
-  const list = table("loan,id_number,dpd", 6, (n) => `Q-${n},${idNumber(100 + n)},45`);
+  const list = table("loan,id_number,days_overdue", 6, (n) => `Q-${n},${idNumber(100 + n)},45`);
   await upload(page, "LOANS", list);
   await planLoans(page);
   assert.match(await text(page), /2 loans do not fit into the quota now/);
@@ -272,7 +302,7 @@ test("uploads are limited, and belong to one session", async (t) => {
   assert.match(await text(page), /too large once unpacked/);
   await checkAllWidths(page);
 
-  const list = `loan no,id_number,loan date\nA-1,${idNumber(300)},${yesterday}\n`;
+  const list = `case_ref,id_number,observed_at\nA-1,${idNumber(300)},${yesterday}\n`;
   for (let count = 0; count < 3; count++) await upload(page, "ACTIVITY", list);
   const url = page.url();
   assert.equal((await upload(page, "ACTIVITY", list)).status(), 429);
@@ -287,7 +317,7 @@ test("uploads are limited, and belong to one session", async (t) => {
 
 test("an import that the node's restart interrupts says what remains, and continues", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const book = table("loan no,id_number,loan date", 600, (n) => `B-${n},${idNumber(1000 + n)},${yesterday}`);
+  const book = table("case_ref,id_number,observed_at", 600, (n) => `B-${n},${idNumber(1000 + n)},${yesterday}`);
   await upload(page, "ACTIVITY", book);
   await page.locator("input[value=GRANTED]").check();
   await press(page, "Show the plan");

@@ -32,6 +32,8 @@ pub struct MonthlyLists {
     pub missing: u64,
     /// How often two lists of one lender and date have the same loan.
     pub repeated: u64,
+    /// How many rows are left out because an import would not move their loans to other people.
+    pub moved: u64,
 }
 
 /// One loan in one list. It is smaller than the engine's report, because there can be millions.
@@ -48,6 +50,7 @@ pub(crate) struct Row {
     pub days_overdue: u32,
     pub applied_measure: u32,
     pub is_trivial: bool,
+    pub may_move: bool,
     pub buyer: Option<Box<str>>,
 }
 
@@ -77,6 +80,7 @@ impl ListsBuilder {
                     days_overdue: state.days_overdue,
                     applied_measure: state.applied_measure,
                     is_trivial: state.is_trivial,
+                    may_move: loan.may_move,
                     buyer: state.buyer.map(Into::into),
                 }),
                 Err(cause) => refused.add(loan.line, cause),
@@ -98,12 +102,37 @@ impl ListsBuilder {
             );
             repeated += u64::from(next.is_some_and(|next| next.as_of == it.as_of));
         }
+        let moved = remove_moves(&mut rows);
         let groups = identifiers.group(rows.chunk_by(Row::is_same_loan).flat_map(|loan| {
             loan.iter().flat_map(|it| &it.borrower).map(|it| [loan[0].borrower[0], *it])
         }));
         rows.sort_by_cached_key(|it| groups.of(it.borrower[0]));
-        MonthlyLists { rows, identifiers, groups, dates, missing, repeated }
+        MonthlyLists { rows, identifiers, groups, dates, missing, repeated, moved }
     }
+}
+
+/// Removes the rows that give a loan wholly different documents and may not, and counts them.
+fn remove_moves(sorted: &mut Vec<Row>) -> u64 {
+    let (count, mut loan, mut known) = (sorted.len(), None, Vec::new());
+    sorted.retain(|row| {
+        if loan.replace((row.lender, row.loan)) != loan {
+            known.clear();
+        }
+        let (same, new): (Vec<Identifier>, Vec<_>) =
+            row.borrower.iter().filter(|it| it.is_document()).partition(|it| known.contains(*it));
+        if same.is_empty() && !new.is_empty() && !known.is_empty() {
+            if !row.may_move {
+                return false;
+            }
+            known.clear();
+        }
+        known.extend(new);
+        if row.status == LoanStatus::ReportedInError {
+            known.clear();
+        }
+        true
+    });
+    (count - sorted.len()) as u64
 }
 
 impl MonthlyLists {
@@ -129,5 +158,40 @@ impl MonthlyLists {
 impl Row {
     fn is_same_loan(&self, other: &Self) -> bool {
         (self.loan, self.lender) == (other.loan, other.lender)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_import::loans::{LoanList, Options};
+    use interlock_import::{Map, Source};
+
+    use super::*;
+
+    #[test]
+    fn a_list_with_a_confirmed_map_moves_no_loan_to_another_person() {
+        let columns = "[columns]\nNo = 'loan'\nPass = 'passport'\nDays = 'days_overdue'";
+        for (is_confirmed, moved) in [(true, 1), (false, 0)] {
+            let text = format!("version = 2\nconfirmed = {is_confirmed}\n{columns}");
+            let map = Map::parse("map", &text).expect("a map");
+            let mut lists = ListsBuilder::default();
+            for (month, person) in [(1, 1), (2, 2), (3, 1)] {
+                let as_of = format!("2026-0{month}-01T00:00:00Z").parse().expect("a time");
+                let options = Options {
+                    as_of,
+                    applied_measure: None,
+                    record_activity: false,
+                    correction: false,
+                    backfill: false,
+                    trust_as_of: false,
+                    rule_version: String::new(),
+                };
+                let text = format!("No,Pass,Days\nA,USA 91023924{person},0\n");
+                let list = LoanList::read(Source::bytes("f", text.into()), &map, options, &|_| ());
+                let (list, lender) = (list.expect("a list"), "acme".parse().expect("a member"));
+                lists.add((lender, as_of), list.states(), None, &mut Mistakes::new("f"));
+            }
+            assert_eq!(lists.finish().moved, moved);
+        }
     }
 }

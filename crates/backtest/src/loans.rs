@@ -2,7 +2,7 @@
 
 use std::io::{Read, Seek};
 
-use interlock_record::{NEWEST_RULES, Time, normalise};
+use interlock_record::{Country, NEWEST_RULES, Time, normalise_in};
 use interlock_tables::{
     Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset, is_masked,
 };
@@ -96,10 +96,14 @@ impl Loans {
         &mut self,
         file: &str,
         lists: &MonthlyLists,
+        country: Country,
     ) -> Result<(), FileErrors> {
         let (id_types, mut mistakes) = (lists.identifiers.subject_types(), Mistakes::new(file));
         for loan in &mut self.all {
-            match id_types.iter().find_map(|it| normalise(*it, &loan.subject, NEWEST_RULES).ok()) {
+            match id_types
+                .iter()
+                .find_map(|it| normalise_in(country, *it, &loan.subject, NEWEST_RULES).ok())
+            {
                 Some(subject) => loan.subject = subject.reveal().into(),
                 None => mistakes.add(
                     loan.line,

@@ -157,6 +157,7 @@ mod tests {
             days_overdue,
             applied_measure: Measure::Lock.number().into(),
             is_trivial: false,
+            may_move: true,
             buyer: None,
         });
         let policy = Policy::from_toml("p", include_str!("../../../node-config/policy.toml"));

@@ -49,7 +49,6 @@ sections! {
     COUNTER_BUDGETS = "guides/running-a-counter.md", "Budgets";
     COUNTER_OUTAGES = "guides/running-a-counter.md", "Outages";
     INSTALL = "running.md", "Install";
-    IMPORT_COLUMNS = "reference/imports.md", "Columns";
 }
 
 impl Section {

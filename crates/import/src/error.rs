@@ -12,6 +12,12 @@ pub enum Error {
     /// The file or the map is unusable. Nothing changed.
     #[error(transparent)]
     File(#[from] FileErrors),
+    /// The file has a header, a code or a notation that its map does not cover. Nothing changed.
+    #[error(transparent)]
+    MapOutdated(FileErrors),
+    /// The node demands a confirmed map, and the file was read by guesses. Nothing changed.
+    #[error("this node imports such a file only with a confirmed map")]
+    MapRequired,
     /// The file looks like a list of applications, and no kind was given. Nothing changed.
     #[error(
         "column {0:?} suggests applications, but the file does not say whether they became loans"

@@ -1,50 +1,28 @@
 //! Reads a file once, and accounts for its rows and columns. What a row means is up to the caller.
 
 use std::collections::{BTreeMap, HashSet};
-use std::fmt;
-use std::fs::File;
-use std::io::{Cursor, Read, Seek};
-use std::sync::Arc;
 
 use interlock_tables::{
-    Column, Concern, Entry, Layout, Limits, Mistakes, Options, Outcome, Outline, Remedy, Row, Skip,
-    Summary, Table, Unread, undated,
+    Concern, Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Unread, undated,
 };
 use interlock_wire::v1::EffectWarning;
 
-use crate::checks::unit_note;
 use crate::items::{Identifier, Items, Text, hash};
+use crate::mapping::{Fields, Mapping};
 use crate::refused::ADDED_TITLES;
 use crate::rows::RowId;
 use crate::session::Session;
-use crate::{Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Stage, Status};
+use crate::vocabulary::list_date::check_sheets;
+use crate::{
+    Error, Guesses, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage,
+    loans,
+};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
 const MAX_MENTIONS: usize = 1_000_000;
 /// A printed list may repeat its caption on every page.
 const MAX_CAPTION_WARNINGS: usize = 5;
 const ROWS_PER_PROGRESS: u32 = 1_024;
-
-/// A table that can be read more than once. Clones share the content, and a file's position.
-#[derive(Clone)]
-pub struct Source {
-    pub(crate) name: String,
-    content: Content,
-    limits: Limits,
-}
-
-#[derive(Clone)]
-enum Content {
-    File(Arc<File>),
-    Bytes(SharedBytes),
-}
-
-pub(crate) trait Stream: Read + Seek + Send {}
-
-impl<T: Read + Seek + Send> Stream for T {}
-
-#[derive(Clone)]
-struct SharedBytes(Arc<Vec<u8>>);
 
 /// A file that has been read.
 #[derive(Debug)]
@@ -63,15 +41,13 @@ pub struct Input {
     pub(crate) effect_warnings: Vec<EffectWarning>,
     pub(crate) repeats_others: bool,
     pub(crate) source: Source,
-    pub(crate) map: Map,
+    pub(crate) mapping: Mapping,
     pub(crate) kind: Kind,
     /// The different headers of the sheets that were read.
     pub(crate) headers: Vec<Vec<String>>,
     /// The group heading of each title that has one.
     pub(crate) groups: BTreeMap<String, String>,
-    pub(crate) statuses: BTreeMap<String, Option<Status>>,
-    /// A caption that gives the amounts in thousands or more, such as 单位:万元.
-    pub(crate) unit_note: Option<String>,
+    guesses: Option<Guesses>,
     summary: Summary,
     /// The keys of refused and hidden rows, or their identifiers if they have no key.
     unread_keys: HashSet<u64>,
@@ -88,12 +64,12 @@ pub(crate) trait Reader {
     const KIND: Kind;
 
     /// The customer reference or loan number, even of a row that is otherwise unusable.
-    fn key(&self, row: &Row<'_>) -> Option<String>;
-    fn read(&mut self, id: RowId, row: &Row<'_>) -> Result<Usable<Self::Data>, Unusable>;
+    fn key(&self, row: &Fields<'_>) -> Option<String>;
+    fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Self::Data>, Unusable>;
 
-    /// Checks a row above the header, or a note, and may warn. An error stops the import.
-    fn check_caption(&self, _row: &Row<'_>) -> Result<Option<String>, String> {
-        Ok(None)
+    /// The date that captions are compared with, if the list has one.
+    fn loan_options(&self) -> Option<&loans::Options> {
+        None
     }
 }
 
@@ -118,75 +94,6 @@ impl<T: Into<String>> From<T> for Unusable {
     }
 }
 
-impl Source {
-    /// A regular file, which is streamed; `name` is for messages.
-    pub fn file(name: impl Into<String>, file: File) -> Self {
-        Self {
-            name: name.into(),
-            content: Content::File(Arc::new(file)),
-            limits: Limits::default(),
-        }
-    }
-
-    /// The bytes of a file, such as an upload.
-    pub fn bytes(name: impl Into<String>, bytes: Vec<u8>) -> Self {
-        Self {
-            name: name.into(),
-            content: Content::Bytes(SharedBytes(Arc::new(bytes))),
-            limits: Limits::default(),
-        }
-    }
-
-    /// The same table with other limits on its size.
-    #[must_use]
-    pub fn with_limits(self, limits: Limits) -> Self {
-        Self { limits, ..self }
-    }
-
-    pub(crate) fn open<'a>(
-        &self,
-        kind: Kind,
-        columns: &'a [Column],
-        map: &Map,
-    ) -> Result<Table<'a>, Error> {
-        let opened = Table::open(&self.name, self.stream()?, columns, &self.options(kind, map));
-        opened.map_err(|mut problem| {
-            problem.error.message += match problem.remedy {
-                Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
-                Some(Remedy::MapColumn) => "; a map file assigns titles under [columns]",
-                None => "",
-            };
-            problem.error.into()
-        })
-    }
-
-    pub(crate) fn outline<'a>(
-        &self,
-        kind: Kind,
-        columns: &'a [Column],
-        map: &Map,
-    ) -> Result<Outline<'a>, Error> {
-        Outline::open(&self.name, self.stream()?, columns, &self.options(kind, map))
-            .map_err(|problem| problem.error.into())
-    }
-
-    fn options(&self, kind: Kind, map: &Map) -> Options {
-        let mut options = Options { limits: self.limits, checks: kind.checks(), ..map.options() };
-        options.ignored.extend(ADDED_TITLES.map(str::to_owned));
-        options
-    }
-
-    pub(crate) fn stream(&self) -> Result<Box<dyn Stream>, Error> {
-        Ok(match &self.content {
-            Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
-            Content::File(file) => {
-                let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
-                Box::new(again.map_err(|error| Error::at(&self.name, 1, error.to_string()))?)
-            }
-        })
-    }
-}
-
 impl Input {
     pub(crate) fn read<R: Reader>(
         source: Source,
@@ -205,19 +112,21 @@ impl Input {
             effect_warnings: Vec::new(),
             repeats_others: false,
             source,
-            map: map.clone(),
+            mapping: Mapping::new(&table, R::KIND, map, &BTreeMap::new()),
             kind: R::KIND,
             headers: Vec::new(),
             groups: BTreeMap::new(),
-            statuses: BTreeMap::new(),
-            unit_note: None,
+            guesses: None,
             summary: table.summary(),
             unread_keys: HashSet::new(),
             mentions: HashSet::new(),
         };
         let (mut items, mut count) = (Items::new(), 0);
         while let Some(entry) = table.next_entry()? {
-            input.add(entry, reader, &mut items)?;
+            // An outdated map may be why a row stops the import.
+            input
+                .add(entry, reader, &mut items)
+                .or_else(|error| input.check_map().and(Err(error)))?;
             count += 1;
             if count % ROWS_PER_PROGRESS == 0 {
                 let (done, total) = table.progress();
@@ -226,7 +135,12 @@ impl Input {
         }
         input.summary = table.summary();
         input.layout = table.layout().clone();
+        input.check_map()?;
+        input.guesses = input.mapping.guesses();
         input.finish(R::ROWS)?;
+        if let Some(options) = reader.loan_options() {
+            input.warn_of_dates(options);
+        }
         items.index();
         // A row may be readable without the column, but such a file is never imported.
         if let Some(names) = R::KIND.missing(|name| input.reads(name)).first() {
@@ -251,19 +165,14 @@ impl Input {
         if !matches!(outcome, Outcome::Skipped(_))
             && !self.headers.iter().any(|it| it == row.titles())
         {
-            self.unit_note = self.unit_note.take().or_else(|| row.sheet.and_then(unit_note));
             self.headers.push(row.titles().to_vec());
             self.groups.extend(row.groups().map(|(title, group)| (title.clone(), group.clone())));
         }
-        // A footer without a usual label passes for data.
-        let is_alone = || row.cells().filter(|cell| !cell.trim().is_empty()).nth(1).is_none();
-        if matches!(outcome, Outcome::Skipped(Skip::AboveHeader | Skip::Note))
-            || (!matches!(outcome, Outcome::Skipped(_))
-                && is_alone()
-                && row.cells().any(|it| !it.is_ascii()))
+        let Mapping { captions, map, .. } = &mut self.mapping;
+        if captions.add(&row, &outcome, map)
+            && let Some(options) = reader.loan_options()
         {
-            self.unit_note = self.unit_note.take().or_else(|| row.cells().find_map(unit_note));
-            let warning = reader.check_caption(&row);
+            let warning = captions.check(&row, map, options);
             let warning = warning.map_err(|cause| Error::at(self.name(), row.line, cause))?;
             let is_new = |it: &String| {
                 self.warnings.len() < MAX_CAPTION_WARNINGS && !self.warnings.contains(it)
@@ -272,20 +181,25 @@ impl Input {
             self.warnings.extend(warning);
         }
         let read = match outcome {
-            Outcome::Data => reader.read(id, &row).and_then(|Usable { text, data, warnings }| {
-                for warning in warnings {
-                    self.rows.warn(id, &warning);
-                }
-                Ok(items.push(id, &text, data)?)
-            }),
+            Outcome::Data => {
+                self.read_row(id, &row, reader).and_then(|Usable { text, data, warnings }| {
+                    for warning in warnings {
+                        self.rows.warn(id, &warning);
+                    }
+                    Ok(items.push(id, &text, data)?)
+                })
+            }
             Outcome::Refused(cause) => {
                 self.note_mentions(&row);
                 Err(cause.into())
             }
             Outcome::Skipped(skip) => {
                 match skip {
-                    Skip::Hidden => self.note_unread(reader.key(&row), &row),
-                    Skip::OtherSheet if self.map.sheets.is_empty() => self.note_mentions(&row),
+                    Skip::Hidden => {
+                        let key = self.key(reader, &row);
+                        self.note_unread(key, &row);
+                    }
+                    Skip::OtherSheet if self.map().sheets.is_empty() => self.note_mentions(&row),
                     _ => {}
                 }
                 self.rows.set(id, RowOutcome::Skipped, &skip.to_string());
@@ -296,16 +210,57 @@ impl Input {
             Ok(()) => {}
             Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, &cause),
             Err(Unusable::Refused(cause)) => {
+                let key = self.key(reader, &row);
                 // A row of units below the header passes for data.
-                if self.unit_note.is_none() && reader.key(&row).is_none() {
-                    self.unit_note = row.cells().find_map(unit_note);
+                if key.is_none() {
+                    self.mapping.captions.add_unit(row.cells());
                 }
-                self.note_unread(reader.key(&row), &row);
+                self.note_unread(key, &row);
                 self.rows.set(id, RowOutcome::Refused, &cause);
             }
             Err(Unusable::Stop(error)) => return Err(error),
         }
         Ok(())
+    }
+
+    fn read_row<R: Reader>(
+        &mut self,
+        id: RowId,
+        row: &Row<'_>,
+        reader: &mut R,
+    ) -> Result<Usable<R::Data>, Unusable> {
+        self.mapping.add(row);
+        let mut fields = self.mapping.fields(row);
+        // A guarantor's row is skipped, whatever its other codes are.
+        match fields.check_role() {
+            Err(skipped @ Unusable::Skipped(_)) => return Err(skipped),
+            role => fields.check_codes().map_err(Unusable::from).and(role)?,
+        }
+        reader.read(id, &mut fields)
+    }
+
+    fn key(&mut self, reader: &impl Reader, row: &Row<'_>) -> Option<String> {
+        self.mapping.load(row);
+        reader.key(&self.mapping.fields(row))
+    }
+
+    fn header_line(&self) -> u64 {
+        self.layout.sheets.iter().find_map(|it| it.header_line).unwrap_or(1)
+    }
+
+    fn check_map(&self) -> Result<(), Error> {
+        self.mapping.check(self.name(), self.header_line())
+    }
+
+    fn warn_of_dates(&mut self, options: &loans::Options) {
+        self.warnings.extend(check_sheets(&self.layout, options.as_of, self.map().offset()));
+        let expected = self.map().setting(Setting::CaptionDate).and_then(|it| it.parse().ok());
+        if expected > Some(self.mapping.captions.dates.len()) && !self.is_refused_rows() {
+            self.warnings.push(
+                "the map expects the list's date above the header, but there is none to check"
+                    .to_owned(),
+            );
+        }
     }
 
     /// A row without a key may be about any loan of its borrower.
@@ -367,7 +322,12 @@ impl Input {
 
     /// The map with which it was read.
     pub const fn map(&self) -> &Map {
-        &self.map
+        &self.mapping.map
+    }
+
+    /// What was guessed; `None` if the map is confirmed, or the file has only our own titles and codes.
+    pub const fn guesses(&self) -> Option<&Guesses> {
+        self.guesses.as_ref()
     }
 
     /// The titles of the columns that were neither read nor ignored.
@@ -379,8 +339,8 @@ impl Input {
     pub fn has_questions(&self) -> bool {
         self.check_columns().is_err()
             || self.summary.unread.iter().any(|it| self.is_dispensable(it))
-            || self.statuses.values().any(Option::is_none)
-            || self.kind.lacks_days(|name| self.reads(name), &self.statuses)
+            || self.mapping.has_unknown_codes()
+            || self.mapping.lacks_days()
     }
 
     /// Checks that no needed column is missing, and that no unread one could change the meaning of
@@ -390,7 +350,7 @@ impl Input {
     /// [`Error::File`], with one message per column.
     pub fn check_columns(&self) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
-        let line = self.layout.sheets.iter().find_map(|it| it.header_line).unwrap_or(1);
+        let line = self.header_line();
         for names in self.kind.missing(|name| self.reads(name)) {
             let names = names.join(" or ");
             mistakes.add(
@@ -452,17 +412,4 @@ impl Input {
 
 fn identifier_hash((id_type, value): &Identifier) -> u64 {
     hash(&(id_type.number(), value.to_ascii_uppercase()))
-}
-
-impl AsRef<[u8]> for SharedBytes {
-    fn as_ref(&self) -> &[u8] {
-        &self.0
-    }
-}
-
-/// Omits the content, which has identifiers.
-impl fmt::Debug for Source {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Source").field("name", &self.name).finish_non_exhaustive()
-    }
 }

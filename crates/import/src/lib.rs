@@ -5,43 +5,57 @@
 //! 2. **Plan**: ask the node what would change. Nothing is written.
 //! 3. **Apply** the plan. After an error, importing the same file again is safe.
 //!
-//! An [`Inspection`] shows beforehand how a file would be read, so that a person can correct the map.
-//! [`Questions`] lists what the map still has to say.
+//! A [`Draft`] shows beforehand how a file would be read, so that a person can confirm its map. Every
+//! file takes the same path: `mapping` turns titles and codes into typed fields, by the map or else by
+//! the `vocabulary`, and the readers and their checks see only those fields.
 //!
 //! [`customers`], [`activity`] and [`loans`] each have these steps. Reading blocks the thread. The
 //! crate prints nothing and reads neither the environment nor a clock.
 
 mod borrower;
 mod checks;
-mod columns;
+mod code;
+mod draft;
 mod error;
+mod examples;
+mod field;
 mod input;
-mod inspect;
 mod items;
+mod kind;
 mod map;
+mod mapping;
 mod measures;
 mod node;
+mod notation;
 mod pipeline;
 mod progress;
-mod questions;
 mod refused;
 mod rows;
 mod session;
+mod source;
 mod status;
+mod vocabulary;
 
 pub mod activity;
 pub mod customers;
 pub mod loans;
 
+pub use code::Meaning;
+pub use draft::{
+    Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, Entry, Question, Questions,
+    describe_field,
+};
 pub use error::Error;
-pub use input::{Input, Source};
-pub use inspect::{InspectedColumn, Inspection, Kind};
-pub use map::{Map, SavedMap};
+pub use examples::Example;
+pub use input::Input;
+pub use kind::Kind;
+pub use map::{Map, SavedMap, Setting};
+pub use mapping::Guesses;
 pub use measures::Measures;
 pub use progress::{OnProgress, Progress, Stage};
-pub use questions::{Answer, Entry, Question, Questions};
 pub use rows::{Counts, Remark, RowOutcome, Rows};
 pub use session::PendingImport;
+pub use source::Source;
 pub use status::Status;
 
 #[cfg(test)]

@@ -49,7 +49,9 @@ impl Input {
             None => (title, title),
         });
         let (upper, lower): (Vec<_>, Vec<_>) = split.unzip();
-        if let Some(note) = &self.unit_note {
+        if let Some(note) =
+            self.mapping.captions.unit_note.as_ref().or(self.mapping.unexplained_note())
+        {
             write(&[note.as_str()])?;
         }
         if !self.groups.is_empty() {
@@ -58,7 +60,7 @@ impl Input {
         write(&lower)?;
         let mut left = self.rows.counts().refused;
         let columns = self.kind.columns();
-        let (mut table, mut id) = (self.source.open(self.kind, &columns, &self.map)?, 0);
+        let (mut table, mut id) = (self.source.open(self.kind, &columns, self.map())?, 0);
         while left > 0 {
             let changed = || Error::at(self.name(), 1, "the file changed during the import");
             let entry = table.next_entry()?.ok_or_else(changed)?;

@@ -115,6 +115,21 @@ impl Input {
         self.repeats_others
     }
 
+    /// Fails before any planning if the node would refuse the import for lack of a confirmed map.
+    pub(crate) async fn check_confirmation(&self, node: &Client) -> Result<(), Error> {
+        if self.guesses().is_none() {
+            return Ok(());
+        }
+        match node.call(&v1::ListImportsRequest { limit: 1, ..Default::default() }).await {
+            Ok(answer) if answer.require_map => Err(Error::MapRequired),
+            // A caller who may not list imports can still plan one. Starting it is checked again.
+            Err(error) if error.refusal().is_none() => {
+                if_supported::<()>(Err(error)).map(drop).map_err(Error::from)
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// The node's imports of this file, newest first.
     pub(crate) async fn earlier_imports(&self, node: &Client) -> Result<Vec<v1::Import>, Error> {
         let request =
@@ -180,6 +195,7 @@ impl Input {
             file: Some(file),
             items_root: items.root().to_vec(),
             warnings: self.effect_warnings.clone(),
+            map_confirmed: self.guesses().is_none(),
         };
         let Some(import) = if_supported(node.call(&request).await)? else { return Ok(()) };
         if import.state() == ImportState::Pending {

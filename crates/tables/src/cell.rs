@@ -82,7 +82,7 @@ pub(crate) fn is_blank(text: &str) -> bool {
 }
 
 /// Whether a cleaned cell is empty, or only says that there is no value.
-pub(crate) fn is_placeholder(text: &str) -> bool {
+pub fn is_placeholder(text: &str) -> bool {
     text.bytes().all(|byte| b"-/\\?._".contains(&byte))
         || PLACEHOLDERS.iter().any(|placeholder| text.eq_ignore_ascii_case(placeholder))
 }

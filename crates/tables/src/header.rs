@@ -20,6 +20,32 @@ pub struct Column {
     pub is_required: bool,
 }
 
+/// One column of a file.
+#[derive(Debug, Clone)]
+pub struct Place {
+    /// Its title, which may be empty.
+    pub title: String,
+    /// A name that no other column of the sheet has: its title, or else its letters.
+    pub name: String,
+    /// The title by which the [`Options`](crate::Options) assign or ignore it.
+    pub named_by: Option<String>,
+    /// What happens to its cells.
+    pub usage: Usage,
+}
+
+/// What happens to the cells of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Usage {
+    /// They are read as the column or check with this name.
+    Read(&'static str),
+    /// The user has ignored them.
+    Ignored,
+    /// Their title is not recognised.
+    Unread,
+    /// They are beside the table, or missing from a complete list of titles.
+    Unlisted,
+}
+
 /// Where each known column is. A place is a position in the row, from 0.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Header {
@@ -40,6 +66,8 @@ pub(crate) struct Header {
     pub ignored: Vec<usize>,
     /// The places that are neither read, checked nor ignored.
     pub others: Vec<usize>,
+    /// The user's title for each place that is assigned or ignored.
+    pub named_by: BTreeMap<usize, String>,
     /// Whose each place is.
     pub owners: Vec<Owner>,
 }
@@ -113,6 +141,24 @@ impl Header {
         let mut read: Vec<_> = read.chain(self.checks.iter().copied()).collect();
         read.sort_unstable();
         read
+    }
+
+    pub(crate) fn describe(&self, columns: &[Column], ignored: &[String]) -> Vec<Place> {
+        let read = self.read_as(columns);
+        let places = self.titles.iter().enumerate().map(|(place, title)| {
+            let name = self.name(place);
+            // What is beside the table was not known when the header was matched.
+            let exact = ignored.iter().find(|it| **it == name && title.is_empty());
+            let usage = match read.iter().find(|it| it.0 == place) {
+                Some((_, name)) => Usage::Read(name),
+                None if self.ignored.contains(&place) || exact.is_some() => Usage::Ignored,
+                None if self.others.contains(&place) => Usage::Unread,
+                None => Usage::Unlisted,
+            };
+            let named_by = self.named_by.get(&place).or(exact).cloned();
+            Place { title: title.clone(), name, named_by, usage }
+        });
+        places.collect()
     }
 
     /// A name for a place that no other has: its title, or else its letters.

@@ -220,6 +220,12 @@ impl Column {
     }
 }
 
+/// What the name of a document stands for, if it is known: a type of identifier, or none.
+pub fn document_type(name: &str) -> Option<Option<IdType>> {
+    let name = folded(name);
+    DOCUMENT_TYPES.iter().find(|(_, words)| has_word(&name, words)).map(|it| it.0)
+}
+
 pub(crate) fn is_vague(title: &str) -> bool {
     VAGUE_TITLES.contains(&title)
 }
@@ -298,14 +304,16 @@ impl Row<'_> {
 
     /// What the number in the column of identity numbers is, according to the document type.
     fn document(&self, place: usize, number: &str) -> Result<IdType, String> {
+        if let Some(id_type) = self.document_type {
+            return Ok(id_type);
+        }
         let column = self.columns.iter().position(|it| it.name == DOCUMENT_TYPE_COLUMN.name);
         let Some(type_place) = column.and_then(|column| self.header.place(column)) else {
             return Ok(IdType::IdNumber);
         };
         let Some(text) = self.value_at(type_place)? else { return Ok(IdType::IdNumber) };
-        let name = folded(&text);
-        match DOCUMENT_TYPES.iter().find(|(_, words)| has_word(&name, words)) {
-            Some((Some(id_type), _)) => Ok(*id_type),
+        match document_type(&text) {
+            Some(Some(id_type)) => Ok(id_type),
             // Lenders have their own codes.
             None if self.is_id_number(number) => Ok(IdType::IdNumber),
             _ => Err(format!(

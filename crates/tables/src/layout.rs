@@ -20,6 +20,11 @@ pub struct Options {
     pub titles: Vec<(String, String)>,
     /// Titles of columns that are not read and raise no concern.
     pub ignored: Vec<String>,
+    /// Whether these two lists are complete. No other title is then recognised, and it is for the
+    /// caller to compare the lists with [`Table::places`](crate::Table::places).
+    pub lists_all_titles: bool,
+    /// Whether a workbook's numbers are given with a decimal comma, like the file's text.
+    pub has_decimal_comma: bool,
     /// Whether hidden rows count.
     pub hidden_rows: HiddenRows,
     /// The country of identity numbers and phones that name none.

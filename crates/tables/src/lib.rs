@@ -15,6 +15,7 @@ mod identifiers;
 mod layout;
 mod limits;
 mod list;
+mod listed;
 mod mask;
 mod matcher;
 mod mistakes;
@@ -33,12 +34,13 @@ mod text;
 mod title;
 mod workbook;
 
-pub use cell::{clean, plain_number, starts_formula, whole_number};
+pub use cell::{clean, is_placeholder, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
 pub use decode::{BadText, decode};
-pub use header::Column;
+pub use header::{Column, Place, Usage};
 pub use identifiers::{
-    IdentifierCell, PASSPORT_COUNTRY_COLUMN, identifier_column, identifier_columns, is_masked,
+    IdentifierCell, PASSPORT_COUNTRY_COLUMN, document_type, identifier_column, identifier_columns,
+    is_masked,
 };
 pub use layout::{Checks, Format, HiddenRows, Layout, OpenError, Options, Remedy, SheetLayout};
 pub use limits::{
@@ -46,11 +48,12 @@ pub use limits::{
     MAX_WORKBOOK_CELLS,
 };
 pub use list::{List, ListOptions, ListRow, ListValue, read_list};
+pub use listed::match_titles;
 pub use mask::{mask, mask_identifiers};
 pub use mistakes::{FileErrors, Mistakes};
 pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
-pub use owner::{names_party, names_staff};
+pub use owner::{names_borrower, names_party, names_staff};
 pub use rounded::RoundedNumbers;
 pub use row::Row;
 pub use survey::{Concern, Summary, Unread, says_ended, states};

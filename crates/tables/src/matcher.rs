@@ -8,10 +8,11 @@ use crate::cell::{clean, column_letters, identifier_type, is_blank};
 use crate::header::{Column, Found, Header, NoHeader};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
 use crate::layout::Options;
+use crate::listed;
 use crate::names::{Purpose, places_named};
 use crate::owner::{Owner, is_group_heading, owner};
 use crate::source::Record;
-use crate::title::{Title, folded};
+use crate::title::{Title, folded, stacked};
 
 /// How well a title names a column; less is better. The user's choice has 0, and its own name 1.
 type Rank = (usize, Closeness);
@@ -37,11 +38,20 @@ impl<'a> Matcher<'a> {
                 }
             }
         }
+        // A header further down is recognised by the listed titles too.
+        for (title, name) in options.titles.iter().filter(|_| options.lists_all_titles) {
+            let column = columns.iter().position(|it| it.name == name);
+            let key = Some(folded(title)).filter(|it| !it.is_empty());
+            known.extend(key.map(|key| (key, column.map(|it| (it, 0)).into_iter().collect())));
+        }
         Self { columns, options: options.clone(), known }
     }
 
     /// The header among the first rows: the row, or pair of rows, that names the most columns.
     pub(crate) fn find(&self, head: &[Record]) -> Found {
+        if self.options.lists_all_titles {
+            return listed::find(head, self.columns, &self.options);
+        }
         let mut best = self.header((1, 1), &[]);
         let mut best_width = 0;
         let mut above: Option<(u64, Vec<Title>)> = None;
@@ -83,20 +93,12 @@ impl<'a> Matcher<'a> {
         lower: &[Title],
         alone: &Found,
     ) -> Option<Found> {
-        let (blank, mut group) = (Title::default(), None);
-        let (mut titles, mut adds_column) = (Vec::new(), false);
-        for place in 0..upper.len().max(lower.len()) {
-            let [above, below] = [upper, lower].map(|row| row.get(place).unwrap_or(&blank));
-            if below.text.is_empty() || below.text == above.text {
-                group = None;
-                titles.push(above.clone());
-                continue;
-            }
-            group = Some(above).filter(|above| !above.text.is_empty()).or(group);
-            let title = group.map_or_else(|| below.clone(), |group| below.below(group));
-            adds_column |= !self.named(&title).is_empty() || !self.named(below).is_empty();
-            titles.push(title);
-        }
+        let titles = stacked(upper, lower);
+        let adds_column = lower.iter().zip(&titles).enumerate().any(|(place, (below, title))| {
+            !below.text.is_empty()
+                && upper.get(place).is_none_or(|above| above.text != below.text)
+                && !(self.named(title).is_empty() && self.named(below).is_empty())
+        });
         let pair = self.header(lines, &titles);
         let spans_both =
             |(above, below): (&Title, &Title)| !above.text.is_empty() && above.text == below.text;
@@ -134,9 +136,12 @@ impl<'a> Matcher<'a> {
             let mut named: Vec<_> = chosen.map(|column| (column, (0, 0))).collect();
             if names().next().is_none() && !ignored.contains(&place) {
                 named = self.named(title);
+                // Where any number can be an identity number, "id" may just as well count the rows.
+                let may_count =
+                    title.own == "id" && !self.options.country.has_distinctive_numbers();
                 named.retain(|(column, _)| {
                     self.columns[*column].id_type().is_none()
-                        || owner(titles, place) == Owner::Borrower
+                        || (owner(titles, place) == Owner::Borrower && !may_count)
                 });
             }
             for (column, rank) in named {
@@ -159,9 +164,32 @@ impl<'a> Matcher<'a> {
     /// The places that the user has assigned, with the names of their columns.
     fn assigned(&self, titles: &[Title]) -> Vec<(usize, &str)> {
         let places = self.options.titles.iter().flat_map(|(title, name)| {
-            places_named(titles, title, Purpose::Read).into_iter().map(|it| (it, name.as_str()))
+            self.places(titles, title, Purpose::Read).into_iter().map(|it| (it, name.as_str()))
         });
         places.collect()
+    }
+
+    /// The places that one of the user's titles names. "Rate" does not name a "Rate %" that has its own entry.
+    fn places(&self, titles: &[Title], name: &str, purpose: Purpose) -> Vec<usize> {
+        let mut places = places_named(titles, name, purpose);
+        if places.len() > 1 {
+            let is_other = |text: &str| text != name && self.entries().any(|it| it.0 == text);
+            places.retain(|place| !is_other(&titles[*place].text));
+        }
+        places
+    }
+
+    /// The user's titles, the ignored ones first.
+    fn entries(&self) -> impl Iterator<Item = (&String, Purpose)> {
+        let ignored = self.options.ignored.iter().map(|it| (it, Purpose::Ignore));
+        ignored.chain(self.options.titles.iter().map(|it| (&it.0, Purpose::Read)))
+    }
+
+    fn named_by(&self, titles: &[Title]) -> BTreeMap<usize, String> {
+        let named = self.entries().flat_map(|(name, purpose)| {
+            self.places(titles, name, purpose).into_iter().map(|place| (place, name.clone()))
+        });
+        named.collect()
     }
 
     fn ignored(&self, titles: &[Title]) -> Vec<usize> {
@@ -249,6 +277,7 @@ impl<'a> Matcher<'a> {
             outranked,
             groups: titles.iter().map(|title| title.group.clone()).collect(),
             ignored: self.ignored(titles),
+            named_by: self.named_by(titles),
             owners: (0..titles.len()).map(|place| owner(titles, place)).collect(),
             ..Header::new(lines, texts, places, self.columns)
         };

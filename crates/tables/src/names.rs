@@ -24,8 +24,11 @@ pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Ve
     let places = |is_it: &dyn Fn(usize, &Title) -> bool| -> Vec<usize> {
         (0..titles.len()).filter(|place| is_it(*place, &titles[*place])).collect()
     };
-    let name = folded(name);
-    let whole = places(&|place, title| is_named(place, title.whole(), &name));
+    let (text, name) = (name, folded(name));
+    // A title such as "#" has nothing left once it is folded.
+    let whole = places(&|place, title| {
+        is_named(place, title.whole(), &name) || (!text.is_empty() && title.text == text)
+    });
     if !whole.is_empty() {
         return whole;
     }

@@ -111,6 +111,9 @@ impl Opener<'_, '_> {
         let mut wanted = wanted.collect::<Result<Vec<String>, _>>()?;
         wanted.dedup();
         sheets.retain(|sheet| !sheet.rows.is_empty());
+        if self.matcher.options.has_decimal_comma {
+            sheets.iter_mut().for_each(Sheet::use_decimal_commas);
+        }
         let found: Vec<_> = sheets.iter().map(|sheet| self.header(sheet)).collect();
         let chosen: Vec<usize> = if wanted.is_empty() {
             vec![self.choose(&sheets, &found)?]

@@ -6,6 +6,7 @@ use crate::cell::{clean, is_blank};
 use crate::header::{Column, Header};
 use crate::layout::{OpenError, Options};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
+use crate::mask::mask_identifiers;
 use crate::matcher::{Matcher, is_titles, score};
 use crate::open::{SEPARATORS, Shape};
 use crate::source::{self, Content, Record};
@@ -114,7 +115,14 @@ fn draft(row: &Record, matcher: &Matcher<'_>) -> Header {
 
 /// The first of the widest rows that could be titles.
 fn widest(head: &[Record]) -> Option<&Record> {
-    head.iter().rev().filter(|row| is_titles(row)).max_by_key(|row| width(row))
+    // A title may have a date in it, but is never only a number.
+    let is_word = |cell: &str| {
+        is_blank(cell) || (cell.contains(char::is_alphabetic) && mask_identifiers(cell) == cell)
+    };
+    head.iter()
+        .rev()
+        .filter(|row| is_titles(row) || row.cells.iter().all(is_word))
+        .max_by_key(|row| width(row))
 }
 
 fn width(row: &Record) -> usize {

@@ -152,14 +152,14 @@ fn last_named_person(titles: &[Title], place: usize) -> Option<&Title> {
     let own = &titles[place];
     let id_type = identifier(&own.own).filter(|it| *it != IdType::Device)?;
     let first_name = titles.iter().position(|it| is_name(&it.own) || is_borrowers_name(&it.own));
-    let names_borrower = |at: usize| {
+    let is_borrowers = |at: usize| {
         let text = &titles[at].own;
         Some(at) == first_name
             || is_borrowers_name(text)
             || (has_word(text, BORROWERS) && identifier(text).is_some() && !names_other(text))
     };
     let mut before =
-        (0..place).rev().take_while(|at| titles[*at].group == own.group && !names_borrower(*at));
+        (0..place).rev().take_while(|at| titles[*at].group == own.group && !is_borrowers(*at));
     let person = before.find(|at| is_party(&titles[*at].own) || is_second_name(titles, *at))?;
     let has_own_column = titles[person..place]
         .iter()
@@ -170,6 +170,11 @@ fn last_named_person(titles: &[Title], place: usize) -> Option<&Title> {
 /// Whether a folded title mentions a guarantor, a relative or a contact person.
 pub fn names_party(title: &str) -> bool {
     has_word(title, PARTIES) || has_word(title, RELATIVES)
+}
+
+/// Whether a folded title mentions the borrower, or is that of a plain name.
+pub fn names_borrower(title: &str) -> bool {
+    is_name(title) || is_borrowers_group(title) || is_borrowers_name(title)
 }
 
 /// Whether a folded title mentions one of the lender's staff.

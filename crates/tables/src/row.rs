@@ -1,7 +1,7 @@
 //! The cells of one row.
 
 use csv::StringRecord;
-use interlock_record::{Country, find_identifier};
+use interlock_record::{Country, IdType, find_identifier};
 
 use crate::cell::{clean, damage, is_placeholder};
 use crate::header::{Column, Header};
@@ -21,6 +21,8 @@ pub struct Row<'a> {
     pub captions: &'a [String],
     /// As [`Options::country`](crate::Options::country).
     pub country: Country,
+    /// What its document type stands for, if the caller knows the file's codes.
+    pub document_type: Option<IdType>,
     pub(crate) record: &'a StringRecord,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],
@@ -93,21 +95,6 @@ impl<'a> Row<'a> {
             }
             None => format!("{name}: {error}"),
         })
-    }
-
-    /// The name, the title and the [value](Self::value) of each of
-    /// [`Options::checks`](crate::Options::checks).
-    pub fn checks(
-        &self,
-    ) -> impl Iterator<Item = (&'static str, &'a str, Result<Option<String>, String>)> {
-        let Header { checks, titles, .. } = self.header;
-        checks.iter().map(|&(place, name)| (name, titles[place].as_str(), self.value_at(place)))
-    }
-
-    /// The title and the trimmed text of each cell that is neither read, checked nor ignored.
-    pub fn other_cells(&self) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
-        let (Header { others, titles, .. }, record) = (self.header, self.record);
-        others.iter().filter_map(move |it| Some((titles[*it].as_str(), record.get(*it)?.trim())))
     }
 
     /// Whether the table has this column.

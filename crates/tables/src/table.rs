@@ -6,7 +6,7 @@ use interlock_engine::text::FileError;
 
 use crate::cell::{clean, is_blank};
 use crate::classify::{Outcome, Skip, classify, is_other_header};
-use crate::header::{Column, Header};
+use crate::header::{Column, Header, Place};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
 use crate::matcher::Matcher;
 use crate::mistakes::error;
@@ -147,6 +147,13 @@ impl<'a> Table<'a> {
         &self.layout
     }
 
+    /// The name and the columns of each sheet that is read.
+    pub fn places(&self) -> impl Iterator<Item = (Option<&str>, Vec<Place>)> {
+        let Matcher { columns, options, .. } = &self.matcher;
+        let read = self.parts.iter().filter(|(part, _)| part.role == Role::Read);
+        read.map(|(it, _)| (it.name.as_deref(), it.header.describe(columns, &options.ignored)))
+    }
+
     /// The titles of the columns that are not read, with their places.
     pub fn other_titles(&self) -> impl Iterator<Item = (usize, &str)> {
         self.headers().take(1).flat_map(|header| {
@@ -244,6 +251,7 @@ impl<'a> Table<'a> {
             heading: self.heading.as_deref(),
             captions: &self.captions,
             country: self.matcher.options.country,
+            document_type: None,
             record: cells,
             header,
             columns: self.matcher.columns,

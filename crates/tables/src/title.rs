@@ -153,6 +153,21 @@ impl Title {
     }
 }
 
+/// The titles of a header of two rows. An upper title spans both rows, or heads a group.
+pub(crate) fn stacked(upper: &[Title], lower: &[Title]) -> Vec<Title> {
+    let (blank, mut group) = (Title::default(), None);
+    let titles = (0..upper.len().max(lower.len())).map(|place| {
+        let [above, below] = [upper, lower].map(|row| row.get(place).unwrap_or(&blank));
+        if below.text.is_empty() || below.text == above.text {
+            group = None;
+            return above.clone();
+        }
+        group = Some(above).filter(|above| !above.text.is_empty()).or(group);
+        group.map_or_else(|| below.clone(), |group| below.below(group))
+    });
+    titles.collect()
+}
+
 /// A title in lower case, without spaces and punctuation.
 pub fn folded(title: &str) -> String {
     clean(title)

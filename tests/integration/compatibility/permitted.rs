@@ -14,6 +14,15 @@ pub(super) const PERMITTED: &[Permitted] = &[
         extent: Extent::Answer,
     },
     Permitted {
+        corrects: "An import did not warn that it had guessed what its columns mean.",
+        run: "imports.*",
+        call: "* loan import guessed.csv *",
+        path: "/stderr/*",
+        released: "*",
+        today: "*o confirm *",
+        extent: Extent::Value,
+    },
+    Permitted {
         corrects: "The audit entries of an approved write did not name its request.",
         run: "*",
         call: "*",

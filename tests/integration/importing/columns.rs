@@ -3,7 +3,6 @@
 use super::{LIST, counts, day, import, person, rows, with_quota};
 use crate::governed::{say, word};
 use crate::node::Node;
-use crate::program::terminal::{terminal, typing};
 
 #[tokio::test]
 async fn scheduled_imports_keep_their_exit_codes() {
@@ -83,29 +82,4 @@ async fn the_first_run_lists_all_that_it_needs_and_no_map_is_overwritten() {
         rows(&run(format!("--applied-measure LOCK --map {}", word(&map)))),
         (0, [2, 0, 0, 0])
     );
-}
-
-#[tokio::test]
-async fn a_terminal_asks_saves_the_answers_and_imports_in_one_run() {
-    let consortium = with_quota("500/1h").await;
-    let acme = &consortium.nodes[0];
-    let (command, map) = (unusual_list(acme) + " --applied-measure LOCK", acme.path("map.toml"));
-    let words: Vec<_> = command.split(' ').collect();
-    assert_eq!(typing(terminal(&words), "\n\n").code, Some(5), "the loan number is left open");
-
-    let done = typing(terminal(&words), &format!("1\n99\n1\n1\n{}\ny\n", word(&map)));
-    assert_eq!(done.code, Some(0), "{}", done.stdout);
-    let mut rest = done.stdout.as_str();
-    for shown in [
-        "(13****78)",
-        "1  \"单据\" (A, B)",
-        "已代偿",
-        "saved the map",
-        "Plan: ",
-        "File: ",
-        "2 applied",
-    ] {
-        rest = rest.split_once(shown).unwrap_or_else(|| panic!("{shown}: {}", done.stdout)).1;
-    }
-    assert_eq!(rows(&say(&[&words[..], &["--map", word(&map)]].concat())), (0, [0, 2, 0, 0]));
 }

@@ -4,6 +4,7 @@ mod activity;
 mod columns;
 mod customers;
 mod loans;
+mod maps;
 mod quota;
 
 use serde_json::Value;

@@ -44,7 +44,7 @@ async fn a_backfill_adds_history_within_half_of_the_quota() {
     let consortium = with_quota("6/12h").await;
     let acme = &consortium.nodes[0];
     import(acme, &format!("{LIST} @1"), "loan,id_number,dpd\nZ,#9,95\n");
-    let list = "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,,95\nD,#4,settled,0\n";
+    let list = "loan,id_number,status,days_overdue\nA,#1,,95\nB,#2,,95\nC,#3,,95\nD,#4,SETTLED,0\n";
     let plan = import(acme, &format!("{LIST} @60 --dry-run"), list);
     assert!(plan.stderr.contains("--backfill loads it"), "{plan:?}");
     let command = format!("{LIST} @60 --backfill");

@@ -23,7 +23,7 @@ use std::process::{Command, Output, Stdio};
 pub(crate) struct ProgramExit {
     pub(crate) code: Option<i32>,
     pub(crate) stdout: String,
-    stderr: String,
+    pub(crate) stderr: String,
 }
 
 impl From<Output> for ProgramExit {

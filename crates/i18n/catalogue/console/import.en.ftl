@@ -20,7 +20,7 @@ ui_import_kind_hint =
 ui_import_file = File
 ui_import_file_hint = CSV (UTF-8, GBK or UTF-16), XLSX or XLS, up to { $mib } MB and { $rows } rows. It stays in memory only, until you sign out.
 ui_import_map = Map (optional)
-ui_import_map_hint = The answers that you saved from an earlier import of such a file.
+ui_import_map_hint = The map that you confirmed and saved for an earlier file of this kind. Without one, the next page drafts it.
 ui_import_upload = Upload and check
 ui_import_uploads = Your uploads
 ui_import_state =
@@ -62,7 +62,6 @@ ui_import_columns_hint = Check what each column is read as. Identifiers are mask
 ui_import_column_title = Column in the file
 ui_import_column_samples = First values
 ui_import_column_read_as = Read as
-ui_import_column_empty = empty
 ui_import_choose = Choose…
 ui_import_not_read = Do not read
 ui_import_field =
@@ -104,15 +103,26 @@ ui_import_field =
         [OVERDUE_SINCE] Start of the arrears
         [MATURES_AT] Maturity date
         [ROLE] Role of the person
+        [OWED] Amount that may be overdue
+        [INTEREST] Unpaid interest
+        [REMAINING] Other unpaid amount
+        [UNPAID_SINCE] Earliest unpaid due date
+        [EXTENDED] Whether extended
+        [NOT_GRANTED] Whether the payout failed
+        [PAID_BY_OTHER] Whether somebody else paid
+        [ENFORCED] Whether in a lawsuit
+        [IMPERSONATED] Whether the identity was stolen
+        [INSTALMENT] Instalment number
+        [CURRENCY] Currency or unit
+        [LIST_DAY] Day of the data, as a check
+        [LIST_MONTH] Month of the data, as a check
+        [REPORT_DATE] Date of the report, as a check
         [REMARK] Remark
        *[other] { $field }
     }
 ui_import_concern = Looks like: { $field }. Choose what it is, or not to read it.
-ui_import_doubt = Looks like: { $field }. “{ $other }” suggests that it is not the borrower's. Choose what it is, or not to read it.
-ui_import_statuses = Status words
-ui_import_statuses_hint = Rows with a status that you leave open are refused.
-ui_import_status_word = In the file
-ui_import_status_meaning = Means
+ui_import_code_value = In the file
+ui_import_code_meaning = Means
 ui_import_status =
     { $status ->
         [RUNNING] Not repaid yet
@@ -158,8 +168,9 @@ ui_import_label_hint = Optional. Flags with the same label can be recalled toget
 ui_import_show_plan = Show the plan
 ui_import_problem =
     { $problem ->
-        [UNDECIDED] Some columns could change what the rows mean. Decide on the highlighted ones.
-        [NEW_STATUSES] Check the status words of the column that you chose.
+        [UNDECIDED] Some entries could change what the rows mean. Decide on the highlighted ones.
+        [MAP_OUTDATED] The file does not fit its map. Check the columns, codes and formats.
+        [MAP_REQUIRED] Your node imports files only with a confirmed map. Upload the file with one.
         [DATE] Enter the date of the list.
         [BACKFILL_ACTIVITY] Other members cannot count the loans of a past list as running. Clear one of the two options.
         [BACKFILL_UNSUPPORTED] The node is too old to load past lists. Ask your administrator to upgrade it.
@@ -177,6 +188,134 @@ ui_import_problem =
 ui_import_too_many_removals = { $missing } of your { $known } customers are not in the file, and their measures would be lifted. If that is right, confirm it below.
 ui_import_unusable = This file cannot be imported
 ui_import_another = Import another file
+
+## Import: confirming the map
+
+ui_import_map_state =
+    { $state ->
+        [DRAFT] Confirm how this file is read
+        [EDITED] Confirm your changes to the map
+        [CHANGED] The file differs from its map
+        [FITS] The file fits its confirmed map
+        [NEEDLESS] This file needs no map
+       *[other] { $state }
+    }
+ui_import_map_state_hint =
+    { $state ->
+        [DRAFT] A map says what each column and code means. This draft is guessed from the titles. Correct it, read a few example rows, and confirm it once for all files of this kind.
+        [EDITED] Read a few example rows, and confirm the map again.
+        [CHANGED] Nothing has been imported. Check what is new, read a few example rows, and confirm the map again.
+        [FITS] It has no new columns or codes.
+        [NEEDLESS] It has only Interlock's own titles and codes.
+       *[other] { $state }
+    }
+ui_import_gone =
+    { KNOWN($field) ->
+        [yes] The column “{ $title }” is no longer in the file. It was read as: { $field }.
+       *[no] The column “{ $title }” is no longer in the file. It was not read.
+    }
+ui_import_show_entries = Show or change how it is read
+ui_import_show_other_entries = Show the rest of the map
+ui_import_unread = Columns that are not read
+ui_import_unread_hint = These have no effect. Check that none of them changes what a row means.
+ui_import_owner = “{ $other }” suggests that it is not the borrower's. Choose what it is, or not to read it.
+ui_import_doubt =
+    { $doubt ->
+        [NEW] The map does not have this column.
+        [MISSPELT] Its title may be misspelt.
+        [KEY] Several columns could be the loan number. Choose the one that no two loans share.
+        [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused.
+        [MAY_SHOW_DEBT] It has values for current or repaid loans. Does it show a debt, a sale or a write-off?
+       *[other] { $doubt }
+    }
+ui_import_codes = Codes in “{ $title }”
+ui_import_code_days = Days, at least
+ui_import_code_needs_days = No column has the days overdue. Enter the fewest that this status stands for.
+ui_import_code =
+    { $code ->
+        [APPLIED] Application
+        [GRANTED] Granted loan
+        [BORROWER] The borrower
+        [OTHER_PERSON] Somebody else: skip the row
+        [COMPANY] A company: refuse the row
+        [NORMAL] Performing
+        [NEUTRAL] Says nothing about arrears
+        [IMPAIRED] Impaired
+        [LOSS] Loss
+        [YES] Yes
+        [NO] No
+        [PENDING] Pending
+        [ID_NUMBER] ID card
+        [PASSPORT] Passport
+        [TRAVEL_PERMIT] Travel permit
+        [RESIDENCE_PERMIT] Residence permit
+        [SAME_UNIT] Our currency and unit
+        [OTHER_UNIT] Another: send no amounts
+        [REFUSE] Refuse such rows
+       *[other] { $code }
+    }
+ui_import_formats = Formats
+ui_import_format = Setting
+ui_import_unit_of = Unit of “{ $title }”
+ui_import_unit = Multiplied by { $factor }
+ui_import_setting =
+    { $setting ->
+        [DATE_FORMAT] Order of dates
+        [DECIMAL_MARK] Decimal mark
+        [AMOUNT_UNIT] Unit of amounts
+        [DAYS_APPLY_TO] Days overdue apply to
+        [CAPTION_DATE] The list's date in the caption
+       *[other] { $setting }
+    }
+ui_import_setting_value =
+    { $value ->
+        [YMD] Year, month, day
+        [DMY] Day, month, year
+        [MDY] Month, day, year
+        [POINT] Point: 1,234.50
+        [COMMA] Comma: 1.234,50
+        [AS_WRITTEN] As written
+        [UNKNOWN] Unknown: send no amounts
+        [ALL] All loans
+        [RUNNING] Running loans only
+        [NONE] None of these
+       *[other] { $value }
+    }
+ui_import_show_examples = Show example rows
+ui_import_examples = With this map
+ui_import_examples_hint = Your node has previewed these rows. If a sentence is wrong, correct the entries above.
+ui_import_examples_link = Read the example rows below, and confirm the map.
+ui_import_example =
+    { $state ->
+        [CURRENT] Loan { $key } is current
+        [OVERDUE] Loan { $key } is { $days } overdue
+        [SETTLED] Loan { $key } is repaid
+        [WRITTEN_OFF] Loan { $key } is written off
+        [SOLD] Loan { $key } is sold
+        [REPORTED_IN_ERROR] Loan { $key } was reported in error
+        [RUNNING] Loan { $key } is running
+        [APPLIED] { $key } is an application
+        [CUSTOMER] { $key } is a customer
+       *[other] { $state }
+    }
+ui_import_example_effect =
+    { $effect ->
+        [FLAGGED] { $row }, and is flagged.
+        [RENEWED] { $row }, and its flag is renewed.
+        [FLAG_ENDS] { $row }, and its flag ends.
+        [EXEMPT] { $row }, and is not flagged.
+        [SOLD] { $row }, and its flag becomes history.
+        [NO_FLAG] { $row }, and gets no new flag.
+        [RECORDED] { $row }, and is recorded.
+        [UNCHANGED] { $row }, and nothing changes.
+       *[other] { $effect }
+    }
+ui_import_example_amount = { $row } with { $amount } in arrears
+ui_import_example_refused = Line { $line } is refused.
+ui_import_example_skipped = Line { $line } is skipped.
+ui_import_confirm = Confirm the map
+ui_import_confirm_hint = The plan comes next. Nothing is imported yet.
+ui_import_map_confirmed = The map is confirmed
 
 ## Import: progress, plan and result
 
@@ -276,7 +415,7 @@ ui_import_remarks_cut = Rows with other reasons: { $count }.
 ui_import_download_refused = Download refused rows
 ui_import_download_hint = Correct them in a spreadsheet, and import that file. It contains unmasked identifiers.
 ui_import_download_map = Save the map
-ui_import_download_map_hint = Upload it with the next file, and you are not asked about these columns again.
+ui_import_download_map_hint = Save it now, because the console does not keep it. Upload it with your next file, and you are asked only about what has changed.
 ui_import_settings = How the file was read
 ui_import_pair = { $name }: { $value }
 ui_import_apply = Apply
@@ -358,6 +497,10 @@ ui_import_cause =
         [RETURNED_FLAGS_LEFT] Flags of this date that other members returned after a loss of data may stay. If the list was not imported again in full, import it and undo that import too.
         [FLAG_LEFT] A loan stays flagged by a separate entry, or by a report that this node has lost. If that flag is wrong too, report the loan as reported in error.
         [DISPUTE_MOOT] The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.
+        [MOVES_LOAN] This loan was reported for another person. Check the loan number. If the earlier report was wrong, mark the list as a correction.
+        [REFUSED_CODE] The map says to refuse rows with this value.
+        [NOT_A_CODE] This value cannot be a code. Check the cell, and what the column is read as.
+        [NO_CAPTION_DATE] The map expects the list's date in a caption, but the file has none. Check the date that you entered.
         [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
         [BAD_MARK] This must say yes or no.
         [NOT_CHECKED] The value is not understood, so the row was not checked against it.

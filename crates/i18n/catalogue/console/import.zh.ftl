@@ -20,7 +20,7 @@ ui_import_kind_hint =
 ui_import_file = 文件
 ui_import_file_hint = 支持 CSV（UTF-8、GBK 或 UTF-16）、XLSX 和 XLS，最大 { $mib } MB、{ $rows } 行。文件只暂存在内存中，退出登录即清除。
 ui_import_map = 映射文件（可选）
-ui_import_map_hint = 以前导入同类文件时保存的设置。
+ui_import_map_hint = 以前导入同类文件时确认并保存的映射文件。如果没有，下一页会生成草稿。
 ui_import_upload = 上传并核对
 ui_import_uploads = 本次登录上传的文件
 ui_import_state =
@@ -58,7 +58,6 @@ ui_import_columns_hint = 请核对每一列的含义。证件号、手机号等�
 ui_import_column_title = 文件中的列
 ui_import_column_samples = 示例
 ui_import_column_read_as = 读取为
-ui_import_column_empty = 空
 ui_import_choose = 请选择…
 ui_import_not_read = 不读取
 ui_import_field =
@@ -100,15 +99,26 @@ ui_import_field =
         [OVERDUE_SINCE] 逾期起始日
         [MATURES_AT] 到期日
         [ROLE] 客户角色
+        [OWED] 可能逾期的应还金额
+        [INTEREST] 未还利息
+        [REMAINING] 其他未还金额
+        [UNPAID_SINCE] 最早未还的应还日期
+        [EXTENDED] 是否展期
+        [NOT_GRANTED] 是否放款失败
+        [PAID_BY_OTHER] 是否由他人代偿
+        [ENFORCED] 是否正在诉讼或执行
+        [IMPERSONATED] 是否被冒用身份
+        [INSTALMENT] 期次
+        [CURRENCY] 币种或金额单位
+        [LIST_DAY] 数据所属日（仅核对）
+        [LIST_MONTH] 数据所属月（仅核对）
+        [REPORT_DATE] 报表日期（仅核对）
         [REMARK] 备注
        *[other] { $field }
     }
 ui_import_concern = 这一列像是“{ $field }”，请指定含义或选择不读取。
-ui_import_doubt = 看起来是{ $field }，但从“{ $other }”来看，可能不是借款人本人的。请指定它的含义，或选择不读取。
-ui_import_statuses = 状态的含义
-ui_import_statuses_hint = 未指定含义的状态，所在的行将被退回。
-ui_import_status_word = 文件中的写法
-ui_import_status_meaning = 含义
+ui_import_code_value = 文件中的写法
+ui_import_code_meaning = 含义
 ui_import_status =
     { $status ->
         [RUNNING] 未结清
@@ -154,8 +164,9 @@ ui_import_label_hint = 选填。标签相同的标记可以一并召回。
 ui_import_show_plan = 预览结果
 ui_import_problem =
     { $problem ->
-        [UNDECIDED] 有些列可能影响各行的含义，请先处理标出的列。
-        [NEW_STATUSES] 请核对所选状态列中各种写法的含义。
+        [UNDECIDED] 有些项目可能影响各行的含义，请先处理标出的项目。
+        [MAP_OUTDATED] 文件与映射不符，请核对各列、代码和格式。
+        [MAP_REQUIRED] 本机构的节点只接受映射已确认的文件，请连同映射文件一起上传。
         [DATE] 请填写数据日期。
         [BACKFILL_ACTIVITY] 往期名单中的借款不能计入多头借贷统计，请取消其中一个选项。
         [BACKFILL_UNSUPPORTED] 节点版本过旧，无法补录往期名单，请联系管理员升级。
@@ -173,6 +184,134 @@ ui_import_problem =
 ui_import_too_many_removals = 本机构 { $known } 位客户中有 { $missing } 位不在文件中，移除后对他们的措施将被解除。如果属实，请在下方确认。
 ui_import_unusable = 无法导入这个文件
 ui_import_another = 导入其他文件
+
+## Import: confirming the map
+
+ui_import_map_state =
+    { $state ->
+        [DRAFT] 请确认文件的读取方式
+        [EDITED] 请确认对映射的修改
+        [CHANGED] 文件与映射不一致
+        [FITS] 文件与已确认的映射一致
+        [NEEDLESS] 这个文件不需要映射
+       *[other] { $state }
+    }
+ui_import_map_state_hint =
+    { $state ->
+        [DRAFT] 映射记录每一列和每个代码的含义。以下是根据列名推测的草稿。请核对修改，查看示例后确认一次，同类文件以后即可沿用。
+        [EDITED] 请查看示例，然后重新确认映射。
+        [CHANGED] 尚未导入任何数据。请核对有变化的部分，查看示例后重新确认映射。
+        [FITS] 没有新的列或代码。
+        [NEEDLESS] 文件只使用了 Interlock 的标准列名和代码。
+       *[other] { $state }
+    }
+ui_import_gone =
+    { KNOWN($field) ->
+        [yes] 文件中已没有“{ $title }”列，它原先读取为{ $field }。
+       *[no] 文件中已没有“{ $title }”列，它原先未被读取。
+    }
+ui_import_show_entries = 查看或修改读取方式
+ui_import_show_other_entries = 查看映射的其余部分
+ui_import_unread = 不读取的列
+ui_import_unread_hint = 这些列不起任何作用。请确认其中没有会改变各行含义的内容。
+ui_import_owner = 从“{ $other }”来看，可能不是借款人本人的。请指定它的含义，或选择不读取。
+ui_import_doubt =
+    { $doubt ->
+        [NEW] 映射中没有这一列。
+        [MISSPELT] 列名可能拼错了。
+        [KEY] 有多列可能是借据号，请选择能唯一标识每笔借款的那一列。
+        [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回。
+        [MAY_SHOW_DEBT] 正常或已结清的借款在这一列有内容。它是否表示欠款、转让或核销？
+       *[other] { $doubt }
+    }
+ui_import_codes = “{ $title }”列的代码
+ui_import_code_days = 至少逾期天数
+ui_import_code_needs_days = 文件没有逾期天数列，请填写该状态代表的最少天数。
+ui_import_code =
+    { $code ->
+        [APPLIED] 申请
+        [GRANTED] 放款
+        [BORROWER] 借款人本人
+        [OTHER_PERSON] 其他人，跳过该行
+        [COMPANY] 企业，退回该行
+        [NORMAL] 正常类
+        [NEUTRAL] 不表示是否逾期
+        [IMPAIRED] 不良类
+        [LOSS] 损失类
+        [YES] 是
+        [NO] 否
+        [PENDING] 尚未完成
+        [ID_NUMBER] 身份证
+        [PASSPORT] 护照
+        [TRAVEL_PERMIT] 通行证
+        [RESIDENCE_PERMIT] 永久居留证
+        [SAME_UNIT] 本币，单位相同
+        [OTHER_UNIT] 其他币种或单位，不报送金额
+        [REFUSE] 退回这些行
+       *[other] { $code }
+    }
+ui_import_formats = 格式
+ui_import_format = 项目
+ui_import_unit_of = “{ $title }”的单位
+ui_import_unit = 乘以 { $factor }
+ui_import_setting =
+    { $setting ->
+        [DATE_FORMAT] 日期顺序
+        [DECIMAL_MARK] 小数点
+        [AMOUNT_UNIT] 金额单位
+        [DAYS_APPLY_TO] 逾期天数适用于
+        [CAPTION_DATE] 标题中的数据日期
+       *[other] { $setting }
+    }
+ui_import_setting_value =
+    { $value ->
+        [YMD] 年、月、日
+        [DMY] 日、月、年
+        [MDY] 月、日、年
+        [POINT] 圆点：1,234.50
+        [COMMA] 逗号：1.234,50
+        [AS_WRITTEN] 按原数
+        [UNKNOWN] 不确定，不报送金额
+        [ALL] 所有借款
+        [RUNNING] 仅未结清的借款
+        [NONE] 都不是
+       *[other] { $value }
+    }
+ui_import_show_examples = 查看示例
+ui_import_examples = 按此映射导入的示例
+ui_import_examples_hint = 以下是节点对其中几行的预览。如有不符，请修改上面的项目。
+ui_import_examples_link = 请查看下方的示例，并确认映射。
+ui_import_example =
+    { $state ->
+        [CURRENT] 借款 { $key } 还款正常
+        [OVERDUE] 借款 { $key } 逾期 { $days }
+        [SETTLED] 借款 { $key } 已结清
+        [WRITTEN_OFF] 借款 { $key } 已核销
+        [SOLD] 借款 { $key } 已转让
+        [REPORTED_IN_ERROR] 借款 { $key } 属于误报
+        [RUNNING] 借款 { $key } 尚未结清
+        [APPLIED] { $key } 是一笔申请
+        [CUSTOMER] { $key } 是本机构客户
+       *[other] { $state }
+    }
+ui_import_example_effect =
+    { $effect ->
+        [FLAGGED] { $row }，将报送标记。
+        [RENEWED] { $row }，将续报标记。
+        [FLAG_ENDS] { $row }，其标记将解除。
+        [EXEMPT] { $row }，不予标记。
+        [SOLD] { $row }，其标记将转为历史记录。
+        [NO_FLAG] { $row }，不新增标记。
+        [RECORDED] { $row }，将予以记录。
+        [UNCHANGED] { $row }，没有变化。
+       *[other] { $effect }
+    }
+ui_import_example_amount = { $row }，逾期金额 { $amount }
+ui_import_example_refused = 第 { $line } 行将被退回。
+ui_import_example_skipped = 第 { $line } 行将被跳过。
+ui_import_confirm = 确认映射
+ui_import_confirm_hint = 下一步是预览结果，此时还不会导入。
+ui_import_map_confirmed = 映射已确认
 
 ## Import: progress, plan and result
 
@@ -248,7 +387,7 @@ ui_import_remarks_cut = 另有 { $count } 行因其他原因未列出。
 ui_import_download_refused = 下载退回的行
 ui_import_download_hint = 在表格软件中改正后可直接导入。该文件含有未脱敏的证件号等信息，请妥善保管。
 ui_import_download_map = 保存映射文件
-ui_import_download_map_hint = 下次与文件一起上传，就不必再次指定这些列。
+ui_import_download_map_hint = 控制台不会保留映射，请现在保存。下次与文件一起上传，就只需核对有变化的部分。
 ui_import_settings = 文件的读取方式
 ui_import_pair = { $name }：{ $value }
 ui_import_apply = 确认导入
@@ -330,6 +469,10 @@ ui_import_cause =
         [RETURNED_FLAGS_LEFT] 数据丢失后由其他成员返还的该日期标记可能仍然有效。如该名单未完整重新导入，请重新导入后再撤销该次导入。
         [FLAG_LEFT] 有一笔借款仍有标记，来自另行录入的记录或本节点已丢失的报送。如该标记也有误，请将这笔借款报送为误报。
         [DISPUTE_MOOT] 有异议的记录已不再计入。该异议在答复或到期前仍未结束。
+        [MOVES_LOAN] 这笔借款此前报送在另一人名下，请核对借据号。如果是此前报错，请将名单标为更正。
+        [REFUSED_CODE] 按映射的设置，含此值的行予以退回。
+        [NOT_A_CODE] 该值不能作为代码，请核对单元格及该列的含义。
+        [NO_CAPTION_DATE] 按映射，标题中应有数据日期，但文件中没有。请核对所填日期。
         [BAD_ROLE] 无法识别该角色，应为借款人、保证人等。
         [BAD_MARK] 应填写“是”或“否”。
         [NOT_CHECKED] 无法识别该值，未据此核对该行。

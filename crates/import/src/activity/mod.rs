@@ -15,12 +15,12 @@ use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 use tonic::Code;
 
-pub(crate) use self::read::COLUMNS;
 use self::read::{Activity, ActivityReader};
 use crate::items::{ItemId, Items, subjects};
 use crate::session::is_imported;
-use crate::status::Statuses;
-use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
+use crate::{
+    Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Status, examples,
+};
 
 const NO_DATE: &str = "expected the day of the loan or application (observed_at, 放款日期)";
 const IN_DOUBT: &str = "not ended, because a row that was not read may be about the same loan";
@@ -84,10 +84,7 @@ impl Book {
         now: Time,
         progress: OnProgress<'_>,
     ) -> Result<Self, Error> {
-        let mut reader =
-            ActivityReader { kind, offset: map.offset(), now, statuses: Statuses::new(map) };
-        let (mut input, items) = Input::read(source, map, &mut reader, progress)?;
-        input.statuses = reader.statuses.seen;
+        let (input, items) = Input::read(source, map, &mut ActivityReader { kind, now }, progress)?;
         Ok(Self { input, items, now })
     }
 
@@ -98,6 +95,7 @@ impl Book {
     pub async fn plan(self, node: &Client, progress: OnProgress<'_>) -> Result<Plan, Error> {
         let now = self.now;
         let mut plan = Plan::new(self, node).await?;
+        plan.input.check_confirmation(node).await?;
         plan.refuse_disagreements();
         plan.leave_out_unusable(now);
         plan.select();
@@ -110,6 +108,18 @@ impl Book {
 }
 
 impl Plan {
+    /// A few rows, and what happens to them.
+    pub fn examples(&self) -> Vec<Example> {
+        let state = |id| match (self.items.get(id).data.kind, self.end(id)) {
+            (kind @ ActivityKind::Applied, None) => kind.name(),
+            (_, None) => Status::Running.name(),
+            (_, Some(WithdrawCause::Repaid)) => Status::Settled.name(),
+            (_, Some(WithdrawCause::Error)) => Status::ReportedInError.name(),
+            (_, Some(_)) => Status::Sold.name(),
+        };
+        examples::pick(&self.input.rows, &self.items, |id| (state(id), None), |_, _| ())
+    }
+
     /// Whether nothing would be recorded or ended.
     pub const fn is_empty(&self) -> bool {
         self.changes.recorded + self.changes.closed == 0

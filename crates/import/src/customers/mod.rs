@@ -11,14 +11,15 @@ use interlock_wire::imports::{Hash, ItemTree, customer_leaves};
 use interlock_wire::v1;
 use serde::Serialize;
 
-pub(crate) use self::read::COLUMNS;
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items, subjects};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending};
-use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
+use crate::{
+    Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage, examples,
+};
 
 /// The page size when reading the registered customers.
 const CUSTOMERS_PER_PAGE: u32 = 10_000;
@@ -124,6 +125,7 @@ impl CustomerList {
     ) -> Result<Plan, Error> {
         let Self { input, is_correction, items } = self;
         input.check_columns()?;
+        input.check_confirmation(node).await?;
         let firsts = items.groups().map(|group| group[0]);
         let mut customers: Vec<_> = firsts
             .filter(|id| input.rows.fate(items.get(*id).row) != RowOutcome::Refused)
@@ -192,6 +194,11 @@ impl CustomerList {
 }
 
 impl Plan {
+    /// A few rows, and what happens to them.
+    pub fn examples(&self) -> Vec<Example> {
+        examples::pick(&self.input.rows, &self.items, |_| ("CUSTOMER", None), |(), _| ())
+    }
+
     /// Whether nobody would be added, changed or removed, and no manual action released.
     pub fn is_empty(&self) -> bool {
         self.changes.added + self.changes.changed + self.changes.removed == 0

@@ -1,43 +1,16 @@
-//! The columns of a customer list, and what its rows mean.
+//! What the rows of a customer list mean.
 
 use interlock_record::has_id_number;
-use interlock_tables::{Column, Row};
 
 use crate::Kind;
-use crate::borrower::identifiers;
+use crate::field::Field;
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{ItemId, Items, Text};
+use crate::mapping::Fields;
 use crate::rows::RowId;
 
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.
 const MAX_IDENTIFIERS: usize = 64;
-
-const REFERENCE: usize = 0;
-const GROUP: usize = 1;
-pub(crate) const COLUMNS: [Column; 2] = [
-    Column {
-        name: "reference",
-        titles: &[
-            "customerid",
-            "customerno",
-            "customernumber",
-            "客户号",
-            "客户编号",
-            "客户id",
-            "ref",
-            "userid",
-            "用户id",
-            "用户编号",
-            "customer",
-        ],
-        is_required: true,
-    },
-    Column {
-        name: "group",
-        titles: &["customergroup", "客户分组", "分组", "segment", "客群"],
-        is_required: false,
-    },
-];
 
 pub(super) struct CustomerReader;
 
@@ -46,30 +19,23 @@ impl Reader for CustomerReader {
     const ROWS: &'static str = "customers";
     const KIND: Kind = Kind::Customers;
 
-    fn key(&self, row: &Row<'_>) -> Option<String> {
-        row.value(REFERENCE).ok().flatten()
+    fn key(&self, row: &Fields<'_>) -> Option<String> {
+        row.value(Field::Reference).ok().flatten()
     }
 
-    fn read(&mut self, _: RowId, row: &Row<'_>) -> Result<Usable<()>, Unusable> {
+    fn read(&mut self, _: RowId, row: &mut Fields<'_>) -> Result<Usable<()>, Unusable> {
         let key = row
-            .value(REFERENCE)?
+            .value(Field::Reference)?
             .ok_or("reference: expected a value, got an empty cell or a placeholder")?;
         let refuse = |why: String| refusal(&key, &why);
-        let (identifiers, warnings) = identifiers(row).map_err(refuse)?;
+        let (identifiers, warnings) = row.identifiers().map_err(refuse)?;
         if identifiers.is_empty() {
             let why = "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only";
             return Err(refusal(&key, why).into());
         }
-        let note = group(row).map_err(refuse)?;
+        let note = row.value(Field::Group).map_err(refuse)?.unwrap_or_default().to_lowercase();
         Ok(Usable { text: Text { key, note, identifiers, ..Text::default() }, data: (), warnings })
     }
-}
-
-/// A word such as `none` is a placeholder elsewhere, but can be the name of a group.
-fn group(row: &Row<'_>) -> Result<String, String> {
-    let text = row.text(GROUP)?.unwrap_or_default().to_lowercase();
-    let is_name = text != "null" && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    Ok(if is_name || row.value(GROUP)?.is_some() { text } else { String::new() })
 }
 
 /// One customer from all of their rows, or what is wrong with these rows.

@@ -3,11 +3,9 @@
 mod agreement;
 mod apply;
 mod details;
-mod list_date;
 mod plan;
 mod quota;
 mod read;
-mod remarks;
 mod standing;
 mod states;
 mod unread;
@@ -22,13 +20,12 @@ use self::agreement::Fillers;
 pub use self::details::Amounts;
 use self::details::{decimal, withhold_other_units};
 pub use self::quota::{Quota, hourly_quota};
-pub(crate) use self::read::COLUMNS;
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use self::unread::UnreadColumns;
+use crate::examples::pick;
 use crate::items::{ItemId, Items, subjects};
-use crate::status::Statuses;
-use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
+use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
 const IN_DOUBT: &str = "a row that was not read may be about the same loan";
 
@@ -156,6 +153,11 @@ enum Class {
 }
 
 impl LoanList {
+    /// A few rows, and what they say.
+    pub fn examples(&self) -> Vec<Example> {
+        examples(&self.input, &self.items, &[])
+    }
+
     /// Reads a file.
     ///
     /// # Errors
@@ -168,8 +170,7 @@ impl LoanList {
     ) -> Result<Self, Error> {
         let mut reader = LoanReader {
             options: &options,
-            offset: map.offset(),
-            statuses: Statuses::new(map),
+            has_days_of_running_loans: map.has_days_of_running_loans(),
             fillers: Fillers::default(),
             unread: UnreadColumns::default(),
             doubted_units: 0,
@@ -178,18 +179,16 @@ impl LoanList {
         let (mut input, mut items) = Input::read(source.clone(), map, &mut reader, progress)?;
         // Fillers are known only at the end of the file, so it is read again without them.
         reader.omitted = reader.fillers.titles();
-        if !reader.omitted.is_empty() {
+        if !reader.omitted.is_empty() && !map.is_confirmed() {
             drop((input, items));
             (reader.unread, reader.doubted_units) = Default::default();
             (input, items) = Input::read(source, map, &mut reader, progress)?;
             input.warnings.push(format!(
                 "{}: every row has the same amount, so it is not checked against the status",
-                reader.omitted.join(", ")
+                reader.omitted.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
             ));
         }
         reader.unread.warn(&mut input.rows);
-        input.warnings.extend(list_date::check_sheets(&input.layout, options.as_of, map.offset()));
-        input.statuses = reader.statuses.seen;
         let mut repeated = Vec::new();
         for group in items.groups() {
             let (key, first) = (items.key(group[0]), items.get(group[0]).data);
@@ -237,6 +236,15 @@ impl Changes {
 }
 
 impl Plan {
+    /// A few rows, and what they do to their flags.
+    pub fn examples(&self) -> Vec<Example> {
+        let mut effects: Vec<_> = self.items.ids().map(|_| None).collect();
+        for queued in &self.queue {
+            effects[queued.id as usize] = Some(queued.class);
+        }
+        examples(&self.input, &self.items, &effects)
+    }
+
     /// Whether nothing would be sent.
     pub fn is_empty(&self) -> bool {
         self.planned == Changes::default()
@@ -291,4 +299,24 @@ impl Plan {
     fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &str) {
         self.input.rows.set(self.items.get(id).row, fate, cause);
     }
+}
+
+/// `classes` has the class of each item that is sent.
+fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Vec<Example> {
+    let describe = |id: ItemId| {
+        let effect = classes.get(id as usize).copied().flatten().map(|class| match class {
+            Class::Repayment => "FLAG_ENDS",
+            Class::Exempt => "EXEMPT",
+            Class::Sale => "SOLD",
+            Class::Other => "NO_FLAG",
+            Class::Change => "FLAGGED",
+            Class::Renewal => "RENEWED",
+        });
+        (items.get(id).data.status.as_str_name().trim_start_matches("LOAN_STATUS_"), effect)
+    };
+    pick(&input.rows, items, describe, |loan, example| {
+        let amount = loan.amounts.overdue.filter(|it| *it > 0);
+        example.days_overdue = loan.days_overdue;
+        example.overdue_amount = amount.map(|_| decimal(amount));
+    })
 }

@@ -19,6 +19,7 @@ use crate::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 const OTHER_BORROWER: &str = "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake";
+const NO_MOVE: &str = "this number belongs to somebody else's loan, and a loan moves to another person only with --correction: check the column of loan numbers";
 const NO_MATCH: &str = "it is repaid, but matches no flag or running loan of this borrower";
 const DETAILS_DIFFER: &str = "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it";
 const BAD_BUYER: &str = "its amounts and buyer are not sent, because the buyer is not accepted";
@@ -40,6 +41,7 @@ impl LoanList {
     ) -> Result<Plan, Error> {
         let Self { input, items, options } = self;
         input.check_columns()?;
+        input.check_confirmation(node).await?;
         let mut plan = Plan {
             input,
             planned: Changes::default(),
@@ -117,13 +119,19 @@ impl Plan {
             }
             for (batch, mut answer) in answers {
                 self.update_quota(&answer);
-                if self.drop_refused_details(batch, &answer.outcomes) {
+                let has_dropped = self.drop_refused_details(batch, &answer.outcomes);
+                meter.advance(batch.len());
+                let kept = self.refuse_moves(batch, &answer.outcomes);
+                let batch = kept.as_deref().unwrap_or(batch);
+                if batch.is_empty() {
+                    continue;
+                }
+                if has_dropped || kept.is_some() {
                     answer = self.preview_batch(node, batch).await?;
                 }
                 let results = answer.outcomes.iter().map(v1::LoanOutcome::result);
                 superseded += results.filter(|it| *it == LoanResult::Superseded).count();
                 self.add_preview(batch, answer)?;
-                meter.advance(batch.len());
             }
         }
         if self.input.repeats_others && is_imported(node, &self.item_tree()).await? {
@@ -196,6 +204,27 @@ impl Plan {
             self.enqueue(id, &outcome);
         }
         Ok(())
+    }
+
+    /// Refuses the rows that may not move their loans to other people. If there are any, returns the rest.
+    fn refuse_moves(
+        &mut self,
+        batch: &[ItemId],
+        outcomes: &[v1::LoanOutcome],
+    ) -> Option<Vec<ItemId>> {
+        let moved = batch
+            .iter()
+            .zip(outcomes)
+            .filter(|(_, it)| it.borrower_corrected && !self.options.correction);
+        let refused: Vec<_> = moved
+            .map(|it| *it.0)
+            .filter(|id| !self.input.mapping.may_move(self.items.key(*id)))
+            .collect();
+        for id in &refused {
+            self.set(*id, RowOutcome::Refused, NO_MOVE);
+        }
+        (!refused.is_empty())
+            .then(|| batch.iter().copied().filter(|id| !refused.contains(id)).collect())
     }
 
     /// Leaves out the amounts and buyers for which reports may have been refused, since they are

@@ -1,72 +1,21 @@
-//! The columns of a list of loans, and what its rows mean.
+//! What the rows of a list of loans mean.
 
-use interlock_record::{Measure, Time};
-use interlock_tables::{Column, Row, UtcOffset, term};
+use interlock_record::{Measure, Span, Time};
 use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers};
 use super::details::{Amounts, DOUBTFUL_UNIT, buyer};
-use super::list_date::{self, OtherDate, check_date_columns, other_date};
 use super::unread::UnreadColumns;
-use crate::borrower::identifiers;
-use crate::checks::titles::{OTHER_DAYS, is_of_interest};
-use crate::checks::{Cell, Checks, Stated, caption, contradiction, stated};
-use crate::columns::{CONTRACT_COLUMN, LOAN_DATE_TITLES, LOAN_NUMBER_TITLES};
+use crate::field::{Field, Qualifier};
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
+use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
 use crate::rows::RowId;
-use crate::status::{CLOSED_AT_COLUMN, DAY, Ending, STATUS_COLUMN, Statuses, quoted};
+use crate::status::{DAY, Ending, quoted};
 use crate::{Error, Kind, Status};
 
-const LOAN: usize = 0;
-const STATUS: usize = 1;
-const DAYS: usize = 2;
-const MEASURE: usize = 3;
-const CLOSED_AT: usize = 4;
-const GRANTED_AT: usize = 5;
-const CONTRACT: usize = 6;
-const AS_OF: usize = 7;
-const NOTICE: usize = 8;
-
-pub(crate) const COLUMNS: [Column; 9] = [
-    Column { name: "loan", titles: LOAN_NUMBER_TITLES, is_required: false },
-    STATUS_COLUMN,
-    Column {
-        name: "days_overdue",
-        titles: &[
-            "当前逾期天数",
-            "overduedays",
-            "dayspastdue",
-            "dpd",
-            "dayslate",
-            "daysinarrears",
-            "逾期天数",
-            "拖欠天数",
-            "已逾期天数",
-            "实际逾期天数",
-            "连续逾期天数",
-            "贷款逾期天数",
-            "逾期日数",
-            "逾期情况天数",
-        ],
-        is_required: false,
-    },
-    Column {
-        name: "applied_measure",
-        titles: &["measure", "已采取措施", "采取措施", "处置措施", "措施"],
-        is_required: false,
-    },
-    CLOSED_AT_COLUMN,
-    Column { name: "granted_at", titles: LOAN_DATE_TITLES, is_required: false },
-    CONTRACT_COLUMN,
-    Column {
-        name: "as_of",
-        titles: &["asofdate", "数据日期", "统计日期", "数据截止日期", "统计截止日期", "快照日期"],
-        is_required: false,
-    },
-    Column { name: "notice_ref", titles: &["告知编号", "通知编号"], is_required: false },
-];
+const MONTH: Span = Span::from_days(31);
 
 /// What a row says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -84,14 +33,14 @@ pub(super) struct Loan {
 
 pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
-    pub offset: UtcOffset,
-    pub statuses: Statuses,
+    /// Whether the days overdue of loans that have ended are left out.
+    pub has_days_of_running_loans: bool,
     pub fillers: Fillers,
     pub unread: UnreadColumns,
     /// How many rows have amounts that may not be in yuan.
     pub doubted_units: usize,
     /// The titles of amounts that do not count against a row's status.
-    pub omitted: Vec<String>,
+    pub omitted: Vec<Title>,
 }
 
 impl Loan {
@@ -110,69 +59,54 @@ impl Reader for LoanReader<'_> {
     const ROWS: &'static str = "loans";
     const KIND: Kind = Kind::Loans;
 
-    fn key(&self, row: &Row<'_>) -> Option<String> {
+    fn key(&self, row: &Fields<'_>) -> Option<String> {
         number(row).ok()
     }
 
-    fn check_caption(&self, row: &Row<'_>) -> Result<Option<String>, String> {
-        match other_date(row, self.options.as_of, self.offset) {
-            Some(OtherDate { text, is_certain: true }) if !self.options.trust_as_of => {
-                Err(format!(
-                    "{text:?} is not the date given for this import: use the list's own date, or add --trust-as-of if the caption is wrong"
-                ))
-            }
-            other => Ok(other.map(|it| list_date::warning(&it.text))),
-        }
+    fn loan_options(&self) -> Option<&Options> {
+        Some(self.options)
     }
 
-    fn read(&mut self, id: RowId, row: &Row<'_>) -> Result<Usable<Loan>, Unusable> {
-        let mut checks = Checks::of(row)?;
-        self.fillers.add(&checks);
+    fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
+        row.get(Field::OtherDays)?;
+        self.fillers.add(row);
         let (key, as_of) = (number(row)?, self.options.as_of);
-        let status = stated(row, STATUS, self.statuses.read(row, STATUS)?);
-        let dated = stated(row, AS_OF, row.moment(AS_OF, self.offset)?);
-        if let Some((_, cell)) =
-            dated.filter(|(it, _)| it.at.plus(DAY) < as_of || as_of.plus(DAY) < it.at)
-        {
-            return Err(format!(
-                "{cell}: the row is dated more than a day away from the date of this import"
-            )
-            .into());
-        }
-        let other_date = check_date_columns(row, self.options, self.offset)?;
+        let status = row.stated_status()?;
+        let other_date = self.check_date(row)?;
         // The loan date is only a cross-check, unless the activity is recorded.
-        let granted_at = match row.moment(GRANTED_AT, self.offset) {
+        let granted_at = match row.date(Field::GrantedAt) {
             Err(_) if !self.options.record_activity => None,
-            moment => moment?.map(|it| it.at),
+            date => date?,
         };
         if status.is_some() {
-            checks.omit(&self.omitted);
+            row.omit(|it| self.omitted.contains(it.title()));
         }
-        let (status, days_overdue, warning) = self.state(id, row, &checks, status, granted_at)?;
+        let (status, days_overdue, warning) = self.state(id, row, status, granted_at)?;
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
         let is_running = is_in_arrears || status == LoanStatus::Current;
-        let granted_at = match granted_at {
+        let granted_at = match granted_at.map(|it| it.0) {
             _ if !(self.options.record_activity && is_running) => None,
             None => return Err("granted_at: expected the loan date, to record the activity".into()),
             Some(at) if at <= self.end_of_day() => Some(at.min(as_of)),
             later => later,
         };
-        let (mut identifiers, mut warnings) = identifiers(row)?;
+        let (mut identifiers, mut warnings) = row.identifiers()?;
         if identifiers.is_empty() {
             return Err("expected an identity number, or another identifier".into());
         }
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date));
-        checks.omit(&self.omitted);
-        let ((amounts, doubt), buyer) = (Amounts::of(row, &checks, status), buyer(&checks, status));
+        row.omit(|it| self.omitted.contains(it.title()));
+        let ((amounts, doubt), buyer) = (Amounts::of(row, status), buyer(row, status));
         let doubt = doubt.filter(|_| is_in_arrears);
         self.doubted_units +=
             usize::from(doubt.as_ref().is_some_and(|it| it.ends_with(DOUBTFUL_UNIT)));
         warnings.extend(doubt);
         let has_buyer = !buyer.is_empty();
-        let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), buyer, identifiers };
+        let text =
+            Text { key, note: row.value(Field::Notice)?.unwrap_or_default(), buyer, identifiers };
         let data = Loan { status, days_overdue, applied_measure, granted_at, amounts, has_buyer };
         Ok(Usable { text, data, warnings })
     }
@@ -183,23 +117,59 @@ impl LoanReader<'_> {
         self.options.as_of.plus(DAY).just_before()
     }
 
+    /// Compares the import's date with the columns that date the row. Gives a warning if the column may
+    /// mean another day, such as that of the export.
+    fn check_date(&self, row: &Fields<'_>) -> Result<Option<String>, String> {
+        let Options { as_of, trust_as_of, .. } = *self.options;
+        let is_away =
+            |first: Time, last: Time, slack| last.plus(slack) < as_of || as_of.plus(slack) < first;
+        if let Some((_, cell)) = row.date(Field::AsOf)?.filter(|it| is_away(it.0, it.0, DAY)) {
+            return Err(format!(
+                "{cell}: the row is dated more than a day away from the date of this import"
+            ));
+        }
+        let mut warning = None;
+        for cell in [Field::ListDay, Field::ListMonth, Field::ReportDate]
+            .into_iter()
+            .flat_map(|it| row.all(it))
+        {
+            let Some((first, last)) = cell.period() else { continue };
+            let (last, slack, away) = match cell.field() {
+                Field::ListDay => (last, DAY, "more than a day away"),
+                // A spreadsheet stores a month as its first day.
+                Field::ListMonth => (first.plus(MONTH), MONTH, "more than a month away"),
+                _ => (last, MONTH, "more than a month away"),
+            };
+            if is_away(first, last, slack) {
+                if cell.field() != Field::ReportDate && !trust_as_of {
+                    return Err(format!(
+                        "{cell}: the row is dated {away} from the date of this import"
+                    ));
+                }
+                warning =
+                    Some(format!("{}: this is {away} from the date of this import", cell.title()));
+            }
+        }
+        Ok(warning)
+    }
+
     /// The status and the days overdue that all cells agree on, and a warning.
     fn state<'a>(
         &mut self,
         id: RowId,
-        row: &Row<'a>,
-        checks: &Checks<'a>,
+        row: &mut Fields<'a>,
         status: Stated<'a, Status>,
-        granted_at: Option<Time>,
+        granted_at: Stated<'a, Time>,
     ) -> Result<(LoanStatus, u16, Option<String>), Unusable> {
-        let (offset, has_status) = (self.offset, status.is_some());
-        let ending = Ending {
-            status: checks.status(status, offset, self.end_of_day())?,
-            granted_at: stated(row, GRANTED_AT, granted_at),
-            closed_at: stated(row, CLOSED_AT, self.statuses.closed_at(row, CLOSED_AT, offset)?),
-        };
-        let days = days_overdue(row, checks)?;
-        let ended = ending.status(self.end_of_day())?;
+        let (until, has_status) = (self.end_of_day(), status.is_some());
+        let ending =
+            Ending { status: row.status(status, until)?, granted_at, closed_at: row.closed_at()? };
+        let ended = ending.status(until)?;
+        match ended.filter(|_| self.has_days_of_running_loans) {
+            None | Some((Status::Running | Status::Current | Status::Overdue, _)) => {}
+            Some(_) => row.omit(Cell::counts_days),
+        }
+        let days = with_days_of_status(days_overdue(row)?, status)?;
         let (status, basis) = reported(&ended, &days)?;
         if ended.is_none() {
             check_name(row, status, basis)?;
@@ -209,30 +179,29 @@ impl LoanReader<'_> {
         } else {
             ended.as_ref().map(|it| it.0)
         };
-        checks.check_end(meaning, basis)?;
+        row.check_end(meaning, basis)?;
         let Options { as_of, .. } = *self.options;
-        let claim =
-            Claim { status, basis, days: &days, granted_at: &ending.granted_at, as_of, offset };
+        let claim = Claim { status, basis, days: &days, granted_at: &ending.granted_at, as_of };
         let warning =
-            claim.check(checks).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
-        let warning = warning.or(self.unread.check(id, row, &claim)?);
+            claim.check(row).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
+        let warning = warning.or(claim.check_signs(row)?);
+        self.unread.count(id, row, status);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
     }
 
-    fn measure(&self, row: &Row<'_>) -> Result<Measure, Unusable> {
-        // 无 and NONE are measures here, not placeholders.
-        let text = row.text(MEASURE)?;
-        if let Some(measure) = text.as_deref().and_then(|text| term(text).ok()) {
+    fn measure(&self, row: &Fields<'_>) -> Result<Measure, Unusable> {
+        let cell = row.get(Field::Measure)?;
+        if let Some(measure) = cell.and_then(|it| it.sense.measure) {
             return Ok(measure);
         }
-        match (row.value(MEASURE)?, self.options.applied_measure) {
+        match (cell.map(|it| it.text), self.options.applied_measure) {
             (Some(text), _) => Err(format!(
                 "applied_measure: expected a measure such as REVIEW, FREEZE or LOCK, got {}",
-                quoted(&text)
+                quoted(text)
             )
             .into()),
             (None, Some(measure)) => Ok(measure),
-            (None, None) if row.has(MEASURE) => {
+            (None, None) if row.has(Field::Measure) => {
                 Err("applied_measure: required for an overdue or written-off loan".into())
             }
             (None, None) => Err(Unusable::Stop(Error::MeasureNeeded)),
@@ -241,39 +210,55 @@ impl LoanReader<'_> {
 }
 
 /// Checks a state that rests on the days overdue alone against the name of the list.
-fn check_name(row: &Row<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), String> {
+fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), String> {
     let (subject, why) = if status == LoanStatus::Current {
-        (caption::DISPOSED, "a sale, write-off or payment by a guarantor is not a repayment")
+        (Field::DisposedList, "a sale, write-off or payment by a guarantor is not a repayment")
     } else {
-        (caption::REPAID, "they disagree on whether the loan has been repaid")
+        (Field::RepaidList, "they disagree on whether the loan has been repaid")
     };
-    caption::about_loans(row, subject).map_or(Ok(()), |name| Err(contradiction(days, &name, why)))
+    row.all(subject).next().map_or(Ok(()), |name| Err(contradiction(days, name, why)))
 }
 
-fn number(row: &Row<'_>) -> Result<String, String> {
-    match row.value(LOAN)? {
+fn number(row: &Fields<'_>) -> Result<String, String> {
+    match row.value(Field::Loan)? {
         Some(number) => Ok(number),
-        None => Ok(row.value(CONTRACT)?.ok_or("expected the number of the loan (loan, 借据号)")?),
+        None => Ok(row
+            .value(Field::Contract)?
+            .ok_or("expected the number of the loan (loan, 借据号)")?),
     }
 }
 
 /// The largest of the row's counts of days overdue.
-fn days_overdue<'a>(row: &Row<'a>, checks: &Checks<'a>) -> Result<Stated<'a, u16>, String> {
-    let count = |cell: Cell<'a>, name: &str| match cell.days() {
+fn days_overdue<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, String> {
+    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| match cell.days() {
         Some(days) => Ok((days, cell)),
-        None => Err(format!("{name}: expected a whole number of days, got {}", quoted(&cell.text))),
+        None => Err(format!("{name}: expected a whole number of days, got {}", quoted(cell.text))),
     };
-    let own = stated(row, DAYS, row.value(DAYS)?);
-    let mut largest = own.map(|(_, cell)| count(cell, "days_overdue")).transpose()?;
-    for cell in checks.all(OTHER_DAYS) {
-        let (days, cell) = count(cell.clone(), cell.title)?;
+    let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
+    for cell in row.all(Field::OtherDays) {
+        let (days, cell) = count(*cell, cell.title())?;
         // No overdue interest does not mean no overdue principal.
-        let is_complete = !row.has(DAYS) && !is_of_interest(cell.title);
+        let is_complete = !row.has(Field::Days) && !cell.is(Qualifier::Interest);
         if largest.as_ref().map_or(days > 0 || is_complete, |it| days > it.0) {
             largest = Some((days, cell));
         }
     }
     Ok(largest)
+}
+
+/// The counted days, or else those that the status stands for.
+fn with_days_of_status<'a>(
+    counted: Stated<'a, u16>,
+    status: Stated<'a, Status>,
+) -> Result<Stated<'a, u16>, String> {
+    match (counted, status.and_then(|(_, cell)| Some((cell.sense.days()?, cell)))) {
+        (Some((days, count)), Some((least, status)))
+            if Span::from_days(least.saturating_sub(days)) > MONTH =>
+        {
+            Err(contradiction(&count, &status, "they disagree on the days overdue"))
+        }
+        (counted, least) => Ok(counted.or(least)),
+    }
 }
 
 /// The status to report, and the cell that it rests on. An empty row never stands for a repayment.

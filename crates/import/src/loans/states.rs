@@ -25,6 +25,8 @@ pub struct LoanState {
     pub amounts: Amounts,
     /// Who bought a sold loan, as the file names them.
     pub buyer: Option<String>,
+    /// Whether the row counts even if earlier lists have the loan under another borrower.
+    pub may_move: bool,
 }
 
 impl LoanState {
@@ -52,6 +54,7 @@ impl LoanList {
             let (item, text) = (self.items.get(id), self.items.text(id));
             (self.input.rows.fate(item.row) == RowOutcome::Applied).then_some(LoanState {
                 line: self.input.rows.line(item.row)?,
+                may_move: self.options.correction || self.input.mapping.may_move(&text.key),
                 loan: text.key,
                 borrower: text.identifiers,
                 status: item.data.status,

@@ -1,64 +1,66 @@
 //! The map file: how one lender's export is read.
 
+mod parse;
 mod save;
+mod setting;
 
 use std::collections::BTreeMap;
 
 use interlock_tables::{HiddenRows, Options, UtcOffset};
-use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp};
-use serde::{Deserialize, Deserializer, de};
+use sha2::{Digest as _, Sha256};
 
 pub use self::save::SavedMap;
-use crate::checks::titles::OTHER_DAYS;
-use crate::{Answer, Error, Status};
+pub use self::setting::Setting;
+use crate::code::{Codes, look_up};
+use crate::field::{Field, field_of};
+use crate::notation::Unit;
+use crate::{Answer, Meaning};
 
+/// The newest version of the format. A map without a number has version 1.
+const VERSION: i64 = 2;
 /// The zone of dates without an offset, unless the map names another.
 const CHINA: &str = "+08:00";
 /// In place of a column's name, says that a title is deliberately not read.
 pub(crate) const IGNORE: &str = "ignore";
 
 /// How a file is read. The default finds the sheet and the columns by their usual titles.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[serde(default, deny_unknown_fields)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Map {
     /// The sheets to read, in order.
-    #[serde(alias = "sheet", deserialize_with = "names")]
     pub sheets: Vec<String>,
     /// The offset of dates that have none. Default: China time.
-    #[serde(deserialize_with = "read_zone")]
     pub time_zone: Option<UtcOffset>,
     /// Whether hidden rows are read instead of skipped.
     pub read_hidden_rows: bool,
     /// The titles of columns that are deliberately not read.
-    #[serde(deserialize_with = "names")]
     pub ignore: Vec<String>,
-    /// The column that each title stands for.
+    /// The field that each title stands for, followed by any qualifiers.
     pub columns: BTreeMap<String, String>,
-    /// The meaning of values in the status column.
-    pub status: BTreeMap<String, Status>,
+    /// The meanings of the status column's values, whatever its title.
+    pub(crate) status: Codes,
+    /// The meanings of the values under each title.
+    pub(crate) codes: BTreeMap<String, Codes>,
+    /// The titles whose amounts have a unit of their own.
+    pub(crate) units: BTreeMap<String, Unit>,
+    pub(crate) guessed: Guessed,
+    settings: BTreeMap<Setting, String>,
+    is_confirmed: bool,
+}
+
+/// The entries that a draft proposes. Until they are confirmed, each file is guessed anew, so that a
+/// script can use the draft on files whose columns vary.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Guessed {
+    pub columns: BTreeMap<String, String>,
+    pub settings: BTreeMap<Setting, String>,
+    /// Whether the map is being saved as a draft, even if that has nothing to guess.
+    pub is_draft: bool,
 }
 
 impl Map {
-    /// Parses a map; `file` is its name, for messages.
-    ///
-    /// # Errors
-    /// [`Error::File`].
-    pub fn parse(file: &str, text: &str) -> Result<Self, Error> {
-        let mut map: Self = toml::from_str(text).map_err(|error| {
-            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-            let advice = if text[before.len()..].lines().next().is_some_and(|it| !it.is_ascii()) {
- ": put Chinese text in straight quotation marks, and use only ASCII spaces and punctuation outside them" } else { "" };
-            let line = before.matches('\n').count() as u64 + 1;
-            Error::at(file, line, format!("{}{advice}", error.message()))
-        })?;
-        let ignored = map.columns.iter().filter(|(_, name)| *name == IGNORE);
-        map.ignore.extend(ignored.map(|(title, _)| title.clone()));
-        map.columns.retain(|_, name| name != IGNORE);
-        match map.ignore.iter().find(|title| map.columns.contains_key(*title)) {
-            Some(title) => Err(Error::at(file, 1, format!("{title:?} is both mapped and ignored"))),
-            None => Ok(map),
-        }
+    /// Whether a person has confirmed it. It is then the only source of meaning for titles and codes.
+    pub const fn is_confirmed(&self) -> bool {
+        self.is_confirmed
     }
 
     /// The offset of dates that have none.
@@ -66,69 +68,117 @@ impl Map {
         self.time_zone.or_else(|| CHINA.parse().ok()).unwrap_or_default()
     }
 
-    /// Adds an answer, in place of any earlier entry for the same thing.
+    /// Adds an answer, in place of any earlier entry for the same thing. An invalid one is dropped.
     pub fn answer(&mut self, answer: &Answer) {
         match answer {
             Answer::Sheets(names) => self.sheets.clone_from(names),
-            Answer::Status(value, status) => _ = self.status.insert(value.clone(), *status),
+            Answer::Status(value, status) => {
+                self.status.insert(value.clone(), Meaning::of(status.name()));
+            }
             Answer::Columns(columns) => {
                 for (title, name) in columns {
-                    self.columns.remove(title);
-                    self.ignore.retain(|it| it != title);
-                    if *name == IGNORE {
-                        self.ignore.push(title.clone());
-                    } else {
-                        self.columns.insert(title.clone(), (*name).to_owned());
-                    }
+                    self.assign(title, name);
                 }
             }
+            Answer::Code { title, value, meaning } if meaning.is_valid() => {
+                self.codes.entry(title.clone()).or_default().insert(value.clone(), *meaning);
+            }
+            Answer::Setting(setting, value) if setting.check(value).is_ok() => {
+                self.settings.insert(*setting, value.clone());
+            }
+            Answer::Unit { title, unit } if Setting::AmountUnit.check(unit).is_ok() => {
+                self.units.extend(Unit::parse(unit).map(|it| (title.clone(), it)));
+            }
+            Answer::Code { .. } | Answer::Setting(..) | Answer::Unit { .. } => {}
         }
     }
 
+    /// Each title with its field and qualifiers, or with `ignore`.
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
+        let read = self.columns.iter().map(|(title, entry)| (title.as_str(), entry.as_str()));
+        read.chain(self.ignore.iter().map(|title| (title.as_str(), IGNORE)))
+    }
+
+    fn entry(&self, title: &str) -> Option<&str> {
+        self.entries().find(|it| it.0 == title).map(|it| it.1)
+    }
+
+    pub(crate) fn assign(&mut self, title: &str, entry: &str) {
+        self.columns.remove(title);
+        self.ignore.retain(|it| it != title);
+        if entry == IGNORE {
+            self.ignore.push(title.to_owned());
+        } else {
+            self.columns.insert(title.to_owned(), entry.to_owned());
+        }
+    }
+
+    pub(crate) fn remove(&mut self, title: &str) {
+        self.columns.remove(title);
+        self.ignore.retain(|it| it != title);
+        self.codes.remove(title);
+        self.units.remove(title);
+    }
+
+    /// Accepts the guesses that no answer replaces.
+    pub(crate) fn confirm(&mut self) {
+        let Guessed { columns, settings, .. } = std::mem::take(&mut self.guessed);
+        for (title, entry) in columns {
+            if self.entry(&title).is_none() {
+                self.assign(&title, &entry);
+            }
+        }
+        for (setting, value) in settings {
+            self.settings.entry(setting).or_insert(value);
+        }
+        self.ignore.sort_unstable();
+        self.ignore.dedup();
+        self.is_confirmed = true;
+    }
+
+    /// A column's own codes, together with those under `[status]` if they apply to its field.
+    pub(crate) fn codes_of(&self, field: Option<Field>, own: Option<&Codes>) -> Codes {
+        let mut codes = own.cloned().unwrap_or_default();
+        if field == Some(Field::Status) {
+            codes.retain(|text, own| {
+                look_up(&self.status, text).is_none_or(|it| it == Meaning::of(own.code))
+            });
+        }
+        for (text, meaning) in &self.status {
+            let meaning = match (field, meaning.code) {
+                (Some(Field::Status), _) => *meaning,
+                // A word that says that the loan runs may stand in place of a repayment date.
+                (Some(Field::ClosedAt), "RUNNING" | "CURRENT") => Meaning::of("RUNNING"),
+                _ => continue,
+            };
+            codes.entry(text.clone()).or_insert(meaning);
+        }
+        codes
+    }
+
     pub(crate) fn options(&self) -> Options {
-        let mut titles: Vec<(String, String)> = self.columns.clone().into_iter().collect();
+        let mut titles: Vec<_> = self
+            .columns
+            .iter()
+            .map(|(title, it)| (title.clone(), field_of(it).to_owned()))
+            .collect();
         // Of several counts of days overdue, the largest is reported.
         for (_, name) in titles.iter_mut().filter(|(_, name)| name == "days_overdue").skip(1) {
-            OTHER_DAYS.clone_into(name);
+            Field::OtherDays.name().clone_into(name);
         }
         Options {
             sheets: self.sheets.clone(),
             titles,
             ignored: self.ignore.clone(),
+            lists_all_titles: self.is_confirmed,
+            has_decimal_comma: self.notation().decimal_mark == Some(','),
             hidden_rows: if self.read_hidden_rows { HiddenRows::Read } else { HiddenRows::Skip },
             ..Options::default()
         }
     }
 }
 
-fn names<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(untagged, expecting = "expected a name in quotation marks, or a list of them")]
-    enum Names {
-        One(String),
-        Several(Vec<String>),
-    }
-    Ok(match Names::deserialize(deserializer)? {
-        Names::One(name) => vec![name],
-        Names::Several(names) => names,
-    })
-}
-
-fn read_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<UtcOffset>, D::Error> {
-    let text = String::deserialize(deserializer)?;
-    let offset = text.parse().ok().or_else(|| fixed_offset(&text));
-    offset.map(Some).ok_or_else(|| {
-        de::Error::custom(format!(
-            "expected an offset like \"+08:00\", or a zone without daylight saving time like \"Asia/Shanghai\", got {text:?}"
-        ))
-    })
-}
-
-/// The offset of a named zone, if it has not changed since 2020.
-fn fixed_offset(name: &str) -> Option<UtcOffset> {
-    const YEARS_TO_2020: i64 = 50;
-    let zone = TimeZone::get(name).ok()?;
-    let since = Timestamp::UNIX_EPOCH + SignedDuration::from_hours(YEARS_TO_2020 * 365 * 24);
-    let is_fixed = zone.following(since).next().is_none();
-    is_fixed.then(|| zone.to_offset(since).to_string().parse().ok())?
+/// Identifies a guess as it was drafted, so that an edit can be told from it.
+fn fingerprint(key: &str, value: &str) -> String {
+    interlock_record::hex(&Sha256::digest(format!("{key}\n{value}"))[..3])
 }

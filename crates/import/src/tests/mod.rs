@@ -2,6 +2,8 @@
 
 mod agreement;
 mod borrowers;
+mod contract;
+mod drafts;
 mod maps;
 mod unread;
 

@@ -10,7 +10,7 @@ mod xlsx;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use calamine::Dimensions;
+use calamine::{Data, Dimensions};
 
 pub(crate) use self::xls::read as read_xls;
 pub(crate) use self::xlsx::read as read_xlsx;
@@ -26,6 +26,29 @@ pub(crate) struct Sheet {
     pub rows: Vec<Record>,
     /// The line and name of the first cell beyond the last column that is read.
     pub stray: Option<(u64, String)>,
+    /// The cells that are numbers with a decimal point, as opposed to text.
+    fractions: Vec<Position>,
+}
+
+impl Sheet {
+    pub(crate) fn use_decimal_commas(&mut self) {
+        self.fractions.sort_unstable();
+        for cells in self.fractions.chunk_by(|one, other| one.0 == other.0) {
+            let row = cells[0].0;
+            let Ok(index) = self.rows.binary_search_by_key(&(u64::from(row) + 1), |it| it.line)
+            else {
+                continue;
+            };
+            let texts = (0..).zip(&self.rows[index].cells).map(|(column, text)| {
+                if cells.contains(&(row, column)) {
+                    text.replace('.', ",")
+                } else {
+                    text.to_owned()
+                }
+            });
+            self.rows[index].cells = texts.collect();
+        }
+    }
 }
 
 /// A row and a column, from 0.
@@ -36,6 +59,7 @@ type Position = (u32, u32);
 struct Grid {
     rows: BTreeMap<u32, Vec<String>>,
     stray: Option<(u64, String)>,
+    fractions: Vec<Position>,
     /// The cells of all sheets so far.
     cells: usize,
     /// Shared strings and merged cells repeat text, so a small file can hold a great deal.
@@ -51,6 +75,13 @@ fn too_large(Limits { workbook_cells, unpacked_bytes, .. }: Limits) -> String {
 }
 
 impl Grid {
+    fn set_value(&mut self, at: Position, value: Data, format: Option<&str>) -> Result<(), String> {
+        if matches!(value, Data::Float(number) if number.fract() != 0.0) {
+            self.fractions.push(at);
+        }
+        self.set(at, display::text(value, format))
+    }
+
     fn set(&mut self, (row, column): Position, text: String) -> Result<(), String> {
         if is_blank(&text) {
             return Ok(());
@@ -95,6 +126,7 @@ impl Grid {
             is_hidden: sheet.visible != calamine::SheetVisible::Visible,
             rows: rows.collect(),
             stray: self.stray.take(),
+            fractions: std::mem::take(&mut self.fractions),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::io::Cursor;
 use calamine::{Reader as _, SheetType, Xls, XlsOptions};
 
 use super::compound::Compound;
-use super::{Grid, Position, Sheet, display, too_large};
+use super::{Grid, Position, Sheet, too_large};
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
 
@@ -74,7 +74,7 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         for (row, column, value) in range.used_cells() {
             let position = (top + u32::try_from(row)?, left + u32::try_from(column)?);
             let format = view.styles.get(&position).and_then(|style| globals.format(*style));
-            grid.set(position, display::text(value.clone(), format))?;
+            grid.set_value(position, value.clone(), format)?;
         }
         for position in view.empty_formulas.into_iter().filter(|_| !globals.is_calculated) {
             grid.set(position, NOT_CALCULATED.to_owned())?;

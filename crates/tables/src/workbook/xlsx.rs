@@ -8,7 +8,7 @@ use calamine::{Dimensions, Reader as _, SheetType, Xlsx};
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
 
-use super::{Grid, Position, Sheet, display};
+use super::{Grid, Position, Sheet};
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
 
@@ -36,7 +36,7 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         while let Some((cell, style)) = cells.next_cell_with_style_id()? {
             let format = cells.styles().get(style).and_then(|style| style.number_format.as_ref());
             let format = format.map(|format| format.format_code.as_str());
-            grid.set(cell.get_position(), display::text(cell.get_value().clone().into(), format))?;
+            grid.set_value(cell.get_position(), cell.get_value().clone().into(), format)?;
         }
         let path = index.paths.get(&sheet.name).ok_or("a sheet is missing")?;
         let view = View::read(&mut zip, path)?;

@@ -5,7 +5,7 @@ use interlock_wire::v1::{self, LoanResult, LoanStatus, Measure, WithdrawCause};
 use prost_types::Timestamp;
 use tonic::Code;
 
-use super::{Driver, answer_of};
+use super::{Driver, answer_of, lists};
 use crate::lifecycle::cast::{Identifier, Lender, Loan, PHONE};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::{Op, Status, TimeOfDay};
@@ -125,13 +125,21 @@ impl Driver<'_> {
 
     /// Sends a report with `loan import`, if the node would apply it and a file can express it.
     async fn import(&self, lender: Lender, item: &v1::LoanReport) -> tonic::Result<bool> {
-        let Some((table, options)) = as_table(item) else { return Ok(false) };
+        let Some((mut table, mut options)) = as_table(item) else { return Ok(false) };
         let request = reporting(vec![item.clone()]);
         let preview = LoansClient::new(self.channel(lender)).preview_loans(request).await?;
         if preview.get_ref().outcomes[0].result() != LoanResult::Applied
             || matches!(self.op, Op::Retry(..) | Op::Contradict(..) | Op::CorrectPast(..))
         {
             return Ok(false);
+        }
+        // With a confirmed map, only a correction moves a loan to another person.
+        let is_moved = preview.get_ref().outcomes[0].borrower_corrected && !item.correction;
+        if !is_moved && !self.cluster.target.is_release() {
+            let (reworded, map) = lists::with_map(&table);
+            self.cluster.write("loans-map.toml", map);
+            table = reworded;
+            options += " --map loans-map.toml";
         }
         self.cluster.write("loans.csv", table);
         let imported =

@@ -10,6 +10,7 @@ mod casework;
 mod conflicts;
 mod counter;
 mod disputes;
+mod lists;
 mod loans;
 mod notice;
 mod outage;

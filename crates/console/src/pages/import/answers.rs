@@ -1,24 +1,18 @@
 //! Reads the form of the check page: the corrections to the map, and the import's options.
-//!
-//! Columns, sheets and status words are named by position, so that no text of the file goes through
-//! the browser unmasked.
 
 use std::collections::BTreeMap;
 
 use interlock_client::ActivityKind;
 use interlock_i18n::{Message, msg};
 use interlock_import::customers::Others;
-use interlock_import::{Error, Inspection, Kind, Map, Status, loans};
+use interlock_import::{Answer, Draft, Error, Kind, Map, loans};
 use interlock_tables::moment;
 use serde::Deserialize;
 
-use super::causes;
 use super::plan::Request;
+use super::{causes, entries};
 use crate::effect::EffectSummary;
 use crate::problem::describe;
-
-/// The choice for a column that is deliberately not read.
-pub(super) const IGNORE: &str = "ignore";
 
 /// A form whose fields depend on the file.
 #[derive(Default, Deserialize)]
@@ -47,62 +41,53 @@ impl Fields {
     pub(super) fn has(&self, name: &str) -> bool {
         !self.get(name).is_empty()
     }
+
+    /// A field's value, if it has one that differs from the one shown.
+    pub(super) fn changed(&self, name: &str, shown: Option<&str>) -> Option<String> {
+        Some(self.get(name)).filter(|it| !it.is_empty() && Some(*it) != shown).map(str::to_owned)
+    }
 }
 
-/// The map with the person's corrections to what was shown.
-pub(super) fn map(fields: &Fields, before: &Map, shown: &Inspection) -> Result<Map, Trouble> {
-    let mut map = before.clone();
-    map.time_zone = Some(fields.get("zone").parse().map_err(|_| Trouble::Answer("ZONE"))?);
-    map.read_hidden_rows = fields.has("hidden_rows");
-    let sheets = || shown.sheets.iter().enumerate();
+/// What a form has changed in a draft.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Edit {
+    Nothing,
+    /// The time zone, or whether hidden rows are read.
+    Options,
+    Sheets,
+    /// Columns, codes or formats.
+    Entries,
+}
+
+/// Applies the person's corrections to the draft that was shown. After an error it is unchanged.
+pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<Edit, Trouble> {
+    let zone = fields.get("zone").parse().map_err(|_| Trouble::Answer("ZONE"))?;
+    let sheets = || draft.sheets.iter().enumerate();
     let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
     let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
-    if shown.sheets.len() > 1 && (is_changed || fields.has("reread")) {
+    let (mut edit, mut answers) = (Edit::Entries, entries::answers(fields, draft, kind));
+    if draft.sheets.len() > 1 && (is_changed || fields.has("reread")) {
         let ticked = sheets().filter(|(index, _)| is_ticked(*index));
-        map.sheets = ticked.map(|(_, (name, _))| name.clone()).collect();
-        if map.sheets.is_empty() {
+        let names: Vec<_> = ticked.map(|(_, (name, _))| name.clone()).collect();
+        if names.is_empty() {
             return Err(Trouble::Answer("SHEETS"));
         }
-        if is_changed {
-            // Other sheets may have other titles.
-            return Ok(Map { columns: BTreeMap::new(), ignore: Vec::new(), ..map });
+        // Other sheets may have other titles.
+        if is_changed || answers.is_empty() {
+            (edit, answers) = (Edit::Sheets, Vec::new());
         }
+        answers.push(Answer::Sheets(names));
     }
-    if shown.problem.is_some() {
-        // An uploaded map may name columns that this file lacks, and the form cannot show those.
-        map.columns.retain(|title, _| shown.columns.iter().any(|it| it.title == *title));
+    let options = (Some(zone), fields.has("hidden_rows"));
+    if answers.is_empty() {
+        let is_same = options == (Some(draft.map.offset()), draft.map.read_hidden_rows);
+        edit = if is_same { Edit::Nothing } else { Edit::Options };
     }
-    correct_columns(&mut map, fields, shown);
-    for (index, (word, meaning)) in shown.statuses.iter().enumerate() {
-        let code = fields.get(&format!("status{index}"));
-        let chosen = Status::ALL.into_iter().find(|it| it.1 == code).map(|it| it.0);
-        map.status.extend(chosen.filter(|_| chosen != *meaning).map(|it| (word.clone(), it)));
+    (draft.map.time_zone, draft.map.read_hidden_rows) = options;
+    for answer in &answers {
+        draft.answer(answer);
     }
-    Ok(map)
-}
-
-/// Only deliberate choices enter the map, so that the reader's checks still cover all other columns.
-fn correct_columns(map: &mut Map, fields: &Fields, shown: &Inspection) {
-    let choices = || {
-        let columns = shown.columns.iter().enumerate();
-        let chosen = columns.map(|(index, it)| (it, fields.get(&format!("column{index}"))));
-        chosen.filter(|(_, choice)| !choice.is_empty())
-    };
-    let changes: Vec<_> = choices()
-        .filter(|(it, choice)| it.is_undecided || it.read_as.unwrap_or(IGNORE) != *choice)
-        .collect();
-    // A mapped title would silently outrank a recognised one with the same meaning.
-    let is_rival = |choice: &str| choice != IGNORE && changes.iter().any(|it| it.1 == choice);
-    let rivals = choices().filter(|(_, choice)| is_rival(choice));
-    for (column, choice) in changes.iter().copied().chain(rivals) {
-        map.columns.remove(&column.title);
-        map.ignore.retain(|title| *title != column.title);
-        if choice == IGNORE {
-            map.ignore.push(column.title.clone());
-        } else {
-            map.columns.insert(column.title.clone(), choice.to_owned());
-        }
-    }
+    Ok(edit)
 }
 
 /// The import that the answers describe.
@@ -158,6 +143,8 @@ impl From<Error> for Trouble {
                 let first = EffectSummary::new(&measures[..]).appended_to(first);
                 Self::Other(msg!(ui_sentences, first, next = msg!(ui_import_resume, applied)))
             }
+            Error::MapOutdated(_) => Self::Answer("MAP_OUTDATED"),
+            Error::MapRequired => Self::Answer("MAP_REQUIRED"),
             Error::KindNeeded(_) => Self::Answer("KIND"),
             Error::MeasureNeeded => Self::Answer("MEASURE"),
             Error::InvalidDate(_) => Self::Answer("INVALID_DATE"),

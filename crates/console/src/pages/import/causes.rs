@@ -15,6 +15,10 @@ const PHRASES: &[(&str, &[&str])] = &[
     // These are shown in other ways.
     ("", &["nobody is removed", "row is refused", "rows are refused"]),
     ("", &["row is hidden or", "rows are hidden or"]),
+    ("MOVES_LOAN", &["moves to another person only"]),
+    ("REFUSED_CODE", &["the map refuses this value"]),
+    ("NOT_A_CODE", &["cannot be a code"]),
+    ("NO_CAPTION_DATE", &["but there is none to check"]),
     ("DETAILS_DIFFER", &["the stored report with this date has others"]),
     ("BAD_BUYER", &["the buyer is not accepted"]),
     ("OTHER_UNIT", &["amounts in such a unit"]),
@@ -167,6 +171,8 @@ const OF_TITLES: &[&str] = &[
 ];
 /// Causes that begin with a title and the quoted value of its cell.
 const OF_CELLS: &[&str] = &[
+    "REFUSED_CODE",
+    "NOT_A_CODE",
     "OTHER_MONTH",
     "WHOSE_RELATIONSHIP",
     "OTHER_ROLE",

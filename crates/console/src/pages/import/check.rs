@@ -1,15 +1,16 @@
-//! The page on which a person checks how a file is read, and gives the import's options.
+//! The page on which a person checks and confirms how a file is read, and gives the import's options.
 
 use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
-use interlock_import::{InspectedColumn, Kind, Status};
-use interlock_tables::{Concern, identifier_column, mask_identifiers};
+use interlock_import::{Draft, Example, Kind, RowOutcome};
+use interlock_tables::mask_identifiers;
 
-use super::answers::{Fields, IGNORE, Trouble};
+use super::answers::{Fields, Trouble};
 use super::causes::Cause;
+use super::entries::{self, Entry, Group, IGNORE};
 use super::field;
-use super::job::{State, Upload};
+use super::job::{MapStatus, Stage, State, Upload};
 use crate::filters;
 use crate::staff::Staff;
 
@@ -24,14 +25,18 @@ struct CheckPage<'a> {
     state: &'a State,
     answers: &'a Fields,
     trouble: Option<Message>,
+    draft: &'a Draft,
+    /// A variant of `ui_import_map_state`.
+    situation: &'static str,
     /// What has to be corrected in the map.
     requests: Vec<Message>,
     sheets: Vec<(String, bool)>,
-    columns: Vec<Choice>,
-    /// What a column can be read as.
-    fields: Vec<(&'static str, Message)>,
-    statuses: Vec<Choice>,
-    meanings: Vec<(&'static str, Message)>,
+    /// The entries to check.
+    groups: Vec<Group>,
+    /// The entries that need no check, which are folded away.
+    settled: Vec<Group>,
+    /// Some rows as sentences, once the map can be confirmed.
+    examples: Option<Vec<Message>>,
     measures: Vec<(&'static str, Message)>,
     has_measure_column: bool,
     /// How many removals the person is asked to confirm.
@@ -39,33 +44,26 @@ struct CheckPage<'a> {
     today: String,
 }
 
-/// A column or a status word, and what it is taken for.
-struct Choice {
-    text: String,
-    samples: Vec<String>,
-    /// Empty if the person has to decide.
-    chosen: &'static str,
-    hint: Option<Message>,
-}
-
-pub(super) fn render(
-    staff: &Staff,
-    upload: &Upload,
-    state: &State,
-    trouble: Option<&Trouble>,
-) -> String {
-    let State { inspection, answers, .. } = state;
-    let mut requests = Vec::new();
-    requests.extend(inspection.problem.iter().map(|it| Cause::of(&it.error.message).message()));
-    if inspection.columns.iter().any(|column| column.is_undecided) {
-        requests.push(msg!(ui_import_problem, problem = "UNDECIDED"));
+pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
+    let State { draft: Some(draft), answers, .. } = state else { return String::new() };
+    let (trouble, examples) = match &state.stage {
+        Stage::Checking(trouble) => (trouble.as_ref(), None),
+        Stage::Confirming(examples) => (None, Some(examples.iter().map(sentence).collect())),
+        _ => (None, None),
+    };
+    let situation = match (state.needs_confirmation(), state.map.is_confirmed()) {
+        (false, true) => "FITS",
+        (false, false) => "NEEDLESS",
+        (true, true) if draft.has_changes() => "CHANGED",
+        (true, true) if state.map_status == MapStatus::Edited => "EDITED",
+        (true, _) => "DRAFT",
+    };
+    let (mut groups, mut settled) = (entries::groups(draft, upload.kind), Vec::new());
+    if !matches!(situation, "DRAFT" | "EDITED") {
+        settled.extend(groups.iter_mut().map(Group::split_off_settled));
     }
-    for names in &inspection.missing {
-        let fields = Message::list(names.iter().copied().map(field), msg!(ui_import_or));
-        requests.extend(fields.map(|fields| msg!(ui_import_needs, fields)));
-    }
-    if inspection.missing.is_empty() && inspection.lacks_days(upload.kind) {
-        requests.push(msg!(ui_import_needs, fields = field("days_overdue")));
+    for list in [&mut groups, &mut settled] {
+        list.retain(|group| !group.entries.is_empty());
     }
     let removals = match trouble {
         Some(Trouble::TooManyRemovals { missing, .. }) => Some(missing.to_string()),
@@ -79,18 +77,15 @@ pub(super) fn render(
         state,
         answers,
         trouble: trouble.map(Trouble::message),
-        requests,
-        sheets: inspection.sheets.iter().map(|(name, is_read)| (shown(name), *is_read)).collect(),
-        columns: inspection.columns.iter().map(column).collect(),
-        fields: upload.kind.column_names().into_iter().map(|name| (name, field(name))).collect(),
-        statuses: inspection
-            .statuses
-            .iter()
-            .map(|(word, meaning)| status(word, *meaning))
-            .collect(),
-        meanings: Status::ALL.map(|(_, status)| (status, msg!(ui_import_status, status))).into(),
+        draft,
+        situation,
+        requests: requests(draft, &groups),
+        sheets: draft.sheets.iter().map(|(name, is_read)| (shown(name), *is_read)).collect(),
+        groups,
+        settled,
+        examples,
         measures: Measure::ALL.iter().map(measure).collect(),
-        has_measure_column: inspection.reads("applied_measure"),
+        has_measure_column: draft.reads("applied_measure"),
         removals,
         today: today.unwrap_or_default(),
     })
@@ -101,34 +96,49 @@ pub(super) fn shown(text: &str) -> String {
     shortened(&mask_identifiers(text))
 }
 
-fn shortened(text: &str) -> String {
+pub(super) fn shortened(text: &str) -> String {
     match text.char_indices().nth(MAX_SHOWN_CHARS) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),
     }
 }
 
-fn column(column: &InspectedColumn) -> Choice {
-    let hint = column.concern.map(|concern| {
-        let field = field(match concern {
-            Concern::Status => "status",
-            Concern::RepaymentDate => "closed_at",
-            Concern::Identifier(id_type) => identifier_column(id_type).name,
-        });
-        match &column.doubted_by {
-            Some(other) => msg!(ui_import_doubt, field, other = shown(other)),
-            None => msg!(ui_import_concern, field),
-        }
-    });
-    Choice {
-        text: shown(&column.title),
-        samples: column.samples.iter().map(|it| shortened(it)).collect(),
-        chosen: column.read_as.unwrap_or(if column.is_undecided { "" } else { IGNORE }),
-        hint,
+fn requests(draft: &Draft, groups: &[Group]) -> Vec<Message> {
+    let mut requests = Vec::new();
+    requests.extend(draft.problem.iter().map(|it| Cause::of(&it.error.message).message()));
+    for (title, name) in &draft.gone {
+        let field = (*name != IGNORE).then(|| field(name));
+        requests.push(msg!(ui_import_gone, title = shown(title), field));
     }
+    if groups.iter().flat_map(|group| &group.entries).any(Entry::is_open) {
+        requests.push(msg!(ui_import_problem, problem = "UNDECIDED"));
+    }
+    for names in &draft.missing {
+        let fields = Message::list(names.iter().copied().map(field), msg!(ui_import_or));
+        requests.extend(fields.map(|fields| msg!(ui_import_needs, fields)));
+    }
+    requests
 }
 
-fn status(word: &str, meaning: Option<Status>) -> Choice {
-    let chosen = Status::ALL.into_iter().find(|it| Some(it.0) == meaning).map_or("", |it| it.1);
-    Choice { text: shown(word), samples: Vec::new(), chosen, hint: None }
+/// What a row says, and what the node would do about it.
+fn sentence(example: &Example) -> Message {
+    let cause = example.cause.as_deref().map(|it| Cause::of(it).message());
+    let line = example.line.to_string();
+    let first = match (example.fate, &example.key, example.state) {
+        (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {
+            let days = msg!(days, count = example.days_overdue);
+            let mut row = msg!(ui_import_example, state, key = shortened(key), days);
+            if let Some(amount) = example.overdue_amount.as_ref().filter(|_| state == "OVERDUE") {
+                row = msg!(ui_import_example_amount, row, amount);
+            }
+            let usual = if example.fate == RowOutcome::Applied { "RECORDED" } else { "UNCHANGED" };
+            msg!(ui_import_example_effect, row, effect = example.effect.unwrap_or(usual))
+        }
+        (RowOutcome::Refused, ..) => msg!(ui_import_example_refused, line),
+        _ => msg!(ui_import_example_skipped, line),
+    };
+    match cause {
+        Some(next) => msg!(ui_sentences, first, next),
+        None => first,
+    }
 }

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use interlock_client::{Client, Time};
 use interlock_i18n::{Message, msg};
-use interlock_import::{Error, Input, Inspection, Kind, Map, Progress, Source};
+use interlock_import::{Draft, Error, Example, Input, Kind, Map, Progress, Source};
 use interlock_record::Span;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
-use super::answers::{self, Fields, Trouble};
+use super::answers::{self, Edit, Fields, Trouble};
 use super::plan::{Plan, Request};
 use super::summary::Summary;
 use super::{Shared, causes};
@@ -45,12 +45,24 @@ pub(super) struct State {
     /// Counts the tasks. A form is accepted only with the version that it was rendered from.
     pub version: u64,
     pub stage: Stage,
+    /// The map as it was uploaded, or last confirmed.
     pub map: Arc<Map>,
-    pub inspection: Arc<Inspection>,
+    pub map_status: MapStatus,
+    /// How the file is read with that map and the person's corrections; `None` until it has been read.
+    pub draft: Option<Arc<Draft>>,
     /// The form as it was last sent.
     pub answers: Arc<Fields>,
     /// The reason that was last given, for an import that has to continue.
     pub why: String,
+}
+
+/// What the person has done to the map.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum MapStatus {
+    Untouched,
+    Edited,
+    /// It was confirmed here, so the person has to download it.
+    Confirmed,
 }
 
 #[derive(Clone)]
@@ -59,6 +71,8 @@ pub(super) enum Stage {
     /// No map can make the file readable.
     Unusable(Vec<Message>),
     Checking(Option<Trouble>),
+    /// The draft is complete, and waits for confirmation. With some rows from its preview.
+    Confirming(Arc<[Example]>),
     /// With the time of the plan.
     Planned(Arc<Summary>, Instant),
     /// Completely, or until the quota or an error stopped it.
@@ -98,7 +112,8 @@ impl Upload {
             version: 0,
             stage: Stage::Checking(None),
             map: Arc::new(map),
-            inspection: Arc::default(),
+            map_status: MapStatus::Untouched,
+            draft: None,
             answers: Arc::default(),
             why: String::new(),
         });
@@ -122,7 +137,7 @@ impl Upload {
         task: Task,
     ) -> Result<(), Outdated> {
         let (mut started, mut result) = (None, Ok(()));
-        self.state.send_modify(|state| (started, result) = state.begin(version, task));
+        self.state.send_modify(|state| (started, result) = state.begin(self.kind, version, task));
         let Some(task) = started else { return result };
         let caller =
             Caller { client: staff.client.clone(), began: (staff.source.as_of, Instant::now()) };
@@ -177,28 +192,38 @@ impl Upload {
     /// Goes as far towards a plan as the task, the map and the answers allow.
     async fn prepare(&self, task: &Task, caller: &Caller) -> Result<(Plan, Reservation), Stage> {
         let parser = self.shared.parsers.acquire().await;
-        let State { map, answers, inspection: before, .. } = self.state();
-        let inspection = Inspection::read(&self.source, self.kind, &map).map(Arc::new);
-        let inspection = inspection.map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
-        self.state.send_modify(|state| state.inspection = inspection.clone());
-        let ask = |trouble| Stage::Checking(Some(trouble));
-        if matches!(task, Task::Inspect) || inspection.needs_decisions() {
-            return Err(Stage::Checking(None));
-        }
-        let mut statuses = inspection.statuses.iter();
-        if statuses.any(|(word, meaning)| meaning.is_none() && !before.statuses.contains_key(word))
-        {
-            return Err(ask(Trouble::Answer("NEW_STATUSES")));
-        }
-        let request = answers::request(self.kind, &answers, &map).map_err(ask)?;
-        let bytes = usize::try_from(inspection.plan_bytes).unwrap_or(usize::MAX);
+        let draft = self.read_draft().map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
+        let (state, ask) = (self.state(), |trouble| Stage::Checking(Some(trouble)));
+        let is_unconfirmed = state.needs_confirmation();
+        let map = if is_unconfirmed { draft.confirm() } else { Some(draft.map.clone()) };
+        let map = map.filter(|_| !matches!(task, Task::Inspect)).ok_or(Stage::Checking(None))?;
+        let request = answers::request(self.kind, &state.answers, &map).map_err(ask)?;
+        let bytes = usize::try_from(draft.plan_bytes).unwrap_or(usize::MAX);
         let memory = self.shared.memory.reserve(bytes).ok_or_else(|| ask(Trouble::Busy))?;
         let progress = |progress| self.report(progress);
         let failed = |error: Error| ask(error.into());
         let read = Request::read(request, self.source.clone(), &map, caller.now(), &progress);
         drop(parser);
         let plan = read.map_err(failed)?.plan(&caller.client, caller.now(), &progress).await;
-        Ok((plan.map_err(failed)?, memory))
+        let plan = plan.map_err(failed)?;
+        if is_unconfirmed {
+            // The plan is dropped, so that nothing can apply it.
+            return Err(Stage::Confirming(plan.examples().into()));
+        }
+        Ok((plan, memory))
+    }
+
+    fn read_draft(&self) -> Result<Arc<Draft>, Error> {
+        let State { map, draft, .. } = self.state();
+        let draft = Arc::new(match draft.map(Arc::unwrap_or_clone) {
+            Some(mut draft) => {
+                draft.refresh(&self.source)?;
+                draft
+            }
+            None => Draft::read(&self.source, self.kind, &map)?,
+        });
+        self.state.send_modify(|state| state.draft = Some(draft.clone()));
+        Ok(draft)
     }
 
     async fn apply(&self, plan: &mut Plan, caller: &Caller, why: &str) -> Stage {
@@ -230,8 +255,45 @@ impl Upload {
 }
 
 impl State {
+    /// Whether the person has to confirm the draft before there is a plan.
+    pub(super) fn needs_confirmation(&self) -> bool {
+        let is_settled = |draft: &Draft| {
+            let fits = self.map.is_confirmed() && !draft.has_changes();
+            draft.is_complete() && (fits || draft.needs_no_map)
+        };
+        self.map_status == MapStatus::Edited || !self.draft.as_deref().is_some_and(is_settled)
+    }
+
+    /// Takes the form of the check page, and returns the task that it asks for.
+    fn submit(&mut self, kind: Kind, fields: Fields) -> Result<Task, Trouble> {
+        self.answers = Arc::new(fields);
+        let Some(draft) = self.draft.as_mut().map(Arc::make_mut) else { return Ok(Task::Inspect) };
+        let edit = answers::correct(draft, kind, &self.answers)?;
+        match edit {
+            // A person confirms only a map whose rows they have seen.
+            Edit::Nothing => {
+                if matches!(self.stage, Stage::Confirming(_))
+                    && self.answers.has("confirm")
+                    && let Some(map) = draft.confirm()
+                {
+                    (self.map, self.map_status) = (Arc::new(map), MapStatus::Confirmed);
+                    self.draft = None;
+                }
+            }
+            Edit::Options | Edit::Sheets if !self.map.is_confirmed() => {}
+            _ => self.map_status = MapStatus::Edited,
+        }
+        let is_reread = edit == Edit::Sheets || self.answers.has("reread");
+        Ok(if is_reread { Task::Inspect } else { Task::Plan })
+    }
+
     /// Returns the task to run, if any, and whether the person gets what they asked for.
-    fn begin(&mut self, version: u64, task: Task) -> (Option<Task>, Result<(), Outdated>) {
+    fn begin(
+        &mut self,
+        kind: Kind,
+        version: u64,
+        task: Task,
+    ) -> (Option<Task>, Result<(), Outdated>) {
         if let Task::Apply(why) = &task {
             self.why.clone_from(why);
         }
@@ -244,21 +306,13 @@ impl State {
                 (task, Ok(()))
             }
             (Task::Apply(_), _) => (Task::Plan, Err(Outdated)),
-            (Task::Submit(fields), _) => {
-                let map = answers::map(&fields, &self.map, &self.inspection);
-                self.answers = Arc::new(fields);
-                match map {
-                    Ok(map) => {
-                        let is_reread = map.sheets != self.map.sheets || self.answers.has("reread");
-                        self.map = Arc::new(map);
-                        (if is_reread { Task::Inspect } else { Task::Plan }, Ok(()))
-                    }
-                    Err(trouble) => {
-                        self.stage = Stage::Checking(Some(trouble));
-                        return (None, Ok(()));
-                    }
+            (Task::Submit(fields), _) => match self.submit(kind, fields) {
+                Ok(task) => (task, Ok(())),
+                Err(trouble) => {
+                    self.stage = Stage::Checking(Some(trouble));
+                    return (None, Ok(()));
                 }
-            }
+            },
             (task, _) => (task, Ok(())),
         };
         let stage = match task {

@@ -1,4 +1,4 @@
-//! Import: upload a table, check how it is read, see the plan, apply it.
+//! Import: upload a table, confirm how it is read, see the plan, apply it.
 //!
 //! `upload` receives a file and `job` works on it in the background. The handlers here only start
 //! that work and show its state.
@@ -6,6 +6,7 @@
 mod answers;
 mod causes;
 mod check;
+mod entries;
 pub(super) mod history;
 mod job;
 mod plan;
@@ -128,7 +129,7 @@ async fn show(staff: Staff, Path(id): Path<String>) -> Page {
             (progress.stage as usize, render.render(&working))
         }
         Stage::Unusable(causes) => (0, render.render(&Unusable { causes })),
-        Stage::Checking(trouble) => (0, check::render(&staff, &upload, &state, trouble.as_ref())),
+        Stage::Checking(_) | Stage::Confirming(_) => (0, check::render(&staff, &upload, &state)),
         Stage::Planned(summary, _) => (1, summary::render(&staff, &upload, &state, summary)),
         Stage::Applied(summary) => (2, summary::render(&staff, &upload, &state, summary)),
     };
@@ -140,7 +141,7 @@ async fn edit(staff: Staff, Path(id): Path<String>) -> Page {
     let state = upload.state();
     Ok(match state.stage {
         Stage::Planned(..) | Stage::Applied(_) => {
-            frame(&staff, &upload, 0, check::render(&staff, &upload, &state, None))
+            frame(&staff, &upload, 0, check::render(&staff, &upload, &state))
         }
         _ => Redirect::to(&upload.path()).into_response(),
     })
@@ -208,7 +209,7 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
     }
 }
 
-/// The answers about columns, sheets and status words, as a file for the next upload.
+/// The map that was last confirmed, as a file for the next upload.
 async fn map(staff: Staff, Path(id): Path<String>) -> Page {
     let upload = find(&staff, &id)?;
     let saved = upload.state().map.save("map", "", &[]).map_err(|_| {

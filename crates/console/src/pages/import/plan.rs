@@ -4,7 +4,7 @@ use interlock_client::{ActivityKind, Client, Time};
 use interlock_import::activity::{self, Book};
 use interlock_import::customers::{self, CustomerList, Others};
 use interlock_import::loans::{self, LoanList};
-use interlock_import::{Error, Input, Map, OnProgress, Source};
+use interlock_import::{Error, Example, Input, Map, OnProgress, Source};
 
 /// An import with its options.
 pub(super) enum Request {
@@ -71,6 +71,14 @@ impl Plan {
             Self::Loans(plan) => &plan.input,
             Self::Customers(plan) => &plan.input,
             Self::Activity(plan) => &plan.input,
+        }
+    }
+
+    pub(super) fn examples(&self) -> Vec<Example> {
+        match self {
+            Self::Loans(plan) => plan.examples(),
+            Self::Customers(plan) => plan.examples(),
+            Self::Activity(plan) => plan.examples(),
         }
     }
 

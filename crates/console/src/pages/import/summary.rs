@@ -7,13 +7,13 @@ use interlock_client::explanation::duration;
 use interlock_client::view::ChangeView;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
-use interlock_import::{Counts, Input, Kind, Measures, RowOutcome, activity, customers};
+use interlock_import::{Counts, Draft, Input, Kind, Measures, RowOutcome, activity, customers};
 
 use super::answers::Trouble;
 use super::causes::Cause;
 use super::check::shown;
 use super::field;
-use super::job::{State, Upload};
+use super::job::{MapStatus, State, Upload};
 use super::plan::Plan;
 use crate::effect::EffectSummary;
 use crate::staff::Staff;
@@ -68,6 +68,8 @@ struct SummaryPage<'a> {
     waiting: Vec<Message>,
     moves: Option<EffectSummary>,
     settings: Vec<(Message, Message)>,
+    /// Whether the map was confirmed for this file, and so exists only here.
+    has_new_map: bool,
 }
 
 pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Summary) -> String {
@@ -92,6 +94,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         waiting: waiting.collect(),
         moves: (!moves.is_empty()).then(|| EffectSummary::new(&moves[..])),
         settings: settings(upload.kind, state),
+        has_new_map: state.map_status == MapStatus::Confirmed,
     })
 }
 
@@ -283,7 +286,7 @@ fn remarks(input: &Input) -> Vec<Remark> {
 }
 
 /// The answers and the columns that the plan rests on.
-fn settings(kind: Kind, State { answers, inspection, map, .. }: &State) -> Vec<(Message, Message)> {
+fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, Message)> {
     let text = |name| Message::verbatim(answers.get(name));
     let mut settings = Vec::new();
     match kind {
@@ -319,8 +322,9 @@ fn settings(kind: Kind, State { answers, inspection, map, .. }: &State) -> Vec<(
             settings.push((field("kind"), kind));
         }
     }
+    let Some(Draft { map, columns, .. }) = draft.as_deref() else { return settings };
     settings.push((msg!(ui_import_zone), Message::verbatim(format!("UTC{}", map.offset()))));
-    for column in &inspection.columns {
+    for column in columns {
         let title = || Message::verbatim(format!("“{}”", shown(&column.title)));
         settings.extend(column.read_as.map(|name| (field(name), title())));
     }

@@ -119,9 +119,12 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         };
     staff.require(&[role])?;
     let (wanted, is_wanted) = watch::channel(());
-    let source = Source::bytes(&name, bytes).with_limits(LIMITS);
+    let source = Source::bytes(&name, bytes).with_limits(LIMITS).in_country(staff.country);
     let offset = staff.locale.zoned(staff.source.as_of).map(|now| now.strftime("%:z").to_string());
-    map.time_zone = map.time_zone.or_else(|| offset?.parse().ok());
+    // A confirmed map means the same here as on the command line.
+    if !map.is_confirmed() {
+        map.time_zone = map.time_zone.or_else(|| offset?.parse().ok());
+    }
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
     lock(&uploads.held).push(Held { upload: upload.clone(), _slot: slot, _wanted: wanted });
     upload.start(&staff, 0, Task::Inspect).map_err(|_| Problem::NotFound)?;
@@ -178,7 +181,7 @@ fn page(staff: &Staff, refusal: Option<Message>) -> Response {
         let (state, class) = match &held.upload.state().stage {
             Stage::Working(_) => ("WORKING", ""),
             Stage::Unusable(_) => ("UNUSABLE", "error"),
-            Stage::Checking(_) => ("CHECK", ""),
+            Stage::Checking(_) | Stage::Confirming(_) => ("CHECK", ""),
             Stage::Planned(..) => ("PLANNED", ""),
             Stage::Applied(summary) if summary.is_finished() => ("DONE", "done"),
             Stage::Applied(_) => ("PARTLY", "warning"),

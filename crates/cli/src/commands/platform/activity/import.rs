@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_import::activity::{Book, Changes, Plan};
 use interlock_import::{Kind, Map};
 use interlock_record::ActivityKind;
@@ -66,10 +67,18 @@ impl Import {
             },
             input: |book: &Book| &book.input,
             lacks_measure: false,
+            is_undo: self.undo,
             no_changes: Changes::default(),
         };
-        let book = self.table.read(output, source, map, reading).await?;
-        let node = self.table.reason.attach(&self.node.connect().await?);
+        let preview = async |book: Book, node: &Client| {
+            if self.undo {
+                return Ok(Vec::new());
+            }
+            let plan = book.plan(node, &Bar::new().callback()).await;
+            Ok(plan.map_err(failure)?.examples())
+        };
+        let (book, node) =
+            self.table.read(output, &self.node, (source, map), reading, preview).await?;
         let plan = if self.undo {
             let since = self.since.map(|it| it.told("--since"));
             book.plan_undo(&node, since, &Bar::new().callback()).await

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_import::customers::{Changes, CustomerList, Others, Plan};
 use interlock_import::{Kind, Map};
 use serde::Serialize;
@@ -59,11 +60,17 @@ impl Import {
             read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
             input: |list: &CustomerList| &list.input,
             lacks_measure: false,
+            is_undo: false,
             no_changes: Changes::default(),
         };
-        let mut list = self.table.read(output, source, map, reading).await?;
+        let preview = async |mut list: CustomerList, node: &Client| {
+            list.is_correction = self.correction;
+            let plan = list.plan(node, Others::Keep, &Bar::new().callback()).await;
+            Ok(plan.map_err(failure)?.examples())
+        };
+        let (mut list, node) =
+            self.table.read(output, &self.node, (source, map), reading, preview).await?;
         list.is_correction = self.correction;
-        let node = self.table.reason.attach(&self.node.connect().await?);
         let others = if self.remove_others {
             Others::Remove { at_most: self.remove_at_most }
         } else {

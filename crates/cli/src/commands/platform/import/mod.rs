@@ -1,7 +1,9 @@
 //! What the import commands share: options, files, the progress bar and the prompt.
 
+pub(in crate::commands) mod confirmation;
 pub(super) mod history;
-mod questions;
+pub(in crate::commands) mod map_file;
+mod reading;
 mod view;
 
 use std::fmt::Display;
@@ -15,25 +17,23 @@ use anyhow::Context as _;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_client::view::EffectView;
-use interlock_import::{
-    Error, Input, Kind, Map, Measures, PendingImport, Progress, Questions, Source, Stage,
-};
+use interlock_import::{Error, Input, Map, Measures, PendingImport, Progress, Source, Stage};
 use serde::Serialize;
 
+pub(super) use self::reading::Reading;
 pub(in crate::commands) use self::view::remarks;
 use self::view::{Outcome, PlanView};
 use crate::client::ReasonArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
-use crate::file::{GZIP_MAGIC, read_bytes, read_text};
-use crate::manual;
+use crate::file::{GZIP_MAGIC, read_bytes};
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
 use crate::screen;
 use crate::view::Render as _;
 
 const MAP_ADVICE: &str =
-    "run the command in a terminal to be asked, or draft a map with --write-map FILE";
+    "run the command in a terminal without --yes, or edit the draft from --write-map FILE";
 
 /// The options of every import.
 #[derive(Debug, Args)]
@@ -41,11 +41,12 @@ pub(super) struct ImportArgs {
     /// The table: CSV, XLSX or XLS, optionally gzipped; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// A TOML file that states columns, ignored columns, status values, sheets and the time zone.
+    /// The map: a TOML file that says what the table's columns and codes mean. The first run in a
+    /// terminal drafts one for you to confirm. --yes confirms no map.
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
-    /// Write the map, with its open questions as comments, to this file. An existing map keeps its
-    /// entries.
+    /// Write the map to this file, in a terminal after you have confirmed it. Otherwise it is a draft
+    /// with its open questions as comments, and an existing map keeps its entries.
     #[arg(long, value_name = "FILE")]
     write_map: Option<PathBuf>,
     /// Write the refused rows to this CSV file, to correct and import again.
@@ -57,7 +58,7 @@ pub(super) struct ImportArgs {
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
-    pub(super) reason: ReasonArgs,
+    reason: ReasonArgs,
 }
 
 /// A planned or finished import.
@@ -66,17 +67,6 @@ pub(super) struct Summary<'a, C> {
     pub measures: Option<&'a Measures>,
     /// What is particular to the command.
     pub changes: C,
-}
-
-/// How one command reads a table.
-pub(super) struct Reading<R, T, C> {
-    pub kind: Kind,
-    pub read: R,
-    pub input: fn(&T) -> &Input,
-    /// Whether the command line gives no applied measure, although loans may need one.
-    pub lacks_measure: bool,
-    /// The command's part of the JSON if a missing column refuses every row.
-    pub no_changes: C,
 }
 
 /// A progress bar on stderr, drawn only on a terminal.
@@ -97,105 +87,14 @@ impl ImportArgs {
             }
             PrivateFile::replacing(path)?;
         }
-        self.write_map.as_deref().map(questions::check_target).transpose()?;
-        let map = match &self.map {
-            Some(path) => {
-                Map::parse(&path.display().to_string(), &read_text(path)?).map_err(failure)?
-            }
-            None => Map::default(),
-        };
+        self.write_map.as_deref().map(map_file::check_target).transpose()?;
+        let map = self.map.as_deref().map(map_file::read).transpose()?.unwrap_or_default();
         let name = self.file.display().to_string();
         let source = match streamable(&self.file) {
             Some(file) => Source::file(name, file),
             None => Source::bytes(name, read_bytes(&self.file)?),
         };
         Ok((source, map))
-    }
-
-    /// Reads the table. What it leaves open is asked at a terminal, and otherwise listed all at once.
-    pub(super) async fn read<T>(
-        &self,
-        output: &mut Output,
-        source: Source,
-        mut map: Map,
-        reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T, impl Serialize>,
-    ) -> anyhow::Result<T> {
-        let attempt = |map: &Map| {
-            let result = (reading.read)(source.clone(), map);
-            let is_clear = result.as_ref().is_ok_and(|it| !(reading.input)(it).has_questions());
-            // If no map can help, reading has failed for the same cause.
-            let found = (!is_clear).then(|| Questions::find(&source, reading.kind, map).ok());
-            (result, found.flatten().unwrap_or_default())
-        };
-        let (mut result, mut open) = attempt(&map);
-        let mut path = self.write_map.clone();
-        if self.consent.is_asked() && !open.list.is_empty() {
-            let before = map.clone();
-            let asking = questions::ask(&source, reading.kind, &mut map, open.list.clone());
-            asking.await.map_err(failure)?;
-            if map != before {
-                path = match path.or_else(|| self.map.clone()) {
-                    None => questions::ask_for_path(reading.kind).await,
-                    path => path,
-                };
-                (result, open) = attempt(&map);
-            }
-        }
-        if let Some(path) = &path {
-            questions::save(path, &map, &open.list)?;
-        }
-        if !open.list.iter().any(|question| question.is_required) {
-            if result.is_err() {
-                open.list.iter().for_each(|question| say(&questions::listed(question)));
-            }
-            return result.map_err(failure);
-        }
-        let mut lines: Vec<String> = open.list.iter().map(questions::listed).collect();
-        // Scripts know this as the case in which every row is refused.
-        let exit = match result.as_ref().map(reading.input) {
-            Ok(input) if input.only_lacks_columns() => {
-                self.refuse_all(output, input, &reading.no_changes)?
-            }
-            _ => Exit::BadInput,
-        };
-        match result {
-            // The questions say the same.
-            Err(error) if error.to_string().contains("; a map file ") => {}
-            Err(Error::MeasureNeeded) | Ok(_) => {}
-            Err(error) => lines.push(failure(error).to_string()),
-        }
-        if reading.lacks_measure && !open.has_measures {
-            lines.push(
-                "Which measure did you apply to overdue loans? Add --applied-measure MEASURE."
-                    .to_owned(),
-            );
-        }
-        for line in &lines {
-            say(&format!("{}: {line}", self.file.display()));
-        }
-        let advice = match path {
-            Some(path) => format!("answer the questions in {0}, and add --map {0}", path.display()),
-            None => MAP_ADVICE.to_owned(),
-        };
-        Err(Failure::new(exit, format!("nothing was imported: {advice}")).into())
-    }
-
-    /// Writes the JSON and the refused rows of a table that lacks a column. The node is not asked.
-    fn refuse_all(
-        &self,
-        output: &mut Output,
-        input: &Input,
-        changes: impl Serialize,
-    ) -> anyhow::Result<Exit> {
-        if output.is_json() {
-            let summary = Summary { input, measures: Some(&Measures::default()), changes };
-            output.json(&Outcome::of(&summary, self.dry_run))?;
-            output.flush()?;
-        }
-        if let Some(path) = &self.refused {
-            replace(path, |out| input.write_refused(out).map_err(failure))?;
-        }
-        Ok(Exit::Refused)
     }
 
     /// Shows the plan to a person at a terminal, and asks before a change.
@@ -239,17 +138,9 @@ impl ImportArgs {
         for line in remarks(input) {
             say(&line);
         }
-        let unread: Vec<_> = input.unread_columns().map(|title| format!("{title:?}")).collect();
-        // A plan shows the columns itself.
-        let is_shown = self.dry_run || self.consent.is_asked();
-        if !unread.is_empty() && !is_shown {
-            say(&format!(
-                "columns that are not read: {}; see {}",
-                unread.join(", "),
-                manual::IMPORT_COLUMNS
-            ));
-        }
-        if input.has_questions() {
+        if let Some(guesses) = input.guesses() {
+            say(&format!("warning: {guesses}. To confirm a map, {MAP_ADVICE}"));
+        } else if input.has_questions() {
             say(&format!("the file leaves questions open: {MAP_ADVICE}"));
         }
         match &self.refused {
@@ -279,11 +170,15 @@ pub(super) fn say_pending(import: PendingImport) {
 /// The error with the advice and exit code of the command line.
 pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
     let advice = match error {
-        Error::File(errors) => return errors.into(),
+        Error::File(errors) | Error::MapOutdated(errors) => return errors.into(),
         Error::Node(error) => return error.into(),
         Error::Write(error) => return error.into(),
         Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
         Error::BackfillUnsupported => return Failure::new(Exit::Refused, error.to_string()).into(),
+        Error::MapRequired => {
+            let text = format!("{error}. To confirm one, {MAP_ADVICE}");
+            return Failure::new(Exit::Refused, text).into();
+        }
         Error::ApprovalPending { approval, .. } => return pending(&error.to_string(), approval),
         Error::EffectExceeded { approval, applied, ref measures, .. } => {
             let effect = match &measures[..] {

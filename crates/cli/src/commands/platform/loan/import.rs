@@ -5,7 +5,7 @@ use std::fmt;
 use clap::Args;
 use interlock_client::Client;
 use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining};
-use interlock_import::{Kind, Map};
+use interlock_import::{Error, Kind, Map};
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::moment;
 use serde::Serialize;
@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::{NodeArgs, duration};
 use crate::clock::now;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, say};
 use crate::output::{Output, counted, printable};
 use crate::term::term;
 use crate::times::LocalTime;
@@ -36,7 +36,7 @@ const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
 #[command(after_help = "\
 Example:
   interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --dry-run
-  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --wait
+  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --map loans-map.toml
   interlock loan import 2025-01.xlsx --as-of 2025-01-31 --applied-measure FREEZE --backfill --wait")]
 #[expect(clippy::struct_excessive_bools, reason = "command-line switches")]
 pub(crate) struct Import {
@@ -89,9 +89,12 @@ struct Imported<'a> {
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (source, map) = self.table.open()?;
-        let as_of = moment(&self.as_of, map.offset())
-            .map_err(|it| Failure::usage(format!("--as-of: {it}")))?;
-        let as_of = as_of.at;
+        // The map's time zone can change when a person confirms it.
+        let date = |map: &Map| match moment(&self.as_of, map.offset()) {
+            Ok(moment) => Ok(moment.at),
+            Err(error) => Err(Error::InvalidDate(error.to_string())),
+        };
+        let as_of = date(&map).map_err(failure)?;
         let options = Options {
             as_of,
             applied_measure: self.applied_measure,
@@ -104,10 +107,12 @@ impl Import {
         let reading = Reading {
             kind: Kind::Loans,
             read: |source, map: &Map| {
-                LoanList::read(source, map, options.clone(), &Bar::new().callback())
+                let options = Options { as_of: date(map)?, ..options.clone() };
+                LoanList::read(source, map, options, &Bar::new().callback())
             },
             input: |list: &LoanList| &list.input,
             lacks_measure: self.applied_measure.is_none(),
+            is_undo: false,
             no_changes: Imported {
                 as_of,
                 backfill: self.backfill,
@@ -119,8 +124,13 @@ impl Import {
                 propose: None,
             },
         };
-        let list = self.table.read(output, source, map, reading).await?;
-        let node = self.table.reason.attach(&self.node.connect().await?);
+        let preview = async |list: LoanList, node: &Client| {
+            let plan = list.plan(node, now(), &Bar::new().callback()).await;
+            Ok(plan.map_err(failure)?.examples())
+        };
+        let (list, node) =
+            self.table.read(output, &self.node, (source, map), reading, preview).await?;
+        let as_of = date(list.input.map()).map_err(failure)?;
         let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
@@ -151,7 +161,7 @@ async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
         let pause = duration(next_at.since(now())) / 10;
         tokio::time::sleep(pause.clamp(duration(PAUSES.0), duration(PAUSES.1))).await;
         match plan.apply(node, now(), &|_| ()).await {
-            Err(interlock_import::Error::Node(error)) if error.is_unavailable() => {
+            Err(Error::Node(error)) if error.is_unavailable() => {
                 say(&format!("warning: {error}; trying again"));
                 tokio::time::sleep(duration(PAUSES.1) / 10).await;
             }

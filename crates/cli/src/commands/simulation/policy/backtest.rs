@@ -1,5 +1,7 @@
 //! `interlock policy backtest`.
 
+mod maps;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io::{BufWriter, Cursor, Write as _};
@@ -15,15 +17,14 @@ use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_engine::policy::Schedule;
 use interlock_engine::timeline::Coverage;
 use interlock_i18n::Language;
-use interlock_import::loans::{LoanList, Options};
-use interlock_import::{Map, Source as ListSource};
 use interlock_node::config::Amount;
-use interlock_record::{Measure, MemberId, Time};
-use interlock_tables::{Mistakes, UtcOffset, moment};
+use interlock_record::{Country, Measure, MemberId, Time};
+use interlock_tables::{Mistakes, UtcOffset};
 use serde::Serialize;
 
+use self::maps::{ListFile, MapArgs};
 use super::eval::{read_policy, schedule};
-use crate::commands::platform::import::{failure, remarks};
+use crate::commands::platform::import::remarks;
 use crate::exit::{Exit, Failure, say};
 use crate::file::{read_bytes, read_text};
 use crate::language;
@@ -55,9 +56,8 @@ pub(crate) struct BacktestCommand {
     /// A table of past loans with the columns `subject`, `applied_at`, `amount` and `outcome` (good or bad).
     #[arg(long, value_name = "FILE")]
     loans: PathBuf,
-    /// The map file for a lender's lists, as for `loan import`.
-    #[arg(long = "map", value_name = "LENDER=FILE")]
-    maps: Vec<String>,
+    #[command(flatten)]
+    maps: MapArgs,
     /// The measure that lenders applied to overdue loans whose rows give none.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Option<Measure>,
@@ -83,6 +83,9 @@ pub(crate) struct BacktestCommand {
     /// The UTC offset of times in tables that have none.
     #[arg(long, value_name = "OFFSET", default_value = "+08:00", allow_hyphen_values = true)]
     utc_offset: UtcOffset,
+    /// The country of identity numbers and phones that name none, as in the node's `country`.
+    #[arg(long, value_name = "CODE", default_value = "CN")]
+    country: Country,
 }
 
 enum Source {
@@ -108,7 +111,7 @@ impl BacktestCommand {
         let (members, since): (BTreeSet<MemberId>, _) = match &source {
             Source::File(file) => (file.issuers(), file.first_time()),
             Source::Lists(lists) => {
-                loans.normalise_subjects(&name, lists)?;
+                loans.normalise_subjects(&name, lists, self.country)?;
                 (lists.lenders(), lists.first_time())
             }
         };
@@ -164,9 +167,10 @@ impl BacktestCommand {
             && (!file.contains('=') || Path::new(file).exists())
         {
             if !self.maps.is_empty() || self.applied_measure.is_some() {
-                return Err(
-                    Failure::usage("--map and --applied-measure apply only to loan lists").into()
-                );
+                return Err(Failure::usage(
+                    "--map, --write-map and --applied-measure apply only to loan lists",
+                )
+                .into());
             }
             if !self.minimums.is_empty() {
                 return Err(
@@ -179,34 +183,14 @@ impl BacktestCommand {
     }
 
     fn lists(&self) -> anyhow::Result<MonthlyLists> {
-        let (mut lists, maps, minimums) = (ListsBuilder::default(), self.maps()?, self.minimums()?);
-        for argument in &self.evidence {
-            let usage =
-                |what: &dyn fmt::Display| Failure::usage(format!("--evidence {argument}: {what}"));
-            let parts = argument
-                .split_once('=')
-                .and_then(|(name, file)| Some((name.split_once('@')?, file)));
-            let ((lender, date), file) = parts.ok_or_else(|| {
-                usage(&"expected one evidence file, or LENDER@DATE=FILE for each list")
-            })?;
-            let lender: MemberId = lender.parse().map_err(|error| usage(&error))?;
-            let mut map = maps.get(&lender).cloned().unwrap_or_default();
-            let as_of = moment(date, *map.time_zone.get_or_insert(self.utc_offset))
-                .map_err(|error| usage(&error))?
-                .at;
-            let options = Options {
-                as_of,
-                applied_measure: self.applied_measure,
-                record_activity: false,
-                correction: false,
-                backfill: false,
-                // A back-test changes nothing, so a caption with another date is only a warning.
-                trust_as_of: true,
-                rule_version: String::new(),
-            };
-            let source = ListSource::bytes(file, read_bytes(Path::new(file))?);
-            let list = LoanList::read(source, &map, options, &|_| ()).map_err(failure)?;
-            list.input.check_columns().map_err(failure)?;
+        let mut reader = self.maps.reader(self.utc_offset, self.applied_measure)?;
+        let (mut lists, minimums) = (ListsBuilder::default(), self.minimums()?);
+        let files = self.evidence.iter().map(|it| ListFile::parse(it, self.utc_offset));
+        let mut files = files.collect::<Result<Vec<_>, _>>()?;
+        files.sort_by_key(|it| (it.lender, it.at));
+        for named in &files {
+            let ListFile { lender, file, .. } = *named;
+            let (list, as_of) = reader.read(named, self.country)?;
             for remark in remarks(&list.input) {
                 say(&remark);
             }
@@ -220,9 +204,7 @@ impl BacktestCommand {
             }
         }
         let lists = lists.finish();
-        if let Some(lender) = maps.keys().find(|it| !lists.lenders().contains(it)) {
-            return Err(Failure::usage(format!("--map: {lender} has no list")).into());
-        }
+        reader.finish()?;
         if let Some(lender) = minimums.keys().flatten().find(|it| !lists.lenders().contains(it)) {
             return Err(
                 Failure::usage(format!("--min-overdue-amount: {lender} has no list")).into()
@@ -238,6 +220,12 @@ impl BacktestCommand {
                 "lists with the same lender and date repeat {loans}"
             ))
             .into());
+        }
+        if lists.moved > 0 {
+            let rows = counted(lists.moved, "row");
+            say(&format!(
+                "warning: left out, because the loan was another person's in an earlier list: {rows}"
+            ));
         }
         if lists.missing > 0 {
             let loans = counted(lists.missing, "overdue loan");
@@ -264,18 +252,6 @@ impl BacktestCommand {
             }
         }
         Ok(minimums)
-    }
-
-    fn maps(&self) -> anyhow::Result<BTreeMap<MemberId, Map>> {
-        let read = |argument: &String| {
-            let parts = argument
-                .split_once('=')
-                .and_then(|(lender, file)| Some((lender.parse().ok()?, file)));
-            let (lender, file) = parts
-                .ok_or_else(|| Failure::usage(format!("--map {argument}: expected LENDER=FILE")))?;
-            Ok((lender, Map::parse(file, &read_text(Path::new(file))?).map_err(failure)?))
-        };
-        self.maps.iter().map(read).collect()
     }
 }
 

@@ -2,8 +2,8 @@
 
 use interlock_tables::{has_word, says_ended, states};
 
+use super::values::usual_meaning;
 use crate::Status;
-use crate::status::usual_meaning;
 
 /// Ways in which a loan leaves the books without the borrower having repaid it.
 const NOT_REPAID: &[&str] = &[

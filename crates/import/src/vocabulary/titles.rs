@@ -5,54 +5,27 @@
 
 use interlock_tables::{consists_of, folded, has_word};
 
+use super::columns::STATUS_COLUMN;
 use super::role::is_relationship;
-use crate::status::STATUS_COLUMN;
+use crate::field::Field;
+use crate::notation::{band_start, bucket};
 
-/// Days overdue of the principal or the interest. The largest count is reported.
-pub(crate) const OTHER_DAYS: &str = "other_days_overdue";
-/// The whole amount in arrears.
-pub(crate) const OVERDUE_AMOUNT: &str = "overdue_amount";
-pub(crate) const BALANCE: &str = "balance";
-/// Any other amount, count or mark that is zero or empty unless the loan is in arrears.
-pub(crate) const ARREARS: &str = "arrears";
-/// A risk grade, or a second status.
-pub(crate) const CLASSIFICATION: &str = "classification";
-pub(crate) const SETTLED: &str = "settled";
-pub(crate) const SOLD: &str = "sold";
-pub(crate) const WRITTEN_OFF: &str = "written_off";
-pub(crate) const BUYER: &str = "buyer";
-pub(crate) const OVERDUE_SINCE: &str = "overdue_since";
-pub(crate) const MATURES_AT: &str = "matures_at";
-/// Whether the row is about the borrower or, for example, a guarantor.
-pub(crate) const ROLE: &str = "role";
-pub(crate) const REMARK: &str = "remark";
-/// A sum that is in arrears at some lenders, and not at others. No map assigns it.
-pub(crate) const OWED: &str = "owed";
-/// Interest that has not been paid, and may not be due yet. No map assigns it.
-pub(crate) const INTEREST: &str = "interest";
-/// A sign that the loan was never paid out. No map assigns it.
-pub(crate) const NOT_GRANTED: &str = "not_granted";
-/// A sign that somebody other than the borrower has paid. No map assigns it.
-pub(crate) const DISPOSED: &str = "disposed";
-/// A mark or date of an extension. No map assigns it.
-pub(crate) const EXTENDED: &str = "extended";
-
-pub(crate) const OF_LOANS: &[&str] = &[
-    OTHER_DAYS,
-    OVERDUE_AMOUNT,
-    BALANCE,
-    ARREARS,
-    CLASSIFICATION,
-    SETTLED,
-    SOLD,
-    WRITTEN_OFF,
-    BUYER,
-    OVERDUE_SINCE,
-    MATURES_AT,
-    ROLE,
-    REMARK,
+/// The checks whose names are titles too.
+const SELF_NAMED: &[Field] = &[
+    Field::OtherDays,
+    Field::OverdueAmount,
+    Field::Balance,
+    Field::Arrears,
+    Field::Classification,
+    Field::Settled,
+    Field::Sold,
+    Field::WrittenOff,
+    Field::Buyer,
+    Field::OverdueSince,
+    Field::MaturesAt,
+    Field::Role,
+    Field::Remark,
 ];
-pub(crate) const OF_ACTIVITY: &[&str] = &[CLASSIFICATION, SETTLED, SOLD, WRITTEN_OFF, ROLE];
 
 /// Words that change the meaning of no title.
 const FILLERS: &str =
@@ -82,42 +55,62 @@ const NOT_ARREARS: &str = "历史 最高 最大 最长 累计 曾 过 近 上月
 
 /// For each column, in order: groups of words of which its title needs one each, and the other
 /// words that it may have.
-const COMPOSED: &[(&str, &[&str], &[&str])] = &[
-    (OTHER_DAYS, &[LATE, DAYS, "本金 利息 本息 欠息 欠本 principal interest"], &["连续 天 in of"]),
-    (OTHER_DAYS, &["unpaid", DAYS, "principal interest"], &[]),
+const COMPOSED: &[(Field, &[&str], &[&str])] = &[
     (
-        OVERDUE_AMOUNT,
+        Field::OtherDays,
+        &[LATE, DAYS, "本金 利息 本息 欠息 欠本 principal interest"],
+        &["连续 天 in of"],
+    ),
+    (Field::OtherDays, &["unpaid", DAYS, "principal interest"], &[]),
+    (
+        Field::OverdueAmount,
         &["逾期 拖欠 overdue pastdue arrears", "金额 总额 合计 本息 amount amt total"],
         &["总 in"],
     ),
     (
-        BALANCE,
+        Field::Balance,
         &[
             "余额 剩余本金 未还本金 待还本金 结欠本金 尚欠本金 balance outstanding remainingprincipal amountowed upb",
         ],
         &["本金 未还 在贷 principal amount unpaid remaining total"],
     ),
-    (SETTLED, &["结清 还清 settled repaid paidoff"], &[MARKS]),
+    (Field::Settled, &["结清 还清 settled repaid paidoff"], &[MARKS]),
     (
-        WRITTEN_OFF,
+        Field::WrittenOff,
         &["核销 writtenoff writeoff chargedoff chargeoff"],
         &[MARKS, DATES_AND_SUMS, "呆账"],
     ),
     (
-        SOLD,
+        Field::Sold,
         &["转让 出售 转出 债转 卖断 sold"],
         &[MARKS, DATES_AND_SUMS, "债权 资产 不良 对外 批量 打包"],
     ),
-    (ARREARS, &["代偿 理赔 抵债 不良 呆账 呆滞 坏账 compensated npl"], &[MARKS, DATES_AND_SUMS]),
-    // Abbreviations of "charge-off" and "write-off".
-    (ARREARS, &["co wo chgoff", "flag ind date amt amount"], &[]),
-    (BUYER, &["受让 转让对象 assignee soldto debtbuyer"], &["债权 方 人 机构 单位 名称 name"]),
-    (OVERDUE_SINCE, &["逾期 overdue pastdue", "起始 开始 起算 since"], &["日期 日 时间 date"]),
-    (MATURES_AT, &["到期 maturity"], &["日期 日 时间 合同 date"]),
-    (ROLE, &["是否 is", "保证人 担保人 主借款人 主借人 主贷人 guarantor primaryborrower"], &["为"]),
-    (ROLE, &["角色 role"], &["客户 人员 人 参与 关系 当事 类型 customer party borrower"]),
     (
-        ROLE,
+        Field::Arrears,
+        &["代偿 理赔 抵债 不良 呆账 呆滞 坏账 compensated npl"],
+        &[MARKS, DATES_AND_SUMS],
+    ),
+    // Abbreviations of "charge-off" and "write-off".
+    (Field::Arrears, &["co wo chgoff", "flag ind date amt amount"], &[]),
+    (
+        Field::Buyer,
+        &["受让 转让对象 assignee soldto debtbuyer"],
+        &["债权 方 人 机构 单位 名称 name"],
+    ),
+    (
+        Field::OverdueSince,
+        &["逾期 overdue pastdue", "起始 开始 起算 since"],
+        &["日期 日 时间 date"],
+    ),
+    (Field::MaturesAt, &["到期 maturity"], &["日期 日 时间 合同 date"]),
+    (
+        Field::Role,
+        &["是否 is", "保证人 担保人 主借款人 主借人 主贷人 guarantor primaryborrower"],
+        &["为"],
+    ),
+    (Field::Role, &["角色 role"], &["客户 人员 人 参与 关系 当事 类型 customer party borrower"]),
+    (
+        Field::Role,
         &["客户 人员 关系人 当事人 责任 主体 借款人 party", "类型 类别 身份 type"],
         &["还款 人"],
     ),
@@ -129,19 +122,19 @@ const REMARKS: &str = "备注 说明 催收状态 催收情况 催收记录 催�
     closingreason closuretype";
 
 /// The column that a folded title stands for.
-pub(crate) fn recognise(title: &str) -> Option<&'static str> {
-    if let Some(name) = OF_LOANS.iter().find(|name| name.replace('_', "") == title) {
-        return Some(name);
+pub(crate) fn recognise(title: &str) -> Option<Field> {
+    if let Some(field) = SELF_NAMED.iter().find(|it| it.name().replace('_', "") == title) {
+        return Some(*field);
     }
     let composed = COMPOSED.iter().find(|(_, needed, allowed)| {
         needed.iter().all(|words| has_word(title, words))
             && consists_of(title, &[needed, allowed, &[FILLERS][..]].concat().join(" "))
     });
-    if let Some((name, ..)) = composed {
-        return Some(name);
+    if let Some((field, ..)) = composed {
+        return Some(*field);
     }
     if has_word(title, REMARKS) || ["note", "notes"].contains(&title) {
-        return Some(REMARK);
+        return Some(Field::Remark);
     }
     // A penalty may have been charged and paid.
     let is_penalty = has_word(title, "罚息 违约金 滞纳金") && !has_word(title, "欠 未 金额 余额");
@@ -152,7 +145,7 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
         && has_word(title, "是否 标志 标识 标记 状态 日期 金额 余额 价 flag date amount sheet")
         && !has_word(title, NOT_DISPOSED)
     {
-        return Some(ARREARS);
+        return Some(Field::Arrears);
     }
     let is_date = has_word(title, "日 时间 date") && !has_word(title, DAYS);
     if is_date {
@@ -160,14 +153,14 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
     } else if has_word(title, CLASSIFICATIONS)
         || STATUS_COLUMN.titles.iter().any(|it| folded(it) == title)
     {
-        Some(CLASSIFICATION)
+        Some(Field::Classification)
     } else {
-        (has_word(title, LATE) || has_word(title, UNPAID)).then_some(ARREARS)
+        (has_word(title, LATE) || has_word(title, UNPAID)).then_some(Field::Arrears)
     }
 }
 
 /// The check that a cell of an unread column belongs to, because its value has only one meaning.
-pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
+pub(super) fn recognise_value(title: &str, text: &str) -> Option<Field> {
     const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,附属卡,guarantor,co-borrower,\
         co-signer,cosigner,surety,authorized user,authorised user";
     const PAYERS: &str = "还款来源 还款人 还款方 还款类型";
@@ -180,75 +173,60 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
     let is = |values: &str| values.split(',').any(|value| value.eq_ignore_ascii_case(text));
     if is(ROLES) && !has_word(title, PAYERS) {
         let others = "联系 接听 增信 措施 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
-        (!has_word(&folded(title), others) && !is_relationship(title)).then_some(ROLE)
+        (!has_word(&folded(title), others) && !is_relationship(title)).then_some(Field::Role)
     } else if is(GRADES) || (is("逾期,已逾期,逾期中") && has_word(title, "还款 履约")) {
-        (!is_unrelated(&folded(title))).then_some(CLASSIFICATION)
+        (!is_unrelated(&folded(title))).then_some(Field::Classification)
     } else if has_word(title, PAYERS) && has_word(text, "代偿 理赔 回购 担保 保证人 保险公司")
     {
         // 第二还款来源 is the security, not who has paid.
-        (!title.contains("第二")).then_some(DISPOSED)
+        (!title.contains("第二")).then_some(Field::PaidByOther)
     } else if (is("放款失败,未放款,失败,拒绝,已拒绝,审批拒绝")
         && ["放款结果", "审批结果"].contains(&title))
         || (is("是,y,已冲正") && ["冲正标志", "是否冲正"].contains(&title))
     {
-        Some(NOT_GRANTED)
+        Some(Field::NotGranted)
     } else if has_word(title, "展期 延期 Exten exten EXTEN")
         && !has_word(title, "允许 可 申请 天数 费")
     {
-        Some(EXTENDED)
+        Some(Field::Extended)
     } else if band_start(text).is_some() {
         // Scores, ages and sums have bands too.
-        consists_of(&folded(title), "账龄 帐龄 区间 分段 aging ageing bucket").then_some(ARREARS)
+        consists_of(&folded(title), "账龄 帐龄 区间 分段 aging ageing bucket")
+            .then_some(Field::Arrears)
     } else if bucket(text).is_some() {
         let title = folded(title);
         (has_word(&title, BUCKETS) && !has_word(&title, NOT_BUCKETS) && !is_unrelated(&title))
-            .then_some(ARREARS)
+            .then_some(Field::Arrears)
     } else if !text.starts_with(|it: char| it.is_ascii_digit() || it == '¥') {
         None
     } else if has_word(title, "欠款 罚息 违约金 滞纳金") {
-        (!is_unrelated(title)).then_some(OWED)
+        (!is_unrelated(title)).then_some(Field::Owed)
     } else if has_word(title, "利息 nterest NTEREST") {
         let title = folded(title);
         let is_unpaid = has_word(
             &title,
             "未 应收 应还 待还 剩余 余额 欠 due outstanding remaining balance accrued",
         );
-        (is_unpaid && !is_unrelated(&title) && !has_word(&title, "日 date")).then_some(INTEREST)
+        (is_unpaid && !is_unrelated(&title) && !has_word(&title, "日 date"))
+            .then_some(Field::Interest)
     } else {
         None
     }
 }
 
 /// Whether a folded title says nothing about the loan's present arrears.
-pub(crate) fn is_unrelated(title: &str) -> bool {
+pub(super) fn is_unrelated(title: &str) -> bool {
     // These only contain "paid" and "count".
     has_word(&title.replace("unpaid", " ").replace("account", " "), NOT_ARREARS)
 }
 
-/// The months in arrears of a value such as `M2` or `M3+`.
-pub(crate) fn bucket(text: &str) -> Option<u16> {
-    text.strip_prefix(['M', 'm'])?.trim_end_matches('+').parse::<u8>().ok().map(u16::from)
-}
-
-/// The first day of a band of days overdue, such as `31-60天` or `90+`.
-pub(crate) fn band_start(text: &str) -> Option<u16> {
-    let is_month_end = |days: u16| days >= 29 && (days + 1) % 30 <= 2;
-    let band = text.trim_end_matches(|it: char| it.is_ascii_alphabetic() || " 天".contains(it));
-    let days = |it: &str| it.trim().parse::<u16>().ok().filter(|it| (1..10_000).contains(it));
-    match band.split_once(['-', '~']) {
-        Some((first, last)) => days(first).filter(|_| days(last).is_some_and(is_month_end)),
-        None => days(band.strip_suffix('+').or_else(|| band.strip_suffix("天以上"))?)
-            .filter(|it| is_month_end(*it)),
-    }
-}
-
 /// Whether a title is that of a number of days.
-pub(crate) fn counts_days(title: &str) -> bool {
+pub(super) fn counts_days(title: &str) -> bool {
     has_word(&folded(title), DAYS)
 }
 
 /// Whether a title is about interest, and not about the principal.
-pub(crate) fn is_of_interest(title: &str) -> bool {
+pub(super) fn is_of_interest(title: &str) -> bool {
     let title = folded(title).replace("信息", "");
     has_word(&title, "息 interest") && !title.contains('本')
 }

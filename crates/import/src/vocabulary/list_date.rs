@@ -1,12 +1,9 @@
 //! Compares the date that a list gives itself, above or below its table, with that of the import.
 
 use interlock_record::{Span, Time};
-use interlock_tables::{
-    Layout, Row, UtcOffset, clean, folded, has_word, mask_identifiers, moment, month,
-};
+use interlock_tables::{Layout, Row, UtcOffset, clean, has_word, mask_identifiers, moment, month};
 
-use super::Options;
-use crate::checks::Cell;
+use crate::field::Field;
 use crate::status::DAY;
 
 /// Labels of the day that the list describes.
@@ -26,10 +23,10 @@ const OF_LOANS: &str = "放款 发放 到期 还款 以来 起 granted disbursed
 const UNRELATED: &str =
     "报送截止 上报截止 提交截止 反馈截止 回复截止 催收截止 缴款截止 版 模板 利率 汇率 有效期";
 /// How far the import may be from a month, or from a date that is not clearly the list's.
-const SLACK: Span = Span::from_days(31);
+pub(crate) const SLACK: Span = Span::from_days(31);
 
 /// A text whose date does not fit the import's.
-pub(super) struct OtherDate {
+pub(crate) struct OtherDate {
     pub text: String,
     /// Whether it clearly dates the list. Otherwise it may be the date of a printout, for example.
     pub is_certain: bool,
@@ -43,7 +40,7 @@ struct Period {
 }
 
 /// The text in a row that dates the list differently, if there is one. A certain one is preferred.
-pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Option<OtherDate> {
+pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Option<OtherDate> {
     let cells: Vec<_> =
         row.cells().map(|it| with_year_first(&clean(it))).filter(|cell| !cell.is_empty()).collect();
     let mut found = Vec::new();
@@ -69,50 +66,30 @@ pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
     found.into_iter().min_by_key(|it| !it.is_certain)
 }
 
-/// Compares the import's date with unread columns that date the row. Gives a warning if the title
-/// may mean another day, such as that of the export.
-pub(super) fn check_date_columns(
-    row: &Row<'_>,
-    options: &Options,
-    offset: UtcOffset,
-) -> Result<Option<String>, String> {
+/// The field of a column that dates its rows, by its folded title.
+pub(super) fn date_column(title: &str) -> Option<Field> {
     const DAYS: &str = "snapshotdate datadate datadt asat asatdate 数据时点 统计时点 数据基准日";
     const MONTHS: &str = "数据月份 统计月份 报表月份 报告月份 数据年月 统计年月 datamonth reportmonth reportingmonth";
     const LOOSE: &str = "reportdate reportingdate businessdate bizdate statdate cutoffdate etldate etldt dt 报告日期 \
         报表日期 会计日期 业务日期 账务日期 跑批日期 截止日期 截至日期 截止日 基准日 基准日期 数据时间 统计时间 报告期 月份 年月";
-    let mut warning = None;
-    for (title, text) in row.other_cells().filter(|(_, text)| text.contains("20")) {
-        let name = folded(title);
-        let Some(kind) =
-            [DAYS, MONTHS, LOOSE].into_iter().find(|all| all.split(' ').any(|it| it == name))
-        else {
-            continue;
-        };
-        let cell = Cell { title, text: with_year_first(text) };
-        let Some((first, mut last)) = dates(&clean(&cell.text), offset).next() else { continue };
-        if kind == MONTHS {
-            // A spreadsheet stores a month as its first day.
-            last = first.plus(SLACK);
-        }
-        let (slack, away) = if kind == DAYS {
-            (DAY, "more than a day away")
-        } else {
-            (SLACK, "more than a month away")
-        };
-        if last.plus(slack) < options.as_of || options.as_of.plus(slack) < first {
-            let away = format!("{away} from the date of this import");
-            if kind != LOOSE && !options.trust_as_of {
-                return Err(format!("{cell}: the row is dated {away}"));
-            }
-            warning = Some(format!("{title}: this is {away}"));
-        }
-    }
-    Ok(warning)
+    let all = [(Field::ListDay, DAYS), (Field::ListMonth, MONTHS), (Field::ReportDate, LOOSE)];
+    all.into_iter().find(|(_, titles)| titles.split(' ').any(|it| it == title)).map(|it| it.0)
+}
+
+/// The days and months in a text, whatever their labels, each as its first and last day.
+pub(crate) fn dates_in(text: &str, offset: UtcOffset) -> Vec<(Time, Time)> {
+    dates(&with_year_first(text), offset).collect()
+}
+
+/// Whether a caption has a word that says what its date is.
+pub(crate) fn has_label(text: &str) -> bool {
+    let plain = text.to_lowercase().replace([' ', '_', '-'], "").replace("overdue", "");
+    [LABELS, LOOSE_LABELS, LATER_LABELS, OF_LOANS, UNRELATED].iter().any(|it| has_word(&plain, it))
 }
 
 /// A warning if the name of a sheet that is read has another date. People reuse last month's sheet
 /// without renaming it, so this does not stop the import.
-pub(super) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<String> {
+pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<String> {
     let mut names =
         layout.sheets.iter().filter(|it| it.is_read).filter_map(|it| it.name.as_deref());
     let other = names.find(|name| {
@@ -124,7 +101,7 @@ pub(super) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> O
 }
 
 /// The warning about a text that gives the list another date.
-pub(super) fn warning(text: &str) -> String {
+pub(crate) fn warning(text: &str) -> String {
     format!("{text:?} differs from the date given for this import, which is used")
 }
 

@@ -1,0 +1,152 @@
+//! Asks for the value of one entry of a draft. An empty answer leaves the entry as it is.
+
+use std::fmt::Write as _;
+use std::num::{NonZeroU16, NonZeroU64};
+
+use interlock_import::{Answer, Draft, DraftColumn, Kind, Meaning, Source, describe_field};
+use interlock_tables::mask_identifiers;
+
+use super::super::failure;
+use super::view::{Entry, setting_name, setting_value};
+use super::{numbered, read_line};
+use crate::exit::Failure;
+use crate::output::printable;
+
+/// `None` if the person gave no answer.
+type Reply<T> = Result<Option<T>, Failure>;
+
+/// Asks each open question once, including those that an answer raises.
+pub(super) async fn answer_questions(draft: &mut Draft, source: &Source) -> anyhow::Result<()> {
+    let (mut asked, mut is_stale) = (Vec::new(), false);
+    while let Some(question) = draft.questions().into_iter().find(|it| !asked.contains(&it.text)) {
+        let mut answer = choose(&question.text, &question.choices).await?;
+        if question.takes_days {
+            answer = with_days(answer).await?;
+        }
+        asked.push(question.text);
+        let Some(answer) = answer else { continue };
+        draft.answer(&answer);
+        // A column may have many codes, and the file is read only once for all of them.
+        is_stale = matches!(answer, Answer::Code { .. });
+        if !is_stale {
+            draft.refresh(source).map_err(failure)?;
+        }
+    }
+    if is_stale {
+        draft.refresh(source).map_err(failure)?;
+    }
+    Ok(())
+}
+
+/// Changes one entry. The draft has to be refreshed afterwards.
+pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Result<(), Failure> {
+    let answer = match entry {
+        Entry::Column(column) => field(&draft.columns[column], kind).await?,
+        Entry::Code { column, code } => meaning(&draft.columns[column], code).await?,
+        Entry::Setting(index) => {
+            let it = &draft.settings[index];
+            let choices: Vec<_> =
+                it.choices.iter().map(|value| (setting_value(it, value), value.clone())).collect();
+            let value = choose(&format!("Format: {}", setting_name(it.setting)), &choices).await?;
+            value.map(|value| Answer::Setting(it.setting, value))
+        }
+        Entry::Unit { column } => {
+            let request = "Type what 1 stands for in this column, such as 1000, or unknown: ";
+            let is_unit = |text: &str| text == "unknown" || text.parse::<NonZeroU64>().is_ok();
+            let unit = ask("", request, |text| is_unit(text).then(|| text.to_owned())).await?;
+            unit.map(|unit| Answer::Unit { title: draft.columns[column].title.clone(), unit })
+        }
+        Entry::Sheets => sheets(draft).await?,
+        Entry::TimeZone => {
+            let request = "Type the dates' offset from UTC, such as +07:00: ";
+            let zone = ask("", request, |text| text.parse().ok()).await?;
+            draft.map.time_zone = zone.or(draft.map.time_zone);
+            None
+        }
+        Entry::HiddenRows => {
+            draft.map.read_hidden_rows = !draft.map.read_hidden_rows;
+            None
+        }
+    };
+    if let Some(answer) = answer {
+        draft.answer(&answer);
+    }
+    Ok(())
+}
+
+async fn field(column: &DraftColumn, kind: Kind) -> Reply<Answer> {
+    let choice = |name: &'static str| {
+        let description = Some(describe_field(name)).filter(|it| *it != name).unwrap_or_default();
+        (format!("{name:18}  {description}"), Answer::Columns(vec![(column.title.clone(), name)]))
+    };
+    let choices: Vec<_> = ["ignore"].into_iter().chain(kind.column_names()).map(choice).collect();
+    choose(&format!("What is column \"{}\"?", mask_identifiers(&column.title)), &choices).await
+}
+
+async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
+    let entry = &column.codes[index];
+    let choice = |&code: &&'static str| {
+        let (title, value) = (column.title.clone(), entry.value.clone());
+        (code.to_owned(), Answer::Code { title, value, meaning: Meaning { code, days: None } })
+    };
+    let choices: Vec<_> = column.code_choices.iter().map(choice).collect();
+    let question = format!("What does \"{}\" mean?", mask_identifiers(&entry.value));
+    let answer = choose(&question, &choices).await?;
+    let has_days = entry.meaning.is_some_and(|it| it.days.is_some());
+    if entry.takes_days || has_days { with_days(answer).await } else { Ok(answer) }
+}
+
+/// Adds the number of days to an answer that says that a status means OVERDUE.
+async fn with_days(mut answer: Option<Answer>) -> Reply<Answer> {
+    if let Some(Answer::Code { meaning: Meaning { code: "OVERDUE", days }, .. }) = &mut answer {
+        let request = "At least how many days overdue is such a loan? ";
+        *days = ask("", request, |text| text.parse().ok().map(NonZeroU16::get)).await?;
+    }
+    Ok(answer)
+}
+
+async fn sheets(draft: &Draft) -> Reply<Answer> {
+    let names = draft.sheets.iter().map(|(name, _)| mask_identifiers(name));
+    let parse = |text: &str| {
+        let numbers = text.split([' ', ',']).filter(|it| !it.is_empty());
+        let names = numbers.map(|it| Some(numbered(&draft.sheets, it)?.0.clone()));
+        names.collect::<Option<_>>().map(Answer::Sheets)
+    };
+    ask(&menu("Which sheets have the list?", names), "Type one or more numbers: ", parse).await
+}
+
+/// A choice is made by its number, or by the first word of its label if no other begins with that.
+async fn choose<T: Clone>(question: &str, choices: &[(String, T)]) -> Reply<T> {
+    if choices.is_empty() {
+        return Ok(None);
+    }
+    let named = |text: &str| {
+        let mut matches = choices.iter().filter(|(label, _)| {
+            label.split([' ', ',']).next().is_some_and(|word| word.eq_ignore_ascii_case(text))
+        });
+        matches.next().filter(|_| matches.next().is_none())
+    };
+    let parse = |text: &str| numbered(choices, text).or_else(|| named(text)).map(|it| it.1.clone());
+    let request = format!("Type 1 to {}, or Enter to skip: ", choices.len());
+    ask(&menu(question, choices.iter().map(|it| it.0.clone())), &request, parse).await
+}
+
+fn menu(question: &str, labels: impl Iterator<Item = String>) -> String {
+    let mut text = format!("\n{}\n", printable(question));
+    for (number, label) in (1..).zip(labels) {
+        let _ = writeln!(text, "{number:>3}  {}", printable(label.trim_end()));
+    }
+    text
+}
+
+/// Repeats the request until the answer is empty or valid.
+async fn ask<T>(introduction: &str, request: &str, parse: impl Fn(&str) -> Option<T>) -> Reply<T> {
+    let mut line = read_line(&format!("{introduction}{request}")).await?;
+    while !line.is_empty() {
+        if let Some(value) = parse(&line) {
+            return Ok(Some(value));
+        }
+        line = read_line(request).await?;
+    }
+    Ok(None)
+}

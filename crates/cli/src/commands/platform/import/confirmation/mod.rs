@@ -1,0 +1,107 @@
+//! The screen on which a person corrects and confirms the draft of a map.
+//!
+//! `view` lays the draft out as numbered entries, and `edit` asks for their new values.
+
+mod edit;
+mod view;
+
+use interlock_import::{Draft, Error, Example, Input, Kind, Map, Source};
+
+use self::view::{Entry, Scope, Screen};
+use super::failure;
+use crate::consent::prompt;
+use crate::exit::{Exit, Failure};
+
+/// What a person types below the screen.
+enum Command {
+    Confirm(Box<Map>),
+    AnswerQuestions,
+    Change(Entry),
+    ShowAll,
+}
+
+/// Whether a table was read without a guess or a question, so that it needs no draft.
+pub(in crate::commands) fn is_certain(read: Result<&Input, &Error>) -> bool {
+    read.is_ok_and(|input| input.guesses().is_none() && !input.has_questions())
+}
+
+/// Whether a draft has anything for a person to confirm.
+pub(in crate::commands) fn is_needed(draft: &Draft) -> bool {
+    let fits = draft.map.is_confirmed() && !draft.has_changes();
+    !(draft.is_complete() && (fits || draft.needs_no_map))
+}
+
+/// Shows the draft for the table `name` until the person confirms it or stops. `preview` gives some
+/// rows as a map would read them.
+pub(in crate::commands) async fn confirm(
+    name: &str,
+    source: &Source,
+    kind: Kind,
+    mut draft: Draft,
+    preview: impl AsyncFn(&Map) -> anyhow::Result<Vec<Example>>,
+) -> anyhow::Result<Map> {
+    let mut scope = if draft.has_changes() { Scope::Changes } else { Scope::All };
+    let (mut previewed, mut examples) = (None, Ok(Vec::new()));
+    loop {
+        let map = draft.confirm();
+        if map != previewed {
+            examples = match &map {
+                Some(map) => preview(map).await,
+                None => Ok(Vec::new()),
+            };
+            previewed = map;
+        }
+        let screen = Screen { name, kind, draft: &draft, scope, examples: &examples };
+        match read_command(&screen).await? {
+            Command::Confirm(map) => return Ok(*map),
+            Command::ShowAll => scope = Scope::All,
+            Command::AnswerQuestions => edit::answer_questions(&mut draft, source).await?,
+            Command::Change(entry) => {
+                edit::change(&mut draft, kind, entry).await?;
+                draft.refresh(source).map_err(failure)?;
+            }
+        }
+    }
+}
+
+async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
+    let (entries, mut map) = (screen.entries(), screen.draft.confirm());
+    let has_questions = !screen.draft.questions().is_empty();
+    let keys = [
+        (map.is_some(), "y confirms the map"),
+        (has_questions, "Enter answers the questions"),
+        (true, "a number changes that entry"),
+        (screen.scope == Scope::Changes, "a shows all"),
+        (true, "n stops"),
+    ];
+    let keys: Vec<_> = keys.iter().filter(|(applies, _)| *applies).map(|(_, key)| *key).collect();
+    let request = format!("{}: ", keys.join(", "));
+    let mut text = format!("{screen}\n{request}");
+    loop {
+        let command = match read_line(&text).await?.to_ascii_lowercase().as_str() {
+            "y" | "yes" => map.take().map(Box::new).map(Command::Confirm),
+            "n" | "no" | "q" => return Err(stopped()),
+            "a" => Some(Command::ShowAll),
+            "" => has_questions.then_some(Command::AnswerQuestions),
+            number => numbered(&entries, number).copied().map(Command::Change),
+        };
+        match command {
+            Some(command) => return Ok(command),
+            None => text.clone_from(&request),
+        }
+    }
+}
+
+/// The item with a typed number, counted from 1.
+fn numbered<'a, T>(items: &'a [T], number: &str) -> Option<&'a T> {
+    items.get(number.parse::<usize>().ok()?.checked_sub(1)?)
+}
+
+/// Prompts for a line, and fails at the end of stdin.
+async fn read_line(text: &str) -> Result<String, Failure> {
+    prompt(text).await.map(|line| line.trim().to_owned()).ok_or_else(stopped)
+}
+
+fn stopped() -> Failure {
+    Failure::new(Exit::Interrupted, "the map was not confirmed, and nothing was done")
+}

@@ -1,0 +1,245 @@
+//! The draft of a map as one screen of numbered entries.
+
+use std::fmt;
+
+use interlock_import::{Draft, DraftSetting, Example, Kind, Setting};
+use interlock_tables::mask_identifiers;
+
+use crate::output::{counted, printable};
+use crate::table::Table;
+use crate::times::localised;
+
+/// The most characters of a sample value that are shown.
+const MAX_SAMPLE_CHARS: usize = 24;
+/// Stands for the value of an entry that the person has to give.
+const OPEN: &str = "?";
+const SAMPLES: &str = "FIRST VALUES";
+
+/// Something that a person can change, by its position in the draft.
+#[derive(Clone, Copy)]
+pub(super) enum Entry {
+    Column(usize),
+    Code { column: usize, code: usize },
+    Setting(usize),
+    Unit { column: usize },
+    TimeZone,
+    Sheets,
+    HiddenRows,
+}
+
+/// Which entries are shown. Their numbers are the same either way.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scope {
+    All,
+    /// Those that the confirmed map lacks.
+    Changes,
+}
+
+pub(super) struct Screen<'a> {
+    pub name: &'a str,
+    pub kind: Kind,
+    pub draft: &'a Draft,
+    pub scope: Scope,
+    pub examples: &'a anyhow::Result<Vec<Example>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Section {
+    Columns,
+    Unread,
+    Codes,
+    Formats,
+}
+
+impl Screen<'_> {
+    /// All entries, in the order of their numbers. Columns come first, so that theirs never change.
+    pub(super) fn entries(&self) -> Vec<Entry> {
+        let Draft { columns, settings, sheets, hidden_rows, map, .. } = self.draft;
+        let mut entries: Vec<_> = (0..columns.len()).map(Entry::Column).collect();
+        for (column, it) in columns.iter().enumerate() {
+            entries.extend((0..it.codes.len()).map(|code| Entry::Code { column, code }));
+        }
+        entries.extend((0..settings.len()).map(Entry::Setting));
+        let with_unit = (0..columns.len()).filter(|column| columns[*column].unit.is_some());
+        entries.extend(with_unit.map(|column| Entry::Unit { column }));
+        entries.extend((self.kind != Kind::Customers).then_some(Entry::TimeZone));
+        entries.extend((sheets.len() > 1).then_some(Entry::Sheets));
+        entries.extend((*hidden_rows > 0 || map.read_hidden_rows).then_some(Entry::HiddenRows));
+        entries
+    }
+
+    fn is_shown(&self, entry: Entry) -> bool {
+        let Draft { columns, settings, problem, .. } = self.draft;
+        let is_new = match entry {
+            Entry::Column(column) | Entry::Unit { column } => {
+                columns[column].is_new || columns[column].doubt.is_some()
+            }
+            Entry::Code { column, code } => {
+                let code = &columns[column].codes[code];
+                code.is_new || code.is_open
+            }
+            Entry::Setting(index) => settings[index].is_new || settings[index].value.is_none(),
+            Entry::TimeZone | Entry::Sheets | Entry::HiddenRows => false,
+        };
+        is_new || self.scope == Scope::All || problem.is_some()
+    }
+
+    /// An entry's section, and its cells after the number.
+    fn row(&self, entry: Entry) -> (Section, Vec<String>) {
+        let Draft { columns, settings, sheets, hidden_rows, map, .. } = self.draft;
+        let title = |column: usize| mask_identifiers(&columns[column].title);
+        let format =
+            |name: &str, found, value| (Section::Formats, vec![name.to_owned(), found, value]);
+        match entry {
+            Entry::Column(index) => {
+                let column = &columns[index];
+                let field = if column.doubt.is_some() { Some(OPEN) } else { column.read_as };
+                let mut cells = vec![title(index), samples(&column.samples)];
+                cells.extend(field.map(str::to_owned));
+                (if field.is_some() { Section::Columns } else { Section::Unread }, cells)
+            }
+            Entry::Code { column, code } => {
+                let code = &columns[column].codes[code];
+                let meaning = code.meaning.filter(|_| !code.is_open);
+                let meaning = meaning.map_or_else(|| OPEN.to_owned(), |it| it.to_string());
+                let value = mask_identifiers(&code.value);
+                (Section::Codes, vec![title(column), value, code.rows.to_string(), meaning])
+            }
+            Entry::Setting(index) => {
+                let it = &settings[index];
+                let value = setting_value(it, it.value.as_deref().unwrap_or(OPEN));
+                format(setting_name(it.setting), samples(&it.samples), value)
+            }
+            Entry::Unit { column } => {
+                let (it, name) = (&columns[column], format!("unit of {}", title(column)));
+                format(&name, samples(&it.samples), unit(it.unit.as_deref().unwrap_or(OPEN)))
+            }
+            Entry::TimeZone => format("time zone", String::new(), format!("UTC{}", map.offset())),
+            Entry::Sheets => {
+                let names = |it: &(String, bool)| mask_identifiers(&it.0);
+                let all: Vec<_> = sheets.iter().map(names).collect();
+                let read: Vec<_> = sheets.iter().filter(|it| it.1).map(names).collect();
+                let read = if read.is_empty() { OPEN.to_owned() } else { read.join(", ") };
+                format("sheets", samples(&all), read)
+            }
+            Entry::HiddenRows if map.read_hidden_rows => {
+                format("hidden rows", String::new(), "read".to_owned())
+            }
+            Entry::HiddenRows => {
+                format("hidden rows", counted(*hidden_rows, "row"), "skipped".to_owned())
+            }
+        }
+    }
+
+    fn write_entries(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let shown = (1_usize..).zip(self.entries()).filter(|(_, entry)| self.is_shown(*entry));
+        let rows: Vec<_> = shown.map(|(number, entry)| (number, self.row(entry))).collect();
+        let sections: [(_, &[&str]); 4] = [
+            (Section::Columns, &["NO.", "COLUMN", SAMPLES, "READ AS"]),
+            (Section::Unread, &["NO.", "NOT READ", SAMPLES]),
+            (Section::Codes, &["NO.", "COLUMN", "CODE", "ROWS", "MEANS"]),
+            (Section::Formats, &["NO.", "FORMAT", SAMPLES, "READ AS"]),
+        ];
+        for (section, titles) in sections {
+            let mut table = Table::new(titles).right(&["NO.", "ROWS"]).prose(&[SAMPLES]);
+            for (number, (_, cells)) in rows.iter().filter(|(_, row)| row.0 == section) {
+                table.row([number.to_string()].into_iter().chain(cells.iter().cloned()));
+            }
+            if !table.is_empty() {
+                writeln!(f, "\n{table}")?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Screen<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (name, draft) = (printable(self.name), self.draft);
+        match self.scope {
+            Scope::All => {
+                writeln!(f, "\nCheck how {name} is read. Nothing has been imported yet.")?;
+            }
+            Scope::Changes => {
+                writeln!(f, "\n{name} differs from its map. Nothing has been imported yet.")?;
+            }
+        }
+        let gone = draft.gone.iter().map(|(title, field)| match *field {
+            "ignore" => format!("{title}, which was not read"),
+            field => format!("{title}, which was read as {field}"),
+        });
+        write_list(f, "No longer in the file", gone)?;
+        self.write_entries(f)?;
+        let questions = draft.questions();
+        let problem = draft.problem.iter().filter(|_| questions.is_empty());
+        write_list(f, "The file cannot be read in this way", problem.map(|it| &it.error.message))?;
+        write_list(f, "Questions", questions.iter().map(|it| &it.text))?;
+        match self.examples {
+            Ok(examples) => write_list(f, "With this map", examples),
+            Err(error) => write_list(f, "No rows can be shown", format!("{error:#}").lines()),
+        }
+    }
+}
+
+pub(super) const fn setting_name(setting: Setting) -> &'static str {
+    match setting {
+        Setting::DateFormat => "dates",
+        Setting::DecimalMark => "decimal mark",
+        Setting::AmountUnit => "unit of amounts",
+        Setting::DaysApplyTo => "days overdue",
+        Setting::CaptionDate => "date of the list",
+    }
+}
+
+/// One of a setting's values in words.
+pub(super) fn setting_value(setting: &DraftSetting, value: &str) -> String {
+    let words = match (setting.setting, value) {
+        (Setting::AmountUnit, _) => return unit(value),
+        (Setting::DateFormat, "YMD") => "year, month, day",
+        (Setting::DateFormat, "DMY") => "day, month, year",
+        (Setting::DateFormat, "MDY") => "month, day, year",
+        (Setting::DecimalMark, ".") => "a point, as in 1,234.50",
+        (Setting::DecimalMark, ",") => "a comma, as in 1.234,50",
+        (Setting::DaysApplyTo, "all") => "apply to all loans",
+        (Setting::DaysApplyTo, "running") => "apply to running loans only",
+        (Setting::CaptionDate, "none") => "not in the caption",
+        (Setting::CaptionDate, _) => {
+            super::numbered(&setting.samples, value).map_or(value, String::as_str)
+        }
+        _ => value,
+    };
+    words.to_owned()
+}
+
+fn unit(value: &str) -> String {
+    match value {
+        OPEN => OPEN.to_owned(),
+        "1" => "as written".to_owned(),
+        "unknown" => "unknown, so not sent".to_owned(),
+        factor => format!("multiplied by {factor}"),
+    }
+}
+
+fn samples(values: &[String]) -> String {
+    let short = |value: &String| match value.char_indices().nth(MAX_SAMPLE_CHARS) {
+        Some((end, _)) => format!("{}…", &value[..end]),
+        None => value.clone(),
+    };
+    // A comma may be part of a value.
+    values.iter().map(short).collect::<Vec<_>>().join(" | ")
+}
+
+/// Writes lines below a heading, or nothing if there are none.
+fn write_list(
+    f: &mut fmt::Formatter<'_>,
+    heading: &str,
+    lines: impl IntoIterator<Item = impl fmt::Display>,
+) -> fmt::Result {
+    for (index, line) in lines.into_iter().enumerate() {
+        if index == 0 {
+            writeln!(f, "\n{heading}:")?;
+        }
+        writeln!(f, "  {}", printable(&localised(&line.to_string())))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,174 @@
+//! Reads an import's table. A person at a terminal confirms its map, and a script is told what is open.
+
+use interlock_client::Client;
+use interlock_import::{
+    Draft, Error, Example, Input, Kind, Map, Measures, Question, Questions, Source,
+};
+use interlock_record::Country;
+use serde::Serialize;
+
+use super::map_file::{self, Destination};
+use super::view::Outcome;
+use super::{ImportArgs, MAP_ADVICE, Summary, confirmation, failure, replace};
+use crate::client::NodeArgs;
+use crate::exit::{Exit, Failure, say};
+use crate::output::Output;
+use crate::screen;
+
+/// How one command reads a table.
+pub(in crate::commands::platform) struct Reading<R, T, C> {
+    pub kind: Kind,
+    pub read: R,
+    pub input: fn(&T) -> &Input,
+    /// Whether the command line gives no applied measure, although loans may need one.
+    pub lacks_measure: bool,
+    /// Whether the table was imported before, and is now read to undo that.
+    pub is_undo: bool,
+    /// The command's part of the JSON if a missing column refuses every row.
+    pub no_changes: C,
+}
+
+impl ImportArgs {
+    /// Connects to the node, and reads the table. `preview` asks the node about its rows, if a person
+    /// has to confirm the map.
+    pub(in crate::commands::platform) async fn read<T>(
+        &self,
+        output: &mut Output,
+        node: &NodeArgs,
+        (source, map): (Source, Map),
+        reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T, impl Serialize>,
+        preview: impl AsyncFn(T, &Client) -> anyhow::Result<Vec<Example>>,
+    ) -> anyhow::Result<(T, Client)> {
+        // A script learns what is wrong with its file even if the node is unreachable.
+        let (source, node) = match self.connect(node).await {
+            Ok((node, country)) => (source.in_country(country), Ok(node)),
+            Err(error) => (source, Err(error)),
+        };
+        let (kind, read) = (reading.kind, |map: &Map| (reading.read)(source.clone(), map));
+        let result = read(&map);
+        let input = result.as_ref().map(reading.input);
+        let is_clear = input.is_ok_and(|it| !it.has_questions());
+        // A script that captures a dry run may run in a terminal, and expects no prompt.
+        let may_guess = reading.is_undo || (self.dry_run && !screen::is_for_people());
+        let is_requested = self.write_map.is_some();
+        if self.consent.is_asked()
+            && !(is_clear && may_guess)
+            && (is_requested || !confirmation::is_certain(input))
+            && let Ok(draft) = Draft::read(&source, kind, &map)
+            && (is_requested || confirmation::is_needed(&draft))
+        {
+            drop(result);
+            let (node, name) = (node?, self.file.display().to_string());
+            let examples = async |map: &Map| preview(read(map).map_err(failure)?, &node).await;
+            let confirmed =
+                Box::pin(confirmation::confirm(&name, &source, kind, draft, examples)).await?;
+            self.destination(kind, &map).save(&confirmed).await?;
+            return Ok((read(&confirmed).map_err(failure)?, node));
+        }
+        if let Some(path) = &self.write_map {
+            map_file::write_draft(path, "", &source, kind, &map)?;
+        }
+        if let Err(Error::MapOutdated(changes)) = &result {
+            changes.to_string().lines().for_each(say);
+            return Err(self.unanswered(Exit::BadInput));
+        }
+        // If no map can help, reading has failed for the same cause.
+        let open = (!is_clear).then(|| Questions::find(&source, kind, &map).ok());
+        let open = open.flatten().unwrap_or_default();
+        Ok((self.list_questions(output, &open, result, &reading)?, node?))
+    }
+
+    async fn connect(&self, node: &NodeArgs) -> anyhow::Result<(Client, Country)> {
+        let node = self.reason.attach(&node.connect().await?);
+        let country = node.country().await?;
+        Ok((node, country))
+    }
+
+    fn destination(&self, kind: Kind, before: &Map) -> Destination<'_> {
+        let origin = self.map.as_deref();
+        Destination {
+            // An older program may share an unconfirmed map, and could not read the confirmed one.
+            chosen: self.write_map.as_deref().or(origin.filter(|_| before.is_confirmed())),
+            origin,
+            suggested: match kind {
+                Kind::Loans => "loans-map.toml",
+                Kind::Customers => "customers-map.toml",
+                Kind::Activity => "activity-map.toml",
+            },
+            prefix: "",
+        }
+    }
+
+    /// Passes the result on, unless a question stops the import. Then it lists all of them.
+    fn list_questions<R, T>(
+        &self,
+        output: &mut Output,
+        open: &Questions,
+        result: Result<T, Error>,
+        reading: &Reading<R, T, impl Serialize>,
+    ) -> anyhow::Result<T> {
+        if !open.list.iter().any(|question| question.is_required) {
+            if result.is_err() {
+                open.list.iter().for_each(|question| say(&listed(question)));
+            }
+            return result.map_err(failure);
+        }
+        let mut lines: Vec<String> = open.list.iter().map(listed).collect();
+        // Scripts know this as the case in which every row is refused.
+        let exit = match result.as_ref().map(reading.input) {
+            Ok(input) if input.only_lacks_columns() => {
+                self.refuse_all(output, input, &reading.no_changes)?
+            }
+            _ => Exit::BadInput,
+        };
+        match result {
+            // The questions say the same.
+            Err(error) if error.to_string().contains("; a map file ") => {}
+            Err(Error::MeasureNeeded) | Ok(_) => {}
+            Err(error) => lines.push(failure(error).to_string()),
+        }
+        if reading.lacks_measure && !open.has_measures {
+            lines.push(
+                "Which measure did you apply to overdue loans? Add --applied-measure MEASURE."
+                    .to_owned(),
+            );
+        }
+        for line in &lines {
+            say(&format!("{}: {line}", self.file.display()));
+        }
+        Err(self.unanswered(exit))
+    }
+
+    fn unanswered(&self, exit: Exit) -> anyhow::Error {
+        let advice = match &self.write_map {
+            Some(path) => format!("answer the questions in {0}, and add --map {0}", path.display()),
+            None => MAP_ADVICE.to_owned(),
+        };
+        Failure::new(exit, format!("nothing was imported: {advice}")).into()
+    }
+
+    /// Writes the JSON and the refused rows of a table that lacks a column. The node is not asked.
+    fn refuse_all(
+        &self,
+        output: &mut Output,
+        input: &Input,
+        changes: impl Serialize,
+    ) -> anyhow::Result<Exit> {
+        if output.is_json() {
+            let summary = Summary { input, measures: Some(&Measures::default()), changes };
+            output.json(&Outcome::of(&summary, self.dry_run))?;
+            output.flush()?;
+        }
+        if let Some(path) = &self.refused {
+            replace(path, |out| input.write_refused(out).map_err(failure))?;
+        }
+        Ok(Exit::Refused)
+    }
+}
+
+/// One line for a question that nobody is there to answer.
+fn listed(Question { text, entry, .. }: &Question) -> String {
+    let table =
+        if entry.table.is_empty() { String::new() } else { format!(" under [{}]", entry.table) };
+    format!("{text} In a map, write {}{table}, and {}.", entry.line, entry.hint)
+}

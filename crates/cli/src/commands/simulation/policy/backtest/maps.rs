@@ -1,0 +1,217 @@
+//! Reads lenders' lists with their maps, which are drafted and confirmed as in `loan import`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use interlock_import::loans::{LoanList, Options};
+use interlock_import::{Draft, Error, Kind, Map, Source};
+use interlock_record::{Country, Measure, MemberId, Time};
+use interlock_tables::{UtcOffset, moment};
+
+use crate::commands::platform::import::map_file::{self, Destination};
+use crate::commands::platform::import::{confirmation, failure};
+use crate::consent::Consent;
+use crate::exit::{Failure, say};
+use crate::file::read_bytes;
+use crate::screen;
+
+const ADVICE: &str =
+    "run the command in a terminal without --yes, or edit the draft from --write-map LENDER=FILE";
+
+#[derive(Debug, Args)]
+pub(super) struct MapArgs {
+    /// The map for a lender's lists, as for `loan import`. With a date, it applies to the lists from
+    /// that date on.
+    #[arg(long = "map", value_name = "LENDER[@DATE]=FILE")]
+    maps: Vec<String>,
+    /// Write the map for a lender's lists to this file. Without a terminal it is a draft, with its
+    /// open questions as comments.
+    #[arg(long = "write-map", value_name = "LENDER=FILE")]
+    targets: Vec<String>,
+    #[command(flatten)]
+    consent: Consent,
+}
+
+/// A value of `--evidence`.
+pub(super) struct ListFile<'a> {
+    pub lender: MemberId,
+    pub file: &'a str,
+    /// The date in the zone of `--utc-offset`. It selects the map, which may have another zone.
+    pub at: Time,
+    date: &'a str,
+}
+
+pub(super) struct ListReader {
+    /// By lender and first date, each with the file that `--map` names.
+    maps: BTreeMap<(MemberId, Option<Time>), (Map, Option<PathBuf>)>,
+    /// The files of `--write-map`.
+    targets: BTreeMap<MemberId, PathBuf>,
+    /// The lenders of the lists so far.
+    lenders: BTreeSet<MemberId>,
+    /// A lender's lists mostly have the same warning, which is given once.
+    warnings: BTreeSet<String>,
+    is_asked: bool,
+    offset: UtcOffset,
+    applied_measure: Option<Measure>,
+}
+
+impl MapArgs {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.maps.is_empty() && self.targets.is_empty()
+    }
+
+    pub(super) fn reader(
+        &self,
+        offset: UtcOffset,
+        applied_measure: Option<Measure>,
+    ) -> anyhow::Result<ListReader> {
+        let (mut maps, mut targets) = (BTreeMap::new(), BTreeMap::new());
+        let parse = |argument: &str| {
+            let (name, file) = argument.split_once('=')?;
+            let (lender, since) = match name.split_once('@') {
+                Some((lender, date)) => (lender, Some(moment(date, offset).ok()?.at)),
+                None => (name, None),
+            };
+            Some((lender.parse::<MemberId>().ok()?, since, PathBuf::from(file)))
+        };
+        for argument in &self.maps {
+            let (lender, since, path) = parse(argument).ok_or_else(|| {
+                Failure::usage(format!(
+                    "--map {argument}: expected LENDER=FILE or LENDER@DATE=FILE"
+                ))
+            })?;
+            maps.insert((lender, since), (map_file::read(&path)?, Some(path)));
+        }
+        for argument in &self.targets {
+            let Some((lender, None, path)) = parse(argument) else {
+                let text = format!("--write-map {argument}: expected LENDER=FILE");
+                return Err(Failure::usage(text).into());
+            };
+            map_file::check_target(&path)?;
+            targets.insert(lender, path);
+        }
+        // A script that captures the result may run in a terminal, and expects no prompt.
+        let is_asked = self.consent.is_asked() && screen::is_for_people();
+        let (lenders, warnings) = (BTreeSet::new(), BTreeSet::new());
+        Ok(ListReader { maps, targets, lenders, warnings, is_asked, offset, applied_measure })
+    }
+}
+
+impl<'a> ListFile<'a> {
+    pub(super) fn parse(argument: &'a str, offset: UtcOffset) -> Result<Self, Failure> {
+        let usage =
+            |what: &dyn std::fmt::Display| Failure::usage(format!("--evidence {argument}: {what}"));
+        let parts =
+            argument.split_once('=').and_then(|(name, file)| Some((name.split_once('@')?, file)));
+        let ((lender, date), file) = parts.ok_or_else(|| {
+            usage(&"expected one evidence file, or LENDER@DATE=FILE for each list")
+        })?;
+        let lender = lender.parse::<MemberId>().map_err(|error| usage(&error))?;
+        let at = moment(date, offset).map_err(|error| usage(&error))?.at;
+        Ok(Self { lender, file, at, date })
+    }
+}
+
+impl ListReader {
+    /// Reads a list, and returns it with its date. Each lender's lists must come in order of time.
+    pub(super) fn read(
+        &mut self,
+        list: &ListFile<'_>,
+        country: Country,
+    ) -> anyhow::Result<(LoanList, Time)> {
+        let ListFile { lender, file, at, .. } = *list;
+        let source = Source::bytes(file, read_bytes(Path::new(file))?).in_country(country);
+        let latest = self.maps.range((lender, None)..=(lender, Some(at))).next_back();
+        let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
+        map.time_zone.get_or_insert(self.offset);
+        let mut result = self.read_with(list, &source, &map);
+        let is_outdated = matches!(result, Err(Error::MapOutdated(_)));
+        if self.is_asked
+            && !confirmation::is_certain(result.as_ref().map(|(it, _)| &it.input))
+            && let Ok(draft) = Draft::read(&source, Kind::Loans, &map)
+            && confirmation::is_needed(&draft)
+        {
+            // It installs no signal handlers, so that Ctrl-C still ends the back-test afterwards.
+            let runtime = tokio::runtime::Builder::new_current_thread().build()?;
+            map = runtime.block_on(self.confirm(list, &source, draft, origin.as_deref()))?;
+            result = self.read_with(list, &source, &map);
+            self.maps.insert((lender, Some(at)), (map, None));
+        } else if let Some(path) = self.targets.get(&lender)
+            && (is_outdated || !self.lenders.contains(&lender))
+        {
+            map_file::write_draft(path, &format!("{lender}="), &source, Kind::Loans, &map)?;
+        }
+        self.lenders.insert(lender);
+        if matches!(result, Err(Error::MapOutdated(_))) {
+            say(&format!("{file} differs from its map: {ADVICE}"));
+        }
+        let (loans, as_of) = result.map_err(failure)?;
+        loans.input.check_columns().map_err(failure)?;
+        if let Some(guesses) = loans.input.guesses() {
+            let warning = format!("warning: {lender}: {guesses}. To confirm a map, {ADVICE}");
+            if self.warnings.insert(warning.clone()) {
+                say(&warning);
+            }
+        }
+        Ok((loans, as_of))
+    }
+
+    /// Fails if an option names a lender of whom no list was read.
+    pub(super) fn finish(self) -> Result<(), Failure> {
+        let maps = self.maps.keys().map(|(lender, _)| ("--map", lender));
+        let mut named = maps.chain(self.targets.keys().map(|lender| ("--write-map", lender)));
+        match named.find(|(_, lender)| !self.lenders.contains(*lender)) {
+            Some((option, lender)) => {
+                Err(Failure::usage(format!("{option}: {lender} has no list")))
+            }
+            None => Ok(()),
+        }
+    }
+
+    async fn confirm(
+        &self,
+        list: &ListFile<'_>,
+        source: &Source,
+        draft: Draft,
+        origin: Option<&Path>,
+    ) -> anyhow::Result<Map> {
+        let ListFile { lender, file, date, .. } = *list;
+        let preview =
+            async |map: &Map| Ok(self.read_with(list, source, map).map_err(failure)?.0.examples());
+        // The map that this list differs from is still needed for other lists.
+        let (is_first, is_revision) = (!self.lenders.contains(&lender), draft.map.is_confirmed());
+        let map = confirmation::confirm(file, source, Kind::Loans, draft, preview).await?;
+        let name =
+            if is_first && !is_revision { lender.to_string() } else { format!("{lender}@{date}") };
+        let destination = Destination {
+            chosen: self.targets.get(&lender).map(PathBuf::as_path).filter(|_| is_first),
+            origin: origin.filter(|_| is_first && !is_revision),
+            suggested: &format!("{}-map.toml", name.replace(['@', '/', ' '], "-")),
+            prefix: &format!("{name}="),
+        };
+        destination.save(&map).await?;
+        Ok(map)
+    }
+
+    fn read_with(
+        &self,
+        list: &ListFile<'_>,
+        source: &Source,
+        map: &Map,
+    ) -> Result<(LoanList, Time), Error> {
+        let as_of =
+            moment(list.date, map.offset()).map_err(|it| Error::InvalidDate(it.to_string()))?.at;
+        let options = Options {
+            as_of,
+            applied_measure: self.applied_measure,
+            record_activity: false,
+            correction: false,
+            backfill: false,
+            // A back-test changes nothing, so a caption with another date is only a warning.
+            trust_as_of: true,
+            rule_version: String::new(),
+        };
+        Ok((LoanList::read(source.clone(), map, options, &|_| ())?, as_of))
+    }
+}

@@ -1,0 +1,265 @@
+//! The entries of a map's draft as tables of form fields, and the answers that those fields give.
+//!
+//! Entries are named by position, so that no text of the file goes through the browser unmasked.
+
+use askama::Template;
+use interlock_client::Measure;
+use interlock_i18n::{Message, msg};
+use interlock_import::{
+    Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, Kind, Meaning, Setting, Status,
+};
+use interlock_tables::{Concern, identifier_column};
+
+use super::answers::Fields;
+use super::check::{shortened, shown};
+use super::field;
+use crate::{filters, words};
+
+/// The choice for a column that is deliberately not read.
+pub(super) const IGNORE: &str = "ignore";
+/// The units that are offered for one column's amounts.
+const UNITS: [&str; 7] = ["1", "1000", "10000", "100000", "1000000", "10000000", "unknown"];
+
+/// A table of entries.
+#[derive(Template)]
+#[template(path = "import/entries.html")]
+pub(super) struct Group {
+    title: Message,
+    hint: Option<Message>,
+    headings: [Message; 3],
+    pub entries: Vec<Entry>,
+}
+
+/// A column, a code or a format, and what it is taken for.
+pub(super) struct Entry {
+    name: String,
+    label: Message,
+    samples: Vec<String>,
+    options: Vec<(String, Message)>,
+    /// Empty if the person has to decide.
+    chosen: String,
+    hint: Option<Message>,
+    /// The days that a status stands for, if it can stand for any.
+    days: Option<String>,
+    is_new: bool,
+}
+
+/// The columns that are read, those that are not, each column's codes, and the formats.
+pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
+    let columns = || draft.columns.iter().enumerate();
+    let headings = |first| [first, msg!(ui_import_column_samples), msg!(ui_import_column_read_as)];
+    let of_columns = |title, hint, entries| Group {
+        title,
+        hint: Some(hint),
+        headings: headings(msg!(ui_import_column_title)),
+        entries,
+    };
+    let (unread, read): (Vec<_>, Vec<_>) =
+        columns().map(|(index, it)| column(index, it, kind)).partition(|it| it.chosen == IGNORE);
+    let mut groups = vec![
+        of_columns(msg!(ui_import_columns), msg!(ui_import_columns_hint), read),
+        of_columns(msg!(ui_import_unread), msg!(ui_import_unread_hint), unread),
+    ];
+    groups.extend(columns().map(|(index, it)| Group {
+        title: msg!(ui_import_codes, title = shown(&it.title)),
+        hint: None,
+        headings: [
+            msg!(ui_import_code_value),
+            msg!(ui_import_remark_count),
+            msg!(ui_import_code_meaning),
+        ],
+        entries: codes(index, it).map(|(name, entry)| code(name, entry, it)).collect(),
+    }));
+    let settings = draft.settings.iter().map(setting);
+    groups.push(Group {
+        title: msg!(ui_import_formats),
+        hint: None,
+        headings: headings(msg!(ui_import_format)),
+        entries: settings
+            .chain(columns().filter_map(|(index, it)| column_unit(index, it)))
+            .collect(),
+    });
+    groups
+}
+
+/// The choices that settle an open entry, or differ from what was shown.
+pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer> {
+    let (mut answers, names) = (Vec::new(), kind.column_names());
+    for (index, column) in draft.columns.iter().enumerate() {
+        let (title, before) = (|| column.title.clone(), column.read_as.unwrap_or(IGNORE));
+        let choice = fields.get(&format!("column{index}"));
+        let chosen = names.iter().copied().chain([IGNORE]).find(|name| *name == choice);
+        if let Some(name) = chosen.filter(|name| column.doubt.is_some() || *name != before) {
+            answers.push(Answer::Columns(vec![(title(), name)]));
+            if name != before {
+                // The codes and the unit in the form are those of its former field.
+                continue;
+            }
+        }
+        for (name, entry) in codes(index, column) {
+            let Some(&code) = column.code_choices.iter().find(|it| **it == fields.get(&name))
+            else {
+                continue;
+            };
+            let keeps_code = entry.meaning.is_some_and(|it| it.code == code);
+            let days = fields.get(&format!("{name}-days")).parse().ok();
+            let meaning = Meaning { code, days: days.filter(|_| keeps_code || code == "OVERDUE") };
+            if entry.is_open || entry.meaning != Some(meaning) {
+                answers.push(Answer::Code { title: title(), value: entry.value.clone(), meaning });
+            }
+        }
+        let unit = fields.changed(&format!("unit{index}"), column.unit.as_deref());
+        answers.extend(unit.map(|unit| Answer::Unit { title: title(), unit }));
+    }
+    for DraftSetting { setting, value, .. } in &draft.settings {
+        let value = fields.changed(setting.name(), value.as_deref());
+        answers.extend(value.map(|value| Answer::Setting(*setting, value)));
+    }
+    answers
+}
+
+impl Group {
+    /// Moves the entries that are neither new nor open to a table of their own.
+    pub(super) fn split_off_settled(&mut self) -> Self {
+        let entries = self.entries.extract_if(.., |it| !it.is_new && !it.is_open()).collect();
+        Self { title: self.title.clone(), hint: None, headings: self.headings.clone(), entries }
+    }
+}
+
+impl Entry {
+    fn new(name: String, label: Message, samples: &[String], chosen: Option<&str>) -> Self {
+        Self {
+            name,
+            label,
+            samples: samples.iter().map(|it| shortened(it)).collect(),
+            options: Vec::new(),
+            chosen: chosen.unwrap_or_default().to_owned(),
+            hint: None,
+            days: None,
+            is_new: false,
+        }
+    }
+
+    /// Only an open entry has a hint.
+    pub(super) const fn is_open(&self) -> bool {
+        self.chosen.is_empty() || self.hint.is_some()
+    }
+
+    /// Sets the options. A map that was edited by hand may have another value, which is offered too.
+    fn offering<'a>(
+        mut self,
+        values: impl IntoIterator<Item = &'a str>,
+        label: impl Fn(&str) -> Message,
+    ) -> Self {
+        for value in values.into_iter().map(str::to_owned).chain([self.chosen.clone()]) {
+            if !value.is_empty() && self.options.iter().all(|(it, _)| *it != value) {
+                let text = label(&value);
+                self.options.push((value, text));
+            }
+        }
+        self
+    }
+}
+
+fn column(index: usize, column: &DraftColumn, kind: Kind) -> Entry {
+    let chosen = column.doubt.is_none().then(|| column.read_as.unwrap_or(IGNORE));
+    let label = Message::verbatim(shown(&column.title));
+    let entry = Entry::new(format!("column{index}"), label, &column.samples, chosen);
+    let names =
+        [IGNORE].into_iter().chain(column.likely.iter().copied()).chain(kind.column_names());
+    Entry { hint: column.doubt.as_ref().map(doubt), is_new: column.is_new, ..entry }
+        .offering(names, |name| if name == IGNORE { msg!(ui_import_not_read) } else { field(name) })
+}
+
+fn doubt(doubt: &Doubt) -> Message {
+    match doubt {
+        Doubt::LooksLike(concern) => {
+            let field = field(match *concern {
+                Concern::Status => "status",
+                Concern::RepaymentDate => "closed_at",
+                Concern::Identifier(id_type) => identifier_column(id_type).name,
+            });
+            msg!(ui_import_concern, field)
+        }
+        Doubt::Owner(other) => msg!(ui_import_owner, other = shown(other)),
+        _ => msg!(ui_import_doubt, doubt = doubt.name()),
+    }
+}
+
+/// A column's codes, each with the name of its form field.
+fn codes(index: usize, column: &DraftColumn) -> impl Iterator<Item = (String, &DraftCode)> {
+    column.codes.iter().enumerate().map(move |(place, code)| (format!("code{index}-{place}"), code))
+}
+
+fn code(name: String, code: &DraftCode, column: &DraftColumn) -> Entry {
+    let (chosen, days) = (code.meaning.map(|it| it.code), code.meaning.and_then(|it| it.days));
+    let lacks_days = code.is_open && code.takes_days && chosen == Some("OVERDUE");
+    let chosen = chosen.filter(|_| !code.is_open || lacks_days);
+    let entry = Entry {
+        hint: lacks_days.then(|| msg!(ui_import_code_needs_days)),
+        days: days.map(|it| it.to_string()).or_else(|| code.takes_days.then(String::new)),
+        is_new: code.is_new,
+        ..Entry::new(name, Message::verbatim(shown(&code.value)), &[code.rows.to_string()], chosen)
+    };
+    entry.offering(column.code_choices.iter().copied(), meaning)
+}
+
+fn meaning(code: &str) -> Message {
+    if Status::ALL.iter().any(|(_, name)| *name == code) {
+        return msg!(ui_import_status, status = code);
+    }
+    code.parse::<Measure>().map_or_else(|_| msg!(ui_import_code, code), words::measure)
+}
+
+fn setting(it: &DraftSetting) -> Entry {
+    let name = it.setting.name();
+    let label = msg!(ui_import_setting, setting = name.to_ascii_uppercase());
+    let sample = |number: &str| it.samples.get(number.parse::<usize>().ok()?.checked_sub(1)?);
+    let describe = |value: &str| match (it.setting, value, sample(value)) {
+        (Setting::AmountUnit, ..) => unit(value),
+        (Setting::CaptionDate, _, Some(date)) => Message::verbatim(shortened(date)),
+        (_, ".", _) => msg!(ui_import_setting_value, value = "POINT"),
+        (_, ",", _) => msg!(ui_import_setting_value, value = "COMMA"),
+        _ => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),
+    };
+    let entry = Entry::new(name.to_owned(), label, &it.samples, it.value.as_deref());
+    Entry { is_new: it.is_new, ..entry }.offering(it.choices.iter().map(String::as_str), describe)
+}
+
+fn column_unit(index: usize, column: &DraftColumn) -> Option<Entry> {
+    let chosen = column.unit.as_deref()?;
+    let label = msg!(ui_import_unit_of, title = shown(&column.title));
+    let entry = Entry::new(format!("unit{index}"), label, &column.samples, Some(chosen));
+    Some(Entry { is_new: column.is_new, ..entry }.offering(UNITS, unit))
+}
+
+fn unit(value: &str) -> Message {
+    match value.parse::<u64>() {
+        Ok(1) => msg!(ui_import_setting_value, value = "AS_WRITTEN"),
+        Ok(factor) => msg!(ui_import_unit, factor = words::number(factor)),
+        Err(_) => msg!(ui_import_setting_value, value = "UNKNOWN"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_client::Language;
+    use interlock_import::{Map, Source};
+
+    use super::*;
+
+    #[test]
+    fn every_field_and_each_of_its_codes_has_a_chinese_name() {
+        let source = Source::bytes("t", "id_number,x\n999999199001010016,q\n".into());
+        for kind in [Kind::Loans, Kind::Activity, Kind::Customers] {
+            for name in kind.column_names() {
+                let map = Map::parse("map", &format!("[columns]\nx = '{name}'")).expect("a map");
+                let draft = Draft::read(&source, kind, &map).expect("a table");
+                let entries = groups(&draft, kind).into_iter().flat_map(|it| it.entries);
+                for (value, label) in entries.flat_map(|it| it.options) {
+                    assert!(!label.text(Language::Chinese).is_ascii(), "{name}: {value}");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,274 @@
+//! What the values of a coded column can mean.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use interlock_record::{ActivityKind, IdType, Measure};
+
+use crate::Status;
+use crate::field::Field;
+
+/// The meaning of a value whose rows are refused.
+pub(crate) const REFUSE: &str = "REFUSE";
+const ROLES: [(Role, &str); 3] =
+    [(Role::Borrower, "BORROWER"), (Role::Other, "OTHER_PERSON"), (Role::Company, "COMPANY")];
+const GRADES: [(Grade, &str); 4] = [
+    (Grade::Normal, "NORMAL"),
+    (Grade::Neutral, "NEUTRAL"),
+    (Grade::Impaired, "IMPAIRED"),
+    (Grade::Bad, "LOSS"),
+];
+const MARKS: [(bool, &str); 2] = [(true, "YES"), (false, "NO")];
+const CURRENCIES: [(bool, &str); 2] = [(false, "SAME_UNIT"), (true, "OTHER_UNIT")];
+const PENDING: &str = "PENDING";
+
+/// What a map says that a value means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Meaning {
+    /// One of the column's [choices](crate::DraftColumn::code_choices).
+    pub code: &'static str,
+    /// The least number of days overdue that a status stands for.
+    pub days: Option<u16>,
+}
+
+/// The meanings of one column's values.
+pub(crate) type Codes = BTreeMap<String, Meaning>;
+
+/// Everything that a value says, according to the map or else to the vocabulary.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Sense {
+    /// Set if it comes from the map. The text is then no number or date, whatever it looks like.
+    pub meaning: Option<Meaning>,
+    pub status: Option<Status>,
+    /// Yes or no.
+    pub mark: Option<bool>,
+    pub grade: Option<Grade>,
+    pub role: Option<Role>,
+    pub measure: Option<Measure>,
+    pub kind: Option<ActivityKind>,
+    pub document: Option<IdType>,
+    /// In a column that is not read: the field that this value belongs to under any title.
+    pub field: Option<Field>,
+    /// A bit for each [`Fact`].
+    pub facts: u16,
+}
+
+/// What a remark or a mark states.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Fact {
+    /// The event of its column is still to come.
+    Pending,
+    /// Nothing has happened to the loan.
+    Normal,
+    Repaid,
+    /// The loan is sold, written off or paid by somebody else.
+    Disposed,
+    StillOwed,
+    StillOverdue,
+    InCollection,
+    Extended,
+    Enforced,
+    Impersonated,
+    /// Stage 3 under IFRS 9.
+    Defaulted,
+    /// The document identifies no borrower.
+    Unsupported,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Grade {
+    Normal,
+    /// It fits a loan with arrears and one without.
+    Neutral,
+    Impaired,
+    /// Overdue, or given up.
+    Bad,
+}
+
+/// Whom a row is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Role {
+    Borrower,
+    Other,
+    Company,
+    /// The value may be something else than a role, such as a type of customer.
+    Unstated,
+    /// A relative, who may only be the owner of the phone beside it.
+    Unclear,
+}
+
+impl Field {
+    /// The meanings of all fields' values.
+    pub(crate) fn all_codes() -> Vec<&'static str> {
+        let mut codes: Vec<_> = Self::ALL.iter().flat_map(|it| it.codes()).collect();
+        codes.sort_unstable();
+        codes.dedup();
+        codes
+    }
+
+    /// The meanings that its values can have; none unless it is coded.
+    pub(crate) fn codes(self) -> Vec<&'static str> {
+        let mut codes = match self {
+            Self::Status => names(&Status::ALL),
+            Self::ClosedAt => vec![Status::Running.name()],
+            Self::Classification => [names(&GRADES), names(&Status::ALL)].concat(),
+            Self::Role => names(&ROLES),
+            Self::Measure => Measure::ALL.iter().map(|it| it.name()).collect(),
+            Self::Kind => ActivityKind::ALL.iter().map(|it| it.name()).collect(),
+            Self::DocumentType => {
+                IdType::ALL.iter().filter(|it| it.is_document()).map(|it| it.name()).collect()
+            }
+            Self::Sold | Self::WrittenOff => [names(&MARKS), vec![PENDING]].concat(),
+            Self::Settled
+            | Self::Arrears
+            | Self::Extended
+            | Self::NotGranted
+            | Self::PaidByOther
+            | Self::Enforced
+            | Self::Impersonated => names(&MARKS),
+            Self::Currency => names(&CURRENCIES),
+            _ => return Vec::new(),
+        };
+        codes.push(REFUSE);
+        codes
+    }
+}
+
+impl Meaning {
+    pub(crate) const fn of(code: &'static str) -> Self {
+        Self { code, days: None }
+    }
+
+    /// Whether a loan with this status can be overdue by its days.
+    pub(crate) fn is_valid(self) -> bool {
+        use Status::{Overdue, Running, Sold, WrittenOff};
+        matches!(
+            (by_name(&Status::ALL, self.code), self.days),
+            (_, None) | (Some(Overdue), Some(1..)) | (Some(Running | WrittenOff | Sold), _)
+        )
+    }
+}
+
+impl Sense {
+    pub(crate) fn of(meaning: Meaning) -> Self {
+        let (code, status) = (meaning.code, by_name(&Status::ALL, meaning.code));
+        let sense = Self {
+            meaning: Some(meaning),
+            status,
+            mark: by_name(&MARKS, code).or(by_name(&CURRENCIES, code)),
+            grade: by_name(&GRADES, code).or(status.map(Grade::of)),
+            role: by_name(&ROLES, code),
+            measure: code.parse().ok(),
+            kind: code.parse().ok(),
+            document: code.parse().ok(),
+            ..Self::default()
+        };
+        sense.with([(Fact::Pending, code == PENDING)])
+    }
+
+    /// Adds the facts that hold.
+    pub(crate) fn with<const N: usize>(self, facts: [(Fact, bool); N]) -> Self {
+        let add = |all, (fact, holds)| all | (u16::from(holds) << fact as u16);
+        Self { facts: facts.into_iter().fold(self.facts, add), ..self }
+    }
+
+    pub(crate) const fn says(&self, fact: Fact) -> bool {
+        self.facts & (1 << fact as u16) != 0
+    }
+
+    /// The days overdue that the map gives a status.
+    pub(crate) fn days(&self) -> Option<u16> {
+        self.meaning?.days
+    }
+
+    /// Whether it is a status that needs a column of days overdue.
+    pub(crate) fn lacks_days(&self) -> bool {
+        matches!(self.status, Some(Status::Running | Status::Overdue)) && self.days().is_none()
+    }
+
+    /// How a map would say it, for a column of this field.
+    pub(crate) fn in_map(&self, field: Field) -> Option<Meaning> {
+        let mark = self.mark.or(self.says(Fact::Normal).then_some(false));
+        let code = match field {
+            _ if self.meaning.is_some() => return self.meaning,
+            Field::Status => self.status?.name(),
+            Field::ClosedAt => matches!(self.status?, Status::Running | Status::Current)
+                .then_some(Status::Running.name())?,
+            Field::Classification => match self.status {
+                None if self.says(Fact::Disposed) => name_of(&GRADES, &Grade::Bad)?,
+                None | Some(Status::Current) => name_of(&GRADES, &self.grade?)?,
+                Some(status) => status.name(),
+            },
+            Field::Role => name_of(&ROLES, &self.role?)?,
+            Field::Measure => self.measure?.name(),
+            Field::Kind => self.kind?.name(),
+            Field::DocumentType if self.says(Fact::Unsupported) => REFUSE,
+            Field::DocumentType => self.document?.name(),
+            Field::Currency => name_of(&CURRENCIES, &mark?)?,
+            Field::Sold | Field::WrittenOff if self.says(Fact::Pending) => PENDING,
+            Field::Arrears => name_of(&MARKS, &mark.or(self.grade.map(Grade::is_bad))?)?,
+            _ => name_of(&MARKS, &mark?)?,
+        };
+        Some(Meaning::of(code))
+    }
+}
+
+impl Grade {
+    pub(crate) const fn of(status: Status) -> Self {
+        match status {
+            Status::Current => Self::Normal,
+            Status::Overdue | Status::WrittenOff | Status::Sold => Self::Bad,
+            Status::Running | Status::Settled | Status::Skip | Status::ReportedInError => {
+                Self::Neutral
+            }
+        }
+    }
+
+    pub(crate) const fn is_bad(self) -> bool {
+        matches!(self, Self::Impaired | Self::Bad)
+    }
+}
+
+/// The meaning of a value. It may be saved differently from its entry, unless that fits two meanings.
+pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<Meaning> {
+    codes.get(text).copied().or_else(|| {
+        let key = plain(text);
+        let mut alike = codes.iter().filter(|(it, _)| plain(it) == key).map(|(_, it)| *it);
+        alike.next().filter(|first| alike.all(|it| it == *first))
+    })
+}
+
+/// A code without case, spaces, hyphens between words, and the zeros that spreadsheets add and
+/// drop. Signs stay, and so does the hyphen of a range.
+fn plain(code: &str) -> String {
+    let code = interlock_tables::clean(code).to_lowercase().replace('−', "-");
+    let code = code.replace(|it: char| it.is_whitespace() || it == '_', "");
+    let whole = [".0", ".00", ",0", ",00"].iter().find_map(|it| code.strip_suffix(it));
+    if let Ok(number) = whole.unwrap_or(&code).parse::<i64>() {
+        return number.to_string();
+    }
+    let joins_words = |at: usize| {
+        let sides = code[..at].chars().next_back().zip(code[at + 1..].chars().next());
+        sides.is_some_and(|(left, right)| !(left.is_numeric() && right.is_numeric()))
+    };
+    code.char_indices().filter(|(at, it)| *it != '-' || !joins_words(*at)).map(|it| it.1).collect()
+}
+
+fn names<T>(table: &[(T, &'static str)]) -> Vec<&'static str> {
+    table.iter().map(|it| it.1).collect()
+}
+
+fn by_name<T: Copy>(table: &[(T, &str)], name: &str) -> Option<T> {
+    table.iter().find(|it| it.1 == name).map(|it| it.0)
+}
+
+fn name_of<T: PartialEq>(table: &[(T, &'static str)], value: &T) -> Option<&'static str> {
+    table.iter().find(|it| it.0 == *value).map(|it| it.1)
+}
+
+impl fmt::Display for Meaning {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.code)?;
+        self.days.map_or(Ok(()), |days| write!(f, ", {days} days"))
+    }
+}

@@ -1,0 +1,215 @@
+//! Drafts a map from a file, for a person to complete and confirm.
+
+mod confirm;
+mod doubts;
+mod profile;
+mod questions;
+mod settings;
+mod survey;
+mod wording;
+
+use interlock_tables::{Concern, Layout, OpenError};
+
+pub use self::questions::{Answer, Entry, Question, Questions};
+pub use self::settings::DraftSetting;
+pub use self::wording::describe_field;
+use crate::code::Codes;
+use crate::field::{Field, Qualifiers};
+use crate::{Error, Kind, Map, Meaning, Source};
+
+/// How a file is read with a map, and what that leaves open.
+#[derive(Debug, Clone)]
+pub struct Draft {
+    /// The given map with the answers so far, and without the titles that are [gone](Self::gone).
+    pub map: Map,
+    /// The names of a workbook's non-empty sheets, and whether each is read.
+    pub sheets: Vec<(String, bool)>,
+    /// The columns of the sheets that are read.
+    pub columns: Vec<DraftColumn>,
+    /// The settings that matter for this file.
+    pub settings: Vec<DraftSetting>,
+    /// The titles of the given map that the file lacks, each with its field or `ignore`.
+    pub gone: Vec<(String, &'static str)>,
+    /// Whether the file has only our own titles and codes.
+    pub needs_no_map: bool,
+    /// The format, if the table could be opened.
+    pub layout: Option<Layout>,
+    /// Why it could not: the map has to be corrected.
+    pub problem: Option<OpenError>,
+    /// Columns without which no row is usable. Each entry lists alternatives.
+    pub missing: Vec<&'static [&'static str]>,
+    /// The number of data rows.
+    pub data_rows: u64,
+    /// The number of hidden rows that are skipped.
+    pub hidden_rows: u64,
+    /// A generous estimate of the memory that a plan needs, in bytes.
+    pub plan_bytes: u64,
+    kind: Kind,
+    /// The map before any answer.
+    given: Map,
+}
+
+/// One column of a file.
+#[derive(Debug, Clone, Default)]
+pub struct DraftColumn {
+    /// Its name in a [`Map`].
+    pub title: String,
+    /// Its first values, with identifiers masked.
+    pub samples: Vec<String>,
+    /// The field that it is read as. While it is in doubt, this is only a suggestion.
+    pub read_as: Option<&'static str>,
+    /// Why a person has to say what it is.
+    pub doubt: Option<Doubt>,
+    /// The most likely answers, if it is in doubt.
+    pub likely: Vec<&'static str>,
+    /// Its own unit of amounts, such as `10000` or `unknown`.
+    pub unit: Option<String>,
+    /// Whether the confirmed map lacks it.
+    pub is_new: bool,
+    /// Its codes, in the order of their first rows.
+    pub codes: Vec<DraftCode>,
+    /// What a code can mean.
+    pub code_choices: Vec<&'static str>,
+    /// The title of its entry in the map.
+    key: Option<String>,
+    qualifiers: Qualifiers,
+    /// The map's codes, including those that this file does not have.
+    stated: Codes,
+    /// What it seems to hold, if an import cannot simply leave it unread.
+    concern: Option<Concern>,
+    /// The check that it serves while it is not read.
+    proposal: Option<Field>,
+}
+
+/// One value of a coded column.
+#[derive(Debug, Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
+pub struct DraftCode {
+    /// The value.
+    pub value: String,
+    /// How many rows have it.
+    pub rows: u64,
+    /// What it means. While it is open, this is only a suggestion.
+    pub meaning: Option<Meaning>,
+    /// Whether a person has to say what it means.
+    pub is_open: bool,
+    /// Whether the confirmed map lacks it.
+    pub is_new: bool,
+    /// Whether it is a status in a list without days overdue, so that `OVERDUE` needs a number of days.
+    pub takes_days: bool,
+    /// Whether an import without a confirmed map refuses its rows for lack of a meaning.
+    is_unknown: bool,
+}
+
+/// Why a column is an open question.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Doubt {
+    /// The confirmed map lacks it.
+    New,
+    /// Its title is almost one of ours.
+    Misspelt,
+    /// It is not read, but seems to hold this.
+    LooksLike(Concern),
+    /// The column or heading with this title suggests that its identifiers are not the borrower's.
+    Owner(String),
+    /// It is not clear whether this column or another tells the loans apart.
+    Key,
+    /// As it is read, it refuses rows of current or repaid loans.
+    Contradicts,
+    /// It is not understood, but its values may change what some rows mean.
+    MayShowDebt,
+}
+
+impl Doubt {
+    /// Its name for programs.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Self::New => "NEW",
+            Self::Misspelt => "MISSPELT",
+            Self::LooksLike(_) => "LOOKS_LIKE",
+            Self::Owner(_) => "OWNER",
+            Self::Key => "KEY",
+            Self::Contradicts => "CONTRADICTS",
+            Self::MayShowDebt => "MAY_SHOW_DEBT",
+        }
+    }
+}
+
+impl Draft {
+    /// Reads the whole file. This blocks the thread.
+    ///
+    /// # Errors
+    /// [`Error::File`] if no map can make it readable.
+    pub fn read(source: &Source, kind: Kind, map: &Map) -> Result<Self, Error> {
+        let mut draft = Self::survey(source, kind, map, &[].into())?;
+        let gone = std::mem::take(&mut draft.gone);
+        for (title, _) in &gone {
+            draft.map.remove(title);
+        }
+        if !gone.is_empty() && draft.problem.is_some() {
+            draft = Self::survey(source, kind, &draft.map, &[].into())?;
+        }
+        // A confirmed map checks only what it names, so the checks of unread columns become fields.
+        let proposed = draft.columns.iter().filter_map(|it| Some((it.title.clone(), it.proposal?)));
+        if proposed.clone().next().is_some() {
+            draft = Self {
+                needs_no_map: false,
+                ..Self::survey(source, kind, &draft.map, &proposed.collect())?
+            };
+        }
+        (draft.gone, draft.given) = (gone, map.clone());
+        draft.suggest_for_new_columns();
+        Ok(draft)
+    }
+
+    /// Reads the file again with the answers so far, which may raise new questions.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    pub fn refresh(&mut self, source: &Source) -> Result<(), Error> {
+        let next = Self::read(source, self.kind, &self.map)?;
+        let before = std::mem::replace(self, next);
+        for column in &mut self.columns {
+            let Some(old) = before.columns.iter().find(|it| it.title == column.title) else {
+                continue;
+            };
+            column.is_new |= old.is_new;
+            for code in &mut column.codes {
+                code.is_new |= old.codes.iter().any(|it| it.is_new && it.value == code.value);
+            }
+        }
+        for new in &mut self.settings {
+            new.is_new |= before.settings.iter().any(|it| it.is_new && it.setting == new.setting);
+        }
+        self.gone.extend(before.gone);
+        self.given = before.given;
+        self.suggest_for_new_columns();
+        Ok(())
+    }
+
+    /// Whether any column is read as the field with this name.
+    pub fn reads(&self, name: &str) -> bool {
+        let is_suggestion =
+            |it: &DraftColumn| matches!(it.doubt, Some(Doubt::New | Doubt::MayShowDebt));
+        self.columns.iter().any(|it| it.read_as == Some(name) && !is_suggestion(it))
+    }
+
+    /// Whether nothing is left open.
+    pub fn is_complete(&self) -> bool {
+        self.problem.is_none()
+            && self.missing.is_empty()
+            && self
+                .columns
+                .iter()
+                .all(|it| it.doubt.is_none() && it.codes.iter().all(|it| !it.is_open))
+            && self.settings.iter().all(|it| it.value.is_some())
+    }
+
+    /// Whether the file differs from those for which the map was confirmed.
+    pub fn has_changes(&self) -> bool {
+        self.map.is_confirmed()
+            && (!self.gone.is_empty()
+                || self.columns.iter().any(|it| it.is_new || it.codes.iter().any(|it| it.is_new))
+                || self.settings.iter().any(|it| it.is_new))
+    }
+}

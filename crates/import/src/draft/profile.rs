@@ -1,0 +1,172 @@
+//! The shape of each column's values, whatever its title and language.
+
+use std::collections::{HashMap, HashSet};
+
+use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment};
+
+use crate::Status;
+use crate::code::{Fact, Grade};
+use crate::field::Field;
+use crate::items::hash;
+use crate::mapping::{Cell, Column, Mapping};
+use crate::notation::DateOrder;
+use crate::vocabulary::values::yes_or_no;
+
+/// How many different values of a column are shown.
+const MAX_SAMPLES: usize = 3;
+/// How many values of a column decide its shape.
+const MAX_SHAPED: usize = 1_000;
+/// The most characters of a mark in an unknown language.
+const MAX_MARK_CHARS: usize = 3;
+
+/// The profile of each column, by its name.
+pub(super) struct Profiles(HashMap<String, Profile>);
+
+#[derive(Default)]
+pub(super) struct Profile {
+    /// Its first values. They may be identifiers.
+    pub samples: Vec<String>,
+    pub current: Share,
+    pub repaid: Share,
+    /// The rows whose status has no meaning yet.
+    pub unknown: Share,
+    /// The most characters of a value.
+    pub longest: usize,
+    /// Its largest amount, in hundredths.
+    pub largest: u64,
+    /// A field that one of its values has under any title.
+    pub field: Option<Field>,
+    /// These counts are of the first values only.
+    filled: usize,
+    distinct: HashSet<u64>,
+    numbers: usize,
+    words: usize,
+    marks: usize,
+    serials: usize,
+}
+
+/// Some rows, and how many of them have something other than nothing, zero or no.
+#[derive(Default, Clone, Copy)]
+pub(super) struct Share {
+    pub rows: u64,
+    pub set: u64,
+    /// How many have the column's first value.
+    pub like_first: u64,
+}
+
+impl Profiles {
+    pub(super) fn new(mapping: &Mapping) -> Self {
+        Self(mapping.columns().map(|it| (it.place.name.clone(), Profile::default())).collect())
+    }
+
+    pub(super) fn of(&self, column: &Column) -> &Profile {
+        &self.0[&column.place.name]
+    }
+
+    pub(super) fn add(&mut self, row: &Row<'_>, mapping: &Mapping) {
+        let (fields, is_repaid) = (mapping.fields(row), mapping.is_repaid());
+        let status = fields.stated_status().map(|it| it.map(|it| it.0));
+        let days = fields
+            .all(Field::Days)
+            .chain(fields.all(Field::OtherDays))
+            .filter_map(Cell::days)
+            .max();
+        for (column, raw) in mapping.current().iter().zip(row.cells().chain(std::iter::repeat("")))
+        {
+            let Some(profile) = self.0.get_mut(&column.place.name) else { continue };
+            let text = clean(raw);
+            profile.add(column, &text);
+            let share = match (&status, days) {
+                _ if is_repaid => &mut profile.repaid,
+                (Ok(Some(Status::Current)), _) | (Ok(None | Some(Status::Running)), Some(0)) => {
+                    &mut profile.current
+                }
+                (Err(_), None | Some(0)) => &mut profile.unknown,
+                _ => continue,
+            };
+            share.rows += 1;
+            share.set += u64::from(is_set(column, &text));
+            share.like_first += u64::from(profile.samples.first().is_some_and(|it| *it == text));
+        }
+    }
+}
+
+impl Profile {
+    fn add(&mut self, column: &Column, text: &str) {
+        if self.samples.len() < MAX_SAMPLES
+            && !text.is_empty()
+            && self.samples.iter().all(|it| it != text)
+        {
+            self.samples.push(text.to_owned());
+        }
+        let sense = &column.value.sense;
+        let facts = [
+            (Fact::Enforced, Field::Enforced),
+            (Fact::Defaulted, Field::Classification),
+            (Fact::Impersonated, Field::Remark),
+        ];
+        self.field = self
+            .field
+            .or(sense.field)
+            .or(facts.into_iter().find(|it| sense.says(it.0)).map(|it| it.1));
+        if self.filled == MAX_SHAPED || is_placeholder(text) {
+            return;
+        }
+        let has_digit = text.contains(|it: char| it.is_ascii_digit());
+        // Here such a number is more likely an amount than a spreadsheet's number of days.
+        let is_amount = text.parse::<f64>().is_ok_and(|it| it < 1e5);
+        let is_date = (!is_amount && moment(text, UtcOffset::default()).is_ok())
+            || DateOrder::ALL.iter().any(|it| it.rewrite(text).is_some());
+        // A currency may precede or follow it.
+        let figure = text.trim_matches(|it: char| !it.is_ascii_digit());
+        let is_number = figure.bytes().all(|it| it.is_ascii_digit() || b",. ".contains(&it))
+            && !text.trim_start_matches('-').contains('-');
+        let is_short = text.len() <= MAX_MARK_CHARS
+            && text.starts_with(|it: char| it.is_ascii())
+            && !has_digit;
+        self.filled += 1;
+        self.distinct.insert(hash(text));
+        self.longest = self.longest.max(text.chars().count());
+        self.largest =
+            column.cells().take(1).filter_map(|it| it.amount()).fold(self.largest, u64::max);
+        self.numbers += usize::from(has_digit && is_number && !is_date);
+        self.words += usize::from(!has_digit && text.len() > 1 && yes_or_no("", text).is_none());
+        self.marks += usize::from(is_short || yes_or_no(&column.place.title, text).is_some());
+        self.serials += usize::from(has_digit && !is_date && !text.contains(['.', ',', ' ']));
+    }
+
+    const fn all(&self, count: usize) -> bool {
+        count > 0 && count == self.filled
+    }
+
+    pub(super) const fn has_numbers(&self) -> bool {
+        self.all(self.numbers)
+    }
+
+    /// Whether its values could be yes and no.
+    pub(super) const fn has_marks(&self) -> bool {
+        self.marks > 0 && self.samples.len() <= 2
+    }
+
+    /// Whether its values could be the names of people.
+    pub(super) fn has_names(&self) -> bool {
+        self.all(self.words) && self.distinct.len() * 2 > self.filled
+    }
+
+    pub(super) fn is_unique(&self) -> bool {
+        self.all(self.distinct.len())
+    }
+
+    /// Whether its values could be the numbers of loans or documents.
+    pub(super) fn has_serials(&self) -> bool {
+        self.all(self.serials) && self.is_unique()
+    }
+}
+
+fn is_set(column: &Column, text: &str) -> bool {
+    let sense = &column.value.sense;
+    let is_zero = text.contains('0') && !text.contains(|it| ('1'..='9').contains(&it));
+    let stated = sense.mark.or(sense.grade.map(Grade::is_bad));
+    !(is_zero || is_placeholder(text) || (text.contains(['-', '/']) && is_no_date(text)))
+        && stated.or_else(|| yes_or_no("", text)) != Some(false)
+}

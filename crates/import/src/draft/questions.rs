@@ -1,0 +1,351 @@
+//! Everything that a person has to say about a file, found in one go.
+
+use interlock_tables::{Concern, Remedy};
+
+use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
+use super::{Doubt, Draft, DraftCode, DraftColumn, DraftSetting};
+use crate::field::Field;
+use crate::map::IGNORE;
+use crate::{Error, Kind, Map, Meaning, Setting, Source, Status};
+
+/// How often a file is inspected, each time with provisional answers to the questions so far.
+const MAX_ROUNDS: usize = 8;
+
+/// The questions that stop an import without a confirmed map, or make it refuse rows.
+#[derive(Debug, Default)]
+pub struct Questions {
+    /// In the order in which to ask them. An answer about a sheet or a column can change the rest.
+    pub list: Vec<Question>,
+    /// Whether the file has a column for the applied measure.
+    pub has_measures: bool,
+}
+
+/// Something that only the file's owner knows.
+#[derive(Debug, Clone)]
+pub struct Question {
+    /// The question, with sample values in which identifiers are masked.
+    pub text: String,
+    /// The same without sample values, if it has any. A map is kept and shared, so it gets this text.
+    pub(crate) without_samples: Option<String>,
+    /// The possible answers, each with its description.
+    pub choices: Vec<(String, Answer)>,
+    /// Whether the import stops without an answer. Otherwise it leaves out the column, or refuses
+    /// the rows concerned.
+    pub is_required: bool,
+    /// Whether the answer `OVERDUE` needs a number of days in its [`Meaning`].
+    pub takes_days: bool,
+    /// How to answer in a map.
+    pub entry: Entry,
+}
+
+/// An entry of a map that a person has to complete.
+#[derive(Debug, Clone)]
+pub struct Entry {
+    /// The map's table, such as `columns`; empty for the top level.
+    pub table: String,
+    /// The same as its keys.
+    pub(crate) path: Vec<String>,
+    /// The entry, with a gap or a placeholder.
+    pub line: String,
+    /// How to complete it.
+    pub hint: String,
+}
+
+/// An answer, for [`Map::answer`].
+#[derive(Debug, Clone)]
+pub enum Answer {
+    /// The sheets to read.
+    Sheets(Vec<String>),
+    /// Titles, each with the name of its column or `ignore`.
+    Columns(Vec<(String, &'static str)>),
+    /// What a value of the status column means.
+    Status(String, Status),
+    /// What a value of any coded column means.
+    Code {
+        /// The column's title.
+        title: String,
+        /// The value.
+        value: String,
+        /// Its meaning.
+        meaning: Meaning,
+    },
+    /// The value of a setting.
+    Setting(Setting, String),
+    /// The unit of one column's amounts.
+    Unit {
+        /// The column's title.
+        title: String,
+        /// A whole number, or `unknown`.
+        unit: String,
+    },
+}
+
+impl Questions {
+    /// Reads the file as often as is needed. This blocks the thread.
+    ///
+    /// # Errors
+    /// [`Error::File`] if no map can make it readable.
+    pub fn find(source: &Source, kind: Kind, map: &Map) -> Result<Self, Error> {
+        let survey = |map: &Map| Draft::survey(source, kind, map, &[].into());
+        let (mut provisional, mut list, mut draft) = (map.clone(), Vec::new(), survey(map)?);
+        for _ in 0..MAX_ROUNDS {
+            let Some(question) = obstacle(&draft, kind) else { break };
+            provisional.answer(&question.choices[0].1);
+            list.push(question);
+            draft = survey(&provisional)?;
+        }
+        let undecided = || draft.columns.iter().filter(|column| column.concern.is_some());
+        list.extend(undecided().map(|column| {
+            let can_omit = matches!(column.doubt, Some(Doubt::Owner(_)))
+                && kind.can_omit(column.concern, |name| draft.reads(name));
+            Question { is_required: !can_omit, ..about_column(column) }
+        }));
+        list.extend(draft.missing.iter().map(|names| about_missing(names[0], &draft)));
+        if draft.codes().any(|(_, code)| code.takes_days && code.is_open && !code.is_unknown) {
+            list.push(Question { is_required: false, ..about_missing("days_overdue", &draft) });
+        }
+        // If a column turns out to be the status, its values are the next questions.
+        let status = undecided().find(|it| it.concern == Some(Concern::Status));
+        if let Some(column) = status.filter(|_| kind != Kind::Customers && !draft.reads("status")) {
+            provisional.answer(&Answer::Columns(vec![(column.title.clone(), "status")]));
+            draft = survey(&provisional)?;
+        }
+        let unknown = draft.codes().filter(|(_, code)| code.is_unknown);
+        list.extend(unknown.map(|(column, code)| Question {
+            is_required: false,
+            ..about_code(column, code, &draft)
+        }));
+        Ok(Self { list, has_measures: draft.reads("applied_measure") })
+    }
+}
+
+impl Draft {
+    /// All that keeps the draft from being confirmed. An answer can change the questions after it.
+    pub fn questions(&self) -> Vec<Question> {
+        if let Some(question) = obstacle(self, self.kind) {
+            return vec![question];
+        }
+        let (late, early): (Vec<_>, Vec<_>) = (self.columns.iter().filter(|it| it.doubt.is_some()))
+            .partition(|it| it.concern.is_none() && !it.is_new);
+        let mut list: Vec<_> = early.into_iter().map(about_column).collect();
+        list.extend(self.missing.iter().map(|names| about_missing(names[0], self)));
+        let codes = self.codes().filter(|(column, code)| code.is_open && column.doubt.is_none());
+        list.extend(codes.map(|(column, code)| about_code(column, code, self)));
+        list.extend(late.into_iter().map(about_column));
+        list.extend(self.settings.iter().filter(|it| it.value.is_none()).map(about_setting));
+        list
+    }
+
+    fn codes(&self) -> impl Iterator<Item = (&DraftColumn, &DraftCode)> {
+        self.columns.iter().flat_map(|column| column.codes.iter().map(move |code| (column, code)))
+    }
+}
+
+impl Entry {
+    fn new(path: &[&str], line: String, hint: String) -> Self {
+        let table = if let [name, title] = path {
+            format!("{name}.{}", quoted(title))
+        } else {
+            path.concat()
+        };
+        Self { table, line, hint, path: path.iter().map(ToString::to_string).collect() }
+    }
+}
+
+/// A question without whose answer the table cannot be opened. Its first choice is a likely one.
+fn obstacle(draft: &Draft, kind: Kind) -> Option<Question> {
+    let problem = draft.problem.as_ref()?;
+    if problem.remedy == Some(Remedy::ChooseSheet) || draft.columns.is_empty() {
+        let names = draft.sheets.iter().map(|(name, _)| name.clone());
+        let named = names.clone().filter(|it| problem.error.message.contains(&format!("{it:?}")));
+        let names = if problem.remedy == Some(Remedy::ChooseSheet) {
+            named.collect()
+        } else {
+            names.collect()
+        };
+        return about_sheets(names);
+    }
+    if let Some(column) = draft.columns.iter().find(|column| column.doubt == Some(Doubt::Misspelt))
+    {
+        return Some(about_column(column));
+    }
+    let mut names = kind.column_names().into_iter();
+    let name = names.find(|it| problem.error.message.contains(&format!("one column {it:?}")))?;
+    let rivals: Vec<_> = draft.columns.iter().filter(|it| it.read_as == Some(name)).collect();
+    let choice = |chosen: &&DraftColumn| {
+        let entry = |it: &&DraftColumn| {
+            (it.title.clone(), if it.title == chosen.title { name } else { IGNORE })
+        };
+        (described(chosen), Answer::Columns(rivals.iter().map(entry).collect()))
+    };
+    let titles: Vec<_> = rivals.iter().map(|it| quoted(&it.title)).collect();
+    (rivals.len() > 1).then(|| Question {
+        text: format!("Which of {} has {}?", titles.join(" and "), describe_field(name)),
+        without_samples: None,
+        choices: rivals.iter().map(choice).collect(),
+        is_required: true,
+        takes_days: false,
+        entry: title_entry(name),
+    })
+}
+
+fn about_sheets(names: Vec<String>) -> Option<Question> {
+    let listed = names.iter().map(|it| quoted(it)).collect::<Vec<_>>().join(", ");
+    let each = names.iter().map(|it| (quoted(it), Answer::Sheets(vec![it.clone()])));
+    let mut choices: Vec<_> = each.collect();
+    if names.len() > 1 {
+        choices.push(("all of them".to_owned(), Answer::Sheets(names)));
+    }
+    (!choices.is_empty()).then(|| Question {
+        text: format!("Which of the sheets {listed} has the list?"),
+        without_samples: None,
+        choices,
+        is_required: true,
+        takes_days: false,
+        entry: Entry::new(
+            &[],
+            "sheets = [\"NAME\"]".to_owned(),
+            "replace NAME with one or more sheets".to_owned(),
+        ),
+    })
+}
+
+fn about_column(column: &DraftColumn) -> Question {
+    let choice = |name: &&'static str| {
+        (describe_field(name).to_owned(), Answer::Columns(vec![(column.title.clone(), *name)]))
+    };
+    let listed: Vec<_> = column.likely.iter().map(|it| quoted(it)).collect();
+    let (title, reason) = (quoted(&column.title), reason(column));
+    Question {
+        text: format!("What is column {}? {reason}", described(column)),
+        without_samples: Some(format!("What is column {title}? {reason}")),
+        choices: column.likely.iter().map(choice).collect(),
+        is_required: true,
+        takes_days: false,
+        entry: Entry::new(
+            &["columns"],
+            format!("{title} = \"\""),
+            format!("fill in {}", listed.join(" or ")),
+        ),
+    }
+}
+
+/// For a map file only: on a screen, confirming the draft removes the title.
+pub(super) fn about_gone(title: &str) -> Question {
+    Question {
+        text: format!("The file no longer has column {}.", quoted(title)),
+        without_samples: None,
+        choices: Vec::new(),
+        is_required: true,
+        takes_days: false,
+        entry: Entry::new(&["columns"], String::new(), "remove or rename its entries".to_owned()),
+    }
+}
+
+fn about_setting(DraftSetting { setting, choices, samples, .. }: &DraftSetting) -> Question {
+    let choice = |(index, value): (usize, &String)| {
+        let caption = samples.get(index).filter(|_| *setting == Setting::CaptionDate);
+        let label = caption.map_or(setting_choice(value).to_owned(), |it| {
+            format!("date {value}, in {}", quoted(it))
+        });
+        (label, Answer::Setting(*setting, value.clone()))
+    };
+    let (text, listed) =
+        (setting_question(*setting), choices.iter().map(|it| quoted(it)).collect::<Vec<_>>());
+    Question {
+        text: if samples.is_empty() {
+            text.to_owned()
+        } else {
+            format!("{text} The file has: {}", samples.join("; "))
+        },
+        without_samples: Some(text.to_owned()),
+        choices: choices.iter().enumerate().map(choice).collect(),
+        is_required: true,
+        takes_days: false,
+        entry: Entry::new(
+            &[],
+            format!("{} = \"\"", setting.name()),
+            format!("fill in {}", listed.join(" or ")),
+        ),
+    }
+}
+
+fn about_missing(name: &'static str, draft: &Draft) -> Question {
+    let free = || draft.columns.iter().filter(|it| is_free(it));
+    let answer = |it: &DraftColumn, name| Answer::Columns(vec![(it.title.clone(), name)]);
+    let mut choices: Vec<_> = free().map(|it| (described(it), answer(it, name))).collect();
+    if name == Field::Days.name() && !draft.reads(Field::Status.name()) {
+        choices.extend(free().map(|it| {
+            (format!("none, but {} is the status", described(it)), answer(it, Field::Status.name()))
+        }));
+    }
+    Question {
+        text: format!(
+            "Which column has {}? None of the titles is known for it.",
+            describe_field(name)
+        ),
+        without_samples: None,
+        choices,
+        is_required: true,
+        takes_days: false,
+        entry: title_entry(name),
+    }
+}
+
+fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question {
+    let (value, is_status) = (quoted(&code.value), column.read_as == Some(Field::Status.name()));
+    let mut names = column.code_choices.clone();
+    names.retain(|it| !code.takes_days || *it != Status::Running.name());
+    let choice = |name: &&'static str| {
+        let (title, value) = (column.title.clone(), code.value.clone());
+        ((*name).to_owned(), Answer::Code { title, value, meaning: Meaning::of(name) })
+    };
+    let mut choices: Vec<_> = names.iter().map(choice).collect();
+    let mut hint = format!("fill in one of {}", names.join(", "));
+    if code.takes_days {
+        hint += "; no column is read as days_overdue, so give OVERDUE its days, as in { status = \"OVERDUE\", days = 61 }";
+        let counts = draft
+            .columns
+            .iter()
+            .filter(|it| is_free(it) && it.samples.iter().any(|it| it.parse::<i16>().is_ok()));
+        choices.extend(counts.map(|it| {
+            (
+                format!("first read the days overdue from {}", described(it)),
+                Answer::Columns(vec![(it.title.clone(), Field::Days.name())]),
+            )
+        }));
+    }
+    let own = [
+        "codes",
+        column.key.as_ref().filter(|_| draft.map.is_confirmed()).unwrap_or(&column.title),
+    ];
+    let path: &[&str] =
+        if is_status && !draft.map.status.contains_key(&code.value) { &["status"] } else { &own };
+    Question {
+        text: if is_status {
+            format!("What does the status {value} mean?")
+        } else {
+            format!("What does {value} mean in column {}?", quoted(&column.title))
+        },
+        without_samples: None,
+        choices,
+        is_required: true,
+        takes_days: code.takes_days,
+        entry: Entry::new(path, format!("{value} = \"\""), hint),
+    }
+}
+
+/// Whether a column could still be one that is missing.
+fn is_free(column: &DraftColumn) -> bool {
+    !column.samples.is_empty()
+        && (column.doubt.is_some()
+            || column.read_as.is_none_or(|name| name == Field::Arrears.name()))
+}
+
+fn title_entry(name: &str) -> Entry {
+    Entry::new(
+        &["columns"],
+        format!("\"TITLE\" = {}", quoted(name)),
+        "replace TITLE with the column's title".to_owned(),
+    )
+}

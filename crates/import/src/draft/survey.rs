@@ -1,0 +1,237 @@
+//! Reads a file for a draft, through the same mapping as an import.
+
+use std::collections::BTreeMap;
+
+use interlock_tables::{
+    Concern, Entry, Outcome, Outline, Skip, Summary, Table, mask, mask_identifiers, match_titles,
+};
+
+use super::profile::Profiles;
+use super::{Doubt, Draft, DraftCode, DraftColumn, settings};
+use crate::field::{Field, Qualifier, field_of};
+use crate::kind::identifier_type;
+use crate::map::IGNORE;
+use crate::mapping::{Column, Mapping, Seen};
+use crate::notation::DateOrder;
+use crate::refused::ADDED_TITLES;
+use crate::{Error, Kind, Map, Source};
+
+impl Draft {
+    /// Reads the file once. `proposed` gives fields to columns that would not be read.
+    pub(super) fn survey(
+        source: &Source,
+        kind: Kind,
+        map: &Map,
+        proposed: &BTreeMap<String, Field>,
+    ) -> Result<Self, Error> {
+        // A missing column is listed with the others, and does not hide what else the file needs.
+        let mut known = kind.columns();
+        for column in &mut known {
+            column.is_required = false;
+        }
+        let outline = source.outline(kind, &known, map)?;
+        let mut draft = Self {
+            map: map.clone(),
+            sheets: Vec::new(),
+            columns: Vec::new(),
+            settings: Vec::new(),
+            gone: Vec::new(),
+            needs_no_map: false,
+            layout: outline.table.as_ref().ok().map(|it| it.layout().clone()),
+            problem: None,
+            missing: Vec::new(),
+            data_rows: 0,
+            hidden_rows: 0,
+            plan_bytes: 0,
+            kind,
+            given: map.clone(),
+        };
+        draft.add_outline(&outline);
+        match outline.table {
+            Ok(table) => {
+                let mapping = Mapping::new(&table, kind, map, proposed);
+                draft.add_rows(table, mapping)?;
+            }
+            Err(problem) if problem.remedy.is_none() => return Err(problem.error.into()),
+            Err(problem) => {
+                draft.add_problem(&problem.error.message);
+                draft.problem = Some(problem);
+            }
+        }
+        draft.finish();
+        Ok(draft)
+    }
+
+    fn add_outline(&mut self, outline: &Outline<'_>) {
+        for sheet in &outline.sheets {
+            let is_read = match &self.layout {
+                Some(layout) => layout.sheets.iter().any(|it| it.is_read && it.name == sheet.name),
+                None => {
+                    outline.sheets.len() == 1
+                        || sheet.name.as_ref().is_some_and(|it| self.map.sheets.contains(it))
+                }
+            };
+            self.sheets.extend(sheet.name.clone().map(|name| (name, is_read)));
+            // The rows of an open table give its columns.
+            if is_read && self.layout.is_none() {
+                for it in sheet.columns.iter().filter(|it| !ADDED_TITLES.contains(&&*it.title)) {
+                    let column = self.column(&it.title);
+                    (column.read_as, column.samples) = (it.read_as, it.samples.clone());
+                }
+            }
+        }
+    }
+
+    fn add_problem(&mut self, message: &str) {
+        let (map, titles) = (self.map.clone(), self.titles());
+        let keys: Vec<_> = map.entries().map(|it| it.0).collect();
+        let found = match_titles(&titles, &keys);
+        for (column, key) in self.columns.iter_mut().zip(&found) {
+            column.key = key.map(|it| keys[it].to_owned());
+            // A misspelt title is the one problem that names an unread column.
+            column.doubt = message
+                .contains(&format!("column {:?}: ", column.title))
+                .then_some(Doubt::Misspelt);
+        }
+        let is_other_header = !found.is_empty() && !message.contains("expected one column");
+        let absent = map.entries().enumerate().filter(|(index, (_, entry))| {
+            let is_needed =
+                map.is_confirmed() || (*entry != IGNORE && message.contains(" to read as "));
+            is_other_header && is_needed && !found.contains(&Some(*index))
+        });
+        self.set_gone(absent.map(|it| it.1));
+    }
+
+    fn set_gone<'a>(&mut self, entries: impl IntoIterator<Item = (&'a str, &'a str)>) {
+        let names = self.kind.column_names();
+        let name =
+            |entry| names.iter().copied().find(|it| *it == field_of(entry)).unwrap_or(IGNORE);
+        self.gone =
+            entries.into_iter().map(|(title, entry)| (title.to_owned(), name(entry))).collect();
+    }
+
+    fn add_rows(&mut self, mut table: Table<'_>, mut mapping: Mapping) -> Result<(), Error> {
+        /// An item, its place in the indexes, and a cause of its own.
+        const BYTES_PER_ROW: u64 = 320;
+        let mut profiles = Profiles::new(&mapping);
+        while let Some(Entry { row, outcome }) = table.next_entry()? {
+            self.plan_bytes += BYTES_PER_ROW + row.cells().map(str::len).sum::<usize>() as u64;
+            self.hidden_rows += u64::from(outcome == Outcome::Skipped(Skip::Hidden));
+            mapping.captions.add(&row, &outcome, &self.map);
+            if outcome == Outcome::Data {
+                mapping.add(&row);
+                profiles.add(&row, &mapping);
+            }
+        }
+        for column in mapping
+            .columns()
+            .filter(|it| it.is_filled || !it.place.title.is_empty() || it.read_as().is_some())
+        {
+            let shown = self.column(&column.place.name);
+            shown.add(column, &mapping);
+            shown.samples.clone_from(&profiles.of(column).samples);
+        }
+        let summary = table.summary();
+        self.add_concerns(&summary);
+        if self.map.is_confirmed() {
+            self.set_gone(mapping.gone());
+        } else {
+            self.needs_no_map = mapping.guesses().is_none();
+            self.add_doubts(&mapping, &profiles);
+        }
+        (self.settings, self.data_rows) = (settings::find(&mapping, &profiles), summary.data);
+        Ok(())
+    }
+
+    fn add_concerns(&mut self, summary: &Summary) {
+        for (unread, concern) in summary.concerns() {
+            let Some(column) = self.columns.iter_mut().find(|it| it.title == unread.title) else {
+                continue;
+            };
+            if !unread.is_routine {
+                column.concern = Some(concern);
+                column.doubt =
+                    Some(unread.doubted_by.clone().map_or(Doubt::LooksLike(concern), Doubt::Owner));
+            } else if matches!(concern, Concern::Identifier(_)) {
+                column.samples = column.samples.iter().map(|it| mask(it)).collect();
+            }
+        }
+    }
+
+    fn finish(&mut self) {
+        for index in 0..self.columns.len() {
+            let likely = self.likely(&self.columns[index]);
+            let column = &mut self.columns[index];
+            column.likely = likely;
+            if self.map.is_confirmed() && column.key.is_none() {
+                (column.is_new, column.doubt) = (true, Some(Doubt::New));
+            }
+            let is_identifier = column.read_as.and_then(identifier_type).is_some()
+                || matches!(column.concern, Some(Concern::Identifier(_)));
+            let hide = if is_identifier { mask } else { mask_cell };
+            column.samples = column.samples.iter().map(|it| hide(it)).collect();
+        }
+        if !self.columns.is_empty() {
+            self.missing = self.kind.missing(|name| self.reads(name));
+        }
+    }
+
+    pub(super) fn titles(&self) -> Vec<&str> {
+        self.columns.iter().map(|it| it.title.as_str()).collect()
+    }
+
+    /// The column with this title, which is added if it is new.
+    fn column(&mut self, title: &str) -> &mut DraftColumn {
+        let index = self.columns.iter().position(|it| it.title == title).unwrap_or_else(|| {
+            self.columns.push(DraftColumn { title: title.to_owned(), ..DraftColumn::default() });
+            self.columns.len() - 1
+        });
+        &mut self.columns[index]
+    }
+}
+
+impl DraftColumn {
+    /// Adds what one sheet says about it.
+    fn add(&mut self, column: &Column, mapping: &Mapping) {
+        self.read_as = self.read_as.or(column.read_as());
+        self.key.clone_from(&column.place.named_by);
+        let Some(label) = &column.label else { return };
+        let is_number = label.field.is_loan_number() || label.field == Field::Contract;
+        self.qualifiers = label.qualifiers;
+        if is_number && mapping.reads_list_of_others {
+            self.qualifiers = self.qualifiers.with(Qualifier::OfBorrower);
+        }
+        self.unit = column.unit.filter(|_| column.is_sum()).map(|it| it.to_string());
+        (self.code_choices, self.stated) = (label.field.codes(), column.codes.clone());
+        let takes_days = mapping.takes_days(column);
+        for code @ Seen { text, rows, sense, is_in_map } in column.used_codes() {
+            if let Some(same) = self.codes.iter_mut().find(|it| it.value == *text) {
+                same.rows += rows;
+                continue;
+            }
+            let (meaning, lacks_days) =
+                (sense.in_map(label.field), takes_days && sense.lacks_days());
+            let is_new = mapping.map.is_confirmed() && (!is_in_map || lacks_days);
+            self.codes.push(DraftCode {
+                value: text.clone(),
+                rows: *rows,
+                meaning,
+                is_open: is_new || lacks_days || meaning.is_none(),
+                is_new,
+                takes_days,
+                is_unknown: column.is_unknown(code),
+            });
+        }
+    }
+}
+
+/// A cell with identifiers masked. A date with its year last is none.
+pub(super) fn mask_cell(text: &str) -> String {
+    // This is how a workbook gives a date.
+    let text = text.trim_end_matches("T00:00:00.000");
+    let is_date = DateOrder::ALL
+        .iter()
+        .filter_map(|it| it.rewrite(text))
+        .any(|it| mask_identifiers(&it) == it);
+    if is_date { text.to_owned() } else { mask_identifiers(text) }
+}

@@ -1,0 +1,113 @@
+//! The English of the questions about a file.
+
+use std::fmt::Write as _;
+
+use interlock_tables::mask_identifiers;
+
+use super::{Doubt, DraftColumn};
+use crate::Setting;
+use crate::map::IGNORE;
+
+/// The most characters of a sample value that are shown.
+const MAX_SAMPLE_CHARS: usize = 20;
+
+/// A column's title and its first values.
+pub(super) fn described(column: &DraftColumn) -> String {
+    let short = |value: &String| {
+        value.chars().take(MAX_SAMPLE_CHARS).collect::<String>().replace(['\r', '\n'], " ")
+    };
+    let samples: Vec<_> = column.samples.iter().map(short).collect();
+    let title = quoted(&mask_identifiers(&column.title));
+    if samples.is_empty() { title } else { format!("{title} ({})", samples.join(", ")) }
+}
+
+/// What the field with this name holds, in English.
+pub fn describe_field(name: &str) -> &str {
+    match name {
+        IGNORE => "something else: do not read it",
+        "loan" | "case_ref" => "the loan number",
+        "reference" => "the customer reference",
+        "days_overdue" => "the days overdue",
+        "status" => "the loan's status",
+        "closed_at" => "the date on which the loan was repaid in full",
+        "id_number" => "the borrower's identity number",
+        "phone" => "the borrower's phone",
+        "bank_card" => "the borrower's bank card",
+        "classification" => "a risk grade or a second status, to check the row against",
+        "settled" => "whether the loan is repaid in full (yes or no)",
+        "remark" => "a remark, to check the row against",
+        "contract_no" => "the contract number",
+        "application_no" => "the application number",
+        "granted_at" | "observed_at" => "the date of the loan",
+        "other_days_overdue" => "another count of days overdue",
+        "overdue_amount" => "the amount in arrears",
+        "balance" => "the outstanding balance",
+        "arrears" => "a sign of arrears: zero or empty for a current loan",
+        "sold" => "whether or when the loan was sold",
+        "written_off" => "whether or when the loan was written off",
+        "role" => "whether the row is about the borrower",
+        "owed" => "a sum that may be in arrears",
+        "interest" => "unpaid interest",
+        "remaining" => "another sum that a repaid loan does not have",
+        "overdue_since" | "unpaid_since" => "the date on which the arrears began",
+        "matures_at" => "the maturity date",
+        "as_of" | "list_day" => "the date of the list",
+        name => name,
+    }
+}
+
+/// A TOML string on one line.
+pub(super) fn quoted(text: &str) -> String {
+    let mut quoted = String::from('"');
+    for letter in text.chars() {
+        let _ = match letter {
+            '"' | '\\' => write!(quoted, "\\{letter}"),
+            _ if letter.is_control() => write!(quoted, "\\u{:04x}", u32::from(letter)),
+            _ => write!(quoted, "{letter}"),
+        };
+    }
+    quoted + "\""
+}
+
+/// Why a column is asked about.
+pub(super) fn reason(column: &DraftColumn) -> String {
+    match &column.doubt {
+        Some(Doubt::Owner(by)) => {
+            let held = column.concern.map_or("identifiers".to_owned(), |it| it.to_string());
+            format!("It has {held}, but {} suggests that they are not the borrower's.", quoted(by))
+        }
+        Some(Doubt::LooksLike(concern)) => format!("It looks like {concern}."),
+        Some(Doubt::Misspelt) => "Its title may be misspelt.".to_owned(),
+        Some(Doubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
+        Some(Doubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too.".to_owned(),
+        Some(Doubt::MayShowDebt) => "Its values may change what some rows mean.".to_owned(),
+        Some(Doubt::New) | None => "The map does not have it.".to_owned(),
+    }
+}
+
+pub(super) const fn setting_question(setting: Setting) -> &'static str {
+    match setting {
+        Setting::DateFormat => "Do dates begin with the day or the month?",
+        Setting::DecimalMark => "Is the decimal mark a point or a comma?",
+        Setting::AmountUnit => "How much of your currency is an amount of 1?",
+        Setting::DaysApplyTo => {
+            "Some repaid loans have days overdue. To which loans do the days apply?"
+        }
+        Setting::CaptionDate => {
+            "Which date above the header, counted from 1, is the date of the list?"
+        }
+    }
+}
+
+pub(super) fn setting_choice(value: &str) -> &str {
+    match value {
+        "DMY" => "the day first",
+        "MDY" => "the month first",
+        "." => "a point, as in 1,250.50",
+        "," => "a comma, as in 1.250,50",
+        "unknown" => "unknown: check the amounts, but do not send them",
+        "running" => "running loans only: the others keep an old count",
+        "all" => "all loans: refuse these rows",
+        value => value,
+    }
+}

@@ -1,0 +1,106 @@
+//! A few rows of a file and what they would do, by which a person judges a map.
+
+use std::fmt;
+
+use interlock_tables::mask_identifiers;
+
+use crate::checks::NOT_THE_BORROWER;
+use crate::items::{ItemId, Items};
+use crate::{RowOutcome, Rows};
+
+const MAX_EXAMPLES: usize = 8;
+
+/// One row, as the parts of a sentence.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Example {
+    /// Its line.
+    pub line: u64,
+    /// The loan number or customer reference, masked; `None` if the row could not be read.
+    pub key: Option<String>,
+    /// What happens to it.
+    pub fate: RowOutcome,
+    /// Why, or a warning.
+    pub cause: Option<String>,
+    /// The name of a [`Status`](crate::Status), or `APPLIED` for an application, or `CUSTOMER`.
+    pub state: Option<&'static str>,
+    /// The days overdue.
+    pub days_overdue: u16,
+    /// The amount in arrears that is sent, in the node's currency.
+    pub overdue_amount: Option<String>,
+    /// In a plan of loans: `FLAGGED`, `RENEWED`, `FLAG_ENDS`, `EXEMPT`, `SOLD` or `NO_FLAG`.
+    pub effect: Option<&'static str>,
+}
+
+/// The first item with each state, effect and fate, and the first row that is refused.
+pub(crate) fn pick<T>(
+    rows: &Rows,
+    items: &Items<T>,
+    state_and_effect: impl Fn(ItemId) -> (&'static str, Option<&'static str>),
+    complete: impl Fn(&T, &mut Example),
+) -> Vec<Example> {
+    let of_row = |row| Example {
+        line: rows.line(row).unwrap_or_default(),
+        key: None,
+        fate: rows.fate(row),
+        cause: rows.cause(row).map(str::to_owned),
+        state: None,
+        days_overdue: 0,
+        overdue_amount: None,
+        effect: None,
+    };
+    let first = |is_it: &dyn Fn(u32) -> bool| {
+        (0..u32::MAX).take_while(|it| rows.line(*it).is_some()).find(|it| is_it(*it))
+    };
+    let refused = first(&|row| rows.fate(row) == RowOutcome::Refused);
+    let of_other = first(&|row| rows.cause(row).is_some_and(|it| it.ends_with(NOT_THE_BORROWER)));
+    let mut examples: Vec<_> = refused.into_iter().chain(of_other).map(of_row).collect();
+    for id in items.ids() {
+        let (item, (state, effect)) = (items.get(id), state_and_effect(id));
+        let fate = rows.fate(item.row);
+        let (state, effect) = (Some(state), effect.filter(|_| fate == RowOutcome::Applied));
+        let is_new =
+            examples.iter().all(|it| (it.state, it.effect, it.fate) != (state, effect, fate));
+        if is_new && fate != RowOutcome::Refused && examples.len() < MAX_EXAMPLES {
+            let mut example = Example {
+                key: Some(mask_identifiers(items.key(id))),
+                state,
+                effect,
+                ..of_row(item.row)
+            };
+            complete(&item.data, &mut example);
+            examples.push(example);
+        }
+    }
+    examples.sort_by_key(|it| it.line);
+    examples
+}
+
+impl fmt::Display for Example {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { line, days_overdue: days, .. } = self;
+        let [key, cause] = [&self.key, &self.cause].map(|it| it.as_deref().unwrap_or_default());
+        match (self.fate, self.state.unwrap_or_default()) {
+            (RowOutcome::Refused, _) => return write!(f, "Line {line} is refused: {cause}."),
+            (RowOutcome::Skipped, _) => return write!(f, "Line {line} is skipped: {cause}."),
+            (_, "CUSTOMER") => write!(f, "Customer {key} is registered"),
+            (_, "APPLIED") => write!(f, "Application {key} counts"),
+            (_, "OVERDUE") if *days == 1 => write!(f, "Loan {key} is 1 day overdue"),
+            (_, "OVERDUE") => write!(f, "Loan {key} is {days} days overdue"),
+            (_, "SETTLED") => write!(f, "Loan {key} is repaid"),
+            (_, state) => write!(f, "Loan {key} is {}", state.to_lowercase().replace('_', " ")),
+        }?;
+        if let Some(amount) = &self.overdue_amount {
+            write!(f, " with {amount} in arrears")?;
+        }
+        f.write_str(match self.effect {
+            Some("FLAGGED") => ", and its borrower is flagged.",
+            Some("RENEWED") => ", and its flag is renewed.",
+            Some("FLAG_ENDS") => ", and its flag ends.",
+            Some("EXEMPT") => ", which is too little for a flag.",
+            Some("SOLD") => " to a member, and your flag ends.",
+            Some(_) => ", and no flag changes.",
+            None if self.fate == RowOutcome::Unchanged => ", as the node already knows.",
+            None => ".",
+        })
+    }
+}

@@ -1,0 +1,119 @@
+//! The kinds of list, and the fields that each has and needs.
+
+use interlock_record::IdType;
+use interlock_tables::{Checks, Column, Concern, identifier_column};
+
+use crate::field::Field;
+use crate::vocabulary::{columns, titles};
+
+/// The fields that a row is checked against. A table may have several of each.
+pub(crate) const LOAN_CHECKS: &[&str] = &[
+    Field::OtherDays.name(),
+    Field::OverdueAmount.name(),
+    Field::Balance.name(),
+    Field::Arrears.name(),
+    Field::Classification.name(),
+    Field::Settled.name(),
+    Field::Sold.name(),
+    Field::WrittenOff.name(),
+    Field::Buyer.name(),
+    Field::OverdueSince.name(),
+    Field::MaturesAt.name(),
+    Field::Role.name(),
+    Field::Remark.name(),
+    Field::Owed.name(),
+    Field::Interest.name(),
+    Field::Remaining.name(),
+    Field::UnpaidSince.name(),
+    Field::Extended.name(),
+    Field::NotGranted.name(),
+    Field::PaidByOther.name(),
+    Field::Enforced.name(),
+    Field::Impersonated.name(),
+    Field::Instalment.name(),
+    Field::Currency.name(),
+    Field::ListDay.name(),
+    Field::ListMonth.name(),
+    Field::ReportDate.name(),
+];
+const ACTIVITY_CHECKS: &[&str] = &[
+    Field::Classification.name(),
+    Field::Settled.name(),
+    Field::Sold.name(),
+    Field::WrittenOff.name(),
+    Field::Role.name(),
+    Field::NotGranted.name(),
+];
+
+/// What a file lists.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// See [`loans`](crate::loans).
+    Loans,
+    /// See [`customers`](crate::customers).
+    Customers,
+    /// See [`activity`](crate::activity).
+    Activity,
+}
+
+impl Kind {
+    /// The columns that this import reads.
+    pub fn columns(self) -> Vec<Column> {
+        let own: &[Column] = match self {
+            Self::Loans => &columns::OF_LOANS,
+            Self::Customers => &columns::OF_CUSTOMERS,
+            Self::Activity => &columns::OF_ACTIVITY,
+        };
+        own.iter().copied().chain(interlock_tables::identifier_columns()).collect()
+    }
+
+    /// The names that a map can assign: those of [`Self::columns`], then those that rows are checked against.
+    pub fn column_names(self) -> Vec<&'static str> {
+        let checks = self.checks().map(|it| it.names).unwrap_or_default();
+        self.columns().iter().map(|it| it.name).chain(checks.iter().copied()).collect()
+    }
+
+    pub(crate) fn checks(self) -> Option<Checks> {
+        let names = match self {
+            Self::Loans => LOAN_CHECKS,
+            Self::Customers => return None,
+            Self::Activity => ACTIVITY_CHECKS,
+        };
+        Some(Checks { names, recognise: |title| titles::recognise(title).map(Field::name) })
+    }
+
+    /// The columns without which no row is usable, each with its alternatives.
+    pub(crate) fn missing(self, reads: impl Fn(&str) -> bool) -> Vec<&'static [&'static str]> {
+        // These give a state too, but are not what people look for.
+        let has_state = reads(Field::OtherDays.name()) || reads(Field::Settled.name());
+        let is_there = |name: &&str| reads(name) || (*name == "days_overdue" && has_state);
+        let essential = self.essential().iter().copied();
+        let mut missing: Vec<_> = essential.filter(|names| !names.iter().any(is_there)).collect();
+        if !IdType::ALL.iter().any(|id_type| reads(identifier_column(*id_type).name)) {
+            missing.push(&["id_number", "phone"]);
+        }
+        missing
+    }
+
+    /// Whether an identifier can be left out without a question. Loans are recorded under the
+    /// identity number, whereas a customer is restricted through every identifier.
+    pub(crate) fn can_omit(self, concern: Option<Concern>, reads: impl Fn(&str) -> bool) -> bool {
+        self != Self::Customers
+            && matches!(concern, Some(Concern::Identifier(id_type)) if !id_type.is_document())
+            && reads(identifier_column(IdType::IdNumber).name)
+    }
+
+    /// Besides an identifier, the columns that every row needs, each with its alternatives.
+    const fn essential(self) -> &'static [&'static [&'static str]] {
+        match self {
+            Self::Loans => &[&["loan", "contract_no"], &["days_overdue", "status", "closed_at"]],
+            Self::Customers => &[&["reference"]],
+            Self::Activity => &[&["case_ref", "contract_no", "application_no"]],
+        }
+    }
+}
+
+/// The type of identifier that the column with this name holds.
+pub(crate) fn identifier_type(name: &str) -> Option<IdType> {
+    IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == name)
+}

@@ -1,0 +1,226 @@
+//! Reads the text of a map.
+
+use std::collections::BTreeMap;
+
+use interlock_tables::UtcOffset;
+use jiff::tz::TimeZone;
+use jiff::{SignedDuration, Timestamp};
+use serde::{Deserialize, Deserializer, de};
+use toml::{Spanned, Value};
+
+use super::{IGNORE, Map, Setting, VERSION, fingerprint};
+use crate::code::Codes;
+use crate::field::{Field, Qualifiers};
+use crate::notation::Unit;
+use crate::{Error, Meaning};
+
+type Entries = BTreeMap<String, Spanned<Value>>;
+/// Where in the text something is wrong, and what.
+type Mistake = (usize, String);
+
+/// A map as it is written.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Document {
+    version: Option<i64>,
+    confirmed: bool,
+    #[serde(alias = "sheet", deserialize_with = "names")]
+    sheets: Vec<String>,
+    #[serde(deserialize_with = "read_zone")]
+    time_zone: Option<UtcOffset>,
+    read_hidden_rows: bool,
+    date_format: Option<Spanned<Value>>,
+    decimal_mark: Option<Spanned<Value>>,
+    amount_unit: Option<Spanned<Value>>,
+    days_apply_to: Option<Spanned<Value>>,
+    caption_date: Option<Spanned<Value>>,
+    #[serde(deserialize_with = "names")]
+    ignore: Vec<String>,
+    columns: Entries,
+    units: Entries,
+    status: Entries,
+    codes: BTreeMap<String, Entries>,
+    guessed: Guessed,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Guessed {
+    fingerprints: String,
+    settings: Entries,
+    columns: Entries,
+}
+
+impl Map {
+    /// Parses a map; `file` is its name, for messages.
+    ///
+    /// # Errors
+    /// [`Error::File`].
+    pub fn parse(file: &str, text: &str) -> Result<Self, Error> {
+        let version =
+            text.parse::<toml::Table>().ok().and_then(|it| it.get("version")?.as_integer());
+        if let Some(version) = version.filter(|it| !(1..=VERSION).contains(it)) {
+            return Err(Error::at(
+                file,
+                1,
+                format!(
+                    "expected a map of version 1 or {VERSION}, got {version}: upgrade this program"
+                ),
+            ));
+        }
+        let document: Document = toml::from_str(text).map_err(|error| {
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            let advice = if text[before.len()..].lines().next().is_some_and(|it| !it.is_ascii()) {
+ ": put Chinese text in straight quotation marks, and use only ASCII spaces and punctuation outside them" } else { "" };
+            let line = before.matches('\n').count() as u64 + 1;
+            Error::at(file, line, format!("{}{advice}", error.message()))
+        })?;
+        document.into_map().map_err(|(at, message)| {
+            Error::at(
+                file,
+                text.get(..at).unwrap_or_default().matches('\n').count() as u64 + 1,
+                message,
+            )
+        })
+    }
+}
+
+impl Document {
+    fn into_map(self) -> Result<Map, Mistake> {
+        let Self { sheets, time_zone, read_hidden_rows, ignore, .. } = self;
+        let mut map = Map { sheets, time_zone, read_hidden_rows, ignore, ..Map::default() };
+        let settings = [
+            self.date_format,
+            self.decimal_mark,
+            self.amount_unit,
+            self.days_apply_to,
+            self.caption_date,
+        ];
+        for (setting, value) in Setting::ALL.into_iter().zip(settings) {
+            if let Some(value) = value {
+                map.settings.insert(setting, checked(&value, |it| setting.check(it))?);
+            }
+        }
+        for (title, value) in &self.columns {
+            let entry = checked(value, str::parse::<Qualifiers>)?;
+            if entry != IGNORE && map.ignore.contains(title) {
+                return Err((0, format!("{title:?} is both mapped and ignored")));
+            }
+            map.assign(title, &entry);
+        }
+        for (title, value) in self.units {
+            let unit = checked(&value, |it| Setting::AmountUnit.check(it))?;
+            map.units.extend(Unit::parse(&unit).map(|it| (title, it)));
+        }
+        self.guessed.add_to(&mut map)?;
+        map.status = codes(self.status, &Field::Status.codes())?;
+        for (title, entries) in self.codes {
+            map.codes.insert(title, codes(entries, &Field::all_codes())?);
+        }
+        map.codes.retain(|_, it| !it.is_empty());
+        match (self.confirmed, self.version) {
+            (true, Some(VERSION)) => map.confirm(),
+            (true, _) => return Err((0, format!("a confirmed map needs version = {VERSION}"))),
+            (false, _) => {}
+        }
+        Ok(map)
+    }
+}
+
+impl Guessed {
+    /// A guess that somebody has edited is an answer.
+    fn add_to(self, map: &mut Map) -> Result<(), Mistake> {
+        let is_guess =
+            |key: &str, value: &str| self.fingerprints.contains(&fingerprint(key, value));
+        for (key, value) in &self.settings {
+            let setting = Setting::ALL.into_iter().find(|it| it.name() == key);
+            let setting =
+                setting.ok_or_else(|| (value.span().start, format!("unknown field `{key}`")))?;
+            let value = checked(value, |it| setting.check(it))?;
+            let settings =
+                if is_guess(key, &value) { &mut map.guessed.settings } else { &mut map.settings };
+            settings.entry(setting).or_insert(value);
+        }
+        for (title, value) in &self.columns {
+            let entry = checked(value, str::parse::<Qualifiers>)?;
+            if is_guess(title, &entry) {
+                map.guessed.columns.insert(title.clone(), entry);
+            } else if map.entry(title).is_none() {
+                map.assign(title, &entry);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The text of a string or a number that passes a check.
+fn checked<T>(
+    value: &Spanned<Value>,
+    check: impl Fn(&str) -> Result<T, String>,
+) -> Result<String, Mistake> {
+    let text = value.get_ref().as_str().map_or_else(|| value.get_ref().to_string(), str::to_owned);
+    check(&text).map(|_| text).map_err(|message| (value.span().start, message))
+}
+
+fn codes(entries: Entries, choices: &[&'static str]) -> Result<Codes, Mistake> {
+    let read = |value: &Spanned<Value>| {
+        meaning(value.get_ref(), choices).map_err(|it| (value.span().start, it))
+    };
+    entries.into_iter().map(|(text, value)| Ok((text, read(&value)?))).collect()
+}
+
+fn meaning(value: &Value, choices: &[&'static str]) -> Result<Meaning, String> {
+    #[derive(Deserialize)]
+    #[serde(deny_unknown_fields)]
+    struct WithDays {
+        status: String,
+        days: Option<u16>,
+    }
+    let WithDays { status, days } = match value {
+        Value::String(name) => WithDays { status: name.clone(), days: None },
+        _ => value.clone().try_into().or(Err(
+            "expected a meaning such as \"SETTLED\" or { status = \"OVERDUE\", days = 61 }",
+        ))?,
+    };
+    let code = choices.iter().find(|it| **it == status);
+    let code = code.ok_or_else(|| {
+        format!("unknown variant `{status}`, expected one of {}", choices.join(", "))
+    })?;
+    let meaning = Meaning { code, days };
+    meaning
+        .is_valid()
+        .then_some(meaning)
+        .ok_or_else(|| format!("{code} cannot have these days overdue"))
+}
+
+fn names<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged, expecting = "expected a name in quotation marks, or a list of them")]
+    enum Names {
+        One(String),
+        Several(Vec<String>),
+    }
+    Ok(match Names::deserialize(deserializer)? {
+        Names::One(name) => vec![name],
+        Names::Several(names) => names,
+    })
+}
+
+fn read_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<UtcOffset>, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    let offset = text.parse().ok().or_else(|| fixed_offset(&text));
+    offset.map(Some).ok_or_else(|| {
+        de::Error::custom(format!(
+            "expected an offset like \"+08:00\", or a zone without daylight saving time like \"Asia/Shanghai\", got {text:?}"
+        ))
+    })
+}
+
+/// The offset of a named zone, if it has not changed since 2020.
+fn fixed_offset(name: &str) -> Option<UtcOffset> {
+    const YEARS_TO_2020: i64 = 50;
+    let zone = TimeZone::get(name).ok()?;
+    let since = Timestamp::UNIX_EPOCH + SignedDuration::from_hours(YEARS_TO_2020 * 365 * 24);
+    let is_fixed = zone.following(since).next().is_none();
+    is_fixed.then(|| zone.to_offset(since).to_string().parse().ok())?
+}

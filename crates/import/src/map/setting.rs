@@ -1,0 +1,88 @@
+//! The settings of a map that say how cells are written.
+
+use super::Map;
+use crate::notation::{DateOrder, Notation, Unit};
+
+/// A setting that a file cannot always settle by itself.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Setting {
+    /// The order of year, month and day. Dates with the year first are always read.
+    DateFormat,
+    /// A point or a comma.
+    DecimalMark,
+    /// How much of the node's currency an amount of 1 is.
+    AmountUnit,
+    /// Whether loans that have ended keep a count of days that no longer applies.
+    DaysApplyTo,
+    /// Which of the dates above the header is that of the list.
+    CaptionDate,
+}
+
+impl Setting {
+    pub(crate) const ALL: [Self; 5] = [
+        Self::DateFormat,
+        Self::DecimalMark,
+        Self::AmountUnit,
+        Self::DaysApplyTo,
+        Self::CaptionDate,
+    ];
+
+    /// Its key in a map.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::DateFormat => "date_format",
+            Self::DecimalMark => "decimal_mark",
+            Self::AmountUnit => "amount_unit",
+            Self::DaysApplyTo => "days_apply_to",
+            Self::CaptionDate => "caption_date",
+        }
+    }
+
+    /// Its usual values.
+    pub(crate) const fn choices(self) -> &'static [&'static str] {
+        match self {
+            Self::DateFormat => &["DMY", "MDY", "YMD"],
+            Self::DecimalMark => &[".", ","],
+            Self::AmountUnit => &["1", "1000", "10000", "100000", "1000000", "10000000", "unknown"],
+            Self::DaysApplyTo => &["running", "all"],
+            Self::CaptionDate => &["none"],
+        }
+    }
+
+    pub(crate) fn check(self, value: &str) -> Result<(), String> {
+        let expected = match self {
+            _ if self.choices().contains(&value) => return Ok(()),
+            Self::AmountUnit | Self::CaptionDate if value.parse().is_ok_and(|it: u32| it > 0) => {
+                return Ok(());
+            }
+            Self::AmountUnit => "a whole number above 0, or \"unknown\"".to_owned(),
+            Self::CaptionDate => "a whole number above 0, or \"none\"".to_owned(),
+            _ => format!("one of {:?}", self.choices()),
+        };
+        Err(format!("{}: expected {expected}, got {value:?}", self.name()))
+    }
+}
+
+impl Map {
+    pub(crate) fn setting(&self, setting: Setting) -> Option<&str> {
+        self.settings.get(&setting).map(String::as_str)
+    }
+
+    pub(crate) fn notation(&self) -> Notation {
+        let order = match self.setting(Setting::DateFormat) {
+            Some("DMY") => Some(DateOrder::DayFirst),
+            Some("MDY") => Some(DateOrder::MonthFirst),
+            _ => None,
+        };
+        let decimal_mark = self.setting(Setting::DecimalMark).and_then(|it| it.parse().ok());
+        Notation { offset: self.offset(), order, decimal_mark }
+    }
+
+    pub(crate) fn amount_unit(&self) -> Option<Unit> {
+        Unit::parse(self.setting(Setting::AmountUnit)?)
+    }
+
+    pub(crate) fn has_days_of_running_loans(&self) -> bool {
+        self.setting(Setting::DaysApplyTo) == Some("running")
+    }
+}

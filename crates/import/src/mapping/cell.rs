@@ -1,0 +1,204 @@
+//! A cell with its field: what it says, and how a message names it.
+
+use std::fmt;
+use std::sync::Arc;
+
+use interlock_record::Time;
+use interlock_tables::{MomentError, is_no_date, mask_identifiers, moment, whole_number};
+
+use crate::code::{Fact, Sense};
+use crate::field::{Field, Qualifier, Qualifiers};
+use crate::notation::{Notation, Unit, band_start, bucket};
+use crate::vocabulary::list_date::dates_in;
+
+/// The most characters of a cell that a message repeats.
+const MAX_QUOTED_CHARS: usize = 30;
+
+/// A column's title. It can be quoted in a message, but offers no way to inspect it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Title(pub(super) Arc<str>);
+
+/// What the cells of a column have in common.
+#[derive(Debug, Clone)]
+pub(crate) struct Label {
+    pub field: Field,
+    pub qualifiers: Qualifiers,
+    pub(super) unit: Option<Unit>,
+    pub(super) notation: Notation,
+    pub(super) title: Title,
+    pub(super) phone_beside: Title,
+}
+
+/// A cell that is not empty.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Cell<'a> {
+    pub text: &'a str,
+    pub sense: &'a Sense,
+    pub(super) label: &'a Label,
+}
+
+/// A value, and the cell that gives it.
+pub(crate) type Stated<'a, T> = Option<(T, Cell<'a>)>;
+
+/// The cause for refusing a row whose cells disagree.
+pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &str) -> String {
+    format!("{one} contradicts {other}: {why}")
+}
+
+impl<'a> Cell<'a> {
+    pub(crate) const fn field(&self) -> Field {
+        self.label.field
+    }
+
+    pub(crate) const fn title(&self) -> &'a Title {
+        &self.label.title
+    }
+
+    pub(crate) const fn phone_beside(&self) -> &'a Title {
+        &self.label.phone_beside
+    }
+
+    pub(crate) const fn is(&self, qualifier: Qualifier) -> bool {
+        self.label.qualifiers.has(qualifier)
+    }
+
+    pub(crate) const fn says(&self, fact: Fact) -> bool {
+        self.sense.says(fact)
+    }
+
+    pub(crate) const fn is_sum(&self) -> bool {
+        self.field().is_sum(self.label.qualifiers)
+    }
+
+    pub(crate) const fn counts_days(&self) -> bool {
+        matches!(self.field(), Field::Days | Field::OtherDays) || self.is(Qualifier::Days)
+    }
+
+    /// The unit of its column, if anything states it.
+    pub(crate) const fn unit(&self) -> Option<Unit> {
+        self.label.unit
+    }
+
+    pub(crate) const fn multiple(&self) -> u64 {
+        if let Some(Unit::Times(times)) = self.unit() { times } else { 1 }
+    }
+
+    /// Its text, unless that is a code of the map.
+    fn literal(&self) -> Option<&'a str> {
+        self.sense.meaning.is_none().then_some(self.text)
+    }
+
+    /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
+    pub(crate) fn amount(&self) -> Option<u64> {
+        const MICROS_PER_HUNDREDTH: u64 = 10_000;
+        let text = self.label.notation.number(self.literal()?).replace([' ', '¥', '￥', '元'], "");
+        let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
+        // Databases write a decimal zero as 0E-8.
+        let text = if text.starts_with("0E") { "0" } else { text };
+        let unit = if text.ends_with('万') { 10_000 } else { self.multiple() };
+        let number = text.trim_end_matches('万');
+        let digits = number.trim_start_matches(['-', '(']).trim_end_matches(')');
+        let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+        if !fraction.bytes().all(|it| it.is_ascii_digit()) {
+            return None;
+        }
+        let whole = if whole.is_empty() && !fraction.is_empty() { 0 } else { whole_number(whole)? };
+        let fraction: u64 = format!("{fraction:0<6.6}").parse().ok()?;
+        let micros = whole.checked_mul(1_000_000)?.checked_add(fraction)?.checked_mul(unit)?;
+        let rounded = micros.checked_add(MICROS_PER_HUNDREDTH / 2)? / MICROS_PER_HUNDREDTH;
+        Some(if digits.len() < number.len() { 0 } else { rounded })
+    }
+
+    /// Whether it is a sum above zero, even in a notation that [`Self::amount`] does not read.
+    pub(crate) fn is_positive(&self) -> bool {
+        self.amount()
+            .map_or_else(|| self.has_figure() && !self.text.contains(['-', '(']), |sum| sum > 0)
+    }
+
+    /// Whether it is a sum below zero.
+    pub(crate) fn is_negative(&self) -> bool {
+        self.text.starts_with(['-', '(']) && self.amount() == Some(0) && self.has_figure()
+    }
+
+    /// Whether it has a digit other than 0.
+    pub(crate) fn has_figure(&self) -> bool {
+        self.text.contains(|it| ('1'..='9').contains(&it))
+    }
+
+    /// Whether its point may separate thousands, as in `1.200`.
+    pub(crate) fn is_ambiguous(&self) -> bool {
+        let is_grouped = |(whole, rest): (&str, &str)| {
+            whole.len() <= 3 && !whole.starts_with('0') && rest.len() == 3
+        };
+        self.label.notation.decimal_mark.is_none()
+            && self.multiple() == 1
+            && self.text.split_once('.').is_some_and(is_grouped)
+    }
+
+    /// Whether it says that nothing is owed. Some ledgers show debts as negative, and small ones
+    /// round to 0.00万, which a workbook gives as 0.
+    pub(crate) fn is_zero(&self) -> bool {
+        let may_be_rounded = self.text.contains('.') || self.label.notation.decimal_mark.is_some();
+        !(self.has_figure() || (may_be_rounded && self.multiple() > 1)) && self.amount() == Some(0)
+    }
+
+    pub(crate) fn days(&self) -> Option<u16> {
+        let text = self.label.notation.number(self.literal()?);
+        if ["未逾期", "未欠息", "无欠息"].contains(&&*text) {
+            return Some(0);
+        }
+        let number = ["天", "days", "day"].iter().find_map(|unit| text.strip_suffix(unit));
+        u16::try_from(whole_number(number.unwrap_or(&text).trim_end())?).ok()
+    }
+
+    /// The months in arrears of a value such as `M2`.
+    pub(crate) fn bucket(&self) -> Option<u16> {
+        bucket(self.literal()?)
+    }
+
+    /// The first day of a band of days overdue.
+    pub(crate) fn least_days(&self) -> Option<u16> {
+        self.sense.days().or_else(|| band_start(self.literal()?))
+    }
+
+    /// A date, unless it is one that stands for "no date".
+    pub(crate) fn date(&self) -> Option<Time> {
+        self.moment().ok()?
+    }
+
+    pub(super) fn moment(&self) -> Result<Option<Time>, MomentError> {
+        let notation = self.label.notation;
+        let text = self.literal().map(|it| notation.date(it)).filter(|it| !is_no_date(it));
+        text.map(|it| Ok(moment(&it, notation.offset)?.at)).transpose()
+    }
+
+    /// A day or a month, as its first and last day.
+    pub(crate) fn period(&self) -> Option<(Time, Time)> {
+        let notation = self.label.notation;
+        dates_in(&notation.date(self.text), notation.offset).first().copied()
+    }
+
+    /// Whether the event of its column had happened by `until`, given as a mark, a sum or a date.
+    pub(crate) fn has_happened(&self, until: Time) -> Option<bool> {
+        if self.is(Qualifier::Amount) && self.literal().is_some() {
+            return self.amount().map(|it| it > 0);
+        }
+        let by_date = || Some(self.moment().ok()?.is_some_and(|at| at <= until));
+        self.sense.mark.or_else(by_date).or(self.says(Fact::Normal).then_some(false))
+    }
+}
+
+impl fmt::Display for Title {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl fmt::Display for Cell<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // This is how a workbook gives a date.
+        let text = mask_identifiers(self.text.trim_end_matches("T00:00:00.000"));
+        let text: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+        write!(f, "{} {text:?}", self.title())
+    }
+}

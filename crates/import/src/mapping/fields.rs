@@ -1,0 +1,103 @@
+//! A row as typed fields. This is all that the readers and their checks see of a file.
+
+use interlock_record::{Time, find_identifier};
+use interlock_tables::Row;
+
+use super::cell::{Cell, Label, Stated, Title};
+use super::column::Column;
+use crate::borrower::identifiers;
+use crate::code::REFUSE;
+use crate::field::{Field, Qualifier};
+use crate::items::Identifier;
+use crate::kind::LOAN_CHECKS;
+use crate::status::is_harmless;
+
+/// The filled cells of a row.
+pub(crate) struct Fields<'a> {
+    pub(super) cells: Vec<Cell<'a>>,
+    /// The cells that cannot be read, and why.
+    pub(super) damaged: Vec<(Field, &'a str)>,
+    pub(super) columns: &'a [Column],
+    pub(super) row: Row<'a>,
+}
+
+impl<'a> Fields<'a> {
+    /// The cells of a field that a table may have several times.
+    pub(crate) fn all(&self, field: Field) -> impl Iterator<Item = &Cell<'a>> + Clone {
+        self.cells.iter().filter(move |it| it.field() == field)
+    }
+
+    /// The first of them that says yes.
+    pub(crate) fn marked(&self, field: Field) -> Option<&Cell<'a>> {
+        self.all(field).find(|it| it.sense.mark == Some(true))
+    }
+
+    /// The cell of a field, or why it cannot be read.
+    pub(crate) fn get(&self, field: Field) -> Result<Option<Cell<'a>>, String> {
+        match self.damaged.iter().find(|it| it.0 == field) {
+            Some((_, cause)) => Err((*cause).to_owned()),
+            None => Ok(self.all(field).next().copied()),
+        }
+    }
+
+    pub(crate) fn value(&self, field: Field) -> Result<Option<String>, String> {
+        Ok(self.get(field)?.map(|it| it.text.to_owned()))
+    }
+
+    pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, String> {
+        let (Some(cell), name) = (self.get(field)?, field.name()) else { return Ok(None) };
+        match cell.moment() {
+            Ok(date) => Ok(date.map(|it| (it, cell))),
+            // The usual message repeats the value.
+            Err(_) if find_identifier(cell.text).is_some() => {
+                Err(format!("{name}: expected a date, got an identifier: are the columns shifted?"))
+            }
+            Err(error) => Err(format!("{name}: {error}")),
+        }
+    }
+
+    /// The borrower's identifiers, and a warning for each cell that is left out.
+    pub(crate) fn identifiers(&self) -> Result<(Vec<Identifier>, Vec<String>), String> {
+        let mut row = self.row;
+        let coded = self.all(Field::DocumentType).find(|it| it.sense.meaning.is_some());
+        row.document_type = coded.and_then(|it| it.sense.document);
+        identifiers(&row)
+    }
+
+    /// The checks whose cells cannot be read, and why.
+    pub(crate) fn damaged_checks(&self) -> impl Iterator<Item = (Field, &'a str)> {
+        self.damaged.iter().copied().filter(|it| LOAN_CHECKS.contains(&it.0.name()))
+    }
+
+    /// Refuses a row with a code to which the map gives no meaning.
+    pub(crate) fn check_codes(&self) -> Result<(), String> {
+        match self.cells.iter().find(|it| it.sense.meaning.is_some_and(|it| it.code == REFUSE)) {
+            Some(cell) if is_harmless(cell.text) => {
+                Err(format!("{cell}: the map refuses this value"))
+            }
+            Some(cell) => Err(format!("{cell}: this cannot be a code: are the columns shifted?")),
+            None => Ok(()),
+        }
+    }
+
+    pub(crate) fn omit(&mut self, is_omitted: impl Fn(&Cell<'a>) -> bool) {
+        self.cells.retain(|it| !is_omitted(it));
+    }
+
+    /// Whether the table has a column for a field.
+    pub(crate) fn has(&self, field: Field) -> bool {
+        self.label(field).is_some()
+    }
+
+    pub(crate) fn has_qualified(&self, field: Field, qualifier: Qualifier) -> bool {
+        self.label(field).is_some_and(|it| it.qualifiers.has(qualifier))
+    }
+
+    pub(crate) fn title(&self, field: Field) -> Option<&'a Title> {
+        self.label(field).map(|it| &it.title)
+    }
+
+    fn label(&self, field: Field) -> Option<&'a Label> {
+        self.columns.iter().filter_map(|it| it.label.as_ref()).find(|it| it.field == field)
+    }
+}

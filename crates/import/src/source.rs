@@ -1,0 +1,132 @@
+//! A file that can be opened as a table more than once.
+
+use std::fmt;
+use std::fs::File;
+use std::io::{Cursor, Read, Seek};
+use std::sync::Arc;
+
+use interlock_record::Country;
+use interlock_tables::{Column, Limits, Options, Outline, Remedy, Table};
+
+use crate::refused::ADDED_TITLES;
+use crate::{Error, Kind, Map};
+
+/// A table that can be read more than once. Clones share the content, and a file's position.
+#[derive(Clone)]
+pub struct Source {
+    pub(crate) name: String,
+    content: Content,
+    limits: Limits,
+    country: Country,
+}
+
+#[derive(Clone)]
+enum Content {
+    File(Arc<File>),
+    Bytes(SharedBytes),
+}
+
+pub(crate) trait Stream: Read + Seek + Send {}
+
+impl<T: Read + Seek + Send> Stream for T {}
+
+#[derive(Clone)]
+struct SharedBytes(Arc<Vec<u8>>);
+
+impl Source {
+    /// A regular file, which is streamed; `name` is for messages.
+    pub fn file(name: impl Into<String>, file: File) -> Self {
+        Self {
+            name: name.into(),
+            content: Content::File(Arc::new(file)),
+            limits: Limits::default(),
+            country: Country::default(),
+        }
+    }
+
+    /// The bytes of a file, such as an upload.
+    pub fn bytes(name: impl Into<String>, bytes: Vec<u8>) -> Self {
+        Self {
+            name: name.into(),
+            content: Content::Bytes(SharedBytes(Arc::new(bytes))),
+            limits: Limits::default(),
+            country: Country::default(),
+        }
+    }
+
+    /// The same table with other limits on its size.
+    #[must_use]
+    pub fn with_limits(self, limits: Limits) -> Self {
+        Self { limits, ..self }
+    }
+
+    /// The same table from a lender in this country, which applies to identifiers that name none.
+    #[must_use]
+    pub fn in_country(self, country: Country) -> Self {
+        Self { country, ..self }
+    }
+
+    pub(crate) fn open<'a>(
+        &self,
+        kind: Kind,
+        columns: &'a [Column],
+        map: &Map,
+    ) -> Result<Table<'a>, Error> {
+        let opened = Table::open(&self.name, self.stream()?, columns, &self.options(kind, map));
+        opened.map_err(|mut problem| {
+            if map.is_confirmed() && problem.remedy.is_some() {
+                return Error::MapOutdated(problem.into());
+            }
+            problem.error.message += match problem.remedy {
+                Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
+                Some(Remedy::MapColumn) => "; a map file assigns titles under [columns]",
+                None => "",
+            };
+            problem.error.into()
+        })
+    }
+
+    pub(crate) fn outline<'a>(
+        &self,
+        kind: Kind,
+        columns: &'a [Column],
+        map: &Map,
+    ) -> Result<Outline<'a>, Error> {
+        Outline::open(&self.name, self.stream()?, columns, &self.options(kind, map))
+            .map_err(|problem| problem.error.into())
+    }
+
+    fn options(&self, kind: Kind, map: &Map) -> Options {
+        let mut options = Options {
+            limits: self.limits,
+            country: self.country,
+            checks: kind.checks(),
+            ..map.options()
+        };
+        options.ignored.extend(ADDED_TITLES.map(str::to_owned));
+        options
+    }
+
+    pub(crate) fn stream(&self) -> Result<Box<dyn Stream>, Error> {
+        Ok(match &self.content {
+            Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
+            Content::File(file) => {
+                let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
+                Box::new(again.map_err(|error| Error::at(&self.name, 1, error.to_string()))?)
+            }
+        })
+    }
+}
+
+impl AsRef<[u8]> for SharedBytes {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
+
+/// Omits the content, which has identifiers.
+impl fmt::Debug for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Source").field("name", &self.name).finish_non_exhaustive()
+    }
+}

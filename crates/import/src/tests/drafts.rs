@@ -1,0 +1,235 @@
+//! What a draft asks about, and how a list is read once its map is confirmed.
+
+use super::{loan_list, loans, now, source};
+use crate::activity::Book;
+use crate::customers::CustomerList;
+use crate::{Answer, Draft, Error, Kind, Map, Meaning, Source};
+
+/// Each loan's number, state, days and overdue amount, then the refused rows; or the error.
+pub(super) fn reports(file: Source, map: &Map) -> String {
+    let list = match loan_list(file, map) {
+        Ok(list) => list,
+        Err(error) => return error.to_string(),
+    };
+    let loans = list.states().map(|it| {
+        let amount = it.amounts.overdue.map(|it| format!(" {it}")).unwrap_or_default();
+        format!("{} {:?} {}{amount}", it.loan, it.status, it.days_overdue)
+    });
+    let refused = super::refused_lines(&list.input).into_iter().map(|it| format!("refused {it}"));
+    loans.chain(refused).collect::<Vec<_>>().join(", ")
+}
+
+/// Gives exactly these answers, such as `Title=field` or `code=OVERDUE 61`, and confirms the map.
+pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> Map {
+    let file = source(text);
+    let mut draft = Draft::read(&file, kind, map).expect(text);
+    for wanted in answers {
+        assert!(draft.confirm().is_none(), "{wanted} is not asked for: {text}");
+        let (key, value) = wanted.split_once('=').expect("an answer");
+        let (name, days) =
+            value.split_once(' ').map_or((value, None), |it| (it.0, it.1.parse().ok()));
+        let mut choices = draft.questions().into_iter().flat_map(|it| it.choices).map(|it| it.1);
+        let found = choices.find(|it| match it {
+            Answer::Columns(columns) => columns[0].0 == key && columns[0].1 == name,
+            Answer::Code { value, meaning, .. } => value == key && meaning.code == name,
+            Answer::Setting(setting, value) => setting.name() == key && value == name,
+            _ => false,
+        });
+        let mut answer = found.unwrap_or_else(|| panic!("{wanted}: {:#?}", draft.questions()));
+        if let Answer::Code { meaning, .. } = &mut answer {
+            *meaning = Meaning { days, ..*meaning };
+        }
+        draft.answer(&answer);
+        draft.refresh(&file).expect(text);
+    }
+    let map = draft.confirm().unwrap_or_else(|| panic!("{text}: {:#?}", draft.questions()));
+    let saved = map.save("map", "", &[]).expect("a map").text;
+    assert_eq!(parsed(&saved), map, "{saved}");
+    assert!(!Draft::read(&file, kind, &map).expect(text).has_changes(), "{saved}");
+    map
+}
+
+pub(super) fn parsed(text: &str) -> Map {
+    Map::parse("map", text).unwrap_or_else(|error| panic!("{error}\n{text}"))
+}
+
+fn written(text: &str, before: &str) -> String {
+    let draft = Draft::read(&source(text), Kind::Loans, &parsed(before)).expect(text);
+    draft.save(&source(text), "map", before).expect("a map").text
+}
+
+/// A list, the answers to its questions, and the beginning of its reports.
+const CASES: &[(&str, &[&str], &str)] = &[
+    (
+        "loan,id_number,status\nA,ID,3\nB,ID,-3\n",
+        &["3=SETTLED", "-3=SOLD"],
+        "A Settled 0, B Sold 0",
+    ),
+    (
+        "loan,id_number,dpd,客户类型\nA,ID,9,2\nB,ID,9,1\n",
+        &["1=BORROWER", "2=OTHER_PERSON"],
+        "B Overdue 9",
+    ),
+    (
+        "loan,id_number,status,Sisa\nA,ID,repaid,700\n",
+        &["Sisa=balance", "amount_unit=1"],
+        "refused 2",
+    ),
+    (
+        "loan,id_number,dpd,Hapus Buku\nA,ID,0,Ya\n",
+        &["Hapus Buku=written_off", "Ya=YES"],
+        "A WrittenOff 0",
+    ),
+    (
+        "loan,id_number,dpd,Risk Class\nA,ID,0,E\nB,ID,0,A\n",
+        &["E=LOSS", "A=NORMAL"],
+        "B Current 0, refused 2",
+    ),
+    (
+        "loan,Nama,phone,dpd,Penjamin,Id No\nA,Sari,13912345678,9,Budi,ID\n",
+        &["Id No=ignore"],
+        "A Overdue 9",
+    ),
+    (
+        "Posisi per 03/02/2026\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=1"],
+        "f.csv:1: \"Posisi per",
+    ),
+    ("Posisi per 01/06/2026\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "A Current 0"),
+    (
+        "Dalam jutaan\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n",
+        &["amount_unit=1000000"],
+        "A Overdue 9 250000000",
+    ),
+    (
+        "loan,id_number,dpd,Past Due Amount\nA,ID,9,2.500\n",
+        &["decimal_mark=,"],
+        "A Overdue 9 250000",
+    ),
+    (
+        "loan,id_number,dpd,Past Due Amount\nA,ID,9,\"2,50,000\"\n",
+        &["amount_unit=1"],
+        "A Overdue 9 25000000",
+    ),
+    ("Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n", &["Folio=loan"], "F-7001 Overdue 9"),
+    ("loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n", &["date_format=DMY"], "A Settled 0"),
+    ("loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n", &["date_format=MDY"], "A Current 0"),
+    ("loan,id_number,dpd,Payoff Date\nA,ID,0,17.05.2026 09:30\n", &[], "A Settled 0"),
+    ("loan,id_number,status\nA,ID,Mora 31-60\n", &["Mora 31-60=OVERDUE 31"], "A Overdue 31"),
+    (
+        "loan,id_number,status,dpd\nA,ID,repaid,-4\nB,ID,late,8\n",
+        &["days_apply_to=running"],
+        "A Settled 0, B Overdue 8",
+    ),
+    (
+        "loan,id_number,dpd,Overdue Threshold\nA,ID,0,25\n",
+        &["Overdue Threshold=ignore"],
+        "A Current 0",
+    ),
+    (
+        "loan,id_number,dpd,Overdue Handler\nA,ID,9,Budi\n",
+        &["Overdue Handler=ignore"],
+        "A Overdue 9",
+    ),
+    ("loan,id_number,dpd,Progress\nA,ID,9,Budi已结清\n", &["Progress=remark"], "refused 2"),
+    ("loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n", &["7=PASSPORT"], "A Overdue 9"),
+    ("loan,id_number,status\nA,ID,odd\nB,ID,sold\n", &["odd=REFUSE"], "B Sold 0, refused 2"),
+    (
+        "Folio;Clave;Atraso 2026\nF-1;ID;9\n",
+        &["Folio=loan", "Clave=id_number", "Atraso 2026=days_overdue"],
+        "F-1 Overdue 9",
+    ),
+    ("loan,id_number,dpd,最早未还日期\nA,ID,0,2026-01-05\n", &[], "refused 2"),
+    ("loan,id_number,dpd,余额(元),未还利息(元)\nA,ID,95,0,300\n", &[], "A Overdue 95"),
+];
+
+#[test]
+fn what_is_ambiguous_is_asked_and_then_read_as_answered() {
+    for (text, answers, expected) in CASES {
+        let got = reports(source(text), &confirmed(text, Kind::Loans, &Map::default(), answers));
+        assert!(got.starts_with(expected), "{text}: {got}");
+    }
+}
+
+#[test]
+fn a_written_draft_changes_nothing_and_cannot_be_confirmed_with_open_questions() {
+    for (text, answers, _) in CASES {
+        let draft = written(text, "");
+        assert_eq!(reports(source(text), &parsed(&draft)), reports(source(text), &Map::default()));
+        assert_eq!(written(text, &draft), draft);
+        assert!(
+            ![super::ID, "Sari", "Budi", "F-7001"].iter().any(|it| draft.contains(it)),
+            "{draft}"
+        );
+        let forced = loans(text, &parsed(&draft.replace("confirmed = false", "confirmed = true")));
+        assert_eq!(matches!(forced, Err(Error::MapOutdated(_))), !answers.is_empty(), "{draft}");
+    }
+}
+
+#[test]
+fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
+    let draft = written("Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,x\n", "");
+    let read = |text| reports(source(text), &parsed(&draft));
+    assert_eq!(read("借据号,id_number,status\nA,ID,sold\n"), "A Sold 0");
+    assert_eq!(read("Loan No,id_number,dpd,Queue\nA,ID,0,written off\n"), "refused 2");
+    assert!(
+        read("Folio,Contract,id_number,dpd\nA,K,ID,0\n").contains("\"Loan No\" (loan) is missing")
+    );
+
+    let edited = parsed(&draft.replace("Queue = \"ignore\"", "Queue = \"sold\""));
+    assert_eq!(reports(source("loan,id_number,dpd,Queue\nA,ID,0,yes\n"), &edited), "A Sold 0");
+}
+
+#[test]
+fn a_released_map_keeps_signs_and_roles() {
+    let map = parsed(
+        "[columns]\nWho = 'role'\n[status]\n2 = 'WRITTEN_OFF'\n-2 = 'SKIP'\n'Paid-up' = 'SETTLED'",
+    );
+    let text = "loan,id_number,status,Who\nA,ID,2.0,borrower\nB,ID,-2,\nC,ID,paid up,\nD,ID,2,1\n";
+    assert_eq!(reports(source(text), &map), "A WrittenOff 0, C Settled 0, refused 5");
+    assert!(loans(text, &map).expect("a table").has_questions());
+}
+
+#[test]
+fn only_our_own_titles_and_codes_need_no_map() {
+    let warning =
+        |text| loans(text, &Map::default()).expect(text).guesses().map(ToString::to_string);
+    assert_eq!(warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"), None);
+    assert_eq!(
+        warning("loan,id_number,status,dpd,Branch\nA,ID,late,9,x\n").as_deref(),
+        Some(
+            r#"no map is confirmed; guessed: "dpd" as days_overdue, "late" as OVERDUE; columns that are not read: "Branch""#
+        )
+    );
+}
+
+#[test]
+fn captions_in_unknown_words_are_noticed_without_a_map() {
+    let text = "Corte al 2026-01-31\n(en miles)\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n";
+    assert_eq!(reports(source(text), &Map::default()), "A Overdue 9");
+    assert_eq!(loans(text, &Map::default()).expect("a table").warnings.len(), 2);
+}
+
+#[test]
+fn books_and_customer_lists_have_maps_too() {
+    let text = "Folio,id_number,date,type\nA,ID,02/05/2026,K\n";
+    let map = confirmed(
+        text,
+        Kind::Activity,
+        &Map::default(),
+        &["Folio=case_ref", "K=GRANTED", "date_format=DMY"],
+    );
+    let read = |text: &str| Book::read(source(text), &map, None, now(), &|_| ());
+    assert_eq!(read(text).expect("a table").input.rows.counts().applied, 1);
+    assert!(matches!(read(&text.replace(",K", ",loan")), Err(Error::MapOutdated(_))));
+
+    let map = confirmed(
+        "Socio,id_number\nC,ID\n",
+        Kind::Customers,
+        &Map::default(),
+        &["Socio=reference"],
+    );
+    let read = |text| CustomerList::read(source(text), &map, &|_| ());
+    assert_eq!(read("id_number,SOCIO\nID,C\n").expect("a table").input.rows.counts().applied, 1);
+    assert!(matches!(read("reference,id_number\nC,ID\n"), Err(Error::MapOutdated(_))));
+}

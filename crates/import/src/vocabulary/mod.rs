@@ -1,0 +1,13 @@
+//! The words from which a map is drafted. Nothing else in this crate interprets a title.
+//!
+//! More words cannot settle what a title means at one lender: that is what a confirmed map is for.
+//! With one, only captions, remarks and buyers are still looked up here, because they are free text.
+
+pub(crate) mod caption;
+pub(crate) mod columns;
+pub(crate) mod hints;
+pub(crate) mod list_date;
+mod remarks;
+mod role;
+pub(crate) mod titles;
+pub(crate) mod values;

@@ -1,0 +1,191 @@
+//! What a value usually means in a column of a given field.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use interlock_record::ActivityKind;
+use interlock_tables::{document_type, folded, has_word, states, term};
+
+use super::caption::unit_note;
+use super::hints::{Hints, Topic, is_currency};
+use super::remarks::{
+    says_disposed, says_enforced, says_impersonated, says_repaid, says_still_overdue,
+    says_still_owed,
+};
+use super::role;
+use super::titles::recognise_value;
+use crate::Status;
+use crate::code::{Fact, Grade, Role, Sense};
+use crate::field::Field;
+
+/// Values that have one meaning at every lender. `closed`, `paid` and 已还 do not.
+const VALUES: [(Status, &str); 8] = [
+    (
+        Status::Running,
+        "running active open outstanding repaying disbursed granted unsettled 未结清 未还清 还款中 在贷 已放款 放款成功 使用中",
+    ),
+    (Status::Current, "current normal performing uptodate m0 正常 正常还款 正常还款中 未逾期"),
+    (
+        Status::Overdue,
+        "overdue pastdue delinquent late inarrears 逾期 已逾期 逾期中 逾期未还 逾期未结清 催收中",
+    ),
+    (
+        Status::Settled,
+        "settled repaid paidoff paidinfull fullypaid 结清 已结清 还清 已还清 提前结清 正常结清 逾期结清 逾期已结清",
+    ),
+    (Status::WrittenOff, "writtenoff writeoff chargedoff chargeoff 核销 已核销 呆账 坏账"),
+    (Status::Sold, "sold 转让 已转让 债权转让 已出售 转出"),
+    (Status::ReportedInError, "reportedinerror 误报"),
+    (Status::Skip, "rejected declined 拒绝 已拒绝 审批拒绝 审批中 审核中 待放款 未放款 放款失败"),
+];
+
+static USUAL: LazyLock<BTreeMap<&str, Status>> = LazyLock::new(|| {
+    VALUES.iter().flat_map(|(status, all)| all.split(' ').map(|it| (it, *status))).collect()
+});
+
+const KINDS: [(ActivityKind, [&str; 4]); 2] = [
+    (ActivityKind::Applied, ["applied", "application", "申请", "进件"]),
+    (ActivityKind::Granted, ["granted", "loan", "放款", "贷款"]),
+];
+
+/// What a value says in a column that the map assigns to this field.
+pub(crate) fn of_assigned(field: Field, hints: &Hints, text: &str) -> Sense {
+    match field {
+        Field::Role => Sense { role: role::of_value(&hints.title, text, None), ..Sense::default() },
+        _ => of_recognised(field, hints, text),
+    }
+}
+
+/// What a value says in a column whose title suggests this field.
+pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> Sense {
+    let (title, none) = (hints.title.as_str(), Sense::default());
+    match field {
+        Field::Status | Field::ClosedAt => Sense { status: usual_meaning(text), ..none },
+        Field::Measure => Sense { measure: term(text).ok(), ..none },
+        Field::Kind => {
+            let found = KINDS.iter().find(|(_, names)| names.contains(&&*text.to_lowercase()));
+            Sense { kind: found.map(|it| it.0), ..none }
+        }
+        Field::DocumentType => {
+            let found = document_type(text);
+            Sense { document: found.flatten(), ..none }
+                .with([(Fact::Unsupported, found == Some(None))])
+        }
+        Field::Role => Sense { role: role::of_value(title, text, Some(Role::Unstated)), ..none },
+        Field::Classification => Sense { status: usual_meaning(text), grade: grade(text), ..none }
+            .with([(Fact::Disposed, says_disposed(text))]),
+        Field::Currency => {
+            let is_other = unit_note(text).map(|_| true);
+            Sense { mark: is_yuan(text).then_some(false).or(is_other), ..none }
+        }
+        Field::Remark => of_free_text(field, text),
+        Field::Arrears => Sense { grade: grade(text), ..of_mark(title, text) }
+            .with([(Fact::Repaid, says_repaid(text))]),
+        Field::NotGranted | Field::PaidByOther if recognise_value(title, text) == Some(field) => {
+            Sense { mark: Some(true), ..none }
+        }
+        Field::Enforced if is_enforced(Topic::Lawsuit, text) => Sense { mark: Some(true), ..none },
+        _ => of_mark(title, text),
+    }
+}
+
+/// What a remark or a buyer's cell says, under any title.
+pub(crate) fn of_free_text(field: Field, text: &str) -> Sense {
+    match field {
+        Field::Remark => Sense::default().with([
+            (Fact::Repaid, says_repaid(text)),
+            (Fact::Disposed, says_disposed(text)),
+            (Fact::StillOwed, says_still_owed(text)),
+            (Fact::StillOverdue, says_still_overdue(text)),
+            (Fact::Impersonated, says_impersonated(text)),
+            (Fact::InCollection, has_word(text, "催收中 委外中 电催中")),
+            (Fact::Extended, states(text, &["展期", "延期", "extended"])),
+        ]),
+        Field::Buyer => of_mark("", text),
+        _ => Sense::default(),
+    }
+}
+
+/// What a value says in a column that is not read.
+pub(crate) fn of_unread(hints: &Hints, text: &str) -> Sense {
+    let Hints { title, topic, .. } = hints;
+    let is_unit = || {
+        (title.ends_with("单位") || title.eq_ignore_ascii_case("unit")) && unit_note(text).is_some()
+    };
+    let field = recognise_value(title, text).or_else(|| is_unit().then_some(Field::Currency));
+    let mut sense =
+        Sense { field, ..field.map(|it| of_recognised(it, hints, text)).unwrap_or_default() };
+    if is_currency(title) {
+        sense.mark = Some(!is_yuan(text));
+    } else if *topic == Topic::Impersonation {
+        sense.mark = yes_or_no(title, text);
+    } else if hints.fields.contains(&Field::Relationship) {
+        sense.role = Some(role::of_relationship(text, hints.phone.as_deref()));
+    }
+    let has_words = text.contains(char::is_alphabetic);
+    let is_third = || {
+        let stage = text.chars().find(|it| "123一二三".contains(*it));
+        text.contains("III") || stage.is_some_and(|it| "3三".contains(it))
+    };
+    sense.with([
+        (
+            Fact::Impersonated,
+            has_words && *topic != Topic::Impersonation && says_impersonated(text),
+        ),
+        (Fact::Enforced, has_words && is_enforced(*topic, text)),
+        (Fact::Defaulted, *topic == Topic::Impairment && is_third()),
+    ])
+}
+
+fn of_mark(title: &str, text: &str) -> Sense {
+    let is_pending = text.starts_with(['待', '拟'])
+        || text.ends_with('中')
+        || text.eq_ignore_ascii_case("pending");
+    Sense { mark: yes_or_no(title, text), ..Sense::default() }
+        .with([(Fact::Pending, is_pending), (Fact::Normal, text.starts_with("正常"))])
+}
+
+/// A value that repeats a part of its title means yes.
+pub(crate) fn yes_or_no(title: &str, text: &str) -> Option<bool> {
+    let text = text.to_lowercase();
+    let is = |words: &str| words.split(' ').any(|word| word == text);
+    if is("是 有 y yes t true 1 √ ✓") {
+        Some(true)
+    } else if is("否 n no f false 0 × 自持 表内 应计") || text.starts_with(['未', '不']) {
+        Some(false)
+    } else {
+        let is_title = |word: &str| !word.is_empty() && folded(title).contains(word);
+        is_title(text.trim_start_matches('已')).then_some(true)
+    }
+}
+
+fn is_enforced(topic: Topic, text: &str) -> bool {
+    (matches!(topic, Topic::Lawsuit | Topic::Unknown) && says_enforced(text))
+        || (topic == Topic::Lawsuit && has_word(text, "执行中 审理中 已起诉 已立案 已判决"))
+}
+
+fn is_yuan(text: &str) -> bool {
+    ["人民币", "人民币元", "元", "CNY", "RMB", "156", "01"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(text))
+}
+
+/// What a status means at every lender.
+pub(super) fn usual_meaning(text: &str) -> Option<Status> {
+    let text =
+        text.to_lowercase().replace(|it: char| it.is_whitespace() || matches!(it, '_' | '-'), "");
+    // M1, M2, M3+ and so on are months in arrears.
+    let months = || text.strip_prefix('m')?.trim_end_matches('+').parse::<u8>().ok();
+    USUAL.get(&*text).copied().or_else(|| months().filter(|it| *it > 0).map(|_| Status::Overdue))
+}
+
+fn grade(text: &str) -> Option<Grade> {
+    const GRADES: [(Grade, &str); 4] = [
+        (Grade::Bad, "逾期贷款 已回购 损失 呆账 呆滞 坏账 已出表 已理赔 已代偿 抵债 loss baddebt"),
+        (Grade::Impaired, "次级 可疑 不良 substandard doubtful nonperforming"),
+        (Grade::Neutral, "关注 specialmention watch"),
+        (Grade::Normal, "正常 pass normal"),
+    ];
+    let usual = usual_meaning(text).map(Grade::of);
+    usual.or_else(|| GRADES.iter().find(|(_, words)| has_word(&folded(text), words)).map(|it| it.0))
+}

@@ -1,0 +1,144 @@
+//! Finds a header whose titles the caller has all listed. What the titles say plays no part.
+
+use crate::cell::{clean, identifier_type};
+use crate::header::{Column, Found, Header, NoHeader};
+use crate::layout::Options;
+use crate::moment::MONTH_NAMES;
+use crate::source::Record;
+use crate::title::{Title, folded, stacked, undated};
+
+/// For each title, the index of its name. Case, punctuation and dates may differ, as long as only one
+/// title and one name fit each other.
+pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
+    let mut matches = vec![None; titles.len()];
+    let keys = |key: fn(&str) -> String| {
+        [titles, names].map(|all| all.iter().map(|it| key(it)).collect::<Vec<_>>())
+    };
+    let dateless = keys(without_dates);
+    for [titles, names] in
+        [&keys(str::to_owned), &keys(str::to_lowercase), &keys(folded), &dateless]
+    {
+        for (place, key) in titles.iter().enumerate() {
+            if matches[place].is_none() && !key.is_empty() {
+                matches[place] = only(names, key)
+                    .filter(|it| only(titles, key).is_some() && !matches.contains(&Some(*it)));
+            }
+        }
+    }
+    // When October and November become November and December, November has changed its meaning.
+    let [titles, names] = &dateless;
+    let has_shifted = |key: &String| {
+        titles.iter().zip(&matches).any(|(it, found)| found.is_none() && it == key)
+            && names.iter().enumerate().any(|(at, it)| it == key && !matches.contains(&Some(at)))
+    };
+    titles.iter().zip(&matches).map(|(key, found)| found.filter(|_| !has_shifted(key))).collect()
+}
+
+fn only(keys: &[String], key: &str) -> Option<usize> {
+    let first = keys.iter().position(|it| it == key)?;
+    keys[first + 1..].iter().all(|it| it != key).then_some(first)
+}
+
+/// As [`undated`], also for dates with a month's name, such as `Nov 2026` or `31 Des 2026`.
+fn without_dates(title: &str) -> String {
+    let title = clean(title).to_lowercase();
+    let words: Vec<_> =
+        title.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let number = |at: usize| words.get(at).and_then(|it| it.parse::<u16>().ok());
+    let parts = words.iter().enumerate().map(|(at, word)| {
+        let letters = word.trim_matches(|it: char| it.is_ascii_digit());
+        let is_month = letters.len() >= 3 && MONTH_NAMES.iter().any(|it| it.starts_with(letters));
+        let is_within_date = matches!(at.checked_sub(1).and_then(number), Some(1..=31))
+            && matches!(number(at + 1), Some(2000..2100));
+        // A band of days such as 31-60 has four digits too, but is no date.
+        let is_band = matches!(number(at), Some(32..1000));
+        if is_month || is_within_date {
+            "2000".to_owned()
+        } else if is_band {
+            format!("n{word}n")
+        } else {
+            (*word).to_owned()
+        }
+    });
+    undated(&parts.collect::<String>())
+}
+
+/// The row, or pair of rows, that has the most of the listed titles.
+pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Found {
+    let mut best = Header::default();
+    let mut above: Option<(u64, Vec<Title>)> = None;
+    // With the wrong separator, every row has one cell.
+    for record in head.iter().filter(|it| it.cells.len() > 1) {
+        let titles: Vec<Title> = record.cells.iter().map(Title::new).collect();
+        let pair = above.map(|(line, upper)| (line, stacked(&upper, &titles)));
+        for (first, titles) in [(record.line, titles.clone())].into_iter().chain(pair) {
+            let found = header((first, record.line), titles, columns, options);
+            if found.known() > 0 && found.named_by.len() > best.named_by.len() {
+                best = found;
+            }
+        }
+        let has_data = record.cells.iter().any(|it| identifier_type(&clean(it)).is_some());
+        if has_data && best.known() > 0 {
+            break;
+        }
+        above = Some((record.line, titles));
+    }
+    let (line, known) = (best.lines.1.max(1), best.known());
+    let mut read = columns.iter().zip(&best.places);
+    let message = match read.find(|(column, places)| places.len() > 1 && !column.is_repeatable()) {
+        Some((column, places)) => {
+            let names: Vec<_> = places.iter().map(|it| best.name(*it)).collect();
+            format!("expected one column {:?}, got {names:?}: keep one of them", column.name)
+        }
+        None if known > 0 => return Ok(best),
+        None => "expected a header with the titles of the map".to_owned(),
+    };
+    Err(NoHeader { line, known, message })
+}
+
+fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &Options) -> Header {
+    let (titles, groups) = titles.into_iter().map(|it| (it.text, it.group)).unzip();
+    let mut header = Header { titles, groups, ..Header::default() };
+    let own: Vec<_> = (0..header.titles.len()).map(|place| header.name(place)).collect();
+    let own: Vec<_> = own.iter().map(String::as_str).collect();
+    let names = options.titles.iter().map(|it| &it.0).chain(&options.ignored);
+    let names: Vec<_> = names.map(String::as_str).collect();
+    let mut places = vec![Vec::new(); columns.len()];
+    for (place, index) in match_titles(&own, &names).into_iter().enumerate() {
+        let Some(index) = index else { continue };
+        header.named_by.insert(place, names[index].to_owned());
+        let Some((_, name)) = options.titles.get(index) else {
+            header.ignored.push(place);
+            continue;
+        };
+        if let Some(column) = columns.iter().position(|it| it.name == name) {
+            places[column].push(place);
+        }
+        let mut checks = options.checks.iter().flat_map(|it| it.names);
+        header.checks.extend(checks.find(|it| *it == name).map(|it| (place, *it)));
+    }
+    let Header { titles, groups, named_by, ignored, checks, .. } = header;
+    Header { groups, checks, ignored, named_by, ..Header::new(lines, titles, places, columns) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn titles_match_despite_case_and_dates_unless_that_is_ambiguous() {
+        for (titles, names, expected) in [
+            (["SALDO ", "#"], ["#", "Saldo"], [Some(1), Some(0)]),
+            (["Rate", "Rate %"], ["Rate %", "Rate"], [Some(1), Some(0)]),
+            (
+                ["DPD Dec-26", "Saldo 31 Des 2026"],
+                ["DPD Nov-26", "Saldo 31 Okt 2026"],
+                [Some(0), Some(1)],
+            ),
+            (["Due 61-90", "Phone 2"], ["Due 31-60", "Phone 1"], [None, None]),
+            (["11月余额", "12月余额"], ["10月余额", "11月余额"], [None, None]),
+        ] {
+            assert_eq!(match_titles(&titles, &names), expected, "{titles:?}");
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! Maps that a person confirms at a terminal or by editing, and nodes that require one.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use super::{LIST, POLICY, day, import, person, rows, with_quota};
+use crate::consortium::Consortium;
+use crate::governed::{said, word};
+use crate::node::Node;
+use crate::program::ProgramExit;
+use crate::program::terminal::{terminal, typing};
+use crate::released::releases::NEWEST_RELEASE;
+
+const OWN_TITLES: &str = "loan,id_number,days_overdue\nA,#1,95\n";
+const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,东城\n";
+
+/// Runs a command at a terminal in the node's directory, where `list.csv` has the table. Each word
+/// of `keys` is typed as a line, and `-` is an empty one.
+fn typed(node: &Node, command: &str, table: &str, keys: &str) -> ProgramExit {
+    let table = table.replace("#1", &person(1)).replace("#2", &person(2));
+    fs::write(node.path("list.csv"), table).expect("the directory is writable");
+    let mut terminal = terminal(&command.split_whitespace().collect::<Vec<_>>());
+    terminal.current_dir(node.path("")).env("INTERLOCK_NODE", node.api());
+    let lines = keys.split_whitespace().flat_map(|it| [it.trim_start_matches('-'), "\n"]);
+    // Ctrl-D, so that an unexpected prompt fails the test instead of blocking it.
+    typing(terminal, &lines.chain(["\u{4}"]).collect::<String>())
+}
+
+fn list(days_ago: i64, options: &str) -> String {
+    format!("{LIST} {} list.csv {options}", day(days_ago))
+}
+
+/// Checks the exit code, and that the parts appear in this order, whatever their alignment.
+#[track_caller]
+fn assert_shows(exit: &ProgramExit, code: i32, parts: &[&str]) {
+    assert_eq!(exit.code, Some(code), "{}", exit.stdout);
+    let text = exit.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut rest = text.as_str();
+    for part in parts {
+        rest = rest.split_once(part).unwrap_or_else(|| panic!("{part}: {}", exit.stdout)).1;
+    }
+}
+
+fn status(node: &Node, loan: &str) -> Value {
+    said(&["loan", "show", loan, "--node", &node.api()])["loans"][0]["status"].clone()
+}
+
+#[tokio::test]
+async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let map = acme.path("loans-map.toml");
+    import(acme, &format!("{LIST} @9"), OWN_TITLES);
+    let first =
+        "单据,身份证号,状态,逾期天数,网\u{1b}[31m点\nA,#1,结清,0,东城\nB,#2,已代偿,40,东城\n";
+    assert_shows(&typed(acme, &list(5, ""), first, "y n"), 6, &["Questions:", "not confirmed"]);
+    assert!(!map.exists(), "a draft with open questions cannot be confirmed");
+
+    let done = typed(acme, &list(5, ""), first, "99 1 loan - 99 OVERDUE y - y");
+    let screen = ["1 单据 A | B loan", "NOT READ", "东城", "已代偿 1 OVERDUE"];
+    assert_shows(&done, 0, &screen);
+    let end = ["Loan A is repaid, and its flag ends", "--map loans-map.toml", "Plan: 1 repayment"];
+    assert_shows(&done, 0, &end);
+    assert!(!done.stdout.contains(&person(1)) && !done.stdout.contains("\u{1b}[31m"), "{done:?}");
+
+    let with_map = |ago| list(ago, "--map loans-map.toml");
+    let second = typed(acme, &with_map(4), first, "y");
+    assert_shows(&second, 0, &["1 renewal"]);
+    assert!(!second.stdout.contains("FIRST VALUES"), "{second:?}");
+
+    let changed = first.replace("单据", "凭证").replace("已代偿,40", "了结,0");
+    let script = format!("{LIST} @3 --yes --map {}", word(&map));
+    assert_eq!(import(acme, &script, &changed).code, Some(3));
+    assert_eq!(status(acme, "B"), "OVERDUE");
+    let third = typed(acme, &with_map(3), &changed, "1 loan - SETTLED y y");
+    assert_shows(&third, 0, &["单据, which was read as loan", "1 凭证 A | B ?", "了结", "Saved"]);
+    let (screens, _) = third.stdout.split_once("Saved").expect("it was shown");
+    assert!(!screens.contains("逾期天数"), "{screens}");
+    assert_eq!(status(acme, "B"), "SETTLED");
+    assert_eq!(rows(&import(acme, &script, &changed)), (0, [0, 2, 0, 0]));
+}
+
+#[tokio::test]
+async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let other = acme.path("loans-map.toml");
+    fs::write(&other, "ignore = ['x']\n").expect("the directory is writable");
+    let (table, date) = ("loan,id_number,status\nA,#1,Band C\n", day(2));
+    let command = format!("{LIST} {date} list.csv --dry-run");
+    let done = typed(acme, &command, table, "4 OVERDUE many 61 5 +03:00 y - n node.toml new.toml");
+    let as_of = format!("as of {date} 05:00");
+    assert_shows(
+        &done,
+        0,
+        &["61 days", "Replace it?", "not a valid map", "--map new.toml", &as_of],
+    );
+    assert_eq!(fs::read_to_string(other).expect("it exists"), "ignore = ['x']\n");
+}
+
+#[tokio::test]
+async fn our_own_titles_and_scripts_get_no_screen() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    for (table, options, warnings) in
+        [(OWN_TITLES, "--dry-run", 0), (GUESSED, "--dry-run -o json", 1), (GUESSED, "--yes", 1)]
+    {
+        let done = typed(acme, &list(1, options), table, "");
+        assert_shows(&done, 0, &[]);
+        assert_eq!(done.stdout.matches("warning: ").count(), warnings, "{}", done.stdout);
+    }
+    assert!(!acme.path("loans-map.toml").exists());
+}
+
+#[tokio::test]
+async fn customers_and_activity_have_the_same_screen() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let book = format!("借据号,身份证号,放款日期\nK-1,#1,{}\n", day(3));
+    for (kind, table) in [("customers", "客户号,身份证号\nK-1,#1\n"), ("activity", &book)] {
+        let done = typed(acme, &format!("{kind} import list.csv"), table, "y - y");
+        assert_shows(
+            &done,
+            0,
+            &["With this map:", "K-1", &format!("--map {kind}-map.toml"), "1 applied"],
+        );
+    }
+}
+
+async fn requiring_maps() -> Consortium {
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    consortium.nodes[0].edit("node.toml", "[api]", "[imports]\nrequire_map = true\n[api]");
+    consortium.run(1).await
+}
+
+#[tokio::test]
+async fn a_node_can_require_a_map_which_is_confirmed_by_editing() {
+    let consortium = requiring_maps().await;
+    let acme = &consortium.nodes[0];
+    let path = acme.path("map.toml");
+    let (command, map) = (format!("{LIST} @2 --yes"), word(&path));
+    for option in ["--dry-run".to_owned(), format!("--write-map {map}"), format!("--map {map}")] {
+        let done = import(acme, &format!("{command} {option}"), GUESSED);
+        assert!(done.code == Some(5) && done.stderr.contains("confirmed map"), "{done:?}");
+        assert_eq!(done.stderr.contains("set confirmed = true"), option.contains("write"));
+    }
+    assert_eq!(said(&["imports", "list", "--node", &acme.api()])["imports"], json!([]));
+    acme.edit("map.toml", "confirmed = false", "confirmed = true");
+    let done = import(acme, &format!("{command} --map {map}"), GUESSED);
+    assert_eq!((rows(&done), done.stderr.as_str()), ((0, [1, 0, 0, 0]), ""));
+
+    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), OWN_TITLES)), (0, [1, 0, 0, 0]));
+    let book = format!("借据号,身份证号,放款日期\nK-1,#1,{}\n", day(3));
+    assert_shows(&typed(acme, "activity import list.csv", &book, "y - y"), 0, &["1 recorded"]);
+    assert_shows(&typed(acme, "activity import list.csv --undo", &book, "y"), 0, &["1 ended"]);
+}
+
+#[test]
+fn a_backtest_confirms_one_map_for_each_header() {
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    let acme = &consortium.nodes[0];
+    for (name, text) in [
+        ("ours.toml", POLICY.to_owned()),
+        ("march.csv", GUESSED.replace("借据号", "凭证")),
+        ("loans.csv", "subject,applied_at,amount,outcome\n#1,2026-04-05,80,bad\n".to_owned()),
+    ] {
+        fs::write(acme.path(name), text.replace("#1", &person(1))).expect("writable");
+    }
+    let run = |more: &str, keys| {
+        let command = "policy backtest --policy ours.toml --loans loans.csv --applied-measure LOCK";
+        let lists = "--evidence acme@2026-01-31=list.csv --evidence acme@2026-02-28=list.csv";
+        typed(acme, &format!("{command} {more} {lists}"), GUESSED, keys)
+    };
+    let guessed = run("--yes --write-map acme=draft.toml", "");
+    assert_shows(&guessed, 0, &["--map acme=draft.toml", "is a draft", "网点", "1 with evidence"]);
+    assert_eq!(guessed.stdout.matches("warning: ").count(), 1, "{guessed:?}");
+
+    let march = "--evidence acme@2026-03-31=march.csv";
+    let maps = ["--map acme=acme-map.toml", "--map acme@2026-03-31=acme-2026-03-31-map.toml"];
+    assert_shows(&run(march, "y - 1 loan y -"), 0, &maps);
+    assert_shows(&run(&format!("{march} --yes {}", maps[0]), ""), 3, &["凭证"]);
+    assert_shows(&run(&format!("{march} {}", maps.join(" ")), ""), 0, &["1 with evidence"]);
+}
+
+mod ci {
+    use std::process::Command;
+
+    use super::{GUESSED, NEWEST_RELEASE, ProgramExit, fs, list, person, requiring_maps};
+
+    #[tokio::test]
+    #[ignore = "needs a released program: runs in `scripts/test ci`"]
+    async fn a_released_importer_is_told_that_the_node_requires_a_map() {
+        let Some(program) = NEWEST_RELEASE.program() else { return };
+        let program = program.canonicalize().expect("the program exists");
+        let consortium = requiring_maps().await;
+        let acme = &consortium.nodes[0];
+        fs::write(acme.path("list.csv"), GUESSED.replace("#1", &person(1))).expect("writable");
+        let run = |words: String| {
+            let mut command = Command::new(&program);
+            command.args(words.split_whitespace()).args(["--node", &acme.api()]);
+            ProgramExit::from(command.current_dir(acme.path("")).output().expect("it starts"))
+        };
+        let done = run(list(1, "--yes"));
+        assert!(done.code == Some(5) && done.stderr.contains("require_map"), "{done:?}");
+        let done =
+            run(format!("loan report A --status CURRENT --as-of 1d --id-number {}", person(1)));
+        assert_eq!(done.code, Some(0), "{done:?}");
+    }
+}

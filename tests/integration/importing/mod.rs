@@ -2,6 +2,7 @@
 
 mod activity;
 mod columns;
+mod countries;
 mod customers;
 mod loans;
 mod maps;

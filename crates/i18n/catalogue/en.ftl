@@ -810,6 +810,11 @@ report_cure =
 report_receipt = Measure applied: { $measure }
 report_withdrawn = withdrawn on { $date }
 report_loans = Loans at this lender
+report_loan_states = Reported states of these loans
+report_loan_index = No.
+report_balance = Balance
+report_overdue_amount = Overdue amount
+report_buyer = Buyer
 report_loan_unnumbered = Number not stored
 report_granted = granted { $date }
 report_loan_status =
@@ -838,7 +843,7 @@ report_lookups_since = The log begins on { $date }. Making this report counts as
 report_scope_identifiers = Names and identity numbers, which the node never stores, and records under identifiers that are not listed above.
 report_scope_other_lenders = Where else the person applied or borrowed, and other lenders' look-ups and manual actions. Each lender can report on its own.
 report_scope_erased = Records that were erased, or deleted at the end of their retention period.
-report_scope_loans = Loan amounts, contracts and other data in the lender's own systems.
+report_scope_loans = Contracts and other data that are only in the lender's own systems.
 report_scope_void = Stored statements that are void and affect no decision: { $count }.
 
 ## Reports: one month

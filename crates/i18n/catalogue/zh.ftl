@@ -790,6 +790,11 @@ report_cure =
 report_receipt = 已执行措施：{ $measure }
 report_withdrawn = 已于 { $date } 撤回
 report_loans = 在本机构的借款
+report_loan_states = 上述借款的历次报送状态
+report_loan_index = 序号
+report_balance = 余额
+report_overdue_amount = 逾期金额
+report_buyer = 受让方
 report_loan_unnumbered = 未保存编号
 report_granted = 放款日 { $date }
 report_loan_status =
@@ -818,7 +823,7 @@ report_lookups_since = 查询日志始于 { $date }。生成本报告也计为�
 report_scope_identifiers = 姓名和证件号码（本节点从不保存），以及上述标识以外的其他标识下的记录。
 report_scope_other_lenders = 此人在其他哪些机构申请或借款，以及其他机构的查询和人工处理记录。此类信息请向相应机构查询。
 report_scope_erased = 已删除或已过保存期限的记录。
-report_scope_loans = 借款金额、合同等保存在本机构业务系统中的信息。
+report_scope_loans = 合同等仅保存在本机构业务系统中的信息。
 report_scope_void = 已作废、不影响任何决定的记录 { $count } 条。
 
 ## Reports: one month

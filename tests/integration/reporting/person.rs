@@ -98,3 +98,22 @@ async fn it_says_what_it_cannot_contain() {
     let page = text(acme, &format!("report person {PHONE} --lang en"));
     assert!(page.contains("keeps no look-up log") && page.contains("No identity document"));
 }
+
+#[tokio::test]
+async fn the_page_has_every_state_of_a_loan() {
+    let consortium = found(&["acme"]).run(1).await;
+    let acme = &consortium.nodes[0];
+    let report = format!("loan report L-1 {ANN} --days-overdue 40 --applied-measure FREEZE");
+    for state in [
+        "--as-of 3d --status OVERDUE --balance 9000.01 --overdue-amount 700.02",
+        "--as-of 1d --status SOLD --balance 8000.03 --buyer Collector",
+    ] {
+        text(acme, &format!("{report} {state}"));
+    }
+    for (lang, title) in [("en", "Buyer"), ("zh", "受让方")] {
+        let page = text(acme, &format!("report person {ANN} --lang {lang}"));
+        for expected in [title, "9000.01", "700.02", "8000.03", "Collector"] {
+            assert!(page.contains(expected), "{expected} is not in {page}");
+        }
+    }
+}

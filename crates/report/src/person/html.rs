@@ -1,7 +1,7 @@
 //! The person report as a page: the current measure first, then each kind of record.
 
 use interlock_client::explanation::activity_reason;
-use interlock_client::view::{AppliedBecause, DecisionChange, LoanView, Term};
+use interlock_client::view::{AppliedBecause, DecisionChange, LoanStatus, LoanView, Term};
 use interlock_client::{Language, Measure, Time};
 use interlock_i18n::{Message, msg};
 
@@ -23,6 +23,7 @@ impl PersonReport {
             self.flags_section(),
             self.follow_ups_section(),
             self.loans_section(),
+            self.loan_states_section(),
             self.activities_section(),
             self.disputes_section(),
             self.changes_section(),
@@ -152,30 +153,49 @@ impl PersonReport {
         )
     }
 
+    /// The index links a loan to its states even if the node does not have its number.
+    fn numbered_loans(&self) -> impl Iterator<Item = (u64, &LoanView)> {
+        (1..).zip(&self.loans)
+    }
+
     fn loans_section(&self) -> Section {
-        let number = |it: &LoanView| match it.loan.as_str() {
-            "" => Cell::words(msg!(report_loan_unnumbered)),
-            number => Cell::text(number),
-        };
         Section::table(
             msg!(report_loans),
-            &self.loans,
+            &self.numbered_loans().collect::<Vec<_>>(),
             &[
-                (msg!(report_case), &|it| {
+                (msg!(report_loan_index), &|(index, _)| Cell::number(*index)),
+                (msg!(report_case), &|(_, it)| {
                     let granted = it.granted_at.map(|at| self.date(at));
-                    number(it).note(granted.map(|date| msg!(report_granted, date)))
+                    loan_number(it).note(granted.map(|date| msg!(report_granted, date)))
                 }),
-                (msg!(report_state), &|it| {
-                    let overdue = msg!(report_overdue, days = msg!(days, count = it.days_overdue));
-                    Cell::words(msg!(report_loan_status, status = it.status))
-                        .note((it.days_overdue > 0).then_some(overdue))
-                }),
-                (msg!(report_as_of), &|it| self.time(it.as_of)),
-                (msg!(report_lender_measure), &|it| Cell::measure(it.applied_measure)),
-                (msg!(report_identifier), &|it| {
+                (msg!(report_state), &|(_, it)| loan_status(it.status, it.days_overdue)),
+                (msg!(report_as_of), &|(_, it)| self.time(it.as_of)),
+                (msg!(report_lender_measure), &|(_, it)| Cell::measure(it.applied_measure)),
+                (msg!(report_identifier), &|(_, it)| {
                     self.identifier(it.subject.as_deref().unwrap_or(""))
                 }),
-                (msg!(report_kept_until), &|it| self.time(it.expires_at)),
+                (msg!(report_kept_until), &|(_, it)| self.time(it.expires_at)),
+            ],
+        )
+    }
+
+    fn loan_states_section(&self) -> Section {
+        let states: Vec<_> = self
+            .numbered_loans()
+            .flat_map(|(index, loan)| loan.history.iter().map(move |it| (index, loan, it)))
+            .collect();
+        let optional = |text: Option<&str>| Cell::text(text.unwrap_or(""));
+        Section::table(
+            msg!(report_loan_states),
+            &states,
+            &[
+                (msg!(report_loan_index), &|(index, ..)| Cell::number(*index)),
+                (msg!(report_case), &|(_, loan, _)| loan_number(loan)),
+                (msg!(report_as_of), &|(.., it)| self.time(it.as_of)),
+                (msg!(report_state), &|(.., it)| loan_status(it.status, it.days_overdue)),
+                (msg!(report_balance), &|(.., it)| optional(it.balance.as_deref())),
+                (msg!(report_overdue_amount), &|(.., it)| optional(it.overdue_amount.as_deref())),
+                (msg!(report_buyer), &|(.., it)| optional(it.buyer.as_deref())),
             ],
         )
     }
@@ -343,6 +363,18 @@ impl Limitation {
             Self::AtCounter => msg!(report_at_counter),
         }
     }
+}
+
+fn loan_number(loan: &LoanView) -> Cell {
+    match loan.loan.as_str() {
+        "" => Cell::words(msg!(report_loan_unnumbered)),
+        number => Cell::text(number),
+    }
+}
+
+fn loan_status(status: LoanStatus, days_overdue: u32) -> Cell {
+    let overdue = msg!(report_overdue, days = msg!(days, count = days_overdue));
+    Cell::words(msg!(report_loan_status, status)).note((days_overdue > 0).then_some(overdue))
 }
 
 fn listed(items: impl Iterator<Item = Message>) -> Option<Cell> {

@@ -14,7 +14,7 @@ use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
 use crate::consent::{Consent, is_interactive};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
-use crate::screen::worded;
+use crate::screen::is_for_people;
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, Moment};
@@ -184,7 +184,13 @@ async fn recall_and_restore(
         };
         let (flags, borrowers) =
             (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
-        say(&format!("{flags} on {borrowers} {}", worded("recalled", "taken back")));
+        let counts = format!("{flags} on {borrowers}");
+        // Scripts may match the released words in piped output.
+        say(&if is_for_people() {
+            recalled(plan.order, &counts)
+        } else {
+            format!("{counts} taken back")
+        });
     }
     if !is_one_write {
         let mut restore = node.restore(&preview, &key);
@@ -196,6 +202,15 @@ async fn recall_and_restore(
     }
     say(&restored.shown().to_string());
     Ok(if restored.refused > 0 { Exit::Refused } else { Exit::Done })
+}
+
+/// What a recall did. When it is repeated, the node counts only the borrowers of the restore.
+fn recalled(order: RestoreOrder, counts: &str) -> String {
+    if order == RestoreOrder::WithoutRecall {
+        "the flags have already been recalled".to_owned()
+    } else {
+        format!("{counts} recalled")
+    }
 }
 
 impl Render for RestoreCounts {
@@ -237,5 +252,18 @@ impl Render for RecallView {
             )?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repeated_recall_shows_no_counts() {
+        let first = recalled(RestoreOrder::AfterRecall, "2 flags on 2 borrowers");
+        assert_eq!(first, "2 flags on 2 borrowers recalled");
+        let second = recalled(RestoreOrder::WithoutRecall, "0 flags on 2 borrowers");
+        assert_eq!(second, "the flags have already been recalled");
     }
 }

@@ -52,7 +52,9 @@ pub fn group_periods<'a, T>(
 
 fn is_repeat(previous: &FlagView, next: &FlagView) -> bool {
     use Standing::{Expired, Replaced, Settled, TakenBack};
-    let state = |it: &FlagView| (it.severity, it.standing, it.cured, it.dispute_deadline);
+    // History flags never counted, so it makes no difference which of them was signed last.
+    let standing = |it: &FlagView| if it.is_history() { Expired } else { it.standing };
+    let state = |it: &FlagView| (it.severity, standing(it), it.cured, it.dispute_deadline);
     let times = previous.observed_at.zip(next.observed_at);
     matches!(next.standing, Expired | Replaced | Settled | TakenBack)
         && state(previous) == state(next)
@@ -92,6 +94,20 @@ mod tests {
         assert_eq!(sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::TakenBack)), [3, 3]);
         assert_eq!(sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::Held)), [3, 1, 1, 1]);
         assert_eq!(sizes(&[5], |it| it.observed_at.get_or_insert_default().seconds *= 8), [5, 1]);
+    }
+
+    #[test]
+    fn the_history_flag_that_was_signed_last_belongs_to_the_period() {
+        let newest_first = |it: &mut v1::FlagAccount| {
+            let seconds = 6 * 86_400 - it.observed_at.expect("the flag has a date").seconds;
+            it.observed_at.get_or_insert_default().seconds = seconds;
+            it.expires_at = it.observed_at;
+            it.set_reason(v1::Reason::Overdue);
+            if seconds == 86_400 {
+                it.set_standing(v1::Standing::Expired);
+            }
+        };
+        assert_eq!(sizes(&[0, 1, 2, 3, 4, 5], newest_first), [6]);
     }
 
     #[test]

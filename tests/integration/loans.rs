@@ -236,3 +236,24 @@ async fn the_node_applies_its_loan_settings_and_its_time_zone() {
     let moved = report("--id-number 999999199001010016 --as-of 2026-03-05 --status CURRENT");
     assert_eq!(moved["why_diagnostic"]["code"], "LOAN_NEEDS_CONFIRMATION");
 }
+
+#[tokio::test]
+async fn the_node_logs_when_it_has_unpacked_all_loans() {
+    let (setting, line) = ("renew_every = '14d'", "all loan states are unpacked");
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    consortium.nodes[0].edit("node.toml", "[api]", &format!("[loans]\n{setting}\n[api]"));
+    let mut consortium = consortium.run(1).await;
+    let node = &mut consortium.nodes[0];
+    for days in (1..=8).rev() {
+        let done = call(node, &format!("loan report L-1 {ID} --as-of {days}d {OVERDUE}"));
+        assert_eq!(done.json["result"], "APPLIED");
+    }
+    assert!(!node.log().contains(line));
+    node.edit("node.toml", setting, "");
+    node.restart().await;
+    eventually("unpacking is logged", async || {
+        let log = node.log();
+        log.contains(line).then_some(()).ok_or(log)
+    })
+    .await;
+}

@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::ledger::{Changes, Column, timer_due};
+use interlock_engine::ledger::{Changes, Column, Feature, timer_due};
 use interlock_engine::replica::{
     BrakeState, Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse,
 };
@@ -138,7 +138,7 @@ pub struct WriterParts {
 /// the disk fails.
 ///
 /// # Errors
-/// When a thread cannot be started.
+/// When the store cannot be read or a thread cannot be started.
 pub fn spawn(
     mut replica: Replica,
     store: Store,
@@ -149,7 +149,17 @@ pub fn spawn(
     replica.set_seed(Seed::new(random()?));
     let WriterParts { peers, destructions, unconfirmed, seen_every, meters, clock } = parts;
     let WriterQueue { queue, backlog, journal, freshness, report, last_commit, sync } = queue;
-    let mut effects = EffectRunner { journal, freshness, report, last_commit, peers, destructions };
+    let has_packed_loans =
+        Feature::PackedLoans.is_used_by(&store).map_err(std::io::Error::other)?;
+    let mut effects = EffectRunner {
+        journal,
+        freshness,
+        report,
+        last_commit,
+        peers,
+        destructions,
+        has_packed_loans,
+    };
     let (pipeline, commits) = commit::spawn(store, disk, move |after| effects.run(after))?;
     threads::spawn_thread("writer", async move {
         let due = replica.next_due(pipeline.ledger())?;

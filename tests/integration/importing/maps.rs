@@ -111,6 +111,23 @@ async fn our_own_titles_and_scripts_get_no_screen() {
         assert_eq!(done.stdout.matches("warning: ").count(), warnings, "{}", done.stdout);
     }
     assert!(!acme.path("loans-map.toml").exists());
+    let captioned = "(in crores)\nloan,id_number,days_overdue,overdue_amount\nA,#1,95,1.25\n";
+    assert_shows(&typed(acme, &list(1, "--dry-run"), captioned, "n"), 6, &["unit of amounts"]);
+}
+
+#[tokio::test]
+async fn outside_china_a_draft_has_the_local_time_zone() {
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    consortium.nodes[0].edit("node.toml", "member =", "country = 'KE'\nmember =");
+    let consortium = consortium.run(1).await;
+    let acme = &consortium.nodes[0];
+    fs::write(acme.path("list.csv"), "loan,id_number,dpd\nA,28471936,95\n").expect("writable");
+    let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
+    terminal
+        .current_dir(acme.path(""))
+        .env("INTERLOCK_NODE", acme.api())
+        .env("TZ", "Africa/Nairobi");
+    assert_shows(&typing(terminal, "n\n"), 6, &["time zone UTC+03:00"]);
 }
 
 #[tokio::test]
@@ -162,6 +179,8 @@ fn a_backtest_confirms_one_map_for_each_header() {
     let acme = &consortium.nodes[0];
     for (name, text) in [
         ("ours.toml", POLICY.to_owned()),
+        ("late.csv", "借据号,身份证号,状态,逾期天数\nB,#1,逾期,9\n".to_owned()),
+        ("repaid.csv", "借据号,身份证号,状态,逾期天数\nB,#1,结清,0\n".to_owned()),
         ("march.csv", GUESSED.replace("借据号", "凭证")),
         ("loans.csv", "subject,applied_at,amount,outcome\n#1,2026-04-05,80,bad\n".to_owned()),
     ] {
@@ -175,6 +194,11 @@ fn a_backtest_confirms_one_map_for_each_header() {
     let guessed = run("--yes --write-map acme=draft.toml", "");
     assert_shows(&guessed, 0, &["--map acme=draft.toml", "is a draft", "网点", "1 with evidence"]);
     assert_eq!(guessed.stdout.matches("warning: ").count(), 1, "{guessed:?}");
+
+    let bolt = "--yes --evidence bolt@2026-01-31=late.csv --evidence bolt@2026-02-28=repaid.csv";
+    run(&format!("{bolt} --write-map bolt=bolt.toml"), "");
+    acme.edit("bolt.toml", "confirmed = false", "confirmed = true");
+    assert_shows(&run(&format!("{bolt} --map bolt=bolt.toml"), ""), 0, &[]);
 
     let march = "--evidence acme@2026-03-31=march.csv";
     let maps = ["--map acme=acme-map.toml", "--map acme@2026-03-31=acme-2026-03-31-map.toml"];

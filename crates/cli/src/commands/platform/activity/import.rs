@@ -35,7 +35,8 @@ pub(crate) struct Import {
     /// applications.
     #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
-    /// UTC offset for times that have none. Default: the map's time zone, or +08:00.
+    /// UTC offset for times that have none. Default: the map's time zone, else +08:00, or local
+    /// time if the node has another `country`.
     #[arg(long, value_name = "OFFSET", allow_hyphen_values = true)]
     utc_offset: Option<UtcOffset>,
     /// Undo the latest import of this file: withdraw what it added as a mistake.

@@ -5,12 +5,14 @@ use interlock_import::{
     Draft, Error, Example, Input, Kind, Map, Measures, Question, Questions, Source,
 };
 use interlock_record::Country;
+use interlock_tables::UtcOffset;
 use serde::Serialize;
 
 use super::map_file::{self, Destination};
 use super::view::Outcome;
 use super::{ImportArgs, MAP_ADVICE, Summary, confirmation, failure, replace};
 use crate::client::NodeArgs;
+use crate::clock::now;
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::screen;
@@ -35,13 +37,18 @@ impl ImportArgs {
         &self,
         output: &mut Output,
         node: &NodeArgs,
-        (source, map): (Source, Map),
+        (source, mut map): (Source, Map),
         reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T, impl Serialize>,
         preview: impl AsyncFn(T, &Client) -> anyhow::Result<Vec<Example>>,
     ) -> anyhow::Result<(T, Client)> {
         // A script learns what is wrong with its file even if the node is unreachable.
         let (source, node) = match self.connect(node).await {
-            Ok((node, country)) => (source.in_country(country), Ok(node)),
+            Ok((node, country)) => {
+                if country != Country::CHINA && map.time_zone.is_none() && !map.is_confirmed() {
+                    map.time_zone = Some(local_offset()?);
+                }
+                (source.in_country(country), Ok(node))
+            }
             Err(error) => (source, Err(error)),
         };
         let (kind, read) = (reading.kind, |map: &Map| (reading.read)(source.clone(), map));
@@ -67,6 +74,9 @@ impl ImportArgs {
         }
         if let Some(path) = &self.write_map {
             map_file::write_draft(path, "", &source, kind, &map)?;
+            if node.is_err() {
+                say("warning: the node did not answer, so the draft assumes that it is in China");
+            }
         }
         if let Err(Error::MapOutdated(changes)) = &result {
             changes.to_string().lines().for_each(say);
@@ -164,6 +174,13 @@ impl ImportArgs {
         }
         Ok(Exit::Refused)
     }
+}
+
+/// The offset of this machine's time zone.
+fn local_offset() -> anyhow::Result<UtcOffset> {
+    let zone = screen::zone().map_err(Failure::usage)?;
+    let offset = zone.to_offset(jiff::Timestamp::from_microsecond(now().micros())?).to_string();
+    offset.parse().map_err(|_| Failure::usage(format!("TZ: unsupported offset {offset}")).into())
 }
 
 /// One line for a question that nobody is there to answer.

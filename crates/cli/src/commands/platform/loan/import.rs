@@ -43,7 +43,7 @@ pub(crate) struct Import {
     #[command(flatten)]
     table: ImportArgs,
     /// The date of the list, such as 2026-11-30, optionally with a time. Like the dates in the file,
-    /// it is in the map's time zone, or in China time.
+    /// it is in the map's time zone. Default: China time, or local time if the node has another `country`.
     #[arg(long, value_name = "DATE")]
     as_of: String,
     /// The measure that this member applied to overdue loans whose rows give none.

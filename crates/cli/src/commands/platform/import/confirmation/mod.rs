@@ -20,9 +20,10 @@ enum Command {
     ShowAll,
 }
 
-/// Whether a table was read without a guess or a question, so that it needs no draft.
+/// Whether a table fits a confirmed map. Any other needs a draft, because even below our own titles,
+/// a caption or a notation can raise a question.
 pub(in crate::commands) fn is_certain(read: Result<&Input, &Error>) -> bool {
-    read.is_ok_and(|input| input.guesses().is_none() && !input.has_questions())
+    read.is_ok_and(|input| input.map().is_confirmed() && !input.has_questions())
 }
 
 /// Whether a draft has anything for a person to confirm.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use interlock_import::loans::{LoanList, Options};
-use interlock_import::{Draft, Error, Kind, Map, Source};
+use interlock_import::{Draft, Error, Guesses, Input, Kind, Map, Source};
 use interlock_record::{Country, Measure, MemberId, Time};
 use interlock_tables::{UtcOffset, moment};
 
@@ -47,8 +47,8 @@ pub(super) struct ListReader {
     maps: BTreeMap<(MemberId, Option<Time>), (Map, Option<PathBuf>)>,
     /// The files of `--write-map`.
     targets: BTreeMap<MemberId, PathBuf>,
-    /// The lenders of the lists so far.
-    lenders: BTreeSet<MemberId>,
+    /// The lenders of the lists so far, each with the guesses about its first list.
+    lenders: BTreeMap<MemberId, Option<Guesses>>,
     /// A lender's lists mostly have the same warning, which is given once.
     warnings: BTreeSet<String>,
     is_asked: bool,
@@ -93,7 +93,7 @@ impl MapArgs {
         }
         // A script that captures the result may run in a terminal, and expects no prompt.
         let is_asked = self.consent.is_asked() && screen::is_for_people();
-        let (lenders, warnings) = (BTreeSet::new(), BTreeSet::new());
+        let (lenders, warnings) = (BTreeMap::new(), BTreeSet::new());
         Ok(ListReader { maps, targets, lenders, warnings, is_asked, offset, applied_measure })
     }
 }
@@ -138,16 +138,17 @@ impl ListReader {
             result = self.read_with(list, &source, &map);
             self.maps.insert((lender, Some(at)), (map, None));
         } else if let Some(path) = self.targets.get(&lender)
-            && (is_outdated || !self.lenders.contains(&lender))
+            && (is_outdated
+                || self.adds_to_draft(lender, result.as_ref().ok().map(|it| &it.0.input)))
         {
             map_file::write_draft(path, &format!("{lender}="), &source, Kind::Loans, &map)?;
         }
-        self.lenders.insert(lender);
         if matches!(result, Err(Error::MapOutdated(_))) {
             say(&format!("{file} differs from its map: {ADVICE}"));
         }
         let (loans, as_of) = result.map_err(failure)?;
         loans.input.check_columns().map_err(failure)?;
+        self.lenders.entry(lender).or_insert_with(|| loans.input.guesses().cloned());
         if let Some(guesses) = loans.input.guesses() {
             let warning = format!("warning: {lender}: {guesses}. To confirm a map, {ADVICE}");
             if self.warnings.insert(warning.clone()) {
@@ -161,12 +162,22 @@ impl ListReader {
     pub(super) fn finish(self) -> Result<(), Failure> {
         let maps = self.maps.keys().map(|(lender, _)| ("--map", lender));
         let mut named = maps.chain(self.targets.keys().map(|lender| ("--write-map", lender)));
-        match named.find(|(_, lender)| !self.lenders.contains(*lender)) {
+        match named.find(|(_, lender)| !self.lenders.contains_key(*lender)) {
             Some((option, lender)) => {
                 Err(Failure::usage(format!("{option}: {lender} has no list")))
             }
             None => Ok(()),
         }
+    }
+
+    /// Whether a list is its lender's first, or has the same header and further codes.
+    fn adds_to_draft(&self, lender: MemberId, input: Option<&Input>) -> bool {
+        let Some(first) = self.lenders.get(&lender) else { return true };
+        first.as_ref().zip(input.and_then(Input::guesses)).is_some_and(|(first, next)| {
+            let has_new_codes = next.codes.iter().any(|it| !first.codes.contains(it));
+            (&first.columns, &first.unread) == (&next.columns, &next.unread)
+                && (has_new_codes || input.is_some_and(Input::has_questions))
+        })
     }
 
     async fn confirm(
@@ -180,7 +191,8 @@ impl ListReader {
         let preview =
             async |map: &Map| Ok(self.read_with(list, source, map).map_err(failure)?.0.examples());
         // The map that this list differs from is still needed for other lists.
-        let (is_first, is_revision) = (!self.lenders.contains(&lender), draft.map.is_confirmed());
+        let (is_first, is_revision) =
+            (!self.lenders.contains_key(&lender), draft.map.is_confirmed());
         let map = confirmation::confirm(file, source, Kind::Loans, draft, preview).await?;
         let name =
             if is_first && !is_revision { lender.to_string() } else { format!("{lender}@{date}") };

@@ -57,11 +57,14 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
     for country in Country::with_schemes().filter(|it| it.has_mobile(phone)) {
         let is_id_number = |cell: &str| {
             let text = plain_number(clean(cell).into_owned());
-            // One in a hundred loan numbers is a valid CPF, but has no such punctuation.
-            (!is_mobile || (text.contains('.') && text.contains('-')))
-                && (country.has_distinctive_numbers() || text.bytes().all(|it| it.is_ascii_digit()))
-                && normalise_in(country, IdType::IdNumber, &text, NEWEST_RULES).is_ok()
-                && (is_mobile || !is_valid(IdType::Phone, &text))
+            // Loan numbers pass a check digit now and then, but are not punctuated like these.
+            let is_evidence = match country {
+                Country::INDONESIA => true,
+                Country::INDIA => text.contains(' '),
+                Country::BRAZIL => text.contains('.') && text.contains('-'),
+                _ => false,
+            };
+            is_evidence && normalise_in(country, IdType::IdNumber, &text, NEWEST_RULES).is_ok()
         };
         if row.cells().any(is_id_number) {
             return Err(format!(

@@ -278,9 +278,7 @@ impl Row<'_> {
         if value == "0" {
             return Ok(None);
         }
-        // A CURP has an X for each letter that a name lacks.
-        let is_curp = || self.country == Country::MEXICO && self.is_id_number(&value);
-        if let Some(cause) = unusable(column, &value).filter(|_| !is_curp()) {
+        if let Some(cause) = unusable(column, &value) {
             return Err(format!("{}: {cause}", self.header.name(place)));
         }
         let id_type =
@@ -352,8 +350,12 @@ pub fn is_masked(value: &str) -> bool {
     if value.bytes().all(|byte| byte.is_ascii_digit()) {
         return false;
     }
+    // A CURP has an X for each letter that a name lacks.
+    let is_curp = || normalise_in(Country::MEXICO, IdType::IdNumber, value, 1).is_ok();
     value.contains(['*', '●', '•', '×'])
-        || (["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it)) && !is_hashed(value))
+        || (["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it))
+            && !is_hashed(value)
+            && !is_curp())
 }
 
 fn is_hashed(value: &str) -> bool {

@@ -1,6 +1,9 @@
 //! Decides how a file is read: its separator, its sheets and their headers.
 
+use interlock_record::Country;
+
 use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number};
+use crate::country::resembles;
 use crate::header::{Header, NoHeader};
 use crate::identifiers::identifier_columns;
 use crate::layout::{OpenError, Options, Remedy};
@@ -150,7 +153,9 @@ impl Opener<'_, '_> {
             let role = match (&header, found) {
                 (Some(_), _) => Role::Read,
                 (None, Ok(_)) if !wanted.is_empty() => Role::Skipped,
-                (None, _) if !may_hold_rows(&sheet, &table) => Role::Skipped,
+                (None, _) if !may_hold_rows(&sheet, &table, self.matcher.options.country) => {
+                    Role::Skipped
+                }
                 (None, _) if sheet.is_hidden || !wanted.is_empty() => Role::Missed,
                 (None, _) => Role::Refused,
             };
@@ -252,7 +257,7 @@ fn has_one_value(row: &Record) -> bool {
 }
 
 /// Whether a sheet has identifiers, or has codes where the table has its identifiers.
-fn may_hold_rows(sheet: &Sheet, table: &Header) -> bool {
+fn may_hold_rows(sheet: &Sheet, table: &Header, country: Country) -> bool {
     let is_code = |cell: &str| {
         let cell = clean(cell);
         let is_number = cell.parse::<f64>().is_ok_and(|number| number.abs() < 1e9);
@@ -270,6 +275,10 @@ fn may_hold_rows(sheet: &Sheet, table: &Header) -> bool {
     };
     sheet.rows.iter().any(|row| {
         row.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some())
-            || places.iter().any(|place| row.cells.get(*place).is_some_and(is_code))
+            || places.iter().any(|place| {
+                row.cells
+                    .get(*place)
+                    .is_some_and(|it| is_code(it) || resembles(&clean(it), country).is_some())
+            })
     })
 }

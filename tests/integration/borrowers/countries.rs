@@ -25,6 +25,7 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
 
     // The borrower's number is also a date, which other people's references may contain.
     cli(acme, &[FLAG, "--id-number 99000002 --case-ref L-20261130 --why due:20261130"]);
+    cli(acme, &[FLAG, LOCAL, "--id-number 99000003 --why list:2026-11-30"]);
     let lift = "override --until 1d --by li --measure NONE --why id:20261130";
     let record = "activity record --kind GRANTED";
     for (node, command, expected) in [
@@ -35,6 +36,11 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
         (&*acme, [lift, "--customer C-1", ""], "expected no identifier"),
         (&*acme, ["cure --kind REPAID", LOCAL, "--id-number 99000002"], "got several"),
         (&*acme, [FLAG, "--id-number 999999199001010016", ""], "Kenya"),
+        (
+            &*acme,
+            ["explain", "--id-number KEN:99000002", "--id-number UGA:99000002"],
+            "got several",
+        ),
         (&*bolt, [FLAG, LOCAL, ""], "China"),
     ] {
         let refused = attempt(node, &command);

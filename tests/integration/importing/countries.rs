@@ -54,6 +54,8 @@ async fn two_indonesian_lists_lock_a_borrower_at_a_third_lender() {
 #[tokio::test]
 async fn a_foreign_list_flags_nobody_in_china() {
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let landline = "loan,phone,days_overdue\n20260100001,0816-2345678,120\n";
+    assert_eq!(rows(&import(&consortium.nodes[0], &loan_import(), landline)), (0, [1, 0, 0, 0]));
     for (title, borrower, expected) in [
         ("KTP", "9901015503900001,0812-0000-0012", "seems to be from IDN"),
         ("UID", "2341 2341 2346,09100000001", "seems to be from IND"),

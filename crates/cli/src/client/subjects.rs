@@ -184,7 +184,7 @@ impl SubjectArgs {
     /// [`Failure`] also for a list in stdin or two different ID numbers: those are several people.
     pub(super) fn of_one_person(&self) -> anyhow::Result<Vec<Named>> {
         let named = self.without_list()?;
-        if self.id_number.windows(2).any(|pair| bare_number(&pair[0]) != bare_number(&pair[1])) {
+        if self.id_number.windows(2).any(|pair| !is_same_number(&pair[0], &pair[1])) {
             return Err(Failure::usage("expected one subject, got several").into());
         }
         Ok(named)
@@ -222,6 +222,13 @@ impl SubjectArgs {
             Some(one) if named.is_empty() => Ok(one),
             _ => Err(Failure::usage("expected one subject, got several").into()),
         }
+    }
+}
+
+fn is_same_number(one: &str, other: &str) -> bool {
+    match [one, other].map(|raw| normalise(IdType::IdNumber, raw, NEWEST_RULES)) {
+        [Ok(one), Ok(other)] => one == other,
+        _ => bare_number(one) == bare_number(other),
     }
 }
 

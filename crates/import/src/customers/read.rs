@@ -1,6 +1,7 @@
 //! What the rows of a customer list mean.
 
 use interlock_record::has_id_number;
+use interlock_tables::has_foreign_number;
 
 use crate::Kind;
 use crate::field::Field;
@@ -60,8 +61,12 @@ pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, &'static
 /// A cause with the customer's reference, unless that may be an identifier.
 pub(super) fn refusal(reference: &str, why: &str) -> String {
     const PHONE_DIGITS: usize = 11;
+    /// The usual length of an older Kenyan identity number.
+    const BARE_DIGITS: usize = 7;
     let digits = reference.bytes().filter(u8::is_ascii_digit).count();
     if has_id_number(reference)
+        || has_foreign_number(reference)
+        || (digits >= BARE_DIGITS && digits == reference.len())
         || digits >= PHONE_DIGITS
         || reference.len() > interlock_record::MAX_CASE_REF_BYTES
     {

@@ -41,8 +41,14 @@ impl Config {
         let is_used =
             last.records > 0 || last.entries > 0 || store.meta(MetaKey::Customers)?.is_some();
         let stored = match (marked, store.meta(MetaKey::Restore)?) {
-            // A backup does not name its country, so on a new machine the setting is trusted.
-            (marked, Some(_)) => marked.unwrap_or(self.country),
+            (None, Some(_)) => {
+                tracing::warn!(
+                    "a backup does not name its country: check that this one was made with country = {}",
+                    self.country
+                );
+                self.country
+            }
+            (Some(marked), Some(_)) => marked,
             (marked, None) if is_used => marked.unwrap_or_default(),
             _ => self.country,
         };

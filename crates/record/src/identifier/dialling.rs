@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 
 use zeroize::Zeroizing;
 
+use super::national::refuse_decimals;
 use super::{Country, IdentifierError, NumberFault, dialled, room_for};
 use crate::IdType;
 
@@ -35,6 +36,7 @@ pub(super) fn phone(raw: &str, country: Country) -> Result<Zeroizing<String>, Id
         IdentifierError::Character { position, .. } => refusal(NumberFault::Character(position)),
         _ => refusal(NumberFault::Impossible),
     };
+    refuse_decimals(raw).map_err(refusal)?;
     let digits = dialled(raw).map_err(in_country)?;
     let plan = PLANS.get(country.code());
     let international = if digits.starts_with('+') {
@@ -49,11 +51,16 @@ pub(super) fn phone(raw: &str, country: Country) -> Result<Zeroizing<String>, Id
         plan.ok_or(NumberFault::Ambiguous).and_then(|it| it.complete(&digits)).map_err(refusal)?
     };
     let text = super::phone(&international).map_err(in_country)?;
-    let is_misspelt = match plan.and_then(|it| Some((it, text[1..].strip_prefix(it.calling_code)?)))
-    {
-        Some((plan, national)) => !plan.is_well_formed(national),
-        None => raw.contains("(0)") && !text.starts_with("+86"),
-    };
+    let mut plans = plan.into_iter().chain(Country::with_schemes().map(|it| &PLANS[it.code()]));
+    let is_misspelt =
+        match plans.find_map(|it| Some((it, text[1..].strip_prefix(it.calling_code)?))) {
+            Some((plan, national)) => {
+                let repeats_code =
+                    national.len() > *plan.lengths.end() && national.starts_with(plan.calling_code);
+                repeats_code || !plan.is_well_formed(national)
+            }
+            None => raw.contains("(0)") && !text.starts_with("+86"),
+        };
     if is_misspelt { Err(refusal(NumberFault::Prefix)) } else { Ok(text) }
 }
 

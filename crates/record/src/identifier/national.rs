@@ -25,6 +25,7 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
         });
     }
     let refusal = |fault| IdentifierError::Foreign { id_type, country, fault };
+    refuse_decimals(raw).map_err(refusal)?;
     let scheme = Scheme::of(country);
     let mut given = room_for(raw.len());
     for (position, c) in typed(raw, &SEPARATORS).filter(|(position, _)| *position > skipped) {
@@ -44,6 +45,14 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
     text.extend((number.len()..scheme.width).map(|_| '0'));
     text.push_str(number);
     Ok(text)
+}
+
+/// Refuses a number that a program has written as a float. Without its point, 2345678.0 would be somebody else's.
+pub(super) fn refuse_decimals(raw: &str) -> Result<(), NumberFault> {
+    match raw.split_once(['.', ',']) {
+        Some((whole, "0" | "00")) => Err(NumberFault::Character(whole.chars().count() + 1)),
+        _ => Ok(()),
+    }
 }
 
 /// The country that a text begins with, and how many characters precede the number.

@@ -64,7 +64,9 @@ impl Placeholders {
         let is_nothing = match id.id_type() {
             IdType::Device => text.bytes().all(|byte| byte == b'0'),
             IdType::Passport | IdType::TravelPermit => repeats_one_character(text),
-            IdType::IdNumber => id.foreign_number().is_some_and(repeats_one_character),
+            IdType::IdNumber => id
+                .foreign_number()
+                .is_some_and(|it| repeats_one_character(it.trim_start_matches('0'))),
             IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
         };
         is_nothing || self.0.get(&id.id_type()).is_some_and(|listed| listed.contains(text))
@@ -121,7 +123,7 @@ mod tests {
             (IdType::Device, "02-00-00-00-00-00"),
             (IdType::IdNumber, "111111111111111"),
             (IdType::IdNumber, "BRA 111.111.111-11"),
-            (IdType::IdNumber, "KEN 99999999"),
+            (IdType::IdNumber, "KEN 9999999"),
             (IdType::IdNumber, "MEX XEXX010101HNEXXXA4"),
             (IdType::Phone, "+86 138 0013 8000"),
             (IdType::BankCard, "4242 4242 4242 4242"),

@@ -20,7 +20,7 @@ use interlock_client::{Borrower, Error, IdType, Time, identifier, v1};
 use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise_in, unhex};
-use interlock_tables::mask_identifiers;
+use interlock_tables::{has_foreign_number, mask_identifiers};
 use jiff::civil::Date;
 use serde::Deserialize;
 
@@ -415,6 +415,10 @@ impl ActionPage<'_> {
     /// The reason that was entered. One that was refused for its identifier comes back masked.
     fn why(&self) -> String {
         let why = &self.entries.why;
-        if identifier_in(why).is_some() { mask_identifiers(why) } else { why.clone() }
+        if identifier_in(why).is_some() || has_foreign_number(why) {
+            mask_identifiers(why)
+        } else {
+            why.clone()
+        }
     }
 }

@@ -9,7 +9,7 @@ use interlock_client::{Borrower, IdType};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
-use interlock_tables::mask;
+use interlock_tables::{has_foreign_number, mask};
 
 use crate::problem::Problem;
 use crate::session::{lock, secret};
@@ -129,5 +129,9 @@ pub(crate) fn path(handle: &str) -> String {
 
 /// A customer reference or loan number for the screen. The node refuses only the borrower's own identifiers as references.
 pub(crate) fn masked(reference: &str) -> String {
-    if identifier_in(reference).is_some() { mask(reference) } else { reference.to_owned() }
+    if identifier_in(reference).is_some() || has_foreign_number(reference) {
+        mask(reference)
+    } else {
+        reference.to_owned()
+    }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use interlock_engine::local::MAX_WHY_BYTES;
+use interlock_engine::local::{IdentifierTags, MAX_WHY_BYTES};
 use interlock_record::characters::ascii_form;
 use interlock_record::{Country, IdType, Normalised, normalise_in};
 use interlock_wire::{Violations, v1};
@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 use super::super::diagnostics::ContainsIdentifier;
 use super::super::person::Origin;
 use super::references::parts;
-use super::{Borrower, Resolver};
+use super::{Borrower, MAX_IDENTIFIERS, Resolver};
 
 /// Shorter numbers occur in unrelated texts by chance.
 const MIN_LENGTH: usize = 6;
@@ -69,17 +69,31 @@ impl Resolver {
             text.chars().map(ascii_form).filter(char::is_ascii_alphanumeric).take(MAX_WHY_BYTES),
         );
         folded.make_ascii_uppercase();
-        let found = given.iter().rev().find_map(|(length, sorted)| {
+        let least =
+            if borrower.is_none() && self.is_batch() { MIN_UNIQUE_LENGTH } else { MIN_LENGTH };
+        let found = given.range(least..).rev().find_map(|(length, sorted)| {
             let position = |part| sorted.binary_search_by(|it| self.digits(it).cmp(part)).ok();
             let owner = borrower.filter(|_| *length < MIN_UNIQUE_LENGTH);
             let mut found = parts(&folded, *length).filter_map(position).map(|at| &sorted[at]);
             found.find(|value| owner.is_none_or(|owner| self.belongs_to(value, owner)))
         });
         found.map(Normalised::id_type).or_else(|| match borrower {
-            Some(it) if it.by_tag || it.customer.is_some() => self.find_by_tags(&folded, it),
+            Some(it) if it.by_tag || it.customer.is_some() => self.find_by_tags(&folded, least, it),
             Some(_) => None,
-            None => self.find_by_tags(&folded, &self.all_customers()),
+            None => {
+                let mut all = self.all_customers();
+                all.identifiers
+                    .extend(self.names.tags.iter().map(|tag| IdentifierTags::of_tag(*tag, None)));
+                self.find_by_tags(&folded, least, &all)
+            }
         })
+    }
+
+    /// Whether the request evidently names several people.
+    fn is_batch(&self) -> bool {
+        let numbers = self.names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::IdNumber);
+        numbers.count() + self.customers.len() > 1
+            || self.names.raw.len() + self.names.tags.len() > MAX_IDENTIFIERS
     }
 
     /// What every spelling of a number contains. Empty for other identifiers.
@@ -113,14 +127,14 @@ impl Resolver {
     }
 
     /// Where only tags are known, each part of the text that could be a number of the node's country is tagged.
-    fn find_by_tags(&self, folded: &str, borrower: &Borrower) -> Option<IdType> {
+    fn find_by_tags(&self, folded: &str, least: usize, borrower: &Borrower) -> Option<IdType> {
         if self.country == Country::CHINA || borrower.identifiers.is_empty() {
             return None;
         }
         let candidates =
             [(IdType::IdNumber, self.country.number_lengths()), (IdType::Phone, PHONE_LENGTHS)];
         candidates.into_iter().find_map(|(id_type, lengths)| {
-            let parts = lengths.filter(|it| *it >= MIN_LENGTH).flat_map(|it| parts(folded, it));
+            let parts = lengths.filter(|it| *it >= least).flat_map(|it| parts(folded, it));
             let mut values =
                 parts.filter_map(|part| normalise_in(self.country, id_type, part, self.rules).ok());
             values.any(|value| self.belongs_to(&value, borrower)).then_some(id_type)

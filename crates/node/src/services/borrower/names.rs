@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use interlock_record::SubjectTag;
 use interlock_wire::v1;
 use zeroize::Zeroizing;
 
@@ -12,6 +13,8 @@ use super::MAX_SUBJECTS;
 pub(in crate::services) struct Names {
     pub(super) raw: Vec<(v1::IdType, Zeroizing<String>)>,
     pub(super) has_tag: bool,
+    /// The well-formed ones of the given tags.
+    pub(super) tags: Vec<SubjectTag>,
     pub(super) customers: BTreeSet<String>,
 }
 
@@ -26,7 +29,8 @@ impl Names {
 
     /// The same where `subject` is a tag.
     pub(in crate::services) fn of_tag(tag: &[u8], borrower: Option<&v1::Borrower>) -> Self {
-        Self { has_tag: !tag.is_empty(), ..Self::default() }.borrowers(borrower)
+        let tags = SubjectTag::from_slice(tag).into_iter().collect();
+        Self { has_tag: !tag.is_empty(), tags, ..Self::default() }.borrowers(borrower)
     }
 
     pub(in crate::services) fn subjects<'a>(
@@ -38,7 +42,7 @@ impl Names {
                 v1::subject::By::Identifier(raw) => {
                     self.raw.push((raw.id_type(), raw.value.clone().into()));
                 }
-                v1::subject::By::Tag(_) => self.has_tag = true,
+                v1::subject::By::Tag(tag) => self.add_tag(tag),
             }
         }
         self
@@ -55,7 +59,7 @@ impl Names {
                     Some(v1::identifier::By::Value(value)) => {
                         self.raw.push((given.id_type(), value.clone().into()));
                     }
-                    Some(v1::identifier::By::Tag(_)) => self.has_tag = true,
+                    Some(v1::identifier::By::Tag(tag)) => self.add_tag(tag),
                     None => {}
                 }
             }
@@ -71,6 +75,11 @@ impl Names {
             names.add_customer(&applicant.customer);
             names.subjects(&applicant.identifiers)
         })
+    }
+
+    fn add_tag(&mut self, tag: &[u8]) {
+        self.has_tag = true;
+        self.tags.extend(SubjectTag::from_slice(tag));
     }
 
     fn add_customer(&mut self, reference: &str) {

@@ -41,6 +41,19 @@ fn a_refusal_names_the_expected_country() {
     }
 }
 
+#[test]
+fn spellings_that_would_get_another_tag_are_refused() {
+    for (home, id_type, raw) in [
+        (Country::KENYA, IdType::IdNumber, "9900002.0"),
+        (Country::CHINA, IdType::IdNumber, "PHL 9900002,00"),
+        (Country::INDONESIA, IdType::Phone, "8120000012.0"),
+        (Country::KENYA, IdType::Phone, "+62 0812 0000 0012"),
+        (Country::INDIA, IdType::Phone, "+91 91 91000 00001"),
+    ] {
+        assert!(normalise_in(home, id_type, raw, 1).is_err(), "{raw}");
+    }
+}
+
 proptest::proptest! {
     /// `id_number` is all that releases up to 0.3.0 applied.
     #[test]

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use interlock_client::{Measure, Time};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
-use interlock_tables::mask_identifiers;
+use interlock_tables::{has_foreign_number, mask_identifiers};
 use serde::Deserialize;
 
 use crate::pages::borrower::case::Case;
@@ -91,7 +91,11 @@ impl Values {
     /// The reason for the screen. One that contains an identifier comes back masked.
     pub(super) fn why(&self) -> String {
         let why = self.get("why");
-        if identifier_in(why).is_some() { mask_identifiers(why) } else { why.to_owned() }
+        if identifier_in(why).is_some() || has_foreign_number(why) {
+            mask_identifiers(why)
+        } else {
+            why.to_owned()
+        }
     }
 }
 

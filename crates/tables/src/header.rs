@@ -27,6 +27,9 @@ pub struct Place {
     pub title: String,
     /// A name that no other column of the sheet has: its title, or else its letters.
     pub name: String,
+    /// For a repeated title, a name that moves with its neighbour, such as `Phone (after Spouse)`.
+    /// Only a complete list of titles can use it.
+    pub anchored: Option<String>,
     /// The title by which the [`Options`](crate::Options) assign or ignore it.
     pub named_by: Option<String>,
     /// What happens to its cells.
@@ -156,9 +159,17 @@ impl Header {
                 None => Usage::Unlisted,
             };
             let named_by = self.named_by.get(&place).or(exact).cloned();
-            Place { title: title.clone(), name, named_by, usage }
+            Place { title: title.clone(), name, anchored: self.anchored(place), named_by, usage }
         });
         places.collect()
+    }
+
+    /// See [`Place::anchored`].
+    pub(crate) fn anchored(&self, place: usize) -> Option<String> {
+        let count = |title: &String| self.titles.iter().filter(|it| *it == title).take(2).count();
+        let title = Some(&self.titles[place]).filter(|it| !it.is_empty() && count(it) > 1)?;
+        let mut before = self.titles[..place].iter().rev().take_while(|it| *it != title);
+        before.find(|it| !it.is_empty() && count(it) == 1).map(|it| format!("{title} (after {it})"))
     }
 
     /// A name for a place that no other has: its title, or else its letters.

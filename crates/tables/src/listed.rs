@@ -15,9 +15,12 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
         [titles, names].map(|all| all.iter().map(|it| key(it)).collect::<Vec<_>>())
     };
     let dateless = keys(without_dates);
-    for [titles, names] in
-        [&keys(str::to_owned), &keys(str::to_lowercase), &keys(folded), &dateless]
-    {
+    for [titles, names] in [
+        &keys(str::to_owned),
+        &keys(str::to_lowercase),
+        &keys(|it| folded(it) + &symbols(it)),
+        &dateless,
+    ] {
         for (place, key) in titles.iter().enumerate() {
             if matches[place].is_none() && !key.is_empty() {
                 matches[place] = only(names, key)
@@ -32,6 +35,11 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
             && names.iter().enumerate().any(|(at, it)| it == key && !matches.contains(&Some(at)))
     };
     titles.iter().zip(&matches).map(|(key, found)| found.filter(|_| !has_shifted(key))).collect()
+}
+
+/// The signs that change what a title means.
+fn symbols(title: &str) -> String {
+    clean(title).chars().filter(|it| "%‰$€£¥₹₦<>≤≥".contains(*it)).collect()
 }
 
 fn only(keys: &[String], key: &str) -> Option<usize> {
@@ -54,13 +62,16 @@ fn without_dates(title: &str) -> String {
         let is_band = matches!(number(at), Some(32..1000));
         if is_month || is_within_date {
             "2000".to_owned()
+        } else if word.contains("000") && !word.starts_with("20") {
+            // Nor is a multiple.
+            word.replace('0', "o")
         } else if is_band {
             format!("n{word}n")
         } else {
             (*word).to_owned()
         }
     });
-    undated(&parts.collect::<String>())
+    undated(&parts.collect::<String>()) + &symbols(&title)
 }
 
 /// The row, or pair of rows, that has the most of the listed titles.
@@ -99,10 +110,13 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
 fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &Options) -> Header {
     let (titles, groups) = titles.into_iter().map(|it| (it.text, it.group)).unzip();
     let mut header = Header { titles, groups, ..Header::default() };
-    let own: Vec<_> = (0..header.titles.len()).map(|place| header.name(place)).collect();
-    let own: Vec<_> = own.iter().map(String::as_str).collect();
     let names = options.titles.iter().map(|it| &it.0).chain(&options.ignored);
     let names: Vec<_> = names.map(String::as_str).collect();
+    let is_listed = |name: &String| names.iter().any(|it| without_dates(it) == without_dates(name));
+    let name =
+        |place| header.anchored(place).filter(is_listed).unwrap_or_else(|| header.name(place));
+    let own: Vec<_> = (0..header.titles.len()).map(name).collect();
+    let own: Vec<_> = own.iter().map(String::as_str).collect();
     let mut places = vec![Vec::new(); columns.len()];
     for (place, index) in match_titles(&own, &names).into_iter().enumerate() {
         let Some(index) = index else { continue };
@@ -135,6 +149,7 @@ mod tests {
                 ["DPD Nov-26", "Saldo 31 Okt 2026"],
                 [Some(0), Some(1)],
             ),
+            (["Due x1000", "Paid %"], ["Due x100000", "Paid"], [None, None]),
             (["Due 61-90", "Phone 2"], ["Due 31-60", "Phone 1"], [None, None]),
             (["11月余额", "12月余额"], ["10月余额", "11月余额"], [None, None]),
         ] {

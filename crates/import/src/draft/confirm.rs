@@ -60,16 +60,29 @@ impl Draft {
         // Without a confirmed map, the title gives the qualifiers and the unit each time.
         let Some(field) = Field::named(name).filter(|_| self.map.is_confirmed()) else { return };
         let mut entry = format!("{name}{}", hints::qualifiers(field, title, &self.titles()));
-        let mut unit = hints::unit(title);
-        // A column that was only renamed keeps what was confirmed about it.
+        let unit = hints::unit(title);
+        if unit.is_none() && matches!(field, Field::OverdueAmount | Field::Balance) {
+            self.reopen_unit();
+        }
+        // A column that was only renamed keeps its qualifiers and codes.
         let mut former = self.gone.iter().filter(|it| it.1 == name);
         if let (Some((old, _)), None) = (former.next(), former.next()) {
             entry = self.given.columns.get(old).cloned().unwrap_or(entry);
-            unit = unit.or(self.given.units.get(old).copied());
             self.map.codes.extend(self.given.codes.get(old).map(|it| (key.clone(), it.clone())));
         }
         self.map.units.extend(unit.map(|it| (key.clone(), it)));
         self.map.columns.insert(key, entry);
+    }
+
+    /// A new title may give another unit, so that is asked again. The other columns keep theirs.
+    fn reopen_unit(&mut self) {
+        let Some(unit) = self.map.take_amount_unit() else { return };
+        let is_sum = |it: &&DraftColumn| {
+            it.read_as.and_then(Field::named).is_some_and(|field| field.is_sum(it.qualifiers))
+        };
+        for key in self.columns.iter().filter(is_sum).filter_map(|it| it.key.clone()) {
+            self.map.units.entry(key).or_insert(unit);
+        }
     }
 
     /// The map that says all that this draft shows; `None` while anything is open.
@@ -80,7 +93,9 @@ impl Draft {
         map.status.clear();
         map.codes.clear();
         map.units.clear();
-        for column in &self.columns {
+        map.guessed.columns.clear();
+        for mut column in self.columns.iter().cloned() {
+            column.title = column.anchored.take().unwrap_or(column.title);
             map.assign(&column.title, &column.entry());
             if !column.stated.is_empty() {
                 map.codes.insert(column.title.clone(), column.stated.clone());

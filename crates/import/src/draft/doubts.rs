@@ -139,7 +139,7 @@ fn check_of(column: &Column, profile: &Profile) -> Option<(Field, bool)> {
     match column.hints.fields.first() {
         Some(Field::Relationship) => Some((Field::Role, column.hints.phone.is_none())),
         // The other values may be free text, which must not reach the map as codes.
-        None | Some(Field::Unread) => profile.field.map(|it| {
+        None | Some(Field::Unread) => profile.field.or(column.hints.coded_field()).map(|it| {
             let is_clear = matches!(it, Field::Owed | Field::Interest | Field::Arrears);
             (it, is_clear || (it == Field::Extended && !profile.has_names()))
         }),
@@ -210,16 +210,12 @@ fn contradicts(column: &Column, Profile { current, repaid, .. }: &Profile) -> bo
     }
 }
 
-/// Whether some loans that would be cured stand out in a column, or are too few to tell.
+/// Whether the loans that would be cured differ in a column, or the file shows too little to tell.
 fn may_show_debt(profile: &Profile) -> bool {
-    [profile.current, profile.repaid, profile.unknown].into_iter().any(
-        |Share { rows, set, like_first }| {
-            let rarer = like_first.min(rows - like_first);
-            let has_rare_value =
-                profile.samples.len() == 2 && rarer > 0 && rarer * MIN_ROWS <= rows;
-            let are_few =
-                rows < MIN_ROWS && (set < rows || profile.has_numbers() || profile.has_marks());
-            set > 0 && (set * 2 <= rows || has_rare_value || are_few)
-        },
-    )
+    let is_telling = |Share { rows, set, varies, .. }| {
+        let are_few = rows < MIN_ROWS && (profile.has_numbers() || profile.has_marks());
+        set > 0 && (set < rows || are_few || (varies && profile.has_codes()))
+    };
+    !profile.is_ever_set
+        || [profile.current, profile.repaid, profile.unknown].into_iter().any(is_telling)
 }

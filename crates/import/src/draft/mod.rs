@@ -72,6 +72,8 @@ pub struct DraftColumn {
     pub code_choices: Vec<&'static str>,
     /// The title of its entry in the map.
     key: Option<String>,
+    /// Its name in a confirmed map, if its title is repeated.
+    anchored: Option<String>,
     qualifiers: Qualifiers,
     /// The map's codes, including those that this file does not have.
     stated: Codes,

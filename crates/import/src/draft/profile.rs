@@ -30,6 +30,8 @@ pub(super) struct Profile {
     pub repaid: Share,
     /// The rows whose status has no meaning yet.
     pub unknown: Share,
+    /// Whether any row has something other than nothing, zero or no.
+    pub is_ever_set: bool,
     /// The most characters of a value.
     pub longest: usize,
     /// Its largest amount, in hundredths.
@@ -50,8 +52,10 @@ pub(super) struct Profile {
 pub(super) struct Share {
     pub rows: u64,
     pub set: u64,
-    /// How many have the column's first value.
-    pub like_first: u64,
+    /// Whether their values differ.
+    pub varies: bool,
+    /// The hash of the first one.
+    first: Option<u64>,
 }
 
 impl Profiles {
@@ -76,6 +80,7 @@ impl Profiles {
             let Some(profile) = self.0.get_mut(&column.place.name) else { continue };
             let text = clean(raw);
             profile.add(column, &text);
+            profile.is_ever_set = profile.is_ever_set || is_set(column, &text);
             let share = match (&status, days) {
                 _ if is_repaid => &mut profile.repaid,
                 (Ok(Some(Status::Current)), _) | (Ok(None | Some(Status::Running)), Some(0)) => {
@@ -86,7 +91,7 @@ impl Profiles {
             };
             share.rows += 1;
             share.set += u64::from(is_set(column, &text));
-            share.like_first += u64::from(profile.samples.first().is_some_and(|it| *it == text));
+            share.varies = share.varies || *share.first.get_or_insert(hash(&text)) != hash(&text);
         }
     }
 }
@@ -151,6 +156,12 @@ impl Profile {
     /// Whether its values could be the names of people.
     pub(super) fn has_names(&self) -> bool {
         self.all(self.words) && self.distinct.len() * 2 > self.filled
+    }
+
+    /// Whether a few values recur, as grades do.
+    pub(super) fn has_codes(&self) -> bool {
+        const MAX_CODES: usize = 8;
+        self.distinct.len() <= MAX_CODES && !self.is_unique()
     }
 
     pub(super) fn is_unique(&self) -> bool {

@@ -194,6 +194,7 @@ impl DraftColumn {
     /// Adds what one sheet says about it.
     fn add(&mut self, column: &Column, mapping: &Mapping) {
         self.read_as = self.read_as.or(column.read_as());
+        self.anchored.clone_from(&column.place.anchored);
         self.key.clone_from(&column.place.named_by);
         let Some(label) = &column.label else { return };
         let is_number = label.field.is_loan_number() || label.field == Field::Contract;

@@ -82,6 +82,10 @@ impl Map {
         Unit::parse(self.setting(Setting::AmountUnit)?)
     }
 
+    pub(crate) fn take_amount_unit(&mut self) -> Option<Unit> {
+        Unit::parse(&self.settings.remove(&Setting::AmountUnit)?)
+    }
+
     pub(crate) fn has_days_of_running_loans(&self) -> bool {
         self.setting(Setting::DaysApplyTo) == Some("running")
     }

@@ -85,7 +85,15 @@ impl<'a> Cell<'a> {
 
     /// Its text, unless that is a code of the map.
     fn literal(&self) -> Option<&'a str> {
-        self.sense.meaning.is_none().then_some(self.text)
+        self.sense.meaning.is_none().then(|| self.figure())
+    }
+
+    /// Its text without a dash that stands for no cents, as in `500/-`.
+    fn figure(&self) -> &'a str {
+        self.text
+            .strip_suffix('-')
+            .and_then(|it| it.strip_suffix(['/', ',', '.']))
+            .unwrap_or(self.text)
     }
 
     /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
@@ -112,7 +120,7 @@ impl<'a> Cell<'a> {
     /// Whether it is a sum above zero, even in a notation that [`Self::amount`] does not read.
     pub(crate) fn is_positive(&self) -> bool {
         self.amount()
-            .map_or_else(|| self.has_figure() && !self.text.contains(['-', '(']), |sum| sum > 0)
+            .map_or_else(|| self.has_figure() && !self.figure().contains(['-', '(']), |sum| sum > 0)
     }
 
     /// Whether it is a sum below zero.
@@ -125,14 +133,13 @@ impl<'a> Cell<'a> {
         self.text.contains(|it| ('1'..='9').contains(&it))
     }
 
-    /// Whether its point may separate thousands, as in `1.200`.
+    /// Whether its decimal mark may separate thousands, as in `1.200`.
     pub(crate) fn is_ambiguous(&self) -> bool {
         let is_grouped = |(whole, rest): (&str, &str)| {
             whole.len() <= 3 && !whole.starts_with('0') && rest.len() == 3
         };
-        self.label.notation.decimal_mark.is_none()
-            && self.multiple() == 1
-            && self.text.split_once('.').is_some_and(is_grouped)
+        let mark = self.label.notation.decimal_mark.unwrap_or('.');
+        self.multiple() == 1 && self.figure().split_once(mark).is_some_and(is_grouped)
     }
 
     /// Whether it says that nothing is owed. Some ledgers show debts as negative, and small ones

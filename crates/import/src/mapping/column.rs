@@ -167,6 +167,7 @@ impl Column {
     pub(crate) fn is_unknown(&self, code: &Seen) -> bool {
         matches!(self.field(), Some(Field::Status | Field::Role))
             && !code.is_in_map
+            && !is_placeholder(&code.text)
             && code.sense.status.is_none()
             && code.sense.role.is_none()
     }
@@ -183,7 +184,16 @@ impl Column {
             Ok(text) if self.is_empty(&text) => Value::default(),
             Ok(text) => {
                 let (sense, code) = self.resolve(&text);
-                Value { text, sense, damage: None, code }
+                // Until a map says otherwise, a status or role such as `-` is none.
+                let is_blank = matches!(self.field(), Some(Field::Status | Field::Role))
+                    && sense.meaning.is_none()
+                    && is_placeholder(&text);
+                Value {
+                    text: if is_blank { String::new() } else { text },
+                    sense,
+                    damage: None,
+                    code,
+                }
             }
             Err(cause) => Value { damage: Some(cause), ..Value::default() },
         };
@@ -211,6 +221,9 @@ impl Column {
             Field::Group => {
                 !text.eq_ignore_ascii_case("null")
                     && text.bytes().all(|it| it.is_ascii_alphanumeric())
+            }
+            Field::Status | Field::Role => {
+                !["null", "\\n"].iter().any(|it| text.eq_ignore_ascii_case(it))
             }
             Field::Measure => values::of_recognised(field, &self.hints, text).measure.is_some(),
             _ => false,

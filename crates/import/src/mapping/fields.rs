@@ -75,7 +75,9 @@ impl<'a> Fields<'a> {
             Some(cell) if is_harmless(cell.text) => {
                 Err(format!("{cell}: the map refuses this value"))
             }
-            Some(cell) => Err(format!("{cell}: this cannot be a code: are the columns shifted?")),
+            Some(cell) => Err(format!(
+                "{cell}: this cannot be a code unless the map lists it under [codes]: are the columns shifted?"
+            )),
             None => Ok(()),
         }
     }

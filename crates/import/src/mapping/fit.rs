@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use interlock_tables::{Mistakes, Usage, folded, mask_identifiers};
+use interlock_tables::{Mistakes, Usage, folded, is_placeholder, mask_identifiers};
 
 use super::{Column, Mapping};
 use crate::field::{Field, field_of};
 use crate::map::{IGNORE, Setting};
-use crate::notation::DateOrder;
+use crate::notation::{DateOrder, Unit};
 use crate::{Error, Kind};
 
 /// What was taken for granted in reading a file without a confirmed map.
@@ -40,9 +40,9 @@ impl Mapping {
                 None if column.is_unread() => add(&mut guesses.unread, title),
                 _ => is_own &= matches!(column.place.usage, Usage::Unread | Usage::Unlisted),
             }
-            for code in column.used_codes() {
+            for code in column.used_codes().filter(|it| it.is_in_map || !is_placeholder(&it.text)) {
                 match column.field().and_then(|it| code.sense.in_map(it)) {
-                    Some(it) if folded(it.code) == folded(&code.text) => {}
+                    Some(it) if it.days.is_none() && folded(it.code) == folded(&code.text) => {}
                     Some(it) if code.sense.meaning.is_none() => {
                         add(&mut guesses.codes, (code.text.clone(), it.code));
                     }
@@ -50,6 +50,15 @@ impl Mapping {
                 }
             }
         }
+        is_own &= !self.map.has_days_of_running_loans()
+            && self.map.notation().decimal_mark != Some(',')
+            && self
+                .map
+                .units
+                .values()
+                .copied()
+                .chain(self.map.amount_unit())
+                .all(|it| it == Unit::Times(1));
         let is_needless = is_own && guesses == Guesses::default();
         (!is_needless && !self.map.is_confirmed()).then_some(guesses)
     }
@@ -170,8 +179,7 @@ impl Mapping {
                 && it.place.named_by.is_none()
                 && folded(&it.place.title) != Field::Loan.name()
         };
-        let is_doubtful = loan.len() <= 2
-            && loan.parse::<u8>().is_ok()
+        let is_doubtful = loan.parse().is_ok_and(|it: u8| it < 100)
             && self.columns().any(is_guessed)
             && self.columns().any(Column::is_unread);
         !self.map.is_confirmed() && !is_doubtful

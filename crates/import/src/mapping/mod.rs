@@ -194,14 +194,19 @@ impl Mapping {
     /// A caption whose unit the map does not account for.
     pub(crate) fn other_unit(&self) -> Option<&String> {
         self.captions.unit_note.as_ref().filter(|note| match self.map.amount_unit() {
+            Some(Unit::Times(1)) => true,
             Some(unit) => hints::multiple(note).is_some_and(|it| Unit::Times(it) != unit),
             None => !self.map.is_confirmed(),
         })
     }
 
-    /// A note in brackets, if nothing states the unit of the overdue amounts.
+    /// A note in brackets, if the overdue amounts are taken for plain ones.
     pub(crate) fn unexplained_note(&self) -> Option<&String> {
-        self.bare_amounts().next().and(self.captions.bracketed.as_ref())
+        let is_plain = matches!(self.map.amount_unit(), None | Some(Unit::Times(1)))
+            && self
+                .columns()
+                .any(|it| it.field() == Some(Field::OverdueAmount) && it.unit.is_none());
+        self.captions.bracketed.as_ref().filter(|_| is_plain)
     }
 
     /// A column of overdue amounts that may be in 万元 without saying so.

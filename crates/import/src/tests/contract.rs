@@ -49,6 +49,7 @@ fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
 fn anything_new_stops_the_import_and_is_the_only_question() {
     for (old, new, message, answer) in [
         (";No;", ";loan;", "\"No\" (loan) is missing", "loan=loan"),
+        ("May 2026", "(ribu)", "is missing", "Tunggakan (ribu)=overdue_amount;amount_unit=1000"),
         ("Kol", "Kolek", "column \"Kolek\" is not in the map", "Kolek=status"),
         ("\n", ";x\n", "column \"x\" is not in the map", "x=ignore"),
         (";01;", ";SETTLED;", "\"SETTLED\" of column \"Kol\"", "SETTLED=SETTLED"),
@@ -57,7 +58,8 @@ fn anything_new_stops_the_import_and_is_the_only_question() {
         let text = LIST.replace(old, new);
         let stop = reports(source(&text), &parsed(MAP));
         assert!(stop.contains(message), "{stop}");
-        let map = confirmed(&text, Kind::Loans, &parsed(MAP), &[answer]);
+        let map =
+            confirmed(&text, Kind::Loans, &parsed(MAP), &answer.split(';').collect::<Vec<_>>());
         let saved = map.save("map", MAP, &[]).expect("a map").text;
         assert!(saved.contains("# Agreed") && parsed(&saved) == map, "{saved}");
         assert_eq!(reports(source(&text), &map), REPORTS);
@@ -88,12 +90,47 @@ fn refused_rows_are_imported_again_with_the_same_map() {
 fn a_loan_stays_with_its_borrower_under_a_confirmed_map_or_a_doubtful_number() {
     for (text, map, expected) in [
         (LIST, parsed(MAP), false),
-        ("Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n", Map::default(), false),
+        ("Folio,Loan No,id_number,dpd\nF-7001,001,ID,9\n", Map::default(), false),
         ("Folio,Loan No,id_number,dpd\nF-7001,L-1,ID,9\n", Map::default(), true),
     ] {
         let first = loan_list(source(text), &map).expect(text).states().next();
         assert_eq!(first.map(|it| it.may_move), Some(expected), "{text}");
     }
+}
+
+#[test]
+fn a_doubtful_amount_cures_no_loan_under_a_map_for_plain_amounts() {
+    let list = |caption: &str, cells: &str| {
+        format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,{cells}\n")
+    };
+    let map = confirmed(&list("", "9,85000"), Kind::Loans, &Map::default(), &[]);
+    for (caption, cells, expected) in [
+        ("In millions", "9,2.5", "A Overdue 9"),
+        ("(en miles)", "9,2.5", "A Overdue 9"),
+        ("", "9,85.000", "A Overdue 9"),
+        ("", "9,500/-", "A Overdue 9 50000"),
+    ] {
+        assert_eq!(reports(source(&list(caption, cells)), &map), expected, "{caption} {cells}");
+    }
+    let repaid = source("loan,id_number,status,balance\nA,ID,SETTLED,Rs. 500/-\n");
+    assert_eq!(reports(repaid, &Map::default()), "refused 2");
+    let scaled =
+        loans("loan,id_number,days_overdue,balance\nA,ID,9,5\n", &parsed("amount_unit = 1000"));
+    assert!(scaled.expect("a table").guesses().is_some());
+}
+
+#[test]
+fn a_repeated_title_moves_with_its_neighbour() {
+    let text = "loan,Nama,KTP,Penjamin,KTP,dpd\nA,Sari,ID,Budi,932682198501010017,9\n";
+    let map = confirmed(
+        text,
+        Kind::Loans,
+        &Map::default(),
+        &["KTP (column C)=id_number", "KTP (column E)=ignore"],
+    );
+    let swapped = "loan,Penjamin,KTP,Nama,KTP,dpd\nA,Budi,932682198501010017,Sari,ID,9\n";
+    let first = loan_list(source(swapped), &map).expect("a table").states().next();
+    assert_eq!(first.expect("a loan").borrower[0].1, ID);
 }
 
 #[test]

@@ -132,6 +132,17 @@ const CASES: &[(&str, &[&str], &str)] = &[
         "A Overdue 9",
     ),
     ("loan,id_number,dpd,Progress\nA,ID,9,Budi已结清\n", &["Progress=remark"], "refused 2"),
+    (
+        "loan,id_number,dpd,Kol\nA,ID,0,1\nB,ID,0,1\nC,ID,0,2\nD,ID,0,2\nE,ID,0,5\n",
+        &["Kol=ignore"],
+        "A Current 0",
+    ),
+    (
+        "loan,id_number,dpd,Castigo,IFRS9 Stage\nA,ID,9,,1\n",
+        &["Castigo=written_off", "IFRS9 Stage=classification", "1=NORMAL"],
+        "A Overdue 9",
+    ),
+    ("loan,id_number,dpd,status\nA,ID,0,?\n", &["?=REFUSE"], "refused 2"),
     ("loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n", &["7=PASSPORT"], "A Overdue 9"),
     ("loan,id_number,status\nA,ID,odd\nB,ID,sold\n", &["odd=REFUSE"], "B Sold 0, refused 2"),
     (

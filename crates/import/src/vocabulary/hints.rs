@@ -108,6 +108,15 @@ impl Hints {
         }
     }
 
+    /// The field that its title suggests, if its values turn out to be codes.
+    pub(crate) const fn coded_field(&self) -> Option<Field> {
+        match self.topic {
+            Topic::Lawsuit => Some(Field::Enforced),
+            Topic::Impairment => Some(Field::Classification),
+            _ => None,
+        }
+    }
+
     /// Whether the size of a number makes a difference to what it says.
     pub(crate) fn tells_numbers_apart(&self) -> bool {
         self.topic == Topic::Impairment || is_currency(&self.title)

@@ -18,6 +18,8 @@ const MAX_SAMPLES: usize = 3;
 const MAX_SHAPED: usize = 1_000;
 /// The most characters of a mark in an unknown language.
 const MAX_MARK_CHARS: usize = 3;
+/// Larger numbers are those of accounts and cards.
+const MAX_AMOUNT: u64 = 1_000_000_000_000;
 
 /// The profile of each column, by its name.
 pub(super) struct Profiles(HashMap<String, Profile>);
@@ -82,7 +84,9 @@ impl Profiles {
             profile.add(column, &text);
             profile.is_ever_set = profile.is_ever_set || is_set(column, &text);
             let share = match (&status, days) {
-                _ if is_repaid => &mut profile.repaid,
+                (Ok(None | Some(Status::Settled | Status::Current)), _) if is_repaid => {
+                    &mut profile.repaid
+                }
                 (Ok(Some(Status::Current)), _) | (Ok(None | Some(Status::Running)), Some(0)) => {
                     &mut profile.current
                 }
@@ -125,7 +129,9 @@ impl Profile {
         // A currency may precede or follow it.
         let figure = text.trim_matches(|it: char| !it.is_ascii_digit());
         let is_number = figure.bytes().all(|it| it.is_ascii_digit() || b",. ".contains(&it))
-            && !text.trim_start_matches('-').contains('-');
+            && !text.trim_start_matches('-').contains('-')
+            && !figure.starts_with("00")
+            && text.parse::<u64>().ok().is_none_or(|it| it < MAX_AMOUNT);
         let is_short = text.len() <= MAX_MARK_CHARS
             && text.starts_with(|it: char| it.is_ascii())
             && !has_digit;

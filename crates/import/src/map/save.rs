@@ -3,8 +3,8 @@
 use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
 use super::{Guessed, IGNORE, Map, Setting, VERSION, fingerprint};
-use crate::field::field_of;
-use crate::{Error, Meaning, Question};
+use crate::field::{Field, field_of};
+use crate::{Answer, Error, Meaning, Question};
 
 /// Begins the comments that are written anew each time.
 const TO_DO: &str = "# To do: ";
@@ -84,7 +84,7 @@ impl Map {
                 document["ignore"] = value(titles);
             }
         }
-        self.add_guesses(&old, &mut document);
+        self.add_guesses(&old, questions, &mut document);
         for (title, unit) in self.units.iter().filter(|it| !old.units.contains_key(it.0)) {
             set(table(&mut document, &["units"]), title, number_or_text(&unit.to_string()));
         }
@@ -126,12 +126,25 @@ impl Map {
         }
     }
 
-    fn add_guesses(&self, old: &Self, document: &mut DocumentMut) {
+    fn add_guesses(&self, old: &Self, questions: &[Question], document: &mut DocumentMut) {
         let Guessed { mut columns, mut settings, .. } = self.guessed.clone();
         columns.retain(|title, _| old.entry(title).is_none());
         settings.retain(|setting, _| old.setting(*setting).is_none());
-        // The file may be drafted again from a list that has lost its loan numbers, and must still stop that list.
-        columns.extend(old.guessed.columns.clone());
+        let is_key =
+            |entry: &String| Field::named(field_of(entry)).is_some_and(Field::is_loan_number);
+        let has_key = columns.values().chain(self.columns.values()).any(is_key);
+        let answers = questions.iter().flat_map(|it| &it.choices).map(|it| &it.1);
+        for (title, entry) in &old.guessed.columns {
+            let is_asked = answers.clone().any(
+                |it| matches!(it, Answer::Columns(all) if all.iter().any(|it| it.0 == *title)),
+            );
+            // A list that has lost its loan numbers must still stop after it has been drafted again.
+            if is_key(entry) && !has_key && !is_asked {
+                columns.entry(title.clone()).or_insert_with(|| entry.clone());
+            } else if !columns.contains_key(title) {
+                retain(&mut document["guessed"], "columns", |key| key != title);
+            }
+        }
         for setting in old.guessed.settings.keys().filter(|it| !settings.contains_key(it)) {
             retain(&mut document["guessed"], "settings", |key| key != setting.name());
         }

@@ -192,6 +192,15 @@ fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
 }
 
 #[test]
+fn drafting_again_replaces_old_guesses_except_a_lost_loan_number() {
+    let draft = written("Loan No,Contract,id_number,dpd,Sisa\nA,K,ID,9,700\n", "");
+    let next = "Folio,Contract,id_number,status,Sisa\nA,K,ID,repaid,700\n";
+    let again = written(next, &draft);
+    assert!(!again.contains("dpd") && !again.contains("Sisa = \"ignore\""), "{again}");
+    assert!(reports(source(next), &parsed(&again)).contains("\"Loan No\" (loan) is missing"));
+}
+
+#[test]
 fn a_released_map_keeps_signs_and_roles() {
     let map = parsed(
         "[columns]\nWho = 'role'\n[status]\n2 = 'WRITTEN_OFF'\n-2 = 'SKIP'\n'Paid-up' = 'SETTLED'",

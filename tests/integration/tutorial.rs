@@ -185,6 +185,7 @@ fn only_timestamps_hashes_alignment_and_omissions_may_differ() {
         ("echo 'a   (b)'", "a (b)\n", true),
         ("echo a b c", "a … c\n", true),
         ("seq 4", "1\n…\n4\n…\n", true),
+        ("read -p 'Name: ' n; echo $n", "Name: li⏎\nli\n", true),
         ("echo LOCK", "NONE\n", false),
         ("echo 125 points", "120 points\n", false),
         ("echo abc", "a.c\n", false),

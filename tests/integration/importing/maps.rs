@@ -90,7 +90,7 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
     let (table, date) = ("loan,id_number,status\nA,#1,Band C\n", day(2));
     let command = format!("{LIST} {date} list.csv --dry-run");
     let done = typed(acme, &command, table, "4 OVERDUE many 61 5 +03:00 y - n node.toml new.toml");
-    let as_of = format!("as of {date} 05:00");
+    let as_of = format!("as of {date}T05:00");
     assert_shows(
         &done,
         0,

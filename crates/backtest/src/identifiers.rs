@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, HashMap};
 
 use interlock_engine::local::{ID_PREFERENCE, IdentifierTags, preference_key};
-use interlock_record::{IdType, NEWEST_RULES, Placeholders, SubjectTag, normalise};
+use interlock_record::{
+    Country, IdType, NEWEST_RULES, Normalised, Placeholders, SubjectTag, normalise,
+};
 
 /// An identifier without its text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -69,10 +71,17 @@ impl Identifiers {
         Ok(numbered.collect())
     }
 
-    /// The types of identifier that can name a borrower, the preferred one first.
-    pub(crate) fn subject_types(&self) -> Vec<IdType> {
+    /// The types of identifier that can name a borrower, the preferred one first. Outside China, a phone would pass
+    /// for a travel permit or an identity number, so these count only if the lists have some.
+    pub(crate) fn subject_types(&self, country: Country) -> Vec<IdType> {
         let is_used = |id_type| self.subjects_of(id_type).next().is_some();
-        ID_PREFERENCE.into_iter().filter(|it| it.is_document() || is_used(*it)).collect()
+        let is_distinct =
+            |it: IdType| it == IdType::Passport || (it.is_document() && country == Country::CHINA);
+        ID_PREFERENCE.into_iter().filter(|it| is_distinct(*it) || is_used(*it)).collect()
+    }
+
+    pub(crate) fn contains(&self, id: &Normalised) -> bool {
+        self.numbers.get(&id.id_type()).is_some_and(|it| it.contains_key(id.reveal()))
     }
 
     /// The identifiers that can be flagged, in no order. A text of several types has the preferred one.
@@ -126,5 +135,17 @@ impl Groups {
 impl std::fmt::Debug for Identifiers {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Identifiers").field("count", &self.is_subject.len()).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kenyan_phone_is_not_tried_as_a_travel_permit() {
+        let mut listed = Identifiers::default();
+        listed.add(&[(IdType::Phone, "+254700000002".to_owned())]).expect("a valid phone");
+        assert_eq!(listed.subject_types(Country::KENYA), [IdType::Passport, IdType::Phone]);
     }
 }

@@ -98,12 +98,19 @@ impl Loans {
         lists: &MonthlyLists,
         country: Country,
     ) -> Result<(), FileErrors> {
-        let (id_types, mut mistakes) = (lists.identifiers.subject_types(), Mistakes::new(file));
+        let (id_types, mut mistakes) =
+            (lists.identifiers.subject_types(country), Mistakes::new(file));
         for loan in &mut self.all {
-            match id_types
+            let mut readings = id_types
                 .iter()
-                .find_map(|it| normalise_in(country, *it, &loan.subject, NEWEST_RULES).ok())
-            {
+                .filter_map(|it| normalise_in(country, *it, &loan.subject, NEWEST_RULES).ok());
+            let reading = if country == Country::CHINA {
+                readings.next()
+            } else {
+                // The same digits can be an identity number and a phone.
+                readings.min_by_key(|it| !lists.identifiers.contains(it))
+            };
+            match reading {
                 Some(subject) => loan.subject = subject.reveal().into(),
                 None => mistakes.add(
                     loan.line,

@@ -17,7 +17,7 @@ static PLACEHOLDERS: LazyLock<Placeholders> = LazyLock::new(Placeholders::defaul
 /// left out, so that a mistyped document does not move the report to a phone.
 ///
 /// # Errors
-/// When a cell that is not optional is masked or damaged, or a foreign phone would be recorded as a Chinese one.
+/// When a cell that is not optional is masked or damaged, or a foreign phone would be recorded as a local one.
 pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>), String> {
     let cells: Vec<IdentifierCell> = row.identifier_cells().collect();
     let is_valid = |cell: &IdentifierCell| {
@@ -27,8 +27,9 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
     let has_document =
         cells.len() > 1 && preferred.is_some_and(|it| it.id_type.is_document() && is_valid(it));
     let (mut identifiers, mut warnings) = (Vec::new(), Vec::new());
-    if let Some(IdentifierCell { id_type: IdType::Phone, value: Ok(phone), .. }) = preferred {
-        warnings.extend(check_country(row, phone)?);
+    if let Some(IdentifierCell { id_type: IdType::Phone, value: Ok(_), place }) = preferred {
+        let written = clean(row.cells().nth(*place).unwrap_or_default());
+        warnings.extend(check_country(row, &plain_number(written.into_owned()))?);
     }
     for cell in cells {
         if has_document && !is_valid(&cell) {
@@ -46,15 +47,16 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
     Ok((identifiers, warnings))
 }
 
-/// Many foreign mobile numbers are also valid in China, where they are somebody else's. Such a phone is refused
-/// beside an identity number of its other country. Otherwise it gets a warning, unless it is a Chinese mobile number.
+/// Many foreign mobile numbers are also valid in the node's country, where they are somebody else's. Such a phone is refused
+/// beside an identity number of its other country. Otherwise it gets a warning if it is read as a Chinese landline.
 fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
     const ADVICE: &str = "set `country` on the node, or write + and the calling code";
-    let read = normalise(IdType::Phone, phone, NEWEST_RULES).ok();
-    let Some(read) = read.filter(|it| it.reveal().starts_with("+86")) else { return Ok(None) };
-    let is_mobile = find_identifier(read.reveal()).is_some();
+    let read_in = |country| normalise_in(country, IdType::Phone, phone, NEWEST_RULES);
+    let Ok(read) = read_in(row.country) else { return Ok(None) };
+    let is_landline = row.country == Country::CHINA && find_identifier(read.reveal()).is_none();
+    let is_other = |it: &Country| it.has_mobile(phone) && read_in(*it).is_ok_and(|it| it != read);
     let mut warning = None;
-    for country in Country::with_schemes().filter(|it| it.has_mobile(phone)) {
+    for country in Country::with_schemes().filter(is_other) {
         let is_id_number = |cell: &str| {
             let text = plain_number(clean(cell).into_owned());
             // Loan numbers pass a check digit now and then, but are not punctuated like these.
@@ -68,11 +70,12 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
         };
         if row.cells().any(is_id_number) {
             return Err(format!(
-                "PHONE: expected a number in China, but the row seems to be from {country}: {ADVICE}"
+                "PHONE: expected a number in {}, but the row seems to be from {country}: {ADVICE}",
+                row.country
             ));
         }
         // Nearly every Chinese landline fits the plans of these two.
-        if !is_mobile && !matches!(country, Country::BRAZIL | Country::MEXICO) {
+        if is_landline && !matches!(country, Country::BRAZIL | Country::MEXICO) {
             warning = Some(format!(
                 "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
             ));

@@ -52,6 +52,21 @@ async fn two_indonesian_lists_lock_a_borrower_at_a_third_lender() {
 }
 
 #[tokio::test]
+async fn a_country_without_a_scheme_does_not_take_foreigners_for_its_own() {
+    let consortium =
+        Consortium::found_fully(&["acme"], &policy(), "country = \"DE\"\n", |_, _| String::new());
+    let consortium = consortium.run(1).await;
+    for (titles, borrower, expected) in [
+        ("KTP,phone", "9901015503900001,0812-0000-0012", "seems to be from IDN"),
+        ("id_number,passport_country", "99000002,UGA", "write DEU or UGA"),
+    ] {
+        let list = format!("loan,{titles},days_overdue\nP-1,{borrower},120\n");
+        let output = import(&consortium.nodes[0], &loan_import(), &list);
+        assert!(output.code != Some(0) && format!("{output:?}").contains(expected), "{output:?}");
+    }
+}
+
+#[tokio::test]
 async fn a_foreign_list_flags_nobody_in_china() {
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let landline = "loan,phone,days_overdue\n20260100001,0816-2345678,120\n";

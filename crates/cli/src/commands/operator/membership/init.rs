@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::policy::Policy;
+use interlock_record::Country;
 use serde::Serialize;
 
 use super::files::NodeFiles;
@@ -63,6 +64,8 @@ struct Made {
     governance: Option<PathBuf>,
     #[serde(skip)]
     files: NodeFiles,
+    #[serde(skip)]
+    country: Option<Country>,
 }
 
 impl Init {
@@ -123,6 +126,7 @@ impl Init {
             line,
             governance: new.governance,
             files: new.files,
+            country: new.country,
         })?;
         Ok(Exit::Done)
     }
@@ -148,7 +152,7 @@ impl Purpose {
 
 impl fmt::Display for Made {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { member, directory, config, consortium, line, governance, files } = self;
+        let Self { member, directory, config, consortium, line, governance, files, country } = self;
         let (directory, config) = (directory.display(), config.display());
         if let Some(consortium) = consortium {
             writeln!(f, "founded the consortium {consortium}")?;
@@ -180,7 +184,8 @@ impl fmt::Display for Made {
         } else {
             writeln!(f, "  {}", files.start_command())?;
             writeln!(f, "  {}", files.status_command())?;
-            write!(f, "  give {} to whoever wants to join", files.to_give(&files.charters()))
+            write!(f, "  give {} to whoever wants to join", files.to_give(&files.charters()))?;
+            country.iter().try_for_each(|it| write!(f, ", and tell them to pass --country {it}"))
         }
     }
 }

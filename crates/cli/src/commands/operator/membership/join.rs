@@ -83,6 +83,15 @@ impl Join {
 
     /// The files of a node that is there already.
     fn known(&self, files: NodeFiles) -> Result<NodeFiles, Failure> {
+        if let Some(country) = self.member.country
+            && interlock_node::Config::load_file(&files.config())
+                .is_ok_and(|it| it.country != country)
+        {
+            return Err(Failure::usage(format!(
+                "--country applies only to a new node: set country = \"{country}\" in {}",
+                files.config().display()
+            )));
+        }
         let Some(charter) = &self.charter else { return Ok(files) };
         Err(Failure::usage(format!(
             "{} is there already and has the charter: leave {} out to go on",

@@ -47,7 +47,7 @@ pub(super) struct MemberArgs {
     borrower_contact: Option<String>,
     /// The country of identity numbers and phones that name none, such as ID or KE. Default: CN.
     #[arg(long, value_name = "CODE")]
-    country: Option<Country>,
+    pub(super) country: Option<Country>,
     /// How many flags the member may raise per window; further flags are held until other members
     /// accept them.
     #[arg(long, value_name = "FLAGS/WINDOW", default_value = "500/1h")]
@@ -77,7 +77,7 @@ pub(super) struct NewMember {
     pub governance: Option<PathBuf>,
     /// The contact for borrowers, if the charter's rules are too old to hold it.
     local_contact: Option<String>,
-    country: Option<Country>,
+    pub country: Option<Country>,
     keys: Vec<NewKey>,
     owner: Option<Owner>,
 }

@@ -3,7 +3,7 @@
 use std::io::{self, BufReader, Read};
 use std::ops::RangeInclusive;
 
-use encoding_rs::{Decoder, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Decoder, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 /// Bytes that are no text, or could be two different ones.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -56,8 +56,12 @@ pub(crate) fn detect(bytes: &mut impl Rewind) -> io::Result<Result<&'static Enco
         Ok((encoding, None)) if encoding == GB18030 && is_mostly_valid(bytes, UTF_8)? => {
             return Ok(Ok(UTF_8));
         }
+        Ok((encoding, None)) if encoding == GB18030 && is_western(bytes)? => {
+            return Ok(Ok(WINDOWS_1252));
+        }
         Ok((encoding, None)) => return Ok(Ok(encoding)),
         Err(_) if is_mostly_valid(bytes, UTF_8)? => return Ok(Ok(UTF_8)),
+        Err(_) if is_western(bytes)? => return Ok(Ok(WINDOWS_1252)),
         Err(_) if is_mostly_valid(bytes, GB18030)? => return Ok(Ok(GB18030)),
         Err(error) => return Ok(Err(error)),
     };
@@ -117,6 +121,24 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
             return Ok(valid > 0 && valid >= broken * MIN_VALID_PER_BROKEN);
         }
     }
+}
+
+/// Whether most bytes beyond ASCII are single letters within Latin words. Each would also form a
+/// Chinese character with the letter after it.
+fn is_western(bytes: &mut impl Rewind) -> io::Result<bool> {
+    let (mut within_words, mut others, mut last) = (0_u64, 0_u64, [b' '; 2]);
+    for byte in BufReader::new(bytes.restart()?).bytes() {
+        let byte = byte?;
+        if last[0].is_ascii() && !last[1].is_ascii() {
+            let is_letter = last[0].is_ascii_alphabetic() && last[1] >= 0xc0 && byte.is_ascii();
+            *if is_letter { &mut within_words } else { &mut others } += 1;
+        }
+        if byte == 0 || others > within_words + 1_000 {
+            return Ok(false);
+        }
+        last = [last[1], byte];
+    }
+    Ok(within_words > others)
 }
 
 /// Whether two bytes beyond ASCII follow each other, as in Chinese text. A one-byte encoding such as
@@ -254,6 +276,14 @@ mod tests {
         // One letter at a time is a European name; with a Chinese one beside it there is no doubt.
         for text in ["a\nM\u{fc}ller\n", "a\n\u{121}\u{121}\n张\n"] {
             assert_eq!(detected(text.as_bytes()), Ok(UTF_8));
+        }
+    }
+
+    #[test]
+    fn a_western_table_is_not_taken_for_a_chinese_one() {
+        for text in ["Crédito,Días\n", "Pagó,Crédito,Situação\n"] {
+            let bytes = WINDOWS_1252.encode(text).0;
+            assert_eq!(detect(&mut &*bytes).expect("memory can be read"), Ok(WINDOWS_1252));
         }
     }
 

@@ -31,7 +31,7 @@ impl<'a> Fields<'a> {
                     cell.phone_beside()
                 ),
                 None => format!(
-                    "{cell}: expected a role such as 借款人 (borrower) or 保证人 (guarantor)"
+                    "{cell}: expected a role such as 借款人 (borrower) or 保证人 (guarantor), or its meaning under [codes] in a map"
                 ),
             };
             return Err(cause.into());

@@ -91,6 +91,8 @@ impl Draft {
                 Classification,
                 Status,
                 ClosedAt,
+                Settled,
+                Field::Role,
             ]),
             (None, _) => Vec::new(),
         };
@@ -210,12 +212,13 @@ fn contradicts(column: &Column, Profile { current, repaid, .. }: &Profile) -> bo
     }
 }
 
-/// Whether the loans that would be cured differ in a column, or the file shows too little to tell.
+/// Whether a column groups the rows, tells apart loans that would be cured, or shows too little to judge.
 fn may_show_debt(profile: &Profile) -> bool {
     let is_telling = |Share { rows, set, varies, .. }| {
         let are_few = rows < MIN_ROWS && (profile.has_numbers() || profile.has_marks());
         set > 0 && (set < rows || are_few || (varies && profile.has_codes()))
     };
     !profile.is_ever_set
+        || profile.groups_rows()
         || [profile.current, profile.repaid, profile.unknown].into_iter().any(is_telling)
 }

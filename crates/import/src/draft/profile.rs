@@ -47,6 +47,8 @@ pub(super) struct Profile {
     words: usize,
     marks: usize,
     serials: usize,
+    dates: usize,
+    has_gaps: bool,
 }
 
 /// Some rows, and how many of them have something other than nothing, zero or no.
@@ -118,6 +120,7 @@ impl Profile {
             .field
             .or(sense.field)
             .or(facts.into_iter().find(|it| sense.says(it.0)).map(|it| it.1));
+        self.has_gaps = self.has_gaps || is_placeholder(text);
         if self.filled == MAX_SHAPED || is_placeholder(text) {
             return;
         }
@@ -136,6 +139,7 @@ impl Profile {
             && text.starts_with(|it: char| it.is_ascii())
             && !has_digit;
         self.filled += 1;
+        self.dates += usize::from(is_date);
         self.distinct.insert(hash(text));
         self.longest = self.longest.max(text.chars().count());
         self.largest =
@@ -168,6 +172,13 @@ impl Profile {
     pub(super) fn has_codes(&self) -> bool {
         const MAX_CODES: usize = 8;
         self.distinct.len() <= MAX_CODES && !self.is_unique()
+    }
+
+    /// Whether it sorts the rows into a few groups, as a status, a role or a repayment date does.
+    pub(super) fn groups_rows(&self) -> bool {
+        let has_words = self.all(self.words) && self.has_codes();
+        (self.distinct.len() > 1 && (has_words || self.has_marks()))
+            || (self.all(self.dates) && self.has_gaps)
     }
 
     pub(super) fn is_unique(&self) -> bool {

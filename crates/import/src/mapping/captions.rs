@@ -1,7 +1,7 @@
 //! What the text around a table says about its date and its unit.
 
 use interlock_record::Time;
-use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers};
+use interlock_tables::{MONTH_NAMES, Outcome, Row, Skip, clean, mask_identifiers};
 
 use crate::Map;
 use crate::loans::Options;
@@ -74,7 +74,8 @@ impl Captions {
 
     fn add_dates(&mut self, row: &Row<'_>, text: &str, Notation { offset, order, .. }: Notation) {
         const MAX_PER_SHEET: usize = 20;
-        let [one, other] = DateOrder::ALL.map(|it| with_years_first(text, order.unwrap_or(it)));
+        let [one, other] = DateOrder::ALL
+            .map(|it| with_years_first(&with_english_months(text), order.unwrap_or(it)));
         let before =
             self.dates.iter().rev().take_while(|it| it.sheet.as_deref() == row.sheet).count();
         let dates = dates_in(&one, offset).into_iter().zip(dates_in(&other, offset));
@@ -145,4 +146,32 @@ fn with_years_first(text: &str, order: DateOrder) -> String {
     let rewritten =
         |part| [order].into_iter().chain(DateOrder::ALL).find_map(|it| it.rewrite(part));
     parts.map(|part| rewritten(part).unwrap_or_else(|| part.to_owned())).collect()
+}
+
+/// Rewrites `06/2026`, and a month between a day and a year that begins like its English name, as in
+/// `30 de junio de 2026`.
+fn with_english_months(text: &str) -> String {
+    let is_year = |word: &str| {
+        word.trim_end_matches([',', '.', ')'])
+            .parse()
+            .is_ok_and(|it: u16| (2000..2100).contains(&it))
+    };
+    let is_link = |word: &str| word.len() <= 2 && word.chars().all(char::is_alphabetic);
+    let mut words: Vec<_> = text.split(' ').map(str::to_owned).collect();
+    for day in (0..words.len()).rev() {
+        let mut next = (day + 1..words.len()).filter(|it| !is_link(&words[*it]));
+        if let Some((month, year)) =
+            words[day].split_once('/').filter(|it| it.0.parse::<u8>().is_ok() && is_year(it.1))
+        {
+            words[day] = format!("{}-{month}", &year[..4]);
+        } else if words[day].parse::<u8>().is_ok()
+            && let Some((month, year)) =
+                next.next().zip(next.next()).filter(|it| is_year(&words[it.1]))
+            && let Some(name) =
+                MONTH_NAMES.iter().find(|it| words[month].to_lowercase().starts_with(&it[..3]))
+        {
+            words.splice(day + 1..year, [(*name).to_owned()]);
+        }
+    }
+    words.join(" ")
 }

@@ -143,6 +143,17 @@ const CASES: &[(&str, &[&str], &str)] = &[
         "A Overdue 9",
     ),
     ("loan,id_number,dpd,status\nA,ID,0,?\n", &["?=REFUSE"], "refused 2"),
+    (
+        "loan,id_number,dpd,Tipo,Pago\nA,ID,9,Aval,\nB,ID,9,Aval,\nC,ID,0,Titular,17/05/2026\n",
+        &["Tipo=role", "Aval=OTHER_PERSON", "Titular=BORROWER", "Pago=closed_at"],
+        "C Settled 0",
+    ),
+    (
+        "Al 31 de marzo de 2026\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=1"],
+        "f.csv:1: \"Al 31",
+    ),
+    ("Mes 02/2026\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "f.csv:1: \"Mes"),
     ("loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n", &["7=PASSPORT"], "A Overdue 9"),
     ("loan,id_number,status\nA,ID,odd\nB,ID,sold\n", &["odd=REFUSE"], "B Sold 0, refused 2"),
     (

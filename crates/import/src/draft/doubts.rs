@@ -49,7 +49,7 @@ impl Draft {
                 shown.proposal = is_clear.then_some(field);
                 shown.read_as = (!is_clear).then(|| field.name());
                 (!is_clear).then_some(Doubt::MayShowDebt)
-            } else if names_party(&folded(&column.place.title)) {
+            } else if [names_party, names_staff].iter().any(|it| it(&folded(&column.place.title))) {
                 None
             } else if !has_document
                 && profile.has_serials()

@@ -203,6 +203,14 @@ test("a map is confirmed once, and a later file is asked only about what is new"
   assert.match(await saveMap(), /丙档.*days = 61/, "codes that this file lacks are kept");
 });
 
+test("many unknown columns are ignored together", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  await upload(page, "LOANS", `loan,id_number,dpd,qa,qb,qc,qd,qe,qf\nU-1,${idNumber(60)},0,1,2,3,4,5,6\n`);
+  await page.getByLabel("Do not read the unknown columns").check();
+  await planLoans(page);
+  assert.match(await text(page), /Columns that are not read[^]*qf[^]*Loan U-1 is current/);
+});
+
 test("a past list is loaded as history, under the date that the person confirms", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   const list = table("数据日期：2020-01-31\r\nloan,id_number,days_overdue", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);

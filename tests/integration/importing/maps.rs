@@ -145,6 +145,15 @@ async fn customers_and_activity_have_the_same_screen() {
     }
 }
 
+#[tokio::test]
+async fn a_question_leads_to_every_field_and_many_columns_are_ignored_together() {
+    let consortium = with_quota("500/1h").await;
+    let table = "loan,id_number,dpd,qa,qb,qc,qd,qe,qf,qg\nA,#1,0,1,2,3,4,5,6,7\n";
+    let keys = "- another instalment - - - - - - i n";
+    let done = typed(&consortium.nodes[0], &list(1, ""), table, keys);
+    assert_shows(&done, 6, &["i ignores", "qa 1 instalment", "NOT READ", "qg", "y confirms"]);
+}
+
 async fn requiring_maps() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], POLICY);
     consortium.nodes[0].edit("node.toml", "[api]", "[imports]\nrequire_map = true\n[api]");

@@ -145,7 +145,8 @@ fn with_lists(lists: &[(&str, &str)]) -> (TempDir, String) {
     let directory = directory(&[("loans.csv", &loans)]);
     let mut arguments = "--applied-measure LOCK --rows rows.csv".to_owned();
     for (index, (name, state)) in lists.iter().enumerate() {
-        let text = format!("loan,id_number,status,dpd,overdue_amount,buyer\nL1,{ANN},{state}\n");
+        let text =
+            format!("loan,id_number,status,days_overdue,overdue_amount,buyer\nL1,{ANN},{state}\n");
         fs::write(directory.path().join(format!("{index}.csv")), text).expect("it is writable");
         write!(arguments, " --evidence {name}={index}.csv").expect("a string");
     }
@@ -169,7 +170,7 @@ fn a_loan_that_is_sold_to_a_member_is_one_witness() {
 #[test]
 fn rows_that_an_import_would_refuse_get_a_warning() {
     let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,,")]);
-    let list = format!("loan,id_number,dpd\nL1,110105194912310021,95\nL2,{ANN},95\n");
+    let list = format!("loan,id_number,days_overdue\nL1,110105194912310021,95\nL2,{ANN},95\n");
     fs::write(directory.path().join("0.csv"), list).expect("it is writable");
     let done = backtest(&directory, &arguments);
     for part in ["0.csv:2: ID_NUMBER", "an import would refuse"] {
@@ -217,7 +218,7 @@ fn a_list_is_graded_by_the_policy_of_its_date() {
 fn an_application_on_the_date_of_a_long_list_sees_all_of_it() {
     // Enough for several records and two chunks.
     const PEOPLE: usize = 2_100;
-    let mut list = "loan,id_number,dpd\n".to_owned();
+    let mut list = "loan,id_number,days_overdue\n".to_owned();
     let mut loans = "subject,applied_at,amount,outcome\n".to_owned();
     for person in 0..PEOPLE {
         let id = format!("99999990011{person:04}");
@@ -232,7 +233,7 @@ fn an_application_on_the_date_of_a_long_list_sees_all_of_it() {
 
 #[test]
 fn no_spelling_of_a_borrower_passes_for_a_clean_record() {
-    let list = |id: &str| format!("loan,id_number,phone,dpd\nL1,{id},13912345678,95\n");
+    let list = |id: &str| format!("loan,id_number,phone,days_overdue\nL1,{id},13912345678,95\n");
     let loans = |id: &str| format!("subject,applied_at,amount,outcome\n{id},2026-03-02,1,bad\n");
     let run = |subject: &str, arguments: &str| {
         let (first, second, evidence) = (list(ANN), list(""), evidence());

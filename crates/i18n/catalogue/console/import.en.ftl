@@ -216,6 +216,7 @@ ui_import_gone =
     }
 ui_import_show_entries = Show or change how it is read
 ui_import_show_other_entries = Show the rest of the map
+ui_import_ignore_rest = Do not read the unknown columns that I leave open
 ui_import_unread = Columns that are not read
 ui_import_unread_hint = These have no effect. Check that none of them changes what a row means.
 ui_import_owner = “{ $other }” suggests that it is not the borrower's. Choose what it is, or not to read it.
@@ -225,7 +226,7 @@ ui_import_doubt =
         [MISSPELT] Its title may be misspelt.
         [KEY] Several columns could be the loan number. Choose the one that no two loans share.
         [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused.
-        [MAY_SHOW_DEBT] It has values for current or repaid loans. Does it show a debt, a sale or a write-off?
+        [MAY_SHOW_DEBT] Its values may change what some rows mean.
        *[other] { $doubt }
     }
 ui_import_codes = Codes in “{ $title }”

@@ -212,6 +212,7 @@ ui_import_gone =
     }
 ui_import_show_entries = 查看或修改读取方式
 ui_import_show_other_entries = 查看映射的其余部分
+ui_import_ignore_rest = 未指定含义的未知列一律不读取
 ui_import_unread = 不读取的列
 ui_import_unread_hint = 这些列不起任何作用。请确认其中没有会改变各行含义的内容。
 ui_import_owner = 从“{ $other }”来看，可能不是借款人本人的。请指定它的含义，或选择不读取。
@@ -221,7 +222,7 @@ ui_import_doubt =
         [MISSPELT] 列名可能拼错了。
         [KEY] 有多列可能是借据号，请选择能唯一标识每笔借款的那一列。
         [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回。
-        [MAY_SHOW_DEBT] 正常或已结清的借款在这一列有内容。它是否表示欠款、转让或核销？
+        [MAY_SHOW_DEBT] 这一列的内容可能改变某些行的含义。
        *[other] { $doubt }
     }
 ui_import_codes = “{ $title }”列的代码

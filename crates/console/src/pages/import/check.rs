@@ -39,6 +39,7 @@ struct CheckPage<'a> {
     examples: Option<Vec<Message>>,
     measures: Vec<(&'static str, Message)>,
     has_measure_column: bool,
+    has_many_unknown: bool,
     /// How many removals the person is asked to confirm.
     removals: Option<String>,
     today: String,
@@ -86,6 +87,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         examples,
         measures: Measure::ALL.iter().map(measure).collect(),
         has_measure_column: draft.reads("applied_measure"),
+        has_many_unknown: entries::has_many_unknown(draft),
         removals,
         today: today.unwrap_or_default(),
     })

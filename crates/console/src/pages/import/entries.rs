@@ -89,6 +89,7 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
         let (title, before) = (|| column.title.clone(), column.read_as.unwrap_or(IGNORE));
         let choice = fields.get(&format!("column{index}"));
         let chosen = names.iter().copied().chain([IGNORE]).find(|name| *name == choice);
+        let chosen = chosen.or((fields.has("ignore_rest") && is_unknown(column)).then_some(IGNORE));
         if let Some(name) = chosen.filter(|name| column.doubt.is_some() || *name != before) {
             answers.push(Answer::Columns(vec![(title(), name)]));
             if name != before {
@@ -116,6 +117,17 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
         answers.extend(value.map(|value| Answer::Setting(*setting, value)));
     }
     answers
+}
+
+/// Whether so many columns are unknown that the form offers to ignore them together.
+pub(super) fn has_many_unknown(draft: &Draft) -> bool {
+    const MANY: usize = 6;
+    draft.columns.iter().filter(|it| is_unknown(it)).count() >= MANY
+}
+
+/// Whether a column is doubted only for its values.
+fn is_unknown(column: &DraftColumn) -> bool {
+    column.doubt == Some(Doubt::MayShowDebt) && column.read_as.is_none()
 }
 
 impl Group {

@@ -3,7 +3,9 @@
 use std::fmt::Write as _;
 use std::num::{NonZeroU16, NonZeroU64};
 
-use interlock_import::{Answer, Draft, DraftColumn, Kind, Meaning, Source, describe_field};
+use interlock_import::{
+    Answer, Doubt, Draft, DraftColumn, Kind, Meaning, Question, Source, describe_field,
+};
 use interlock_tables::mask_identifiers;
 
 use super::super::failure;
@@ -16,13 +18,14 @@ use crate::output::printable;
 type Reply<T> = Result<Option<T>, Failure>;
 
 /// Asks each open question once, including those that an answer raises.
-pub(super) async fn answer_questions(draft: &mut Draft, source: &Source) -> anyhow::Result<()> {
+pub(super) async fn answer_questions(
+    draft: &mut Draft,
+    kind: Kind,
+    source: &Source,
+) -> anyhow::Result<()> {
     let (mut asked, mut is_stale) = (Vec::new(), false);
     while let Some(question) = draft.questions().into_iter().find(|it| !asked.contains(&it.text)) {
-        let mut answer = choose(&question.text, &question.choices).await?;
-        if question.takes_days {
-            answer = with_days(answer).await?;
-        }
+        let answer = ask_question(&question, draft, kind).await?;
         asked.push(question.text);
         let Some(answer) = answer else { continue };
         draft.answer(&answer);
@@ -72,6 +75,35 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
         draft.answer(&answer);
     }
     Ok(())
+}
+
+/// A question about one column lists only its likely fields, so a last choice leads to all others.
+async fn ask_question(question: &Question, draft: &Draft, kind: Kind) -> Reply<Answer> {
+    let column = match question.choices.first() {
+        Some((_, Answer::Columns(entries))) if entries.len() == 1 && entries[0].1 == "ignore" => {
+            draft.columns.iter().find(|it| it.title == entries[0].0)
+        }
+        _ => None,
+    };
+    let mut choices: Vec<_> =
+        question.choices.iter().map(|(label, it)| (label.clone(), Some(it.clone()))).collect();
+    choices.extend(column.map(|_| ("another field: show all".to_owned(), None)));
+    match (choose(&question.text, &choices).await?, column) {
+        (Some(None), Some(column)) => field(column, kind).await,
+        (answer, _) if question.takes_days => with_days(answer.flatten()).await,
+        (answer, _) => Ok(answer.flatten()),
+    }
+}
+
+/// The answer that leaves unread all columns that are doubted only for their values, if there are many.
+pub(super) fn ignoring_the_rest(draft: &Draft) -> Option<Answer> {
+    const MANY: usize = 6;
+    let rest = draft
+        .columns
+        .iter()
+        .filter(|it| it.doubt == Some(Doubt::MayShowDebt) && it.read_as.is_none());
+    let entries: Vec<_> = rest.map(|it| (it.title.clone(), "ignore")).collect();
+    (entries.len() >= MANY).then_some(Answer::Columns(entries))
 }
 
 async fn field(column: &DraftColumn, kind: Kind) -> Reply<Answer> {

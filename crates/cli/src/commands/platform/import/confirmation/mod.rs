@@ -5,7 +5,7 @@
 mod edit;
 mod view;
 
-use interlock_import::{Draft, Error, Example, Input, Kind, Map, Source};
+use interlock_import::{Answer, Draft, Error, Example, Input, Kind, Map, Source};
 
 use self::view::{Entry, Scope, Screen};
 use super::failure;
@@ -17,6 +17,7 @@ enum Command {
     Confirm(Box<Map>),
     AnswerQuestions,
     Change(Entry),
+    IgnoreTheRest(Answer),
     ShowAll,
 }
 
@@ -56,7 +57,11 @@ pub(in crate::commands) async fn confirm(
         match read_command(&screen).await? {
             Command::Confirm(map) => return Ok(*map),
             Command::ShowAll => scope = Scope::All,
-            Command::AnswerQuestions => edit::answer_questions(&mut draft, source).await?,
+            Command::AnswerQuestions => edit::answer_questions(&mut draft, kind, source).await?,
+            Command::IgnoreTheRest(answer) => {
+                draft.answer(&answer);
+                draft.refresh(source).map_err(failure)?;
+            }
             Command::Change(entry) => {
                 edit::change(&mut draft, kind, entry).await?;
                 draft.refresh(source).map_err(failure)?;
@@ -68,10 +73,12 @@ pub(in crate::commands) async fn confirm(
 async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
     let (entries, mut map) = (screen.entries(), screen.draft.confirm());
     let has_questions = !screen.draft.questions().is_empty();
+    let mut rest = edit::ignoring_the_rest(screen.draft);
     let keys = [
         (map.is_some(), "y confirms the map"),
         (has_questions, "Enter answers the questions"),
         (true, "a number changes that entry"),
+        (rest.is_some(), "i ignores the unknown columns"),
         (screen.scope == Scope::Changes, "a shows all"),
         (true, "n stops"),
     ];
@@ -82,6 +89,7 @@ async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
         let command = match read_line(&text).await?.to_ascii_lowercase().as_str() {
             "y" | "yes" => map.take().map(Box::new).map(Command::Confirm),
             "n" | "no" | "q" => return Err(stopped()),
+            "i" => rest.take().map(Command::IgnoreTheRest),
             "a" => Some(Command::ShowAll),
             "" => has_questions.then_some(Command::AnswerQuestions),
             number => numbered(&entries, number).copied().map(Command::Change),

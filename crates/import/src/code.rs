@@ -243,6 +243,9 @@ pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<Meaning> {
 fn plain(code: &str) -> String {
     let code = interlock_tables::clean(code).to_lowercase().replace('−', "-");
     let code = code.replace(|it: char| it.is_whitespace() || it == '_', "");
+    if code.bytes().all(|it| it == b'-') {
+        return String::new();
+    }
     let whole = [".0", ".00", ",0", ",00"].iter().find_map(|it| code.strip_suffix(it));
     if let Ok(number) = whole.unwrap_or(&code).parse::<i64>() {
         return number.to_string();

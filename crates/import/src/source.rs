@@ -17,7 +17,7 @@ pub struct Source {
     pub(crate) name: String,
     content: Content,
     limits: Limits,
-    country: Country,
+    pub(crate) country: Country,
 }
 
 #[derive(Clone)]

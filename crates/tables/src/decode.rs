@@ -123,20 +123,28 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
     }
 }
 
-/// Whether most bytes beyond ASCII are single letters within Latin words. Each would also form a
-/// Chinese character with the letter after it.
+/// Whether the bytes beyond ASCII are mostly small letters well within Latin words, and never form a
+/// Chinese word. Each such letter would also form a Chinese character with the byte after it.
 fn is_western(bytes: &mut impl Rewind) -> io::Result<bool> {
-    let (mut within_words, mut others, mut last) = (0_u64, 0_u64, [b' '; 2]);
+    let (mut within_words, mut others) = (0_u64, 0_u64);
+    // How many Latin letters there have been in a row, how many other bytes after them, and the last byte.
+    let (mut latin, mut run, mut last) = (0_u64, 0, 0);
     for byte in BufReader::new(bytes.restart()?).bytes() {
         let byte = byte?;
-        if last[0].is_ascii() && !last[1].is_ascii() {
-            let is_letter = last[0].is_ascii_alphabetic() && last[1] >= 0xc0 && byte.is_ascii();
-            *if is_letter { &mut within_words } else { &mut others } += 1;
+        if !byte.is_ascii() {
+            run += 1;
+        } else if run == 0 {
+            latin = if byte.is_ascii_alphabetic() { latin + 1 } else { 0 };
+        } else {
+            within_words +=
+                u64::from(run == 1 && latin > 1 && last >= 0xe0 && !byte.is_ascii_uppercase());
+            others += u64::from(run > 1 || latin == 0);
+            (latin, run) = (0, 0);
         }
-        if byte == 0 || others > within_words + 1_000 {
+        if byte == 0 || run > 2 {
             return Ok(false);
         }
-        last = [last[1], byte];
+        last = byte;
     }
     Ok(within_words > others)
 }
@@ -284,6 +292,10 @@ mod tests {
         for text in ["Crédito,Días\n", "Pagó,Crédito,Situação\n"] {
             let bytes = WINDOWS_1252.encode(text).0;
             assert_eq!(detect(&mut &*bytes).expect("memory can be read"), Ok(WINDOWS_1252));
+        }
+        for text in ["产品\nweb銀\nweb銀\n", "e貸1,黃鳳輝\ne貸2,王\ne貸3,\n"] {
+            let bytes = GB18030.encode(text).0;
+            assert_eq!(detect(&mut &*bytes).expect("memory can be read"), Ok(GB18030));
         }
     }
 

@@ -93,7 +93,8 @@ impl CustomerList {
     /// # Errors
     /// [`Error::File`].
     pub fn read(source: Source, map: &Map, progress: OnProgress<'_>) -> Result<Self, Error> {
-        let (mut input, items) = Input::read(source, map, &mut CustomerReader, progress)?;
+        let country = source.country;
+        let (mut input, items) = Input::read(source, map, &mut CustomerReader(country), progress)?;
         for group in items.groups() {
             let key = items.key(group[0]);
             // Importing the remaining rows would drop the identifiers of the others.
@@ -106,7 +107,7 @@ impl CustomerList {
             } else {
                 None
             };
-            if let Some(cause) = problem.map(|it| refusal(key, &it)) {
+            if let Some(cause) = problem.map(|it| refusal(key, &it, country)) {
                 items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
             }
         }
@@ -398,7 +399,11 @@ impl Plan {
             self.set(
                 *id,
                 RowOutcome::Refused,
-                &if is_sensitive { why } else { refusal(&text.key, &why) },
+                &if is_sensitive {
+                    why
+                } else {
+                    refusal(&text.key, &why, self.input.source.country)
+                },
             );
         }
     }

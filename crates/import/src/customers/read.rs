@@ -1,6 +1,6 @@
 //! What the rows of a customer list mean.
 
-use interlock_record::has_id_number;
+use interlock_record::{Country, has_id_number};
 use interlock_tables::has_foreign_number;
 
 use crate::Kind;
@@ -13,7 +13,7 @@ use crate::rows::RowId;
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.
 const MAX_IDENTIFIERS: usize = 64;
 
-pub(super) struct CustomerReader;
+pub(super) struct CustomerReader(pub Country);
 
 impl Reader for CustomerReader {
     type Data = ();
@@ -28,11 +28,11 @@ impl Reader for CustomerReader {
         let key = row
             .value(Field::Reference)?
             .ok_or("reference: expected a value, got an empty cell or a placeholder")?;
-        let refuse = |why: String| refusal(&key, &why);
+        let refuse = |why: String| refusal(&key, &why, self.0);
         let (identifiers, warnings) = row.identifiers().map_err(refuse)?;
         if identifiers.is_empty() {
             let why = "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only";
-            return Err(refusal(&key, why).into());
+            return Err(refusal(&key, why, self.0).into());
         }
         let note = row.value(Field::Group).map_err(refuse)?.unwrap_or_default().to_lowercase();
         Ok(Usable { text: Text { key, note, identifiers, ..Text::default() }, data: (), warnings })
@@ -59,14 +59,14 @@ pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, &'static
 }
 
 /// A cause with the customer's reference, unless that may be an identifier.
-pub(super) fn refusal(reference: &str, why: &str) -> String {
+pub(super) fn refusal(reference: &str, why: &str, country: Country) -> String {
     const PHONE_DIGITS: usize = 11;
     /// The usual length of an older Kenyan identity number.
     const BARE_DIGITS: usize = 7;
     let digits = reference.bytes().filter(u8::is_ascii_digit).count();
     if has_id_number(reference)
         || has_foreign_number(reference)
-        || (digits >= BARE_DIGITS && digits == reference.len())
+        || (country != Country::CHINA && digits >= BARE_DIGITS && digits == reference.len())
         || digits >= PHONE_DIGITS
         || reference.len() > interlock_record::MAX_CASE_REF_BYTES
     {

@@ -24,6 +24,8 @@ pub struct Draft {
     pub map: Map,
     /// The names of a workbook's non-empty sheets, and whether each is read.
     pub sheets: Vec<(String, bool)>,
+    /// The first captions and notes around the table, with identifiers masked.
+    pub captions: Vec<String>,
     /// The columns of the sheets that are read.
     pub columns: Vec<DraftColumn>,
     /// The settings that matter for this file.

@@ -1,6 +1,6 @@
 //! Everything that a person has to say about a file, found in one go.
 
-use interlock_tables::{Concern, Remedy};
+use interlock_tables::{Concern, Remedy, mask_identifiers};
 
 use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
 use super::{Doubt, Draft, DraftCode, DraftColumn, DraftSetting};
@@ -279,6 +279,12 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
             (format!("none, but {} is the status", described(it)), answer(it, Field::Status.name()))
         }));
     }
+    let mut entry = title_entry(name);
+    // No column is drafted until the table opens.
+    if draft.problem.is_some() && free().next().is_some() {
+        let titles: Vec<_> = free().map(|it| quoted(&mask_identifiers(&it.title))).collect();
+        entry.hint = format!("{}, one of {}", entry.hint, titles.join(", "));
+    }
     Question {
         text: format!(
             "Which column has {}? None of the titles is known for it.",
@@ -288,7 +294,7 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
         choices,
         is_required: true,
         takes_days: false,
-        entry: title_entry(name),
+        entry,
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_tables::{
-    Concern, Entry, Outcome, Outline, Skip, Summary, Table, mask, mask_identifiers, match_titles,
+    Concern, Entry, Outcome, Outline, Skip, Summary, Table, mask, match_titles,
 };
 
 use super::profile::Profiles;
@@ -11,8 +11,7 @@ use super::{Doubt, Draft, DraftCode, DraftColumn, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::kind::identifier_type;
 use crate::map::IGNORE;
-use crate::mapping::{Column, Mapping, Seen};
-use crate::notation::DateOrder;
+use crate::mapping::{Column, Mapping, Seen, mask_caption};
 use crate::refused::ADDED_TITLES;
 use crate::{Error, Kind, Map, Source};
 
@@ -33,6 +32,7 @@ impl Draft {
         let mut draft = Self {
             map: map.clone(),
             sheets: Vec::new(),
+            captions: Vec::new(),
             columns: Vec::new(),
             settings: Vec::new(),
             gone: Vec::new(),
@@ -140,6 +140,7 @@ impl Draft {
             self.add_doubts(&mapping, &profiles);
         }
         (self.settings, self.data_rows) = (settings::find(&mapping, &profiles), summary.data);
+        self.captions = mapping.captions.samples;
         Ok(())
     }
 
@@ -229,10 +230,5 @@ impl DraftColumn {
 /// A cell with identifiers masked. A date with its year last is none.
 pub(super) fn mask_cell(text: &str) -> String {
     // This is how a workbook gives a date.
-    let text = text.trim_end_matches("T00:00:00.000");
-    let is_date = DateOrder::ALL
-        .iter()
-        .filter_map(|it| it.rewrite(text))
-        .any(|it| mask_identifiers(&it) == it);
-    if is_date { text.to_owned() } else { mask_identifiers(text) }
+    mask_caption(text.trim_end_matches("T00:00:00.000"))
 }

@@ -140,6 +140,7 @@ impl Map {
             );
             // A list that has lost its loan numbers must still stop after it has been drafted again.
             if is_key(entry) && !has_key && !is_asked {
+                columns.retain(|it, entry| entry != IGNORE || old.guessed.columns.contains_key(it));
                 columns.entry(title.clone()).or_insert_with(|| entry.clone());
             } else if !columns.contains_key(title) {
                 retain(&mut document["guessed"], "columns", |key| key != title);

@@ -57,9 +57,15 @@ impl Captions {
         self.add_unit(row.cells());
         let text = filled().map(clean).collect::<Vec<_>>().join(" ").replace("T00:00:00.000", "");
         if self.samples.len() < MAX_SAMPLES {
-            self.samples.push(mask_identifiers(&text));
+            self.samples.push(mask_caption(&text));
         }
-        if text.starts_with('(') && text.ends_with(')') && !text.contains(char::is_numeric) {
+        // The vocabulary knows the Chinese units.
+        let may_be_unit = text.is_ascii() && *outcome == Outcome::Skipped(Skip::AboveHeader);
+        if may_be_unit
+            && text.starts_with('(')
+            && text.ends_with(')')
+            && !text.contains(char::is_numeric)
+        {
             self.bracketed.get_or_insert_with(|| text.clone());
         }
         if *outcome == Outcome::Skipped(Skip::AboveHeader) {
@@ -115,7 +121,8 @@ impl Captions {
                 let is_old = |it: &CaptionDate| {
                     it.readings.iter().all(|it| it.1.plus(SLACK) < options.as_of)
                 };
-                let unexplained = others.find(|it| is_old(it) && it.is_unexplained);
+                let unexplained =
+                    others.find(|it| is_old(it) && it.is_unexplained && !has_label(&it.text));
                 labelled
                     .or(unexplained
                         .map(|it| OtherDate { text: it.text.clone(), is_certain: false }))
@@ -138,6 +145,12 @@ impl CaptionDate {
             first.minus(slack) <= as_of && as_of < last.plus(slack).plus(DAY)
         })
     }
+}
+
+/// A caption with identifiers masked. One whose only long numbers are dates stays as it is.
+pub(crate) fn mask_caption(text: &str) -> String {
+    let dated = with_years_first(text, DateOrder::DayFirst);
+    if mask_identifiers(&dated) == dated { text.to_owned() } else { mask_identifiers(text) }
 }
 
 /// Rewrites the dates in a text whose year comes last, in this order where they allow it.

@@ -24,6 +24,8 @@ pub(crate) struct Label {
     pub field: Field,
     pub qualifiers: Qualifiers,
     pub(super) unit: Option<Unit>,
+    /// The multiple at which amounts in an unknown unit are checked.
+    pub(super) rough_multiple: u64,
     pub(super) notation: Notation,
     pub(super) title: Title,
     pub(super) phone_beside: Title,
@@ -80,7 +82,7 @@ impl<'a> Cell<'a> {
     }
 
     pub(crate) const fn multiple(&self) -> u64 {
-        if let Some(Unit::Times(times)) = self.unit() { times } else { 1 }
+        if let Some(Unit::Times(times)) = self.unit() { times } else { self.label.rough_multiple }
     }
 
     /// Its text, unless that is a code of the map.

@@ -11,7 +11,7 @@ use crate::notation::{DateOrder, Unit};
 use crate::status::is_harmless;
 use crate::vocabulary::hints::{self, Hints};
 use crate::vocabulary::values;
-use crate::{Kind, Map};
+use crate::{Kind, Map, Status};
 
 /// How many codes of a column are listed, besides those that the map has.
 const MAX_NEW_CODES: usize = 100;
@@ -96,6 +96,7 @@ impl Column {
             field,
             qualifiers: stated.unwrap_or_else(|| hints::qualifiers(field, title, titles)),
             unit: unit.or(map.amount_unit()),
+            rough_multiple: hints::multiple(title).unwrap_or(1),
             notation: map.notation(),
             title: Title(place.title.as_str().into()),
             phone_beside: Title(hints.phone.as_deref().unwrap_or_default().into()),
@@ -205,11 +206,11 @@ impl Column {
         let of_value =
             sense.field.and_then(|field| self.possible.iter().find(|it| it.field == field));
         let labels = self.label.iter().chain(&self.implied).chain(of_value);
-        labels.filter(|it| !text.is_empty() || it.field == Field::Unexplained).map(|label| Cell {
-            text,
-            sense,
-            label,
-        })
+        labels
+            .filter(|it| {
+                !text.is_empty() || matches!(it.field, Field::Unexplained | Field::Instalment)
+            })
+            .map(|label| Cell { text, sense, label })
     }
 
     fn is_empty(&self, text: &str) -> bool {
@@ -293,7 +294,10 @@ impl Column {
             Some(_) => values::of_assigned(field, &self.hints, text),
             None => values::of_recognised(field, &self.hints, text),
         };
-        match self.choices.iter().find(|it| **it == text && text != REFUSE) {
+        // Under our own title, our own codes need no map. To a collector, SKIP is a debtor who has vanished.
+        let is_own =
+            self.place.title == field.name() && ![REFUSE, Status::Skip.name()].contains(&text);
+        match self.choices.iter().find(|it| is_own && **it == text) {
             Some(own) if sense.in_map(field).is_none() => Sense::of(Meaning::of(own)),
             _ => sense,
         }

@@ -121,8 +121,11 @@ impl Mapping {
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
         let (is_confirmed, mut changes) = (self.map.is_confirmed(), Mistakes::new(file));
-        let new: Vec<_> =
-            self.columns().filter(|it| it.is_unread()).map(|it| &it.place.name).collect();
+        let new: Vec<_> = self
+            .columns()
+            .filter(|it| it.is_unread() && !self.map.guessed.columns.contains_key(&it.place.name))
+            .map(|it| &it.place.name)
+            .collect();
         let gone = if is_confirmed { self.gone() } else { self.lost_key().into_iter().collect() };
         if !is_confirmed && (gone.is_empty() || new.is_empty()) {
             return Ok(());

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use interlock_tables::{Place, Row, Table, Usage, clean, match_titles};
 
 use self::captions::Captions;
+pub(crate) use self::captions::mask_caption;
 use self::cell::Label;
 pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
 use self::column::Context;
@@ -183,6 +184,7 @@ impl Mapping {
                 field,
                 qualifiers: Qualifiers::default(),
                 unit: None,
+                rough_multiple: 1,
                 notation: Notation::default(),
                 title: Title(title.into()),
                 phone_beside: Title::default(),

@@ -192,6 +192,7 @@ fn a_written_draft_changes_nothing_and_cannot_be_confirmed_with_open_questions()
 fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
     let draft = written("Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,x\n", "");
     let read = |text| reports(source(text), &parsed(&draft));
+    assert_eq!(read("Contract,id_number,dpd,Queue\nK,ID,9,x\n"), "K Overdue 9");
     assert_eq!(read("借据号,id_number,status\nA,ID,sold\n"), "A Sold 0");
     assert_eq!(read("Loan No,id_number,dpd,Queue\nA,ID,0,written off\n"), "refused 2");
     assert!(
@@ -219,6 +220,21 @@ fn a_released_map_keeps_signs_and_roles() {
     let text = "loan,id_number,status,Who\nA,ID,2.0,borrower\nB,ID,-2,\nC,ID,paid up,\nD,ID,2,1\n";
     assert_eq!(reports(source(text), &map), "A WrittenOff 0, C Settled 0, refused 5");
     assert!(loans(text, &map).expect("a table").has_questions());
+}
+
+#[test]
+fn without_a_confirmed_map_odd_lists_are_read_as_released() {
+    for (map, caption, title, cells, expected) in [
+        ("", "(内部资料)", "逾期金额", "9,35", "A Overdue 9 3500"),
+        ("", "", "逾期金额(万美元)", "0,0.004", "refused 3"),
+        ("", "", "status", "9,SKIP", "refused 3"),
+        ("columns.'客户类型' = 'role'", "", "客户类型", "9,农户", "A Overdue 9"),
+        ("columns.'是否本人' = 'role'", "", "是否本人", "9,是", "A Overdue 9"),
+        ("status.'-' = 'SKIP'", "", "status", "0,--", ""),
+    ] {
+        let text = format!("{caption}\nloan,id_number,dpd,{title}\nA,ID,{cells}\n");
+        assert_eq!(reports(source(&text), &parsed(map)), expected, "{text}");
+    }
 }
 
 #[test]

@@ -83,7 +83,9 @@ pub(super) fn of_value(title: &str, text: &str, unknown: Option<Role>) -> Option
         Some(Role::Other)
     } else if !role.is_empty() && consists_of(&role, COMPANIES) && role != "客户" {
         Some(Role::Company)
-    } else if has_word(&role.replace("客户", ""), BORROWER_ROLES) || is_marked(MAIN, OTHER_ROLES)
+    } else if has_word(&role.replace("客户", ""), BORROWER_ROLES)
+        || is_marked(MAIN, OTHER_ROLES)
+        || (name.contains("是否") && is_marked(BORROWER_ROLES, OTHER_ROLES))
     {
         Some(Role::Borrower)
     } else if has_word(&role, BORROWER_ROLES) {

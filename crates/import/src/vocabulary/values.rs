@@ -13,7 +13,7 @@ use super::remarks::{
     says_still_owed,
 };
 use super::role;
-use super::titles::recognise_value;
+use super::titles::{recognise, recognise_value};
 use crate::Status;
 use crate::code::{Fact, Grade, Role, Sense};
 use crate::field::Field;
@@ -50,8 +50,16 @@ const KINDS: [(ActivityKind, [&str; 4]); 2] = [
 
 /// What a value says in a column that the map assigns to this field.
 pub(crate) fn of_assigned(field: Field, hints: &Hints, text: &str) -> Sense {
+    // Under a title such as 客户类型, a Chinese word that names no role is a type of customer.
+    let is_type = || {
+        !text.is_ascii()
+            && text.chars().count() > 1
+            && recognise(&folded(&hints.title)) == Some(field)
+    };
     match field {
-        Field::Role => Sense { role: role::of_value(&hints.title, text, None), ..Sense::default() },
+        Field::Role if !is_type() => {
+            Sense { role: role::of_value(&hints.title, text, None), ..Sense::default() }
+        }
         _ => of_recognised(field, hints, text),
     }
 }

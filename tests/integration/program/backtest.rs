@@ -176,7 +176,7 @@ fn rows_that_an_import_would_refuse_get_a_warning() {
     for part in ["0.csv:2: ID_NUMBER", "an import would refuse"] {
         assert!(done.stderr.contains(part), "{part}: {done:?}");
     }
-    done.ended(0);
+    assert_eq!(done.code, Some(0));
 }
 
 #[test]

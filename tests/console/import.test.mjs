@@ -215,7 +215,7 @@ test("a past list is loaded as history, under the date that the person confirms"
   const page = await signIn(t, site, token, { language: "en" });
   const list = table("数据日期：2020-01-31\r\nloan,id_number,days_overdue", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);
   await upload(page, "LOANS", list);
-  assert.match(await text(page), /This file needs no map/);
+  assert.match(await text(page), /This file needs no map[^]*The file says: “数据日期/);
   await page.getByLabel("This is a past list").check();
   await page.getByLabel("Let other members count").check();
   await planLoans(page);

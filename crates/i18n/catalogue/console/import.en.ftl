@@ -217,6 +217,7 @@ ui_import_gone =
 ui_import_show_entries = Show or change how it is read
 ui_import_show_other_entries = Show the rest of the map
 ui_import_ignore_rest = Do not read the unknown columns that I leave open
+ui_import_caption = The file says: “{ $caption }”
 ui_import_unread = Columns that are not read
 ui_import_unread_hint = These have no effect. Check that none of them changes what a row means.
 ui_import_owner = “{ $other }” suggests that it is not the borrower's. Choose what it is, or not to read it.

@@ -213,6 +213,7 @@ ui_import_gone =
 ui_import_show_entries = 查看或修改读取方式
 ui_import_show_other_entries = 查看映射的其余部分
 ui_import_ignore_rest = 未指定含义的未知列一律不读取
+ui_import_caption = 文件中的标题或说明：“{ $caption }”
 ui_import_unread = 不读取的列
 ui_import_unread_hint = 这些列不起任何作用。请确认其中没有会改变各行含义的内容。
 ui_import_owner = 从“{ $other }”来看，可能不是借款人本人的。请指定它的含义，或选择不读取。

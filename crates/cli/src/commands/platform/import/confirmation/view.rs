@@ -168,6 +168,7 @@ impl fmt::Display for Screen<'_> {
             "ignore" => format!("{title}, which was not read"),
             field => format!("{title}, which was read as {field}"),
         });
+        write_list(f, "Captions and notes", &draft.captions)?;
         write_list(f, "No longer in the file", gone)?;
         self.write_entries(f)?;
         let questions = draft.questions();

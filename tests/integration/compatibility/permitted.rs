@@ -14,6 +14,15 @@ pub(super) const PERMITTED: &[Permitted] = &[
         extent: Extent::Answer,
     },
     Permitted {
+        corrects: "The refusal of an identity number did not say which country it expects.",
+        run: "*",
+        call: "*",
+        path: "/*",
+        released: "*expected 18 digits (the last may be X), or 15 digits of the old form*",
+        today: "*expected 18 digits (the last may be X) or the old 15 for China*",
+        extent: Extent::Value,
+    },
+    Permitted {
         corrects: "An import did not warn that it had guessed what its columns mean.",
         run: "imports.*",
         call: "* loan import guessed.csv *",

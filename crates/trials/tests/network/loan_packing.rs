@@ -8,7 +8,7 @@ use interlock_engine::replica::{Input, LoanBatch, LoanReport};
 use interlock_record::{IdType, Outcome};
 use interlock_trials::dice::Dice;
 
-use crate::network::lender::{Lender, batch, day, named, overdue, report, with_activity};
+use crate::network::lender::{Lender, batch, day, named, numbered, overdue, report, with_activity};
 use crate::network::loan_renewals::every;
 
 impl Lender {
@@ -134,4 +134,25 @@ fn existing_states_are_packed_with_the_setting_and_unpacked_without_it() {
     assert_eq!(format(&lender), (2, true));
     lender = lender.configured(LoanSettings::default());
     assert_eq!((format(&lender), lender.loan("L-1").map(|it| it.row)), ((20, false), row));
+}
+
+#[test]
+fn the_format_stays_while_a_packed_row_that_seemed_expired_does() {
+    let mut lender =
+        Lender::with(3, None, "retention = \"365d\"\nmin_keep = \"1d\"").configured(every(14));
+    for as_of in 1..6 {
+        // A scan of this many rows takes two steps.
+        lender.submit(batch(
+            (0..300).map(|it| numbered(&it.to_string(), report(Current, as_of))).collect(),
+        ));
+    }
+    lender.now = day(386);
+    lender = lender.configured(LoanSettings::default());
+    // The clock is corrected in the middle of the scan.
+    lender.now = day(21);
+    for (entries, is_used) in [(2, true), (5, true), (5, false)] {
+        lender.step(vec![Input::Tick]);
+        assert_eq!(lender.stored_entries(), entries);
+        assert_eq!(Feature::PackedLoans.is_used_by(&lender.lone.ledger).expect("memory"), is_used);
+    }
 }

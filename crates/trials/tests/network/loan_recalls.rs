@@ -257,3 +257,24 @@ fn a_recall_on_another_feed_signs_nothing_here() {
     wait(&mut lender, 1);
     assert_eq!((records(&other.ledger).len(), lender.flags(1)), (1, vec![Low]));
 }
+
+#[test]
+fn a_void_recall_does_not_cancel_a_waiting_flag() {
+    for (is_void, expected) in [(false, vec![]), (true, vec![Low])] {
+        let mut lender =
+            Lender::with_feeds(2, 3, Some((1, "1h")), "").configured(LoanSettings::default());
+        lender.report(overdue(95, 1));
+        let recall = faulty_easing(&mut lender);
+        // Two different first records make the other feed void.
+        for _ in 0..=u8::from(is_void) {
+            let mut other = Lone::new(lender.lone.consortium.clone(), feed(0, 2));
+            other.step(lender.now, vec![lender.request(1, Statement::Recall(recall.clone()))]);
+            lender.step(vec![Input::Records {
+                from: feed(1, 1).member,
+                records: records(&other.ledger),
+            }]);
+        }
+        wait(&mut lender, 2);
+        assert_eq!(lender.flags(1), expected);
+    }
+}

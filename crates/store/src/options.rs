@@ -17,6 +17,9 @@ const BLOOM_BITS: f64 = 10.0;
 const SEQUENTIAL_BLOCK_BYTES: usize = 32 * 1024;
 /// The block size of `retention`, where each read of a loan decompresses a block.
 const LOAN_BLOCK_BYTES: usize = 1024;
+/// How many index entries of `retention` share a restart point. Its small blocks make a large index, and
+/// a compact one misses the CPU's cache less often.
+const LOAN_INDEX_INTERVAL: i32 = 16;
 /// How many flushes of `retention` are compacted together. Each compaction rewrites much of the loan book.
 const LOAN_FLUSHES: i32 = 8;
 /// Table files reach the disk in pieces of this size, so that a commit's fsync never waits for a whole one.
@@ -77,6 +80,7 @@ fn column_options(column: Column, cache: &Cache) -> Options {
         // A nightly job reads each loan once, and would evict the blocks that look-ups need.
         blocks.disable_cache();
         blocks.set_block_size(LOAN_BLOCK_BYTES);
+        blocks.set_index_block_restart_interval(LOAN_INDEX_INTERVAL);
         options.set_level_zero_file_num_compaction_trigger(LOAN_FLUSHES);
     } else {
         blocks.set_block_cache(cache);

@@ -6,7 +6,7 @@ use interlock_engine::ledger::{Draft, MetaKey};
 use interlock_engine::local::{Actor, LoanSettings};
 use interlock_engine::replica::LoanResult::NotInEffect;
 use interlock_engine::replica::{
-    EffectWarning, Input, LoanBatch, LoanCaveat, Write, WriteOutcome, WriteRequest,
+    EffectWarning, Input, LoanBatch, LoanCaveat, LoanReport, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::Severity::{Critical, Low};
 use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Recall, Statement};
@@ -183,6 +183,40 @@ fn an_undo_says_that_a_returned_repayment_or_sale_stays() {
     }
 }
 
+/// Imports a list whose rows have one date.
+fn import_dated(lender: &mut Lender, list: &[LoanReport]) -> u64 {
+    let file = ImportFile { as_of: Some(list[0].state.as_of), ..ImportFile::default() };
+    let mut author = Actor::node();
+    let WriteOutcome::Import(id) = lender.unsupervised(Write::StartImport(file), author.clone())
+    else {
+        unreachable!()
+    };
+    author.import = Some(id);
+    let rows = LoanBatch { author: author.clone(), ..batch(list.to_vec()) };
+    lender.unsupervised(Write::Loans(rows), author);
+    id
+}
+
+#[test]
+fn an_undo_warns_of_the_repayments_and_sales_of_rows_that_were_not_resent() {
+    for wrong in [report(Current, 2), sold_to(feed(1, 1).member.as_str(), 2)] {
+        for is_flagged_again in [false, true] {
+            let list = [numbered("L-2", of_other(overdue(95, 2))), wrong.clone()];
+            let mut lost = Lender::new(3);
+            lost.report(overdue(95, 1));
+            lost.import(list.to_vec());
+            let mut lender = restored(&lost, LoanSettings::default());
+            if is_flagged_again {
+                lender.report(overdue(115, 21));
+            }
+            let import = import_dated(&mut lender, &list[..1]);
+            let warnings = undo_warnings(&mut lender, import);
+            let warns = matches!(warnings[..], [EffectWarning::Loan(LoanCaveat::RepaymentLeft(_))]);
+            assert_eq!(warns, !is_flagged_again, "{wrong:?}: {warnings:?}");
+        }
+    }
+}
+
 #[test]
 fn an_undo_warns_of_the_flags_of_rows_that_were_not_resent() {
     let list = [overdue(95, 1), numbered("L-2", of_other(overdue(95, 1)))];
@@ -190,16 +224,7 @@ fn an_undo_warns_of_the_flags_of_rows_that_were_not_resent() {
     lost.import(list.to_vec());
     let mut lender = restored(&lost, LoanSettings::default());
     for resent in [1, 2] {
-        let file = ImportFile { as_of: Some(day(1).micros()), ..ImportFile::default() };
-        let mut author = Actor::node();
-        let WriteOutcome::Import(id) =
-            lender.unsupervised(Write::StartImport(file), author.clone())
-        else {
-            unreachable!()
-        };
-        author.import = Some(id);
-        let rows = LoanBatch { author: author.clone(), ..batch(list[..resent].to_vec()) };
-        lender.unsupervised(Write::Loans(rows), author);
+        let id = import_dated(&mut lender, &list[..resent]);
         let left = EffectWarning::Loan(LoanCaveat::ReturnedFlagsLeft(day(1)));
         assert_eq!(undo_warnings(&mut lender, id).contains(&left), resent == 1);
         lender.undo(id);

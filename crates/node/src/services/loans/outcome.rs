@@ -270,7 +270,7 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::ReturnedFlagsLeft(at) => (
             Code::LoanReturnedFlagsLeft.with("at", at),
-            format!("flags as of {at} that peers returned after a loss of data may stay: if rows of this list were not imported again since, import the whole list and undo that import too"),
+            format!("flags and repayments as of {at} that peers returned after a loss of data may stay: if rows of this list were not imported again since, import the whole list and undo that import too"),
         ),
         LoanCaveat::RecallIncomplete => (
             Code::LoanRecallIncomplete.into(),

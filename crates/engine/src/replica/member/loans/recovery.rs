@@ -3,12 +3,16 @@
 //! Peers return the signed records, but the rows that tied them to reports are lost. If a resent report has
 //! no flag among them, that flag may have been corrected or erased, and must not come back.
 
+use std::collections::BTreeMap;
+
 use interlock_record::{
-    FeedId, FeedNumber, Reason, Recall, Statement, StatementId, Time, WithdrawCause, statement_id,
+    CureKind, FeedId, FeedNumber, Reason, Recall, Statement, StatementId, Time, WithdrawCause,
+    statement_id,
 };
 
 use crate::ledger::rows::{ImportRow, LoanRow, LossRow, ReturnedRow};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
+use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
@@ -213,19 +217,19 @@ impl EvidenceReader<'_> {
         Ok(None)
     }
 
-    /// After an undo: the warning about returned flags of the list's date, whose rows may not have been resent.
-    pub(crate) fn returned_flags_left(
+    /// After an undo: the warnings about returned statements that may come from rows of its list that were not resent.
+    pub(crate) fn returned_statements_left(
         self,
         import: &ImportRow,
-    ) -> Result<Option<LoanCaveat>, LedgerError> {
+    ) -> Result<[Option<LoanCaveat>; 2], LedgerError> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
         let (Some(as_of), Some(ReturnedRow { feed: Some(number), latest_from, last, .. })) =
             (import.file.as_of.map(time), returned)
         else {
-            return Ok(None);
+            return Ok([None; 2]);
         };
         let (feed, mut searched) = (FeedId { member: self.member, number: FeedNumber(number) }, 0);
-        let warning = Some(LoanCaveat::ReturnedFlagsLeft(as_of));
+        let (mut has_flags, mut cleared_at) = (false, None);
         for sequence in (latest_from..=last).rev() {
             let Some(stored) = record_at(self.ledger, feed, sequence)? else { continue };
             let record = stored.verified()?;
@@ -234,19 +238,54 @@ impl EvidenceReader<'_> {
             }
             searched += record.signed().body.len().max(1);
             if searched > MAX_SEARCHED {
-                return Ok(warning);
+                has_flags = true;
+                break;
             }
             for (index, entry) in (0..).zip(&record.signed().body) {
-                if let Some(Statement::Flag(flag)) = entry.statement().and_then(Statement::reread)
-                    && (flag.reason, flag.observed_at) == (Reason::Overdue, as_of)
-                {
-                    let (id, on) = (statement_id(&record.id(), index), self.tag(flag.subject)?);
-                    if on.flags().any(|it| it.placed.id == id && it.stands()) {
-                        return Ok(warning);
+                let id = statement_id(&record.id(), index);
+                match entry.statement().and_then(Statement::reread) {
+                    Some(Statement::Flag(flag)) => {
+                        has_flags = has_flags
+                            || ((flag.reason, flag.observed_at) == (Reason::Overdue, as_of)
+                                && self
+                                    .tag(flag.subject)?
+                                    .flags()
+                                    .any(|it| it.placed.id == id && it.stands()));
                     }
+                    Some(other) if cleared_at.is_none() && self.clears_arrears(id, &other)? => {
+                        cleared_at = Some(record.header().time);
+                    }
+                    _ => {}
                 }
             }
         }
-        Ok(None)
+        Ok([
+            has_flags.then_some(LoanCaveat::ReturnedFlagsLeft(as_of)),
+            cleared_at.map(LoanCaveat::RepaymentLeft),
+        ])
+    }
+
+    /// Whether a statement is a repayment or a sale that ends the latest flag of a loan.
+    fn clears_arrears(self, id: StatementId, statement: &Statement) -> Result<bool, LedgerError> {
+        let tag = match statement {
+            Statement::Cure(it) if it.kind == CureKind::Repaid => Some(it.subject),
+            Statement::Withdraw(it)
+                if matches!(it.cause, WithdrawCause::Repaid | WithdrawCause::ExpiredEarly) =>
+            {
+                subject_of(self.ledger, it.statement)?
+            }
+            _ => None,
+        };
+        let history = self.history(tag)?;
+        let flags = history
+            .own_flags(|it| it.flag.reason == Reason::Overdue && it.retracted_at().is_none());
+        let latest: BTreeMap<_, _> =
+            flags.iter().map(|it| (it.flag.case_ref.as_deref(), it.placed)).collect();
+        Ok(latest.into_iter().any(|(case, flag)| {
+            statement.target() == Some(flag.id)
+                || history
+                    .repayment(Reason::Overdue, case)
+                    .is_some_and(|it| it.id == id && it.position > flag.position)
+        }))
     }
 }

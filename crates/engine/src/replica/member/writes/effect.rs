@@ -138,7 +138,16 @@ impl EffectNotes {
             && let Some(import) = ImportRow::find(after.ledger, id)?
         {
             is_partial |= import.state() == ImportState::Undoing;
-            self.warnings.extend(after.returned_flags_left(&import)?.map(EffectWarning::Loan));
+            for left in after
+                .returned_statements_left(&import)?
+                .into_iter()
+                .flatten()
+                .map(EffectWarning::Loan)
+            {
+                if !self.warnings.contains(&left) {
+                    self.warnings.push(left);
+                }
+            }
         }
         let moves = comparison.moves(&self.borrowers, self.counts_accounts, &mut self.warnings)?;
         let mut people = self.plan.unwrap_or_else(|| moves.into_iter().collect());

@@ -22,6 +22,7 @@ use crate::limits::MAX_DEVICE_BYTES;
 use crate::{IdType, Span, Time};
 
 pub use country::{Country, UnknownCountry};
+pub use dialling::may_be_foreign_mobile;
 pub use error::{IdentifierError, NumberFault};
 pub use placeholders::{BadPlaceholder, Placeholders};
 

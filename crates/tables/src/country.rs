@@ -1,6 +1,6 @@
 //! Identity numbers and phones in the lists of a lender outside China.
 
-use interlock_record::{Country, IdType, IdentifierError, NEWEST_RULES, NumberFault, normalise_in};
+use interlock_record::{Country, IdType, IdentifierError, NEWEST_RULES, normalise_in};
 
 use crate::cell::{identifier_type, plain_number};
 use crate::moment::{UtcOffset, moment};
@@ -21,19 +21,6 @@ pub(crate) fn qualified(
         let may_lack_zeros = is_number && country == Country::BRAZIL && value.len() >= 8;
         may_lack_zeros.then(|| read(&format!("{value:0>11}")).ok()).flatten().ok_or(error)
     })?;
-    // Without its punctuation, a date or an amount in the wrong column would be somebody's number.
-    let is_punctuated = || {
-        value
-            .trim_start_matches(|it: char| !it.is_ascii_digit())
-            .contains(['-', '/', '.', ',', ':'])
-    };
-    if id.reveal().starts_with(Country::KENYA.code()) && is_punctuated() {
-        return Err(IdentifierError::Foreign {
-            id_type,
-            country: Country::KENYA,
-            fault: NumberFault::Impossible,
-        });
-    }
     let prefix = if is_number && id.foreign_number().is_none() { "CHN " } else { "" };
     Ok(format!("{prefix}{}", id.reveal()))
 }

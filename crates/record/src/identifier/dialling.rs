@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 use zeroize::Zeroizing;
 
 use super::national::refuse_decimals;
-use super::{Country, IdentifierError, NumberFault, dialled, room_for};
+use super::{Country, IdentifierError, NumberFault, dialled, room_for, typed};
 use crate::IdType;
 
 static PLANS: LazyLock<BTreeMap<&str, Plan>> = LazyLock::new(|| {
@@ -52,16 +52,22 @@ pub(super) fn phone(raw: &str, country: Country) -> Result<Zeroizing<String>, Id
     };
     let text = super::phone(&international).map_err(in_country)?;
     let mut plans = plan.into_iter().chain(Country::with_schemes().map(|it| &PLANS[it.code()]));
-    let is_misspelt =
-        match plans.find_map(|it| Some((it, text[1..].strip_prefix(it.calling_code)?))) {
-            Some((plan, national)) => {
-                let repeats_code =
-                    national.len() > *plan.lengths.end() && national.starts_with(plan.calling_code);
-                repeats_code || !plan.is_well_formed(national)
-            }
-            None => raw.contains("(0)") && !text.starts_with("+86"),
-        };
-    if is_misspelt { Err(refusal(NumberFault::Prefix)) } else { Ok(text) }
+    let fault = match plans.find_map(|it| Some((it, text[1..].strip_prefix(it.calling_code)?))) {
+        Some((plan, national)) => plan.fault(national),
+        None => (raw.contains("(0)") && !text.starts_with("+86")).then_some(NumberFault::Prefix),
+    };
+    fault.map_or(Ok(text), |fault| Err(refusal(fault)))
+}
+
+/// Whether a phone without a calling code is a landline in China, and a mobile number in another country.
+pub fn may_be_foreign_mobile(raw: &str) -> bool {
+    // Nearly every Chinese landline fits the plans of Brazil and Mexico, and none fits Kenya's.
+    const SIMILAR: [Country; 3] = [Country::INDONESIA, Country::INDIA, Country::NIGERIA];
+    let mut digits = typed(raw, &[' ', '(']).map(|(_, c)| c);
+    digits.next() == Some('0')
+        && digits.next() != Some('0')
+        && super::phone(raw).is_ok()
+        && SIMILAR.iter().any(|country| country.has_mobile(raw))
 }
 
 /// The national part of a normalised number, if it is one of `country`.
@@ -128,23 +134,42 @@ impl Plan {
                 matches!((first, rest.len()), (b'9', 8) | (b'2'..=b'5', 7))
             }
             (Country::BRAZIL, _) => false,
-            (Country::MEXICO, _) => national.len() == 10 && !national.starts_with(['0', '1']),
+            (Country::MEXICO, _) => !national.starts_with(['0', '1']),
             _ => self.trunk_prefix.is_empty() || !national.starts_with('0'),
         }
     }
 
+    /// What is wrong with the digits after the calling code.
+    fn fault(&self, national: &str) -> Option<NumberFault> {
+        let is_mobile = self.begins_as_mobile(national) == Some(true);
+        let lengths = if is_mobile { &self.mobile_lengths } else { &self.lengths };
+        let repeats_code =
+            national.len() > *lengths.end() + 1 && national.starts_with(self.calling_code);
+        if repeats_code || !self.is_well_formed(national) {
+            return Some(NumberFault::Prefix);
+        }
+        let length = self.calling_code.len() + national.len();
+        (!lengths.contains(&national.len())).then_some(NumberFault::Length(length))
+    }
+
     fn is_national(&self, digits: &str) -> bool {
-        self.lengths.contains(&digits.len()) && self.is_well_formed(digits)
+        self.fault(digits).is_none()
     }
 
     fn is_mobile(&self, digits: &str) -> bool {
-        let begins_right = match self.country {
+        self.begins_as_mobile(digits) != Some(false)
+            && self.mobile_lengths.contains(&digits.len())
+            && self.is_national(digits)
+    }
+
+    /// `None` if the first digit does not tell.
+    fn begins_as_mobile(&self, digits: &str) -> Option<bool> {
+        Some(match self.country {
             Country::INDONESIA => digits.starts_with('8'),
             Country::INDIA => digits.starts_with(['6', '7', '8', '9']),
             Country::KENYA => digits.starts_with(['1', '7']),
             Country::NIGERIA => digits.starts_with(['7', '8', '9']),
-            _ => true,
-        };
-        begins_right && self.mobile_lengths.contains(&digits.len()) && self.is_national(digits)
+            _ => return None,
+        })
     }
 }

@@ -3,7 +3,7 @@
 use zeroize::Zeroizing;
 
 use super::schemes::Scheme;
-use super::{Country, IdentifierError, NumberFault, room_for, typed};
+use super::{Country, IdentifierError, NumberFault, is_date, room_for, typed};
 use crate::IdType;
 
 /// What people write after the country, and within a number.
@@ -26,9 +26,14 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
     }
     let refusal = |fault| IdentifierError::Foreign { id_type, country, fault };
     refuse_decimals(raw).map_err(refusal)?;
+    if !country.has_distinctive_numbers() && is_date_or_amount(raw, skipped) {
+        return Err(refusal(NumberFault::Impossible));
+    }
+    // Kenyan numbers are printed without punctuation, and nearly any digits are somebody's.
+    let separators: &[char] = if country == Country::KENYA { &[' '] } else { &SEPARATORS };
     let scheme = Scheme::of(country);
     let mut given = room_for(raw.len());
-    for (position, c) in typed(raw, &SEPARATORS).filter(|(position, _)| *position > skipped) {
+    for (position, c) in typed(raw, separators).filter(|(position, _)| *position > skipped) {
         if !(scheme.allows)(given.len(), c) {
             return Err(refusal(NumberFault::Character(position)));
         }
@@ -53,6 +58,31 @@ pub(super) fn refuse_decimals(raw: &str) -> Result<(), NumberFault> {
         Some((whole, "0" | "00")) => Err(NumberFault::Character(whole.chars().count() + 1)),
         _ => Ok(()),
     }
+}
+
+/// Whether the text after `skipped` characters is punctuated like 1990-03-12, 12/03/1990 or 324,567.81.
+fn is_date_or_amount(raw: &str, skipped: usize) -> bool {
+    let mut text = room_for(raw.len());
+    text.extend(typed(raw, &[]).filter(|(position, _)| *position > skipped).map(|(_, c)| c));
+    let groups: Vec<&str> = text.split(['-', '/', '.', ',']).collect();
+    if !groups.iter().all(|group| group.bytes().all(|byte| byte.is_ascii_digit())) {
+        return false;
+    }
+    let is_day = |year: &str, month: &str, day: &str| {
+        let digits = Zeroizing::new(format!("{year}{month:0>2}{day:0>2}"));
+        year.len() == 4 && digits.len() == 8 && is_date(&digits)
+    };
+    if let [first, second, third] = groups[..]
+        && (is_day(first, second, third)
+            || is_day(third, second, first)
+            || is_day(third, first, second))
+    {
+        return true;
+    }
+    // Belgian and Swiss numbers also end in a point and two digits, but have more points before it.
+    ['.', ','].into_iter().filter_map(|mark| text.split_once(mark)).any(|(whole, decimals)| {
+        matches!(decimals.len(), 1 | 2) && !whole.trim_start_matches('-').contains(['-', '/'])
+    })
 }
 
 /// The country that a text begins with, and how many characters precede the number.

@@ -54,6 +54,53 @@ fn spellings_that_would_get_another_tag_are_refused() {
     }
 }
 
+#[test]
+fn a_date_or_an_amount_is_nobodys_number() {
+    let read = |code: &str, raw: &str| {
+        let local = normalise_in(code.parse().expect("a country"), IdType::IdNumber, raw, 1).ok();
+        assert_eq!(local, normalise(IdType::IdNumber, &format!("{code} {raw}"), 1).ok());
+        local
+    };
+    for raw in ["1990-03-12", "21/3/1990", "03.21.1990", "324567.81", "324.567,8", "990,000,001.25"]
+    {
+        for code in ["KEN", "NGA", "PHL"] {
+            assert_eq!(read(code, raw), None, "{code} {raw}");
+        }
+    }
+    assert_eq!(read("KEN", "9900002/63"), None);
+    for (code, raw) in [
+        ("KEN", "1990 0312"),
+        ("NGA", "9900-000-0001"),
+        ("ARG", "99.000.001"),
+        ("BEL", "90.03.12-001.99"),
+        ("CHE", "756.9900.0000.01"),
+        ("CHL", "99.000.001-2"),
+        ("USA", "990-03-1990"),
+    ] {
+        assert!(read(code, raw).is_some(), "{code} {raw}");
+    }
+}
+
+#[test]
+fn a_phone_of_the_wrong_length_is_refused_outside_china() {
+    let is_valid = |home, raw| normalise_in(home, IdType::Phone, raw, 1).is_ok();
+    for raw in ["+25470000002", "+2547000000022", "+91910000001", "+6281200012", "+52550000001"] {
+        assert!(!is_valid(Country::KENYA, raw) && is_valid(Country::CHINA, raw), "{raw}");
+    }
+    assert!(!is_valid(Country::KENYA, "070000002"));
+    assert!(is_valid(Country::KENYA, "+254 20 990002"), "landlines can be shorter");
+}
+
+#[test]
+fn only_some_chinese_landlines_may_be_foreign_mobiles() {
+    for raw in ["0812-0000-0012", "(0803) 000 0001", "09100000001"] {
+        assert!(may_be_foreign_mobile(raw), "{raw}");
+    }
+    for raw in ["13912345678", "021-99000001", "+6281200000012", "006281200000012", "0700000002"] {
+        assert!(!may_be_foreign_mobile(raw), "{raw}");
+    }
+}
+
 proptest::proptest! {
     /// `id_number` is all that releases up to 0.3.0 applied.
     #[test]

@@ -6,6 +6,7 @@
 mod country;
 mod dialling;
 mod error;
+mod free_text;
 mod national;
 mod passport;
 mod permits;
@@ -24,6 +25,7 @@ use crate::{IdType, Span, Time};
 pub use country::{Country, UnknownCountry};
 pub use dialling::may_be_foreign_mobile;
 pub use error::{IdentifierError, NumberFault};
+pub use free_text::{find_identifier, find_identifier_in, has_id_number};
 pub use placeholders::{BadPlaceholder, Placeholders};
 
 /// The first version of the consortium's rules under which capitals do not make another device of a hexadecimal number.
@@ -303,42 +305,6 @@ pub fn has_card_check_digit(digits: &str) -> bool {
         (_, digit) => digit * 2 / 10 + digit * 2 % 10,
     };
     digits.bytes().rev().enumerate().map(luhn).sum::<u32>().is_multiple_of(10)
-}
-
-/// Whether a text that goes to others or to disk holds an identifier as people write it: a word
-/// that is a valid identity number of 18 digits, a mobile number of mainland China, or a card
-/// number of a network's. Says of which kind. Only what is unlikely by accident is looked for (a
-/// random name in hexadecimal digits is none), so finding nothing proves nothing.
-pub fn find_identifier(text: &str) -> Option<IdType> {
-    text.split(|c: char| !c.is_ascii_alphanumeric() && c != '+').find_map(kind_of_word)
-}
-
-/// Whether a text has a valid identity number of 18 digits in it, as a word. Hardly any other number is one by accident.
-pub fn has_id_number(text: &str) -> bool {
-    let mut words = text.split(|c: char| !c.is_ascii_alphanumeric());
-    words.any(|word| kind_of_word(word) == Some(IdType::IdNumber))
-}
-
-/// What kind of identifier a word is, if it is one.
-fn kind_of_word(word: &str) -> Option<IdType> {
-    if word.len() == 18 && id_number(IdType::IdNumber, word).is_ok() {
-        return Some(IdType::IdNumber);
-    }
-    let digits = word.strip_prefix('+').unwrap_or(word);
-    if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
-        return None;
-    }
-    let national = digits.strip_prefix("0086").or_else(|| digits.strip_prefix("86"));
-    if is_mobile(national.unwrap_or(digits)) {
-        return Some(IdType::Phone);
-    }
-    // By their first digits: UnionPay, Visa, Mastercard.
-    let of_a_network = digits.starts_with("62") || digits.starts_with(['4', '5']);
-    let card = matches!(digits.len(), 16 | 19)
-        && of_a_network
-        && has_card_check_digit(digits)
-        && bank_card(digits).is_ok();
-    card.then_some(IdType::BankCard)
 }
 
 /// Whatever a member's own software calls a device. Programs write a UUID, a MAC address or another hexadecimal number in

@@ -26,6 +26,9 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
     // The borrower's number is also a date, which other people's references may contain.
     cli(acme, &[FLAG, "--id-number 99000002 --case-ref L-20261130 --why due:20261130"]);
     cli(acme, &[FLAG, LOCAL, "--id-number 99000003 --why list:2026-11-30"]);
+    // This amount would be a mobile number in China.
+    cli(acme, &[FLAG, LOCAL, "--why KSh:15000000000 --rule-version 15000000000"]);
+    cli(acme, &["override --device d --measure REVIEW --until 1d --by li --why KSh:15000000000"]);
     let lift = "override --until 1d --by li --measure NONE --why id:20261130";
     let record = "activity record --kind GRANTED";
     for (node, command, expected) in [
@@ -41,6 +44,9 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
             ["explain", "--id-number KEN:99000002", "--id-number UGA:99000002"],
             "got several",
         ),
+        (&*acme, [FLAG, "--id-number 1990-03-12", ""], "Kenya"),
+        (&*acme, [FLAG, "--phone +25470000002", ""], "got a length of 11"),
+        (&*bolt, [FLAG, "--device d", "--why KSh:15000000000"], "expected no identifier"),
         (&*bolt, [FLAG, LOCAL, ""], "China"),
     ] {
         let refused = attempt(node, &command);

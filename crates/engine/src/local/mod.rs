@@ -25,7 +25,9 @@ pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, app
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags, preference_key};
 pub use overlay::Overlay;
-pub use person::{Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in};
+pub use person::{
+    Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in, refused_identifier,
+};
 pub use profile::{Profile, TagRows};
 pub use registration::{
     ActionFate, ActionMove, ActionMoves, Registration, RegistrationKind, RegistrationWarning,

@@ -1,7 +1,7 @@
 //! The author and the reason of an act. These short texts are stored for good, so they must not
 //! contain a borrower's identifier.
 
-use interlock_record::{IdType, has_card_check_digit, normalise};
+use interlock_record::{Country, IdType, find_identifier_in, has_card_check_digit, normalise};
 
 use crate::ledger::rows::AuditRow;
 
@@ -47,17 +47,30 @@ pub enum InvalidActor {
 }
 
 impl Actor {
-    /// Checks a name and a reason. `uid` is the user id of the calling process.
+    /// As [`Self::new_in`] China, where the most texts are refused.
     ///
     /// # Errors
-    /// The name of the field that is wrong, and what is wrong with it.
+    /// As [`Self::new_in`].
     pub fn new(
         by: &str,
         why: &str,
         uid: Option<u32>,
     ) -> Result<Self, (&'static str, InvalidActor)> {
-        check(by, MAX_BY_BYTES).map_err(|error| ("by", error))?;
-        check(why, MAX_WHY_BYTES).map_err(|error| ("why", error))?;
+        Self::new_in(Country::CHINA, by, why, uid)
+    }
+
+    /// Checks a name and a reason at a node in `home`. `uid` is the user id of the calling process.
+    ///
+    /// # Errors
+    /// The name of the field that is wrong, and what is wrong with it.
+    pub fn new_in(
+        home: Country,
+        by: &str,
+        why: &str,
+        uid: Option<u32>,
+    ) -> Result<Self, (&'static str, InvalidActor)> {
+        check(home, by, MAX_BY_BYTES).map_err(|error| ("by", error))?;
+        check(home, why, MAX_WHY_BYTES).map_err(|error| ("why", error))?;
         Ok(Self::from_stored(by.to_owned(), why.to_owned(), uid))
     }
 
@@ -86,8 +99,8 @@ impl Actor {
     ///
     /// # Errors
     /// [`InvalidActor`].
-    pub fn with_reason(self, why: &str) -> Result<Self, InvalidActor> {
-        check(why, MAX_WHY_BYTES).map(|()| Self { why: why.to_owned(), ..self })
+    pub fn with_reason(self, home: Country, why: &str) -> Result<Self, InvalidActor> {
+        check(home, why, MAX_WHY_BYTES).map(|()| Self { why: why.to_owned(), ..self })
     }
 
     /// Whether even routine writes are audited: a person's, and those with a reason. An import has one
@@ -117,14 +130,24 @@ impl Actor {
     }
 }
 
-fn check(text: &str, most: usize) -> Result<(), InvalidActor> {
+fn check(home: Country, text: &str, most: usize) -> Result<(), InvalidActor> {
     if text.trim().is_empty() || text.len() > most {
         return Err(InvalidActor::Length { most, got: text.trim().len().max(text.len()) });
     }
     if text.chars().any(char::is_control) {
         return Err(InvalidActor::Control);
     }
-    identifier_in(text).map_or(Ok(()), |found| Err(InvalidActor::Identifier(found)))
+    refused_identifier(home, text).map_or(Ok(()), |found| Err(InvalidActor::Identifier(found)))
+}
+
+/// The kind of identifier for which a node in `home` refuses a name or a reason. Outside China, many local numbers and
+/// amounts would match the wide patterns of [`identifier_in`].
+pub fn refused_identifier(home: Country, text: &str) -> Option<IdType> {
+    if home == Country::CHINA {
+        return identifier_in(text);
+    }
+    let find = |text: &str| find_identifier_in(home, text);
+    find(text).or_else(|| find_in_runs(text, find))
 }
 
 /// Finds an identifier in a text and returns its kind: an identity number, a bank card or a Chinese
@@ -133,11 +156,15 @@ fn check(text: &str, most: usize) -> Result<(), InvalidActor> {
 /// One in ten runs of digits that are as long as a card number has a valid check digit by chance,
 /// and is taken for one.
 pub fn identifier_in(text: &str) -> Option<IdType> {
+    find_in_runs(text, identifier_of)
+}
+
+fn find_in_runs(text: &str, find: impl Fn(&str) -> Option<IdType>) -> Option<IdType> {
     let narrow: Vec<char> = text.chars().map(narrowed).collect();
     [Gaps::End, Gaps::Bridge]
         .into_iter()
         .flat_map(|gaps| runs(&narrow, gaps))
-        .find_map(|run| identifier_of(&run))
+        .find_map(|run| find(&run))
 }
 
 /// Whether a blank or a dash between digits ends a run.
@@ -202,6 +229,15 @@ fn identifier_of(run: &str) -> Option<IdType> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_reason_outside_china_may_contain_local_numbers_but_no_card() {
+        let is_accepted = |home, why| Actor::new_in(home, "li", why, None).is_ok();
+        for why in ["limit Rp 15000000000", "not 9901011503020001"] {
+            assert!(is_accepted(Country::INDONESIA, why) && !is_accepted(Country::CHINA, why));
+        }
+        assert!(!is_accepted(Country::INDONESIA, "card 5555 5555 5555 4444"));
+    }
 
     #[test]
     fn identifiers_are_found_however_they_are_written() {

@@ -82,7 +82,7 @@ impl AccessApi for AccessService {
         &self,
         call: Request<v1::CreateTokenRequest>,
     ) -> Reply<v1::CreateTokenResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.write.country)?;
         let request = call.into_inner();
         let mut violations = Violations::default();
         let begins = |name: &str| name.starts_with(|first: char| first.is_ascii_alphanumeric());
@@ -139,7 +139,7 @@ impl AccessApi for AccessService {
         &self,
         call: Request<v1::MarkTokenRequest>,
     ) -> Reply<v1::MarkTokenResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.write.country)?;
         let v1::MarkTokenRequest { name, backend, person } = call.into_inner();
         let mut violations = Violations::default();
         let holder = holder(backend, &person, &mut violations);
@@ -158,7 +158,7 @@ impl AccessApi for AccessService {
         &self,
         call: Request<v1::RevokeTokenRequest>,
     ) -> Reply<v1::RevokeTokenResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.write.country)?;
         let name = call.into_inner().name;
         let revoked = name.clone();
         let revoke = move |store: &TokenStore| store.revoke(&revoked);

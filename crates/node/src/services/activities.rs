@@ -41,7 +41,7 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::CheckApplicationRequest>,
     ) -> Reply<v1::CheckApplicationResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         Ok(Response::new(self.answer_application(call.into_inner(), &origin).await?))
     }
 
@@ -49,7 +49,7 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::RecordActivityRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let request = call.into_inner();
         run_batch(request.activities.len(), pin!(self.publish_activities(request, &origin))).await
     }
@@ -58,7 +58,7 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::CloseActivityRequest>,
     ) -> Reply<v1::CloseActivityResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let subjects = request.activities.iter().filter_map(|case| case.subject.as_ref());
         let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
@@ -94,7 +94,7 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::DisputeActivityRequest>,
     ) -> Reply<v1::DisputeActivityResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let (resolver, dispute) = self.read_dispute(&mut request).await?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;

@@ -105,12 +105,12 @@ impl Approvals for ApprovalsService {
     }
 
     async fn approve(&self, call: Call<v1::ApproveRequest>) -> Reply<v1::ActResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         self.answer_approval(Action::Approve, call.into_inner(), &origin).await
     }
 
     async fn reject(&self, call: Call<v1::RejectRequest>) -> Reply<v1::ActResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let v1::RejectRequest { id, by, why, idempotency_key } = call.into_inner();
         let request = v1::ApproveRequest { id, by, why, idempotency_key, approved_effect: None };
         self.answer_approval(Action::Reject, request, &origin).await

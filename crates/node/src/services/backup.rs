@@ -47,7 +47,7 @@ impl Backup for BackupService {
         call: Request<v1::MakeBackupRequest>,
     ) -> Result<Response<Self::MakeBackupStream>, Status> {
         // Audited first: a download that breaks off has disclosed data too.
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let entry = origin.entry(BACKUP_ACT, "download started".to_owned());
         self.write.submit(&origin, Disclosure(entry)).await?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);

@@ -51,7 +51,7 @@ impl Customers for CustomersService {
         &self,
         call: Call<v1::AddCustomersRequest>,
     ) -> Reply<v1::AddCustomersResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let count = request.customers.len();
         let (customers, answer) =
@@ -98,7 +98,7 @@ impl Customers for CustomersService {
         &self,
         call: Call<v1::RemoveCustomersRequest>,
     ) -> Reply<v1::RemoveCustomersResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let references = call.into_inner().references;
         let mut violations = Violations::default();
         let count = references.len();

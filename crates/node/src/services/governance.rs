@@ -44,7 +44,7 @@ impl Governance for GovernanceService {
         &self,
         call: Call<v1::ApplyCharterRequest>,
     ) -> Reply<v1::ApplyCharterResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let charter = signed(call.into_inner())?;
         let applied = self.write.submit(&origin, charter).await?;
         let version = applied.map_err(|error| refused(&error))?;
@@ -64,7 +64,7 @@ impl Governance for GovernanceService {
     }
 
     async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let statement = requests::release(&request)?;
         let key = std::mem::take(&mut request.idempotency_key);
@@ -96,7 +96,7 @@ impl Governance for GovernanceService {
     }
 
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let erase = requests::erase(&request)?;
         self.check_revives_nothing(&erase).await?;

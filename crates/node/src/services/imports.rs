@@ -43,7 +43,7 @@ pub(crate) struct ImportsService(pub LoansService, pub ImportsConfig);
 #[tonic::async_trait]
 impl Imports for ImportsService {
     async fn start_import(&self, call: Call<v1::StartImportRequest>) -> Reply<v1::Import> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.0.read.country)?;
         let is_map_confirmed = call.get_ref().map_confirmed;
         let file = self.0.read_file(call.into_inner())?;
         require_role(file.kind())?;
@@ -91,7 +91,8 @@ impl Imports for ImportsService {
     }
 
     async fn finish_import(&self, call: Call<v1::FinishImportRequest>) -> Reply<v1::Import> {
-        let (origin, import) = (person::origin(&call)?, self.permitted(call.get_ref().id).await?);
+        let (origin, import) =
+            (person::origin(&call, self.0.read.country)?, self.permitted(call.get_ref().id).await?);
         self.submit(&origin, Write::FinishImport(import.id)).await
     }
 
@@ -161,7 +162,8 @@ impl Imports for ImportsService {
     }
 
     async fn undo_import(&self, call: Call<v1::UndoImportRequest>) -> Reply<v1::Import> {
-        let (origin, import) = (person::origin(&call)?, self.permitted(call.get_ref().id).await?);
+        let (origin, import) =
+            (person::origin(&call, self.0.read.country)?, self.permitted(call.get_ref().id).await?);
         require_reason(&origin)?;
         self.0.write.check_can_sign()?;
         self.submit(&origin, Write::UndoImport(import.id)).await

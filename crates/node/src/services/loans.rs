@@ -58,7 +58,7 @@ impl Loans for LoansService {
         &self,
         call: Call<v1::ReportLoansRequest>,
     ) -> Reply<v1::ReportLoansResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let request = call.into_inner();
         let count = request.loans.len() + request.backfill.len();
         run_batch(count, pin!(self.submit_loans(request, Action::Report(&origin))))

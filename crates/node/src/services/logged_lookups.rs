@@ -69,7 +69,7 @@ impl ReadContext {
                 violations.add(field, format!("expected at most {most} bytes, got {}", text.len()));
             }
         }
-        requests::free_text("purpose", purpose, &mut violations);
+        requests::free_text(resolver.country, "purpose", purpose, &mut violations);
         resolver.check_foreign("purpose", purpose, None, &mut violations);
         resolver.check_text("consent", consent, &mut violations);
         violations.finish(Some(()))

@@ -148,13 +148,13 @@ impl Operator for OperatorService {
         &self,
         call: Request<v1::AcknowledgeLossRequest>,
     ) -> Reply<v1::AcknowledgeLossResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let reason = call.into_inner().reason.trim().to_owned();
         let mut violations = Violations::default();
         if reason.is_empty() || reason.len() > MAX_REASON_BYTES {
             violations.add("reason", format!("expected 1 to {MAX_REASON_BYTES} bytes"));
         }
-        requests::free_text("reason", &reason, &mut violations);
+        requests::free_text(self.country, "reason", &reason, &mut violations);
         violations.finish(Some(()))?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let lost = report.loss.ok_or_else(|| {
@@ -173,7 +173,7 @@ impl Operator for OperatorService {
         &self,
         call: Request<v1::ConfirmClockRequest>,
     ) -> Reply<v1::ConfirmClockResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let clock = self.writer.report().await.map_err(|_| shutting_down())?.clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
         if let Some(problem) = clock.problem().filter(|_| is_outvoted) {

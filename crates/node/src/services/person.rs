@@ -5,6 +5,7 @@ use std::sync::{Mutex, PoisonError};
 
 use interlock_engine::local::Actor;
 use interlock_engine::replica::Oversight;
+use interlock_record::Country;
 use interlock_wire::methods::{Method, MethodRequest};
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, REASON_HEADER, Violations, refusal};
@@ -21,6 +22,8 @@ use crate::access::{Caller, SystemUser};
 pub(super) struct Origin {
     pub method: Method,
     caller: Caller,
+    /// The node's country, which decides what a reason may contain.
+    country: Country,
     /// The system user id, if the call came through the Unix socket.
     uid: Option<u32>,
     /// The reason in the call's header.
@@ -49,7 +52,10 @@ impl Origin {
     pub(super) fn account(&self) -> Actor {
         let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));
         let account = Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid);
-        let reasoned = self.reason.as_ref().and_then(|why| account.clone().with_reason(why).ok());
+        let reasoned = self
+            .reason
+            .as_ref()
+            .and_then(|why| account.clone().with_reason(self.country, why).ok());
         self.attribute(reasoned.unwrap_or(account))
     }
 
@@ -110,18 +116,24 @@ impl Origin {
 ///
 /// # Errors
 /// When the call has no authorised caller.
-pub(super) fn origin<T: MethodRequest>(call: &Request<T>) -> Result<Origin, Status> {
+pub(super) fn origin<T: MethodRequest>(
+    call: &Request<T>,
+    country: Country,
+) -> Result<Origin, Status> {
     let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
     let (caller, import) = (Caller::require()?, call.extensions().get().copied());
-    let reason = call.metadata().get_bin(REASON_HEADER).map(reason).transpose()?;
-    Ok(Origin { method: T::METHOD, caller, uid, reason, import, has_invalid_items: false })
+    let reason =
+        call.metadata().get_bin(REASON_HEADER).map(|it| reason(it, country)).transpose()?;
+    Ok(Origin { method: T::METHOD, caller, country, uid, reason, import, has_invalid_items: false })
 }
 
-fn reason(header: &BinaryMetadataValue) -> Result<String, Status> {
+fn reason(header: &BinaryMetadataValue, country: Country) -> Result<String, Status> {
     let mut violations = Violations::default();
     let text = header.to_bytes().ok().and_then(|bytes| String::from_utf8(bytes.into()).ok());
     let text = violations.check(REASON_HEADER, text.ok_or("expected UTF-8 text in Base64"));
-    if let Some(Err((field, error))) = text.as_ref().map(|why| Actor::new("-", why, None)) {
+    if let Some(Err((field, error))) =
+        text.as_ref().map(|why| Actor::new_in(country, "-", why, None))
+    {
         violations.add_coded(field, &InvalidPerson { error, note: "" });
     }
     violations.finish(text)
@@ -140,7 +152,7 @@ pub(super) fn required(
         (Some(name), "") => (name.to_owned(), ""),
         (Some(name), by) => (format!("{name}: {by}"), " (the token's name stands before `by`)"),
     };
-    let person = Actor::new(&by, why, origin.uid).map(|it| origin.attribute(it));
+    let person = Actor::new_in(origin.country, &by, why, origin.uid).map(|it| origin.attribute(it));
     person
         .map_err(|(field, error)| violations.add_coded(field, &InvalidPerson { error, note }))
         .ok()

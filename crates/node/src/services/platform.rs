@@ -56,13 +56,13 @@ deref_to_read_context!(PlatformService);
 #[tonic::async_trait]
 impl Platform for PlatformService {
     async fn raise_flags(&self, call: Call<v1::RaiseFlagsRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let request = call.into_inner();
         run_batch(request.flags.len(), pin!(self.publish_flags(request, &origin))).await
     }
 
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let statement = requests::withdraw(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
@@ -71,9 +71,9 @@ impl Platform for PlatformService {
     }
 
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
-        let recall = requests::recall(&request)?;
+        let recall = requests::recall(&request, self.country)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         // A retry may find nothing left to restore. It is still the same call.
@@ -107,7 +107,7 @@ impl Platform for PlatformService {
     }
 
     async fn open_dispute(&self, call: Call<v1::OpenDisputeRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
         let (statement, borrower) = requests::dispute(&resolver, &mut request)?;
@@ -129,7 +129,7 @@ impl Platform for PlatformService {
         &self,
         call: Call<v1::ResolveDisputeRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let statement = requests::resolve(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
@@ -140,12 +140,12 @@ impl Platform for PlatformService {
     }
 
     async fn protect(&self, call: Call<v1::ProtectRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         self.set_protection(call.into_inner(), &origin).await
     }
 
     async fn raise_cure(&self, call: Call<v1::RaiseCureRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
         let resolver = self.resolver(names).await?;
@@ -170,7 +170,7 @@ impl Platform for PlatformService {
         &self,
         call: Call<v1::ReportReceiptRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(request.subject.as_ref(), None)).await?;
         let draft = requests::receipt(&resolver, &mut request)?;

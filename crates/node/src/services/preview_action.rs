@@ -39,7 +39,7 @@ impl CaseworkService {
         &self,
         call: Call<v1::PreviewActionRequest>,
     ) -> Reply<v1::PreviewActionResponse> {
-        let (caller, origin) = (Caller::require()?, person::origin(&call)?);
+        let (caller, origin) = (Caller::require()?, person::origin(&call, self.country)?);
         let mut request = call.into_inner();
         let texts = (take(&mut request.purpose), take(&mut request.consent));
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
@@ -127,7 +127,11 @@ impl CaseworkService {
             self.erase_write(erase).await
         } else if let Some(mut recall) = recall {
             recall.idempotency_key.clear();
-            let drafts = preview_recall::drafts(self, requests::recall(&recall)?, recall.restore);
+            let drafts = preview_recall::drafts(
+                self,
+                requests::recall(&recall, self.country)?,
+                recall.restore,
+            );
             self.signed_write(drafts.await?, None)
         } else if let Some(mut release) = release {
             release.idempotency_key.clear();

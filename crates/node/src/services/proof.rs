@@ -51,7 +51,7 @@ impl Proof for ProofService {
         &self,
         call: Call<v1::ExportDecisionRequest>,
     ) -> Reply<Self::ExportDecisionStream> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         if request.names_lenders
             && self.restrict_lender_names

@@ -115,7 +115,7 @@ impl Review for ReviewService {
         &self,
         call: Call<v1::AnswerBrakeRequest>,
     ) -> Reply<v1::AnswerBrakeResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
         requests::idempotency_key(&request.idempotency_key, &mut violations);

@@ -285,10 +285,11 @@ async fn a_write_that_contradicts_the_method_table_is_refused() {
     let handles = StoppedNode::new(store, directory.path()).handles;
     let write = handles.write_context();
     let refusals = Caller::Owner.scope(async {
-        let read = origin(&empty::<v1::LookupRequest>()).expect("a caller");
-        let export = origin(&empty::<v1::ExportFlagsRequest>()).expect("a caller");
-        let unaudited = origin(&empty::<v1::RaiseFlagsRequest>()).expect("a caller");
-        let audited = origin(&empty::<v1::WithdrawRequest>()).expect("a caller");
+        let read = origin(&empty::<v1::LookupRequest>(), Country::CHINA).expect("a caller");
+        let export = origin(&empty::<v1::ExportFlagsRequest>(), Country::CHINA).expect("a caller");
+        let unaudited =
+            origin(&empty::<v1::RaiseFlagsRequest>(), Country::CHINA).expect("a caller");
+        let audited = origin(&empty::<v1::WithdrawRequest>(), Country::CHINA).expect("a caller");
         let publish = |person| {
             let nothing = write.statements(None, &[]).expect("no salts are needed");
             Box::new(super::write::Submission::new(nothing, person, None))

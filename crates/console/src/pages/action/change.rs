@@ -105,7 +105,7 @@ async fn form(staff: &Staff, id: u64, typed_reason: String, error: Option<Messag
 }
 
 pub(super) async fn submit(staff: Staff, Path(id): Path<u64>, Form(answer): Form<Answer>) -> Page {
-    let done = match reason(&answer.why) {
+    let done = match reason(&staff, &answer.why) {
         Err(problem) => return Ok(staff.redirect(&path(id), Tone::Warning, problem)),
         Ok(why) if answer.choice == YES => {
             let request = v1::ApproveRequest {

@@ -17,7 +17,7 @@ use axum::{Extension, Form, Router};
 use interlock_client::term::from_wire;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Borrower, Error, IdType, Time, identifier, v1};
-use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
+use interlock_engine::local::{MAX_WHY_BYTES, identifier_in, refused_identifier};
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise_in, unhex};
 use interlock_tables::{has_foreign_number, mask_identifiers};
@@ -144,7 +144,8 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
     let Some(choice) = choices.iter().find(|choice| choice.value == entries.choice) else {
         return refuse(StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_action_needs_choice)).await;
     };
-    let read = (work.borrower(&entries), reason(&entries.why), work.end(&entries.until));
+    let read =
+        (work.borrower(&entries), reason(&work.staff, &entries.why), work.end(&entries.until));
     let (borrower, why, until) = match read {
         (Ok(borrower), Ok(why), Ok(until)) => (borrower, why, until),
         (Err(error), ..) | (_, Err(error), _) | (.., Err(error)) => {
@@ -186,13 +187,13 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
 }
 
 /// A reason as one line. The node checks it too, but answers only in English.
-pub(crate) fn reason(text: &str) -> Result<String, Message> {
+pub(crate) fn reason(staff: &Staff, text: &str) -> Result<String, Message> {
     let why = text.split_whitespace().collect::<Vec<_>>().join(" ");
     if why.is_empty() {
         Err(msg!(ui_action_needs_reason))
     } else if why.len() > MAX_WHY_BYTES {
         Err(msg!(ui_action_reason_too_long))
-    } else if identifier_in(&why).is_some() {
+    } else if refused_identifier(staff.country, &why).is_some() {
         Err(msg!(ui_action_reason_has_identifier))
     } else {
         Ok(why)

@@ -12,7 +12,7 @@ use axum::Form;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::{Borrower, Error, IdType, identifier, v1};
-use interlock_engine::local::identifier_in;
+use interlock_engine::local::refused_identifier;
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{Normalised, normalise, normalise_in};
 use interlock_tables::{clean, mask, mask_identifiers};
@@ -259,7 +259,7 @@ fn check(staff: &Staff, text: &str, purpose: &str, consent: &str) -> Option<Mess
         Some(msg!(ui_search_needs_purpose))
     } else if (staff.consent_required && consent.is_empty())
         || consent.len() > MAX_REFERENCE_BYTES
-        || identifier_in(consent).is_some()
+        || refused_identifier(staff.country, consent).is_some()
     {
         Some(msg!(ui_search_needs_consent))
     } else {

@@ -158,7 +158,7 @@ pub(super) async fn accept(
     if let Some(obstacle) = row.obstacle() {
         return Ok(staff.redirect("/consortium", Tone::Warning, obstacle));
     }
-    let why = match action::reason(&form.why) {
+    let why = match action::reason(&staff, &form.why) {
         Ok(why) => why,
         Err(error) => return Ok(staff.redirect(uri.path(), Tone::Warning, error)),
     };

@@ -89,7 +89,7 @@ async fn show(staff: Staff, Path(id): Path<u64>) -> Page {
 
 async fn undo(staff: Staff, Path(id): Path<u64>, Form(Fields { why, .. }): Form<Fields>) -> Page {
     let path = format!("/imports/{id}");
-    let (tone, notice) = match reason(&why) {
+    let (tone, notice) = match reason(&staff, &why) {
         Err(problem) => (Tone::Warning, problem),
         Ok(why) => match staff.client.with_reason(&why).call(&v1::UndoImportRequest { id }).await {
             Err(error) if error.pending_approval().is_some() => {

@@ -165,7 +165,7 @@ async fn submit(staff: Staff, Path(id): Path<String>, Form(fields): Form<Fields>
 }
 
 async fn apply(staff: Staff, Path(id): Path<String>, Form(seen): Form<Seen>) -> Page {
-    match super::action::reason(&seen.why) {
+    match super::action::reason(&staff, &seen.why) {
         Ok(why) => start(&staff, &id, seen.version, Task::Apply(why)).await,
         Err(problem) => Ok(staff.redirect(&find(&staff, &id)?.path(), Tone::Warning, problem)),
     }

@@ -52,7 +52,7 @@ pub(super) async fn show(staff: Staff) -> Page {
 pub(super) async fn answer(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Page {
     staff.require(&[Role::Review])?;
     let back = |tone, notice| Ok(staff.redirect(Queue::Reviews.path(), tone, notice));
-    let why = match action::reason(&answer.why) {
+    let why = match action::reason(&staff, &answer.why) {
         Ok(why) => why,
         Err(error) => return back(Tone::Warning, error),
     };

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::replica::IdempotencyKey;
 use interlock_record::characters::ascii_form;
 use interlock_record::{
-    IdType, Normalised, SubjectTag, find_identifier, has_id_number, normalise, normalise_in, tag,
+    IdType, Normalised, SubjectTag, find_identifier_in, has_id_number, normalise, normalise_in, tag,
 };
 use interlock_wire::Violations;
 use prost::Message;
@@ -93,12 +93,17 @@ impl Resolver {
         }
         let found = self.find_given(text).or_else(|| {
             if self.names.has_tag || text.is_empty() {
-                return find_identifier(text);
+                return find_identifier_in(self.country, text);
             }
             self.find_registered(text, &self.all_customers())
         });
         if let Some(id_type) = found {
-            report(field, id_type, self.is_strict || find_identifier(text).is_some(), violations);
+            report(
+                field,
+                id_type,
+                self.is_strict || find_identifier_in(self.country, text).is_some(),
+                violations,
+            );
         }
     }
 

@@ -40,7 +40,7 @@ pub(in crate::services) struct Resolver {
     /// The setting `api.strict_input`.
     pub is_strict: bool,
     /// The setting `country`.
-    pub(super) country: Country,
+    pub country: Country,
     pub(super) peppers: Arc<Peppers>,
     pub(super) placeholders: Arc<Placeholders>,
     /// The version of the rules in the first charter.

@@ -101,7 +101,7 @@ impl Casework for CaseworkService {
         &self,
         call: Call<v1::MarkRemediedRequest>,
     ) -> Reply<v1::MarkRemediedResponse> {
-        self.record_remedy(call.get_ref(), person::origin(&call)?).await?;
+        self.record_remedy(call.get_ref(), person::origin(&call, self.country)?).await?;
         Ok(Response::new(v1::MarkRemediedResponse {}))
     }
 
@@ -133,7 +133,7 @@ impl Casework for CaseworkService {
     }
 
     async fn mark_told(&self, call: Call<v1::MarkToldRequest>) -> Reply<v1::MarkToldResponse> {
-        self.record_told(call.get_ref(), person::origin(&call)?).await?;
+        self.record_told(call.get_ref(), person::origin(&call, self.country)?).await?;
         Ok(Response::new(v1::MarkToldResponse {}))
     }
 }

@@ -60,7 +60,7 @@ impl LoansService {
                 resolver.check_reference(at(name), text, borrower.as_ref(), &mut violations);
             }
         }
-        free_text(at("rule_version"), &item.rule_version, &mut violations);
+        free_text(resolver.country, at("rule_version"), &item.rule_version, &mut violations);
         if list == BACKFILL && (item.record_activity || item.new_facts) {
             let name = if item.new_facts { "new_facts" } else { "record_activity" };
             violations

@@ -93,7 +93,7 @@ impl PlatformService {
         &self,
         request: &v1::RecallRequest,
     ) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
-        let recall = requests::recall(request)?;
+        let recall = requests::recall(request, self.country)?;
         let draft = Draft::new(0, Statement::Recall(recall.clone()), Vec::new());
         let needs_approval = self.would_wait(&[draft]).await?;
         let mut restore_needs_approval = false;

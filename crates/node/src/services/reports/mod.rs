@@ -61,7 +61,7 @@ impl Reports for ReportsService {
         call: Call<v1::ExportDecisionsRequest>,
     ) -> Reply<Self::ExportDecisionsStream> {
         let v1::ExportDecisionsRequest { customers, by, why } = call.get_ref();
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         let detail = if *customers { "decisions on customers" } else { "decisions" };
         self.audit_disclosure(&origin, requester, "EXPORT", None, detail.to_owned()).await?;
@@ -77,7 +77,7 @@ impl Reports for ReportsService {
         call: Call<v1::ExportFlagsRequest>,
     ) -> Reply<Self::ExportFlagsStream> {
         let v1::ExportFlagsRequest { from, to, by, why } = call.get_ref();
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("flags")).await?;
@@ -89,7 +89,7 @@ impl Reports for ReportsService {
         call: Call<v1::ExportStaleLoansRequest>,
     ) -> Reply<Self::ExportStaleLoansStream> {
         let v1::ExportStaleLoansRequest { by, why } = call.get_ref();
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned()).await?;
         Ok(self.respond(export::stale_loans))
@@ -99,7 +99,7 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ExportAuditRequest>,
     ) -> Reply<Self::ExportAuditStream> {
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let v1::ExportAuditRequest { from, to, by, why, filter } = call.into_inner();
         let requester = or_account(&by, &why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
@@ -113,7 +113,7 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ExportLookupsRequest>,
     ) -> Reply<Self::ExportLookupsStream> {
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let v1::ExportLookupsRequest { query, by, why } = call.into_inner();
         let (requester, query) = (or_account(&by, &why, &origin)?, query.unwrap_or_default());
         let period = Period::read(query.from.as_ref(), query.to.as_ref())?;
@@ -127,7 +127,7 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ReportPersonRequest>,
     ) -> Reply<Self::ReportPersonStream> {
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
         let mut violations = Violations::default();
@@ -156,7 +156,7 @@ impl Reports for ReportsService {
         call: Call<v1::ReportMonthRequest>,
     ) -> Reply<Self::ReportMonthStream> {
         let v1::ReportMonthRequest { month, by, why } = call.get_ref();
-        let origin = origin(&call)?;
+        let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         let mut violations = Violations::default();
         let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));

@@ -1,6 +1,6 @@
 //! Checks the kinds of field that many requests have: texts, ids, times, measures and page sizes.
 
-use interlock_record::{Measure, StatementId, Time, find_identifier};
+use interlock_record::{Country, Measure, StatementId, Time, find_identifier_in};
 use interlock_wire::{Violations, time};
 use prost_types::Timestamp;
 
@@ -16,11 +16,12 @@ const STATEMENTS_ASKED: usize = 1_000;
 
 /// Checks a text of the platform's own, which is stored, or signed and sent to every member.
 pub(in crate::services) fn free_text(
+    country: Country,
     field: impl Into<String>,
     text: &str,
     violations: &mut Violations,
 ) {
-    if let Some(id_type) = find_identifier(text) {
+    if let Some(id_type) = find_identifier_in(country, text) {
         violations.add_coded(field, &ContainsIdentifier(id_type));
     }
 }

@@ -149,7 +149,7 @@ fn flag(
         .enumerate()
         .map(|(index, id)| statement_id(format!("{field}.derived_from[{index}]"), id, violations))
         .collect();
-    free_text(at("rule_version"), &draft.rule_version, violations);
+    free_text(resolver.country, at("rule_version"), &draft.rule_version, violations);
     resolver.check_foreign(at("rule_version"), &draft.rule_version, borrower.as_ref(), violations);
     resolver.check_reference(at("case_ref"), &draft.case_ref, borrower.as_ref(), violations);
     resolver.check_reference(at("notice_ref"), &draft.notice_ref, borrower.as_ref(), violations);

@@ -1,8 +1,8 @@
 //! Converts the requests that make one statement each.
 
 use interlock_record::{
-    Cure, Dispute, Erase, FeedId, FeedNumber, Recall, Receipt, Release, Resolve, Statement,
-    StatementId, Withdraw,
+    Country, Cure, Dispute, Erase, FeedId, FeedNumber, Recall, Receipt, Release, Resolve,
+    Statement, StatementId, Withdraw,
 };
 use interlock_wire::{Violations, v1};
 
@@ -20,7 +20,10 @@ pub(in crate::services) fn withdraw(request: &v1::WithdrawRequest) -> Validated<
         .finish(both.map(|(statement, cause)| Statement::Withdraw(Withdraw { statement, cause })))
 }
 
-pub(in crate::services) fn recall(request: &v1::RecallRequest) -> Validated<Recall> {
+pub(in crate::services) fn recall(
+    request: &v1::RecallRequest,
+    country: Country,
+) -> Validated<Recall> {
     let mut violations = Violations::default();
     idempotency_key(&request.idempotency_key, &mut violations);
     let from = optional_time("from", request.from.as_ref(), &mut violations);
@@ -32,7 +35,7 @@ pub(in crate::services) fn recall(request: &v1::RecallRequest) -> Validated<Reca
         Err(_) => violations.check("reason", Err("expected a reason")),
     };
     let cause = violations.check("cause", request.cause().try_into());
-    free_text("rule_version", &request.rule_version, &mut violations);
+    free_text(country, "rule_version", &request.rule_version, &mut violations);
     let version = (!request.rule_version.is_empty()).then(|| request.rule_version.clone());
     if from == Some(None) && to == Some(None) && reason == Some(None) && version.is_none() {
         violations.add("from", "expected at least one of from, to, rule_version and reason");

@@ -2,8 +2,8 @@
 
 use interlock_engine::replica::OBSERVED_WHEN_SIGNED;
 use interlock_record::{
-    ConsortiumId, FeedHead, FeedId, FeedNumber, Flag, IdType, Pepper, SealContext, SigningKey,
-    Span, Time, normalise, seal, tag,
+    ConsortiumId, Country, FeedHead, FeedId, FeedNumber, Flag, IdType, Pepper, SealContext,
+    SigningKey, Span, Time, normalise, seal, tag,
 };
 use interlock_wire::v1::subject::By;
 use interlock_wire::{peer, timestamp, v1};
@@ -140,9 +140,9 @@ fn an_identifier_in_other_text_is_refused_and_not_repeated() {
         cause: v1::WithdrawCause::Error.into(),
         ..Default::default()
     };
-    assert!(recall(&recalling).is_err());
+    assert!(recall(&recalling, Country::CHINA).is_err());
     recalling.rule_version = "v1".to_owned();
-    assert!(recall(&recalling).is_ok());
+    assert!(recall(&recalling, Country::CHINA).is_ok());
 }
 
 /// What goes to other members is encrypted on the wire; this is what is encrypted there.

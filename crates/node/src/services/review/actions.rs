@@ -56,7 +56,7 @@ action_requests! {
 impl ReviewService {
     /// Performs a manual action, once for each idempotency key.
     pub(super) async fn act(&self, call: Call<impl ActionRequest>) -> Reply<v1::ActResponse> {
-        let origin = person::origin(&call)?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
         let (resolver, read) = self.read_action(&mut request, &mut violations).await?;

@@ -101,6 +101,18 @@ fn only_some_chinese_landlines_may_be_foreign_mobiles() {
     }
 }
 
+#[test]
+fn local_numbers_in_free_text_are_not_taken_for_chinese_ones() {
+    let nik = (10..20).map(|it| format!("51990115039000{it}")).find(|it| has_card_check_digit(it));
+    for text in [nik.expect("one digit fits").as_str(), "Rp 15000000000"] {
+        assert!(find_identifier(text).is_some(), "{text}");
+        assert_eq!(find_identifier_in(Country::INDONESIA, text), None, "{text}");
+    }
+    for text in ["card 5555555555554444", "+8613912345678", "CHN 11010519491231002X"] {
+        assert!(homes().all(|home| find_identifier_in(home, text).is_some()), "{text}");
+    }
+}
+
 proptest::proptest! {
     /// `id_number` is all that releases up to 0.3.0 applied.
     #[test]

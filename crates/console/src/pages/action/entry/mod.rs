@@ -111,7 +111,7 @@ impl EntryForm<'_> {
         };
         let entries: Vec<_> = self.fields.iter().map(|it| values.get(it.name)).collect();
         let previewed = fingerprint(&(entries, size));
-        let error = match reason(values.get("why")) {
+        let error = match reason(self.staff, values.get("why")) {
             _ if !values.has("send") => None,
             _ if values.get("previewed") != previewed => Some(msg!(ui_entry_changed)),
             Err(error) => Some(error),

@@ -126,8 +126,7 @@ pub struct Config {
     /// The time zone of the dates that borrowers are told, such as `Asia/Shanghai`. Default: the machine's.
     pub time_zone: Option<String>,
     /// The country of identity numbers and phones that name none. Default: China.
-    #[serde(default)]
-    pub country: Country,
+    pub country: Option<Country>,
     /// How borrowers reach this member, as its notices say. Default: `borrower_contact` in the charter.
     pub borrower_contact: Option<String>,
     /// The brake on measures that come to many customers at once; none: there is none.

@@ -2,8 +2,8 @@
 
 use super::{FLAG, assert_applies, attempt, cli, lock, policy, register};
 use crate::consortium::Consortium;
-use crate::governed::word;
-use crate::node::{Node, program};
+use crate::doctoring::doctor_output;
+use crate::node::Node;
 
 fn set_country(node: &Node, code: &str) {
     node.edit("node.toml", "member =", &format!("country = \"{code}\"\nmember ="));
@@ -53,14 +53,29 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
         assert!(refused.code != Some(0) && refused.stderr.contains(expected), "{refused:?}");
     }
 
-    set_country(bolt, "KE");
+    warns_until_the_country_is_set(bolt).await;
+    bolt.edit("node.toml", "\"CN\"", "\"KE\"");
     for (node, has_changed) in [(acme, false), (bolt, true)] {
         node.restart().await;
         let warning = "country has changed from CHN to KEN";
         assert_eq!(node.log().contains(warning), has_changed);
-        let config = node.path("node.toml");
-        let doctor =
-            program().args(["doctor", "--config", word(&config)]).output().expect("it runs");
-        assert_eq!(String::from_utf8_lossy(&doctor.stdout).contains(warning), has_changed);
+        assert_eq!(doctor_output(node).1.contains(warning), has_changed);
     }
+}
+
+async fn warns_until_the_country_is_set(node: &mut Node) {
+    let warnings = |node: &Node| {
+        let [lookup, flag] = ["lookup", FLAG].map(|command| {
+            let done = attempt(node, &[command, "--phone 081200000012"]);
+            assert_eq!(done.code, Some(0), "{done:?}");
+            done.stderr.contains("landline in China")
+        });
+        [lookup, flag, doctor_output(node).1.contains("COUNTRY_UNSET")]
+    };
+    node.edit("node.toml", "member =", "time_zone = \"Asia/Jakarta\"\nmember =");
+    assert_eq!(warnings(node), [true; 3]);
+    set_country(node, "CN");
+    node.restart().await;
+    node.signs().await;
+    assert_eq!(warnings(node), [false; 3]);
 }

@@ -282,8 +282,8 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         hash.update(brake.within.micros().to_be_bytes());
     }
     // Older nodes know only China, and must have the same digest.
-    if config.country != interlock_record::Country::CHINA {
-        hash.update(format!("country={}", config.country));
+    if config.country() != interlock_record::Country::CHINA {
+        hash.update(format!("country={}", config.country()));
     }
     if let Some(path) = &config.placeholders {
         for word in std::fs::read_to_string(path)?.trim_start_matches('\u{feff}').split_whitespace()

@@ -131,7 +131,7 @@ impl Config {
             let list = std::fs::read_to_string(path)
                 .with_context(|| format!("cannot read the placeholders {name}"))?;
             placeholders
-                .add(&list, self.country)
+                .add(&list, self.country())
                 .map_err(|(line, error)| anyhow::anyhow!("{name}:{line}: {error}"))?;
         }
         Ok(placeholders)

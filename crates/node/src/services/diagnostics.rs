@@ -231,7 +231,7 @@ impl Diagnose for ContainsIdentifier {
     }
 }
 
-/// Input that release c1959f6 accepted, and that only `api.strict_input` refuses.
+/// Input that release c1959f6 accepted, but that is probably wrong. `api.strict_input` refuses all but a phone.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
 pub(super) enum Tolerated {
     #[error(
@@ -242,6 +242,10 @@ pub(super) enum Tolerated {
         "observed_at looks like an unset value, so the statement may never count: send the time of the event, or omit the field"
     )]
     UnsetTime,
+    #[error(
+        "a phone without + is read as a landline in China, because the node has no `country`: set it in node.toml, to CN if that is right"
+    )]
+    LocalPhone,
 }
 
 impl Diagnose for Tolerated {
@@ -249,6 +253,7 @@ impl Diagnose for Tolerated {
         match self {
             Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
             Self::UnsetTime => Code::TimeUnset.into(),
+            Self::LocalPhone => IdentifierError::Country { id_type: IdType::Phone }.diagnostic(),
         }
     }
 }

@@ -87,6 +87,7 @@ impl StoppedNode {
             first_record: Arc::default(),
             arrears: Arc::default(),
             country: Country::CHINA,
+            is_country_set: true,
             time_zone: jiff::tz::TimeZone::UTC,
             borrower_contact: None,
             strict_input: true,

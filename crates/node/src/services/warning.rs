@@ -1,5 +1,5 @@
 //! The response headers that warn when a call did not cover all of a person's tags, or had input that
-//! `api.strict_input` refuses.
+//! is probably wrong.
 //!
 //! The code that finds the problem notes it, so no method has to carry it into its response.
 
@@ -54,12 +54,18 @@ pub(super) fn note(gap: Option<Gap>) -> Option<Gap> {
 pub(super) fn note_input(input: Tolerated) {
     static IDENTIFIER: Once = Once::new();
     static UNSET_TIME: Once = Once::new();
+    static LOCAL_PHONE: Once = Once::new();
     let logged = match input {
         Tolerated::Identifier(_) => &IDENTIFIER,
         Tolerated::UnsetTime => &UNSET_TIME,
+        Tolerated::LocalPhone => &LOCAL_PHONE,
     };
     logged.call_once(|| tracing::warn!("{input} (logged once)"));
-    update(|noted| Noted { input: noted.input.or(Some(input)), ..noted });
+    update(|noted| {
+        // A phone may well be right, so its warning hides no other.
+        let earlier = noted.input.filter(|it| !matches!(it, Tolerated::LocalPhone));
+        Noted { input: earlier.or(Some(input)), ..noted }
+    });
 }
 
 fn update(change: impl FnOnce(Noted) -> Noted) {

@@ -6,11 +6,11 @@ use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::rows::CustomerRow;
 use interlock_engine::replica::CustomerIdentifier;
-use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time};
+use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time, may_be_foreign_mobile};
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
-use super::super::diagnostics::{Gap, SubjectError};
+use super::super::diagnostics::{Gap, SubjectError, Tolerated};
 use super::super::requests::Validated;
 use super::super::{ReadContext, read_store, warning};
 use super::foreign::ForeignNumbers;
@@ -65,6 +65,10 @@ impl ReadContext {
         if self.peppers.of(epoch).is_none() && !names.raw.is_empty() {
             let message = format!("the pepper of epoch {epoch}, in force now, is not on this node");
             return Err(refusal(ErrorReason::NoPepper, message));
+        }
+        let mut phones = names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::Phone);
+        if !self.is_country_set && phones.any(|(_, raw)| may_be_foreign_mobile(raw)) {
+            warning::note_input(Tolerated::LocalPhone);
         }
         let references = std::mem::take(&mut names.customers);
         let mut customers = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Whether `country` still fits the stored data.
+//! Whether `country` is set, and still fits the stored data.
 
 use interlock_i18n::msg;
 
@@ -8,8 +8,8 @@ use crate::output::quoted;
 
 pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
     let config = site.config;
-    let stored = config.marked_country().ok()?.filter(|stored| *stored != config.country)?;
-    let (stored, country) = (stored.code(), config.country.code());
+    let stored = config.marked_country().ok()?.filter(|stored| *stored != config.country())?;
+    let (stored, country) = (stored.code(), config.country().code());
     let command = format!("echo {country} > {}", quoted(&config.country_marker()));
     Some(Finding::warning(
         "COUNTRY_CHANGED",
@@ -17,4 +17,11 @@ pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
         msg!(doctor_country_changed_why),
         msg!(doctor_country_changed_fix, command),
     ))
+}
+
+pub(super) fn unset(site: &Site<'_>) -> Option<Finding> {
+    site.config.may_lack_country().then(|| {
+        let (why, fix) = (msg!(doctor_country_unset_why), msg!(doctor_country_unset_fix));
+        Finding::note("COUNTRY_UNSET", msg!(doctor_country_unset), why, fix)
+    })
 }

@@ -120,7 +120,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     expiry::check_certificate(&site, &mut findings);
     lookups::check(&site, &mut findings);
     counter::check_settings(&site, &mut findings);
-    findings.extend(country::changed(&site));
+    findings.extend(country::changed(&site).or_else(|| country::unset(&site)));
     machine::check_disk(&site, &mut findings);
     cluster::check_discarded(&site, &mut findings);
     let Some((node, status)) = node.zip(status) else {

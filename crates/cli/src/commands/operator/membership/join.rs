@@ -85,7 +85,7 @@ impl Join {
     fn known(&self, files: NodeFiles) -> Result<NodeFiles, Failure> {
         if let Some(country) = self.member.country
             && interlock_node::Config::load_file(&files.config())
-                .is_ok_and(|it| it.country != country)
+                .is_ok_and(|it| it.country() != country)
         {
             return Err(Failure::usage(format!(
                 "--country applies only to a new node: set country = \"{country}\" in {}",
@@ -135,6 +135,7 @@ impl Join {
             fingerprint: request.fingerprint()?,
             directory: new.files.directory.clone(),
             signs_beside: must_sign_beside(&next, member),
+            has_country: new.country.is_some(),
             files: new.files.clone(),
         };
         Ok((new.files, step))

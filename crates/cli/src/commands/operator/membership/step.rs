@@ -21,6 +21,8 @@ pub(super) enum Step {
         /// Beside whom the member has to sign the charter that has it, as far as is known; none: it need not.
         signs_beside: Option<String>,
         #[serde(skip)]
+        has_country: bool,
+        #[serde(skip)]
         files: NodeFiles,
     },
     /// The charter names the member: its node can start.
@@ -40,7 +42,15 @@ pub(super) enum Step {
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Requested { member, request, fingerprint, directory, signs_beside, files } => {
+            Self::Requested {
+                member,
+                request,
+                fingerprint,
+                directory,
+                signs_beside,
+                has_country,
+                files,
+            } => {
                 let request_file = files.to_give(request);
                 let (request, directory) = (request.display(), directory.display());
                 writeln!(
@@ -62,6 +72,14 @@ impl fmt::Display for Step {
                         "  {member} has to sign that version too, unless there are more members by now than {others}:"
                     )?;
                     writeln!(f, "    {}", files.sign_command(member))?;
+                }
+                if !has_country {
+                    let config = files.config();
+                    writeln!(
+                        f,
+                        "  if you lend outside China, set `country` in {}",
+                        config.display()
+                    )?;
                 }
                 write!(f, "  then run: {}", files.join_command())
             }

@@ -82,7 +82,7 @@ impl Home {
         if home.config(OWN_MEMBER).exists() {
             let config = interlock_node::Config::load_file(&home.config(OWN_MEMBER));
             let config = config.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-            home.country = config.country;
+            home.country = config.country();
             if country.is_some_and(|country| country != home.country) {
                 let message =
                     format!("--country: this sandbox is in {}: name a new directory", home.country);

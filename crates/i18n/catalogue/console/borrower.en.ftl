@@ -13,6 +13,7 @@ ui_search_needs_purpose = Choose the purpose of this look-up.
 ui_search_needs_consent = Enter the reference of the borrower's consent. It must be short, and must not contain an ID, phone or card number.
 ui_search_mistyped = { $value } is not a valid ID number: at least one digit is wrong. Please ask for it again.
 ui_search_no_match = No customer or loan has the reference { $value }, and it is not an ID number, mobile number or bank card. Please check it.
+ui_search_unchecked = No customer or loan has this reference. If it is an ID number, check every digit before you continue: a mistyped one may be somebody else's.
 ui_search_needs_country = No customer or loan has this reference. Please check it. If it is a passport number, also enter the issuing country's code, such as CHN or USA.
 ui_search_country = Passport country
 ui_search_type = Type

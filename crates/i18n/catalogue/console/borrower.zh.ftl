@@ -13,6 +13,7 @@ ui_search_needs_purpose = 请选择本次查询的用途。
 ui_search_needs_consent = 请输入借款人的授权编号。编号不宜过长，且不得包含身份证号、手机号或银行卡号。
 ui_search_mistyped = { $value } 不是有效的身份证号，至少有一位数字有误。请重新核对。
 ui_search_no_match = 没有编号为 { $value } 的客户或借据，它也不是身份证号、手机号或银行卡号。请核对。
+ui_search_unchecked = 没有该编号的客户或借据。如果是身份证号，请逐位核对后再继续：输错的号码可能属于他人。
 ui_search_needs_country = 没有该编号的客户或借据，请核对。如果是护照号，请再填写签发国代码，例如 CHN 或 USA。
 ui_search_country = 护照签发国
 ui_search_type = 号码类型

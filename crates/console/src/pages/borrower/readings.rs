@@ -1,7 +1,9 @@
 //! The identifiers that a searched text can be.
 
 use interlock_engine::local::identifier_in;
-use interlock_record::{Country, IdType, IdentifierError, Normalised, NumberFault, normalise_in};
+use interlock_record::{
+    Country, IdType, IdentifierError, Normalised, NumberFault, normalise, normalise_in,
+};
 
 /// Shorter numbers are more likely a mistyped reference than an old Kenyan ID number.
 const MIN_CERTAIN_DIGITS: usize = 7;
@@ -14,6 +16,8 @@ pub(super) struct Readings {
     pub possible: Vec<Normalised>,
     /// Whether it has the form of an ID number, but a wrong check digit or date.
     pub is_mistyped_id: bool,
+    /// Whether it is an ID number only by its length, as a mistyped customer reference would be too.
+    pub is_unchecked_id: bool,
 }
 
 impl Readings {
@@ -51,6 +55,9 @@ impl Readings {
                 .filter_map(|it| read(it).ok().filter(|id| id.id_type() == it))
                 .collect(),
             is_mistyped_id,
+            is_unchecked_id: !home.has_distinctive_numbers()
+                && read(IdType::IdNumber).is_ok()
+                && normalise(IdType::IdNumber, text, u32::MAX).is_err(),
         }
     }
 }

@@ -154,34 +154,29 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     let identifiers = Readings::of(text, staff.country);
     let found = find(&staff, text).await?;
     let records: Vec<_> = found.records.iter().map(|it| link(by_record(&staff, it))).collect();
-    let own = by_reference(found, text).into_iter();
+    let own = by_reference(found, text);
+    let is_unchecked = identifiers.is_unchecked_id && own.is_empty();
     let certain: Vec<_> =
-        own.chain(identifiers.certain.iter().map(by_identifier)).map(link).collect();
+        own.into_iter().chain(identifiers.certain.iter().map(by_identifier)).map(link).collect();
     match &certain[..] {
         // A mistyped customer number may happen to be the reference of somebody else's record.
         _ if !records.is_empty() => {
             ask(StatusCode::OK, msg!(ui_search_record), [certain, records].concat())
         }
+        [_] if is_unchecked => ask(StatusCode::OK, msg!(ui_search_unchecked), certain),
         [(_, path)] => Ok(Redirect::to(path).into_response()),
         [] => {
             let problem = if identifiers.is_mistyped_id {
                 msg!(ui_search_mistyped, value = mask(text))
+            } else if is_unchecked {
+                msg!(ui_search_unchecked)
             } else if asks_country {
                 msg!(ui_search_needs_country)
             } else {
                 msg!(ui_search_no_match, value = mask_identifiers(text))
             };
             let mut readings: Vec<_> = identifiers.possible.iter().map(by_identifier).collect();
-            // References are case-sensitive, so another spelling is only a suggestion.
-            let plain = clean(text);
-            let spellings = BTreeSet::from([
-                plain.to_ascii_uppercase(),
-                plain.to_ascii_lowercase(),
-                plain.into_owned(),
-            ]);
-            for spelling in spellings.iter().filter(|it| *it != text && !it.is_empty()) {
-                readings.extend(by_reference(find(&staff, spelling).await?, spelling));
-            }
+            readings.extend(other_spellings(&staff, text).await?);
             ask(StatusCode::OK, problem, readings.into_iter().map(link).collect())
         }
         _ => ask(StatusCode::OK, msg!(ui_search_ambiguous), certain),
@@ -198,6 +193,21 @@ pub(crate) async fn only_reading(
         Readings::of(text, staff.country).certain.iter().map(|it| named(it.id_type(), text)),
     );
     Ok(readings.pop().filter(|_| readings.is_empty()))
+}
+
+/// References are case-sensitive, so another spelling is only a suggestion.
+async fn other_spellings(staff: &Staff, text: &str) -> Result<Vec<(Message, v1::Borrower)>, Error> {
+    let mut readings = Vec::new();
+    let plain = clean(text);
+    let spellings = BTreeSet::from([
+        plain.to_ascii_uppercase(),
+        plain.to_ascii_lowercase(),
+        plain.into_owned(),
+    ]);
+    for spelling in spellings.iter().filter(|it| *it != text && !it.is_empty()) {
+        readings.extend(by_reference(find(staff, spelling).await?, spelling));
+    }
+    Ok(readings)
 }
 
 async fn find(staff: &Staff, text: &str) -> Result<v1::FindBorrowerResponse, Error> {

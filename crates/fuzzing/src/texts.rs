@@ -10,7 +10,7 @@ use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::text::FileError;
 use interlock_record::{
-    IdType, Measure, Pepper, Reason, Severity, Span, Time, find_identifier, normalise, tag,
+    Country, IdType, Measure, Pepper, Reason, Severity, Span, Time, find_identifier, normalise, tag,
 };
 use interlock_sim::events::{self, Event, Events, FlagContent, Op, PlayedEvent, Purpose, Reading};
 use interlock_tables::UtcOffset;
@@ -145,8 +145,11 @@ pub fn played_events(bytes: &[u8]) {
         measure: Measure::Review,
     };
     let issuers = ["acme".to_owned(), "bolt".to_owned()].into();
-    let purposes = [IdType::IdNumber, IdType::Device]
-        .map(|id_type| Purpose::Sending { id_type: Some(id_type), issuers: &issuers });
+    let purposes = [IdType::IdNumber, IdType::Device].map(|id_type| Purpose::Sending {
+        id_type: Some(id_type),
+        issuers: &issuers,
+        countries: &[Country::CHINA],
+    });
     for purpose in purposes.into_iter().chain([Purpose::LookingAt]) {
         let reading = Reading { said, offset: UtcOffset::default(), purpose };
         let events = match events::read("it", bytes.to_vec(), &reading) {

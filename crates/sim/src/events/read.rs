@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{IdType, MemberId, Time, find_identifier, normalise};
+use interlock_record::{Country, IdType, MemberId, Time, find_identifier, normalise, normalise_in};
 use interlock_tables::{
     ChineseTerms, Column, FileErrors, Mistakes, RoundedNumbers, Row, Table, UtcOffset, moment,
     term, whole_number,
@@ -59,6 +59,8 @@ pub enum Purpose<'a> {
         id_type: Option<IdType>,
         /// The issuers that have a node.
         issuers: &'a BTreeSet<String>,
+        /// The nodes' countries. A subject must be the same identifier in each.
+        countries: &'a [Country],
     },
     /// They are looked at: subjects are names, and the column `batch` is read where there is one.
     LookingAt,
@@ -280,15 +282,15 @@ impl Reader<'_> {
 
     /// An error says what is wrong, never the identifier.
     fn subject(&mut self, line: u64, text: String) -> Result<String, String> {
-        let id_type = match self.reading.purpose {
-            Purpose::Sending { id_type: Some(id_type), .. } => id_type,
-            Purpose::Sending { id_type: None, .. } => {
-                if let Some(looks_like) = find_identifier(&text) {
+        let (id_type, countries) = match self.reading.purpose {
+            Purpose::Sending { id_type: Some(id_type), countries, .. } => (id_type, countries),
+            Purpose::Sending { id_type: None, countries, .. } => {
+                if let Some(looks_like) = countries.iter().find_map(|it| resembles(&text, *it)) {
                     return Err(format!(
                         "subject: this looks like a {looks_like}: say --id-type {looks_like}, or --id-type DEVICE if it is a device"
                     ));
                 }
-                IdType::Device
+                (IdType::Device, countries)
             }
             Purpose::LookingAt => {
                 // However it is written, it is one person.
@@ -301,8 +303,15 @@ impl Reader<'_> {
             }
         };
         // Whether the consortium knows this kind is for the node to say.
-        normalise(id_type, &text, id_type.since_rules())
-            .map_err(|error| format!("subject: {error}"))?;
+        let readings =
+            countries.iter().map(|it| normalise_in(*it, id_type, &text, id_type.since_rules()));
+        let readings: Vec<_> =
+            readings.collect::<Result<_, _>>().map_err(|error| format!("subject: {error}"))?;
+        if readings.windows(2).any(|pair| pair[0] != pair[1]) {
+            return Err(
+                "subject: the nodes differ in `country`, so it must name its own".to_owned()
+            );
+        }
         if id_type == IdType::IdNumber {
             self.rounded.count(line, &text);
         }
@@ -365,6 +374,17 @@ fn confidence(text: &str) -> Result<u8, String> {
     number
         .filter(|number| (1..=100).contains(number))
         .ok_or_else(|| format!("expected a whole number from 1 to 100, got {text:?}"))
+}
+
+/// The kind of identifier that a device's name seems to be at a node in `country`.
+fn resembles(text: &str, country: Country) -> Option<IdType> {
+    if country.has_mobile(text) {
+        return Some(IdType::Phone);
+    }
+    let is_number = country != Country::CHINA
+        && country.has_scheme()
+        && normalise_in(country, IdType::IdNumber, text, 1).is_ok();
+    is_number.then_some(IdType::IdNumber).or_else(|| find_identifier(text))
 }
 
 #[cfg(test)]

@@ -21,7 +21,8 @@ fn reading(purpose: Purpose<'_>) -> Reading<'_> {
 
 fn parsed(text: &[u8]) -> Result<Events, FileErrors> {
     let issuers = issuers();
-    let purpose = Purpose::Sending { id_type: None, issuers: &issuers };
+    let purpose =
+        Purpose::Sending { id_type: None, issuers: &issuers, countries: &[Country::CHINA] };
     read("e.csv", text.to_vec(), &reading(purpose)).map(|file| file.events)
 }
 
@@ -158,7 +159,11 @@ fn a_wrong_header_and_an_empty_file_are_refused() {
 /// in the order and within the ranges that the rest relies on.
 fn holds_of_any(text: &[u8]) {
     let issuers = issuers();
-    let sending = Purpose::Sending { id_type: Some(IdType::Device), issuers: &issuers };
+    let sending = Purpose::Sending {
+        id_type: Some(IdType::Device),
+        issuers: &issuers,
+        countries: &[Country::CHINA],
+    };
     let last = text.iter().filter(|byte| matches!(byte, b'\n' | b'\r')).count() + 2;
     for purpose in [sending, Purpose::LookingAt] {
         match read("e.csv", text.to_vec(), &reading(purpose)) {
@@ -207,5 +212,24 @@ fn holds_with_any_byte_replaced_by(values: &[u8]) {
             holds_of_any(&other);
         }
         other[place] = text[place];
+    }
+}
+
+#[test]
+fn subjects_are_read_in_the_countries_of_the_nodes() {
+    let (issuers, both) = (issuers(), [Country::INDONESIA, Country::CHINA]);
+    for (countries, id_type, subject, is_valid) in [
+        (&both[..1], Some(IdType::IdNumber), "9901015503900001", true),
+        (&both[..1], None, "9901015503900001", false),
+        (&both[..], Some(IdType::Phone), "081200000012", false),
+        (&both[..], Some(IdType::Phone), "+6281200000012", true),
+    ] {
+        let text = format!("time,issuer,op,subject\n2026-01-01T00:00:00Z,a,add,{subject}\n");
+        let purpose = Purpose::Sending { id_type, issuers: &issuers, countries };
+        assert_eq!(
+            read("e.csv", text.into_bytes(), &reading(purpose)).is_ok(),
+            is_valid,
+            "{subject}"
+        );
     }
 }

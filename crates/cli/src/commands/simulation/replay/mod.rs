@@ -17,13 +17,13 @@ use std::time::Duration;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_client::{Client, NodeAddress, random_key};
-use interlock_record::{IdType, Span, Time, WithdrawCause};
+use interlock_record::{Country, IdType, Span, Time, WithdrawCause};
 use interlock_sim::events::{Events, Purpose, Reading};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use crate::client::{connect, duration};
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
 use crate::term::term;
 use observer::Observer;
@@ -86,9 +86,17 @@ impl Replay {
         let map = map::read(&self.map)?;
         let said = self.said.said();
         let mapped = map.keys().cloned().collect();
-        let purpose = Purpose::Sending { id_type: self.id_type, issuers: &mapped };
+        // A file's mistakes are reported even if a node is unavailable.
+        let asked = self.countries(&map).await;
+        let countries = asked.as_deref().unwrap_or(&[Country::CHINA]);
+        let purpose = Purpose::Sending { id_type: self.id_type, issuers: &mapped, countries };
         let reading = Reading { said, offset: self.said.utc_offset, purpose };
-        let events = events::read_and_tell(&self.file, &reading)?;
+        let events = events::read_and_tell(&self.file, &reading).inspect_err(|_| {
+            if asked.is_err() && matches!(self.id_type, Some(IdType::IdNumber | IdType::Phone)) {
+                say("interlock: a node could not be asked for its country, so China is assumed");
+            }
+        })?;
+        asked?;
         let subjects: BTreeSet<String> =
             events.values().flatten().map(|event| event.subject.clone()).collect();
         let (issuers, count) = (events.len(), events.values().map(Vec::len).sum::<usize>() as u64);
@@ -123,6 +131,18 @@ impl Replay {
 
     fn id_type(&self) -> IdType {
         self.id_type.unwrap_or(IdType::Device)
+    }
+
+    /// The distinct countries of the nodes.
+    async fn countries(&self, map: &map::NodeMap) -> Result<Vec<Country>, Failure> {
+        let mut countries = Vec::new();
+        for address in map.values().collect::<BTreeSet<_>>() {
+            let country = connect(address, duration(self.timeout)).await?.country().await?;
+            if !countries.contains(&country) {
+                countries.push(country);
+            }
+        }
+        Ok(countries)
     }
 
     /// Reaches every node and begins to watch it.

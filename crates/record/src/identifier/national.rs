@@ -102,9 +102,13 @@ fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, I
     if code.len() == 3 {
         return Ok(named.filter(|_| is_word || country.has_scheme()));
     }
-    // Two letters may be a label, as in "No. 23456789", or the number's own series.
-    let may_be_series = !home.has_scheme() && number.count() < MAX_AFTER_SERIES;
-    if is_word && (may_be_series || !country.has_scheme()) {
+    // Two letters may be a label, as in "No. 23456789" and "ID 23456789", or the number's own series.
+    let length = 1 + number.count();
+    let may_be_series = !home.has_scheme() && length <= MAX_AFTER_SERIES;
+    let may_be_label = country == Country::INDONESIA
+        && !matches!(home, Country::CHINA | Country::INDONESIA)
+        && !country.number_lengths().contains(&length);
+    if is_word && (may_be_series || may_be_label || !country.has_scheme()) {
         return Err(IdentifierError::Country { id_type: IdType::IdNumber });
     }
     Ok(named.filter(|_| is_word))

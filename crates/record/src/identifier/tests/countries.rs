@@ -39,6 +39,8 @@ fn a_refusal_names_the_expected_country() {
         let error = normalise_in(home, IdType::IdNumber, "987", 1).expect_err("too short");
         assert!(error.to_string().contains(name) && !error.to_string().contains("987"), "{error}");
     }
+    let labelled = normalise_in(Country::KENYA, IdType::IdNumber, "ID 99000002", 1);
+    assert_eq!(labelled, Err(IdentifierError::Country { id_type: IdType::IdNumber }));
 }
 
 #[test]

@@ -2,9 +2,10 @@
 
 use std::io::{Read, Seek};
 
-use interlock_record::{Country, NEWEST_RULES, Time, normalise_in};
+use interlock_record::{Country, IdType, NEWEST_RULES, Normalised, Time, normalise_in};
 use interlock_tables::{
-    Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset, is_masked,
+    Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset, is_masked, plain_number,
+    qualified,
 };
 
 use crate::{Money, MonthlyLists};
@@ -101,9 +102,8 @@ impl Loans {
         let (id_types, mut mistakes) =
             (lists.identifiers.subject_types(country), Mistakes::new(file));
         for loan in &mut self.all {
-            let mut readings = id_types
-                .iter()
-                .filter_map(|it| normalise_in(country, *it, &loan.subject, NEWEST_RULES).ok());
+            let mut readings =
+                id_types.iter().filter_map(|it| read_subject(&loan.subject, *it, country));
             let reading = if country == Country::CHINA {
                 readings.next()
             } else {
@@ -120,6 +120,15 @@ impl Loans {
         }
         mistakes.or(())
     }
+}
+
+/// Outside China, a subject is repaired like a list's cell, which may have lost a zero or gained decimals.
+fn read_subject(text: &str, id_type: IdType, country: Country) -> Option<Normalised> {
+    let read = |text: &str| normalise_in(country, id_type, text, NEWEST_RULES).ok();
+    read(text).or_else(|| {
+        let number = (country != Country::CHINA).then(|| plain_number(text.to_owned()))?;
+        read(&qualified(id_type, number, country).ok()?)
+    })
 }
 
 impl Loan {
@@ -144,5 +153,23 @@ impl Loan {
             })?,
             is_bad: BAD.contains(&outcome.as_str()),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_subject_from_a_spreadsheet_is_repaired() {
+        for (country, text, expected) in [
+            (Country::BRAZIL, "1234567890", "BRA 01234567890"),
+            (Country::KENYA, "9900002.0", "KEN 09900002"),
+        ] {
+            assert_eq!(
+                read_subject(text, IdType::IdNumber, country).expect(text).reveal(),
+                expected
+            );
+        }
     }
 }

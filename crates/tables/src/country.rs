@@ -6,7 +6,10 @@ use crate::cell::{identifier_type, plain_number};
 use crate::moment::{UtcOffset, moment};
 
 /// An identifier in a spelling that means the same in every country. In China it stays as it is, unvalidated.
-pub(crate) fn qualified(
+///
+/// # Errors
+/// When it is not valid at a node in `country`.
+pub fn qualified(
     id_type: IdType,
     value: String,
     country: Country,

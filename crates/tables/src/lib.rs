@@ -36,7 +36,7 @@ mod workbook;
 
 pub use cell::{clean, is_placeholder, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
-pub use country::has_foreign_number;
+pub use country::{has_foreign_number, qualified};
 pub use decode::{BadText, decode};
 pub use header::{Column, Place, Usage};
 pub use identifiers::{

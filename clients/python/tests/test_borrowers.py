@@ -69,6 +69,16 @@ def test_a_mistyped_phone_does_not_hide_a_victim(consortium: Consortium) -> None
         client.check_application([phone("139"), victim], "A-1", partial=False)
 
 
+def test_a_foreign_number_is_one_person_in_every_spelling(consortium: Consortium) -> None:
+    client = consortium.clients["lender-1"]
+    victim = id_number("KEN 9900002")
+    client.raise_flags([Flag(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)])
+    until(lambda: client.lookup_applicant(id_number("ke 09900002")).verify_identity, "the marker is in force")
+    assert not client.lookup_applicant(id_number("UGA 9900002")).verify_identity
+    with pytest.raises(Refused, match="Kenya"):
+        client.check_application([id_number("KEN 990")], "A-KE", partial=False)
+
+
 def test_a_reference_and_identifiers_name_the_same_person(consortium: Consortium) -> None:
     client = consortium.clients["lender-3"]
     identifiers = [device("own-phone"), id_number("110101199003070134")]

@@ -135,6 +135,13 @@ async fn settings_change_one_node_at_a_time() {
     let mut consortium = Consortium::found(&["acme"]);
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, standbys) = cluster.roles().await;
+    let abroad = &mut cluster.nodes[standbys[0]];
+    assert!(abroad.terminate().await.success());
+    abroad.reconfigure(|config| config["country"] = "KE".into());
+    abroad.start();
+    abroad.answers().await;
+    abroad.degraded(&[DegradedReason::Configuration]).await;
+    abroad.reconfigure(|config| config["country"] = "CN".into());
     for index in standbys.into_iter().chain([leader]) {
         let node = &mut cluster.nodes[index];
         assert!(node.terminate().await.success());

@@ -271,6 +271,18 @@ class NodeTest {
   }
 
   @Test
+  void aForeignNumberIsOnePersonInEverySpelling() throws Exception {
+    Subject victim = Subject.idNumber("KEN 9900002");
+    one.raiseFlag(
+        Flag.on(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW));
+    Subject padded = Subject.idNumber("ke 09900002");
+    Eventually.holds("the marker is in force", () -> one.lookupApplicant(padded).verifyIdentity());
+    assertFalse(one.lookupApplicant(Subject.idNumber("UGA 9900002")).verifyIdentity());
+    Application cut = Application.of("A-KE", List.of(Subject.idNumber("KEN 990"))).strict();
+    assertThrows(RefusedException.class, () -> one.checkApplication(cut, LookupOptions.defaults()));
+  }
+
+  @Test
   void attributesCountArrearsAndApplications() {
     Subject person = Subject.idNumber("110101199003070150");
     one.raiseFlag(Flag.on(person, Reason.OVERDUE, Severity.HIGH, 100, Measure.REVIEW));

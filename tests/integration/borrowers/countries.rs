@@ -1,9 +1,13 @@
 //! Lenders outside China.
 
+use std::io::{BufRead as _, BufReader};
+use std::process::Stdio;
+
 use super::{FLAG, assert_applies, attempt, cli, lock, policy, register};
+use crate::backing_up::{back_up, restored};
 use crate::consortium::Consortium;
 use crate::doctoring::doctor_output;
-use crate::node::Node;
+use crate::node::{Node, program};
 
 fn set_country(node: &Node, code: &str) {
     node.edit("node.toml", "member =", &format!("country = \"{code}\"\nmember ="));
@@ -61,6 +65,43 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
         assert_eq!(node.log().contains(warning), has_changed);
         assert_eq!(doctor_output(node).1.contains(warning), has_changed);
     }
+}
+
+#[tokio::test]
+async fn a_restored_node_questions_its_country() {
+    let mut consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let node = &mut consortium.nodes[0];
+    let backup = back_up(node, "acme.backup");
+    node.terminate().await;
+    std::fs::remove_dir_all(node.path("data")).expect("the store exists");
+    restored(&backup, node, &[]);
+    set_country(node, "KE");
+    node.start();
+    node.answers().await;
+    assert!(node.log().contains("check that this one was made with country = KEN"));
+    node.edit("node.toml", "\"KE\"", "\"BR\"");
+    node.restart().await;
+    assert!(node.log().contains("country has changed from KEN to BRA"));
+}
+
+#[tokio::test]
+async fn a_watched_list_is_read_in_the_nodes_country() {
+    let consortium = Consortium::found_with(&["acme"], &policy());
+    set_country(&consortium.nodes[0], "BR");
+    let consortium = consortium.run(1).await;
+    let node = &consortium.nodes[0];
+    let list = node.path("list.csv");
+    // A spreadsheet has dropped this CPF's leading zero.
+    std::fs::write(&list, "id_number\n9900000013\n").expect("writable");
+    let mut watch = program()
+        .args(["watch", "-o", "json", "--id-number", "-", "--node", &node.api()])
+        .stdin(std::fs::File::open(&list).expect("readable"))
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("it runs");
+    let first = BufReader::new(watch.stdout.take().expect("piped")).lines().next();
+    watch.kill().and_then(|()| watch.wait()).expect("it ends");
+    assert!(first.is_some_and(|line| line.is_ok_and(|it| it.contains("\"kind\""))));
 }
 
 async fn warns_until_the_country_is_set(node: &mut Node) {

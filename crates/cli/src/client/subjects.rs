@@ -16,9 +16,8 @@ const STDIN: &str = "-";
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SubjectArgs {
     /// An identity number of the node's country, or with its own, such as "KEN 999000001"; - reads
-    /// stdin, either one number per
-    /// line or a table (CSV or Excel), which keeps them out of the shell history and the process
-    /// list.
+    /// stdin, either one number per line or a table (CSV or Excel), which keeps them out of the
+    /// shell history and the process list.
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
     id_number: Vec<String>,
     /// A telephone number, by default in the node's country; - reads stdin.
@@ -78,7 +77,15 @@ impl SubjectArgs {
     /// [`Failure`] when there are too many, or when stdin does not give them.
     pub(crate) fn any(&self) -> anyhow::Result<Vec<Named>> {
         // Only the node validates these values, and it applies its own country.
-        Ok(self.read(ListUse::Other, Country::default())?.named)
+        self.any_in(Country::default())
+    }
+
+    /// The same for a command that takes a list, which is read as in `country`.
+    ///
+    /// # Errors
+    /// As for [`Self::any`].
+    pub(crate) fn any_in(&self, country: Country) -> anyhow::Result<Vec<Named>> {
+        Ok(self.read(ListUse::Other, country)?.named)
     }
 
     /// The subjects of flags, at least one. A table that says what its flags are would be half read, and is refused.

@@ -73,7 +73,9 @@ enum Colour {
 
 impl Watch {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let subjects = self.subjects.any()?.into_iter().map(|named| named.subject).collect();
+        let country = self.subjects.list_country(Box::pin(self.node.connect())).await?;
+        let subjects =
+            self.subjects.any_in(country)?.into_iter().map(|named| named.subject).collect();
         let start = match (self.cursor, self.tail) {
             (Some(cursor), _) => Start::After(cursor),
             (None, true) => Start::Tail,

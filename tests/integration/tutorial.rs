@@ -35,6 +35,7 @@ pages! { check,
     collective_lock: "guides/collective-lock";
     configuration: "reference/configuration";
     counter: "guides/counter";
+    countries: "guides/countries";
     customers: "guides/customers";
     feed_key: "guides/feed-key";
     founding: "guides/founding";

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use interlock_record::{
-    Country, IdType, NEWEST_RULES, Placeholders, find_identifier, normalise, normalise_in,
+    Country, IdType, NEWEST_RULES, Placeholders, may_be_foreign_mobile, normalise, normalise_in,
 };
 use interlock_tables::{IdentifierCell, Row, clean, plain_number};
 
@@ -39,6 +39,9 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
             ));
             continue;
         }
+        if cell.id_type == IdType::IdNumber && may_be_misplaced(row, cell.place) {
+            warnings.push("ID_NUMBER: this looks like an amount or a mobile number. Check it, because nearly any digits are somebody's identity number".to_owned());
+        }
         let identifier = (cell.id_type, cell.value?);
         if !identifiers.contains(&identifier) {
             identifiers.push(identifier);
@@ -53,35 +56,47 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
     const ADVICE: &str = "set `country` on the node, or write + and the calling code";
     let read_in = |country| normalise_in(country, IdType::Phone, phone, NEWEST_RULES);
     let Ok(read) = read_in(row.country) else { return Ok(None) };
-    let is_landline = row.country == Country::CHINA && find_identifier(read.reveal()).is_none();
     let is_other = |it: &Country| it.has_mobile(phone) && read_in(*it).is_ok_and(|it| it != read);
-    let mut warning = None;
     for country in Country::with_schemes().filter(is_other) {
         let is_id_number = |cell: &str| {
             let text = plain_number(clean(cell).into_owned());
             // Loan numbers pass a check digit now and then, but are not punctuated like these.
             let is_evidence = match country {
-                Country::INDONESIA => true,
+                // No province has the code 20, with which numbers made from a date begin.
+                Country::INDONESIA => !text.starts_with("20"),
                 Country::INDIA => text.contains(' '),
                 Country::BRAZIL => text.contains('.') && text.contains('-'),
                 _ => false,
             };
             is_evidence && normalise_in(country, IdType::IdNumber, &text, NEWEST_RULES).is_ok()
         };
-        if row.cells().any(is_id_number) {
+        if row.spare_cells().any(is_id_number) {
             return Err(format!(
                 "PHONE: expected a number in {}, but the row seems to be from {country}: {ADVICE}",
                 row.country
             ));
         }
-        // Nearly every Chinese landline fits the plans of these two.
-        if is_landline && !matches!(country, Country::BRAZIL | Country::MEXICO) {
-            warning = Some(format!(
-                "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
-            ));
-        }
     }
-    Ok(warning)
+    Ok((row.country == Country::CHINA && may_be_foreign_mobile(phone)).then(|| {
+        format!(
+            "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
+        )
+    }))
+}
+
+/// Whether an identity number that only its length validates looks like another column's value.
+fn may_be_misplaced(row: &Row<'_>, place: usize) -> bool {
+    /// Few living people have shorter numbers.
+    const MIN_USUAL_DIGITS: usize = 6;
+    if row.country.has_distinctive_numbers() || !row.country.has_scheme() {
+        return false;
+    }
+    let written = clean(row.cells().nth(place).unwrap_or_default());
+    let number = plain_number(written.to_string());
+    written.contains(',')
+        || written.ends_with(".00")
+        || number.len() < MIN_USUAL_DIGITS
+        || row.country.has_mobile(&number)
 }
 
 fn is_valid(id_type: IdType, value: &str) -> bool {

@@ -1,9 +1,11 @@
 //! Identity numbers and phones in the lists of a lender outside China.
 
-use interlock_record::{Country, IdType, IdentifierError, NEWEST_RULES, normalise_in};
+use interlock_record::{Country, IdType, IdentifierError, NEWEST_RULES, normalise, normalise_in};
 
 use crate::cell::{identifier_type, plain_number};
+use crate::identifiers::PASSPORT_COUNTRY_COLUMN;
 use crate::moment::{UtcOffset, moment};
+use crate::row::Row;
 
 /// An identifier in a spelling that means the same in every country. In China it stays as it is, unvalidated.
 ///
@@ -28,6 +30,33 @@ pub fn qualified(
     Ok(format!("{prefix}{}", id.reveal()))
 }
 
+impl Row<'_> {
+    /// Where any digits are a valid number, a foreigner's would silently be that of a local stranger.
+    pub(crate) fn check_nationality(&self, number: &str) -> Result<(), String> {
+        let home = self.country;
+        if home.has_distinctive_numbers() || normalise(IdType::IdNumber, number, 1).is_ok() {
+            return Ok(());
+        }
+        let column = self.columns.iter().position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
+        let nationality = column.and_then(|it| self.value(it).ok()?);
+        let Some(other) = nationality.filter(|it| !names_country(it, home)) else { return Ok(()) };
+        let other = other.parse().map_or("another country's code", Country::code);
+        Err(format!(
+            "ID_NUMBER: it is not clear which country issued it: write {home} or {other} before the number, or ignore the column of countries if all numbers are from {home}"
+        ))
+    }
+}
+
+/// Whether a cell has a country's code, or a name that the code abbreviates, such as "Nigerian" for NGA.
+fn names_country(text: &str, country: Country) -> bool {
+    if let Ok(named) = text.parse::<Country>() {
+        return named == country;
+    }
+    let (name, code) = (text.to_ascii_uppercase(), country.code());
+    let mut letters = name.chars();
+    name.starts_with(&code[..1]) && code.chars().all(|letter| letters.any(|it| it == letter))
+}
+
 /// The type of identifier that a cleaned cell looks like. Outside China this is weak evidence: it counts only for a
 /// whole column, or in a column of identifiers.
 pub(crate) fn resembles(text: &str, country: Country) -> Option<IdType> {
@@ -48,7 +77,8 @@ pub(crate) fn resembles(text: &str, country: Country) -> Option<IdType> {
     } else if is_number && is_serial && !country.has_mobile(text) && !is_date() {
         Some(IdType::IdNumber)
     } else {
-        identifier_type(text)
+        // Here, what would be a Chinese mobile number is more likely an amount.
+        identifier_type(text).filter(|it| *it != IdType::Phone || text.starts_with('+'))
     }
 }
 
@@ -103,6 +133,7 @@ mod tests {
             (Country::CHINA, "9901015503900001", None),
             (Country::INDONESIA, "9901015503900001", Some(IdType::IdNumber)),
             (Country::INDONESIA, "850000000", None),
+            (Country::INDONESIA, "15000000000", None),
             (Country::NIGERIA, "08030000001", Some(IdType::Phone)),
             (Country::KENYA, "99000002", Some(IdType::IdNumber)),
             (Country::KENYA, "20261130", None),

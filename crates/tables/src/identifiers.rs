@@ -294,21 +294,6 @@ impl Row<'_> {
         Ok(Some((id_type, value)))
     }
 
-    /// Where any digits are a valid number, a foreigner's would silently be that of a local stranger.
-    fn check_nationality(&self, number: &str) -> Result<(), String> {
-        let home = self.country;
-        if home.has_distinctive_numbers() || normalise(IdType::IdNumber, number, 1).is_ok() {
-            return Ok(());
-        }
-        let column = self.columns.iter().position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
-        match column.and_then(|it| self.value(it).ok()??.parse::<Country>().ok()) {
-            Some(other) if other != home => Err(format!(
-                "ID_NUMBER: it is not clear which country issued it: write {home} or {other} before the number"
-            )),
-            _ => Ok(()),
-        }
-    }
-
     /// Whether a text is an identity number, and could hardly be that of another document.
     fn is_id_number(&self, text: &str) -> bool {
         if self.country == Country::CHINA {

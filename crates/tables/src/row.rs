@@ -37,7 +37,12 @@ impl<'a> Row<'a> {
         self.header.place(column).map_or(Ok(None), |place| self.text_at(place))
     }
 
-    /// The same by the column's place.
+    /// The cells that no known column reads, including ignored ones.
+    pub fn spare_cells(&self) -> impl Iterator<Item = &str> {
+        self.header.unread_places().filter_map(|place| self.record.get(place))
+    }
+
+    /// As [`Self::text`], by the column's place.
     ///
     /// # Errors
     /// As [`Self::text`].

@@ -455,6 +455,7 @@ ui_import_cause =
         [IMPOSSIBLE] No such number can exist.
         [COUNTRY] The issuing country is missing. Write it before the number, as in USA 123456789.
         [CHINESE_LENGTH] The number has the wrong length for China. For another country, write its code before the number, or ask your administrator to set the node's country.
+        [MISPLACED_NUMBER] This ID number looks like an amount or a mobile number. Please check it.
         [FOREIGN_PHONE] This phone may be from another country, but this node reads it as a local one. Write + and the calling code, or ask your administrator to set the node's country.
         [PHONE_FORM] Write the phone as +, the calling code and the current number, without a dialling prefix such as 0.
         [PLACEHOLDER] This is a placeholder, not a real number. Leave the cell empty.

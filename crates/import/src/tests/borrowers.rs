@@ -1,5 +1,7 @@
 //! Whose identifiers a row has, and which of them are used.
 
+use interlock_record::Country;
+
 use super::{ID, customers, loan_list, refused_lines, source};
 use crate::{Map, RowOutcome};
 
@@ -201,5 +203,37 @@ fn a_contacts_relationship_does_not_skip_the_borrowers_row() {
     ] {
         let got = read(&format!("借据号,dpd,身份证号,{titles}"), &format!("L,40,ID,{cells}"));
         assert!(got.ends_with(expected), "{titles}: {got}");
+    }
+}
+
+#[test]
+fn a_chinese_landline_is_refused_only_beside_an_unread_foreign_number() {
+    for (cells, expected) in [
+        ("9901011203250001,", "read as a landline in China"),
+        ("L-1,2026011203250001", "read as a landline in China"),
+        ("L-1,9901011203250001", "seems to be from IDN"),
+    ] {
+        let found = read("loan,other,phone,days_overdue", &format!("{cells},0851-99000001,95"));
+        assert!(found.contains(expected), "{cells}: {found}");
+    }
+}
+
+#[test]
+fn doubtful_kenyan_numbers_are_not_silently_taken() {
+    for (cells, expected) in [
+        ("99000002,Kenyan", None),
+        ("99000002.0,KE", None),
+        ("UGA 99000002,Uganda", None),
+        ("99000002,Uganda", Some("which country")),
+        ("\"150,000\",", Some("an amount")),
+        ("150000.00,", Some("an amount")),
+        ("12500,", Some("an amount")),
+        ("700000002,", Some("a mobile number")),
+    ] {
+        let text = format!("loan,id_number,passport_country,days_overdue\nL-1,{cells},95\n");
+        let list =
+            loan_list(source(&text).in_country(Country::KENYA), &Map::default()).expect(cells);
+        let causes: String = list.input.rows.remarks().iter().map(|it| it.cause).collect();
+        assert!(expected.map_or(causes.is_empty(), |it| causes.contains(it)), "{cells}: {causes}");
     }
 }

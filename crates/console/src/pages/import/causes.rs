@@ -96,6 +96,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("FORMULA", &["this formula has never", "a spreadsheet shows an error"]),
     ("CHECK_DIGIT", &["the check digit does not"]),
     ("FOREIGN_PHONE", &["but the row seems to be from", "read as a landline in China"]),
+    ("MISPLACED_NUMBER", &["like an amount or a mobile number"]),
     ("PHONE_FORM", &["ambiguous without +", "follows the calling code"]),
     ("LENGTH", &["got a length of"]),
     ("CHARACTER", &["is something else"]),

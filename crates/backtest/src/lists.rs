@@ -32,8 +32,9 @@ pub struct MonthlyLists {
     pub missing: u64,
     /// How often two lists of one lender and date have the same loan.
     pub repeated: u64,
-    /// How many rows are left out because an import would not move their loans to other people.
-    pub moved: u64,
+    /// The lender, date and line of each row that is left out because an import would not move its
+    /// loan to another person.
+    pub moved: Vec<(MemberId, Time, u64)>,
 }
 
 /// One loan in one list. It is smaller than the engine's report, because there can be millions.
@@ -111,9 +112,9 @@ impl ListsBuilder {
     }
 }
 
-/// Removes the rows that give a loan wholly different documents and may not, and counts them.
-fn remove_moves(sorted: &mut Vec<Row>) -> u64 {
-    let (count, mut loan, mut known) = (sorted.len(), None, Vec::new());
+/// Removes the rows that give a loan wholly different documents and may not, and returns their places.
+fn remove_moves(sorted: &mut Vec<Row>) -> Vec<(MemberId, Time, u64)> {
+    let (mut moved, mut loan, mut known) = (Vec::new(), None, Vec::new());
     sorted.retain(|row| {
         if loan.replace((row.lender, row.loan)) != loan {
             known.clear();
@@ -122,6 +123,7 @@ fn remove_moves(sorted: &mut Vec<Row>) -> u64 {
             row.borrower.iter().filter(|it| it.is_document()).partition(|it| known.contains(*it));
         if same.is_empty() && !new.is_empty() && !known.is_empty() {
             if !row.may_move {
+                moved.push((row.lender, row.as_of, row.line));
                 return false;
             }
             known.clear();
@@ -132,7 +134,7 @@ fn remove_moves(sorted: &mut Vec<Row>) -> u64 {
         }
         true
     });
-    (count - sorted.len()) as u64
+    moved
 }
 
 impl MonthlyLists {
@@ -171,7 +173,7 @@ mod tests {
     #[test]
     fn a_list_with_a_confirmed_map_moves_no_loan_to_another_person() {
         let columns = "[columns]\nNo = 'loan'\nPass = 'passport'\nDays = 'days_overdue'";
-        for (is_confirmed, moved) in [(true, 1), (false, 0)] {
+        for (is_confirmed, moved) in [(true, &[2_u64][..]), (false, &[])] {
             let text = format!("version = 2\nconfirmed = {is_confirmed}\n{columns}");
             let map = Map::parse("map", &text).expect("a map");
             let mut lists = ListsBuilder::default();
@@ -191,7 +193,8 @@ mod tests {
                 let (list, lender) = (list.expect("a list"), "acme".parse().expect("a member"));
                 lists.add((lender, as_of), list.states(), None, &mut Mistakes::new("f"));
             }
-            assert_eq!(lists.finish().moved, moved);
+            let lines: Vec<_> = lists.finish().moved.iter().map(|it| it.2).collect();
+            assert_eq!(lines, moved);
         }
     }
 }

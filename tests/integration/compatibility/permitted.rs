@@ -46,7 +46,7 @@ pub(super) const PERMITTED: &[Permitted] = &[
         call: "* import *",
         path: "/stderr/*",
         released: "*run the command in a terminal to be asked*",
-        today: "*run the command in a terminal without --yes*",
+        today: "*run the command in a terminal with --confirm-map and without --yes*",
         extent: Extent::Value,
     },
     Permitted {

@@ -88,7 +88,7 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
     let other = acme.path("loans-map.toml");
     fs::write(&other, "ignore = ['x']\n").expect("the directory is writable");
     let (table, date) = ("loan,id_number,status\nA,#1,Band C\n", day(2));
-    let command = format!("{LIST} {date} list.csv --dry-run");
+    let command = format!("{LIST} {date} list.csv --dry-run --confirm-map");
     let done = typed(acme, &command, table, "4 OVERDUE many 61 5 +03:00 y - n node.toml new.toml");
     let as_of = format!("as of {date}T05:00");
     assert_shows(
@@ -103,16 +103,61 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
 async fn our_own_titles_and_scripts_get_no_screen() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    for (table, options, warnings) in
-        [(OWN_TITLES, "--dry-run", 0), (GUESSED, "--dry-run -o json", 1), (GUESSED, "--yes", 1)]
-    {
+    for (table, options, warnings) in [
+        (OWN_TITLES, "--dry-run", 0),
+        (GUESSED, "--dry-run", 1),
+        (GUESSED, "--dry-run --write-map draft.toml", 1),
+        (GUESSED, "--yes", 1),
+    ] {
         let done = typed(acme, &list(1, options), table, "");
         assert_shows(&done, 0, &[]);
         assert_eq!(done.stdout.matches("warning: ").count(), warnings, "{}", done.stdout);
     }
     assert!(!acme.path("loans-map.toml").exists());
+    let dry_run = |table: &str, keys| typed(acme, &list(1, "--dry-run"), table, keys);
+    assert_shows(&dry_run("loan,id_number,status,dpd\nA,#1,Band C,9\n", ""), 5, &["--confirm-map"]);
+    assert_shows(&dry_run(&format!("数据日期：2020-01-31\n{GUESSED}"), ""), 3, &[]);
+    assert_shows(&dry_run(&GUESSED.replace("借据号", "单据"), "n"), 6, &["Questions:"]);
+    assert_eq!(import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED).code, Some(2));
     let captioned = "(in crores)\nloan,id_number,days_overdue,overdue_amount\nA,#1,95,1.25\n";
-    assert_shows(&typed(acme, &list(1, "--dry-run"), captioned, "n"), 6, &["unit of amounts"]);
+    assert_shows(&typed(acme, &list(1, ""), captioned, "n"), 6, &["unit of amounts"]);
+}
+
+#[tokio::test]
+async fn a_released_map_keeps_its_version_until_a_person_replaces_it() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let released = "time_zone = '+08:00'\n[columns]\nparty = 'role'\n";
+    fs::write(acme.path("old.toml"), released).expect("the directory is writable");
+    let text = || fs::read_to_string(acme.path("old.toml")).expect("it exists");
+    let table = "借据号,身份证号,状态,逾期天数,party\nA,#1,Band C,95,Q\n";
+    let command = list(1, "--dry-run --map old.toml --write-map old.toml");
+    assert_shows(&typed(acme, &command, table, ""), 5, &["stays a map of version 1"]);
+    let kept = text();
+    assert_eq!(kept.parse::<toml::Table>().ok(), format!("{released}[status]").parse().ok());
+    assert!(kept.contains("# \"Band C\" = "), "{kept}");
+
+    let done = typed(acme, &(command + " --confirm-map"), table, "- OVERDUE BORROWER y n new.toml");
+    assert_shows(&done, 0, &["0.3.0 cannot read the new one", "--map new.toml"]);
+    assert_eq!(text(), kept);
+}
+
+#[test]
+fn a_backtest_reads_the_numbers_and_times_of_its_country() {
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    let acme = &consortium.nodes[0];
+    fs::write(acme.path("ours.toml"), POLICY).expect("the directory is writable");
+    let command = "policy backtest --policy ours.toml --loans none.csv --applied-measure LOCK \
+                   --evidence acme@2026-01-31=list.csv";
+    let done = typed(acme, command, "loan,id_number,dpd\nA,28471936,95\nB,2847193,95\n", "");
+    assert!(
+        done.stdout.contains("\nlist.csv:3: ") && done.stdout.contains("--country"),
+        "{done:?}"
+    );
+    let words = command.split_whitespace().chain(["--country", "KE", "--confirm-map"]);
+    let mut terminal = terminal(&words.collect::<Vec<_>>());
+    terminal.current_dir(acme.path("")).env("TZ", "Africa/Nairobi");
+    assert_shows(&typing(terminal, "n\n"), 6, &["time zone UTC+03:00"]);
 }
 
 #[tokio::test]
@@ -200,7 +245,7 @@ fn a_backtest_confirms_one_map_for_each_header() {
         let lists = "--evidence acme@2026-01-31=list.csv --evidence acme@2026-02-28=list.csv";
         typed(acme, &format!("{command} {more} {lists}"), GUESSED, keys)
     };
-    let guessed = run("--yes --write-map acme=draft.toml", "");
+    let guessed = run("--write-map acme=draft.toml", "");
     assert_shows(&guessed, 0, &["--map acme=draft.toml", "is a draft", "网点", "1 with evidence"]);
     assert_eq!(guessed.stdout.matches("warning: ").count(), 1, "{guessed:?}");
 
@@ -210,8 +255,9 @@ fn a_backtest_confirms_one_map_for_each_header() {
     assert_shows(&run(&format!("{bolt} --map bolt=bolt.toml"), ""), 0, &[]);
 
     let march = "--evidence acme@2026-03-31=march.csv";
+    assert_shows(&run(march, ""), 3, &["march.csv needs a map"]);
     let maps = ["--map acme=acme-map.toml", "--map acme@2026-03-31=acme-2026-03-31-map.toml"];
-    assert_shows(&run(march, "y - 1 loan y -"), 0, &maps);
+    assert_shows(&run(&format!("{march} --confirm-map"), "y - 1 loan y -"), 0, &maps);
     assert_shows(&run(&format!("{march} --yes {}", maps[0]), ""), 3, &["凭证"]);
     assert_shows(&run(&format!("{march} {}", maps.join(" ")), ""), 0, &["1 with evidence"]);
 }

@@ -21,6 +21,7 @@ use interlock_import::{Error, Input, Map, Measures, PendingImport, Progress, Sou
 use serde::Serialize;
 
 pub(super) use self::reading::Reading;
+pub(in crate::commands) use self::reading::local_offset;
 pub(in crate::commands) use self::view::remarks;
 use self::view::{Outcome, PlanView};
 use crate::client::ReasonArgs;
@@ -32,8 +33,7 @@ use crate::private_file::PrivateFile;
 use crate::screen;
 use crate::view::Render as _;
 
-const MAP_ADVICE: &str =
-    "run the command in a terminal without --yes, or edit the draft from --write-map FILE";
+const MAP_ADVICE: &str = "run the command in a terminal with --confirm-map and without --yes, or edit the draft from --write-map FILE";
 
 /// The options of every import.
 #[derive(Debug, Args)]
@@ -41,14 +41,17 @@ pub(super) struct ImportArgs {
     /// The table: CSV, XLSX or XLS, optionally gzipped; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// The map: a TOML file that says what the table's columns and codes mean. The first run in a
+    /// The map: a TOML file that says what the table's columns and codes mean. The first import in a
     /// terminal drafts one for you to confirm. --yes confirms no map.
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
-    /// Write the map to this file, in a terminal after you have confirmed it. Otherwise it is a draft
-    /// with its open questions as comments, and an existing map keeps its entries.
+    /// Write the map to this file. Unless you confirm it in this run, it is a draft with its open
+    /// questions as comments, and an existing map keeps its entries and its version.
     #[arg(long, value_name = "FILE")]
     write_map: Option<PathBuf>,
+    /// Show the map for confirmation even in a dry run, or if it is confirmed already. Needs a terminal.
+    #[arg(long, conflicts_with = "yes")]
+    confirm_map: bool,
     /// Write the refused rows to this CSV file, to correct and import again.
     #[arg(long, value_name = "FILE")]
     refused: Option<PathBuf>,
@@ -75,6 +78,9 @@ pub(super) struct Bar(ProgressBar);
 impl ImportArgs {
     /// Opens the table and reads the map, after checking that the output files can be written.
     pub(super) fn open(&self) -> anyhow::Result<(Source, Map)> {
+        if self.confirm_map {
+            confirmation::require_terminal()?;
+        }
         for (option, path) in [("--write-map", &self.write_map), ("--refused", &self.refused)] {
             let Some(path) = path else { continue };
             let is_map = option == "--refused"

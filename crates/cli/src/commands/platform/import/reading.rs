@@ -55,14 +55,18 @@ impl ImportArgs {
         let result = read(&map);
         let input = result.as_ref().map(reading.input);
         let is_clear = input.is_ok_and(|it| !it.has_questions());
-        // A script that captures a dry run may run in a terminal, and expects no prompt.
-        let may_guess = reading.is_undo || (self.dry_run && !screen::is_for_people());
-        let is_requested = self.write_map.is_some();
+        // If no map can help, reading has failed for the same cause.
+        let open = (!is_clear && !matches!(input, Err(Error::MapOutdated(_))))
+            .then(|| Questions::find(&source, kind, &map).ok());
+        let open = open.flatten().unwrap_or_default();
+        // Released scripts make dry runs at terminals, and expect a prompt only where they would stop.
+        let may_guess = (self.dry_run || reading.is_undo)
+            && !map.is_confirmed()
+            && !open.list.iter().any(|it| it.is_required && !it.choices.is_empty());
         if self.consent.is_asked()
-            && !(is_clear && may_guess)
-            && (is_requested || !confirmation::is_certain(input))
+            && (self.confirm_map || !(may_guess || confirmation::is_certain(input)))
             && let Ok(draft) = Draft::read(&source, kind, &map)
-            && (is_requested || confirmation::is_needed(&draft))
+            && (self.confirm_map || confirmation::is_needed(&draft))
         {
             drop(result);
             let (node, name) = (node?, self.file.display().to_string());
@@ -82,9 +86,6 @@ impl ImportArgs {
             changes.to_string().lines().for_each(say);
             return Err(self.unanswered(Exit::BadInput));
         }
-        // If no map can help, reading has failed for the same cause.
-        let open = (!is_clear).then(|| Questions::find(&source, kind, &map).ok());
-        let open = open.flatten().unwrap_or_default();
         Ok((self.list_questions(output, &open, result, &reading)?, node?))
     }
 
@@ -97,7 +98,6 @@ impl ImportArgs {
     fn destination(&self, kind: Kind, before: &Map) -> Destination<'_> {
         let origin = self.map.as_deref();
         Destination {
-            // An older program may share an unconfirmed map, and could not read the confirmed one.
             chosen: self.write_map.as_deref().or(origin.filter(|_| before.is_confirmed())),
             origin,
             suggested: match kind {
@@ -177,7 +177,7 @@ impl ImportArgs {
 }
 
 /// The offset of this machine's time zone.
-fn local_offset() -> anyhow::Result<UtcOffset> {
+pub(in crate::commands) fn local_offset() -> anyhow::Result<UtcOffset> {
     let zone = screen::zone().map_err(Failure::usage)?;
     let offset = zone.to_offset(jiff::Timestamp::from_microsecond(now().micros())?).to_string();
     offset.parse().map_err(|_| Failure::usage(format!("TZ: unsupported offset {offset}")).into())

@@ -17,6 +17,7 @@ use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_engine::policy::Schedule;
 use interlock_engine::timeline::Coverage;
 use interlock_i18n::Language;
+use interlock_import::Map;
 use interlock_node::config::Amount;
 use interlock_record::{Country, Measure, MemberId, Time};
 use interlock_tables::{Mistakes, UtcOffset};
@@ -24,7 +25,7 @@ use serde::Serialize;
 
 use self::maps::{ListFile, MapArgs};
 use super::eval::{read_policy, schedule};
-use crate::commands::platform::import::remarks;
+use crate::commands::platform::import::{local_offset, remarks};
 use crate::exit::{Exit, Failure, say};
 use crate::file::{read_bytes, read_text};
 use crate::language;
@@ -80,9 +81,9 @@ pub(crate) struct BacktestCommand {
     /// In that file, append a tab to subjects that a spreadsheet would convert to numbers.
     #[arg(long, requires = "rows")]
     spreadsheet: bool,
-    /// The UTC offset of times in tables that have none.
-    #[arg(long, value_name = "OFFSET", default_value = "+08:00", allow_hyphen_values = true)]
-    utc_offset: UtcOffset,
+    /// The UTC offset of times in tables that have none. Default: +08:00, or local time with another --country.
+    #[arg(long, value_name = "OFFSET", allow_hyphen_values = true)]
+    utc_offset: Option<UtcOffset>,
     /// The country of identity numbers and phones that name none, as in the node's `country`.
     #[arg(long, value_name = "CODE", default_value = "CN")]
     country: Country,
@@ -106,7 +107,7 @@ impl BacktestCommand {
             self.compare.as_deref().map(read_policy).transpose()?.map(Schedule::constant);
         let source = self.source()?;
         let name = self.loans.display().to_string();
-        let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), self.utc_offset)?;
+        let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), self.offset()?)?;
         loans.warnings.iter().for_each(|it| say(&format!("warning: {name}: {it}")));
         let (members, since): (BTreeSet<MemberId>, _) = match &source {
             Source::File(file) => (file.issuers(), file.first_time()),
@@ -162,13 +163,21 @@ impl BacktestCommand {
         Ok(Exit::Done)
     }
 
+    fn offset(&self) -> anyhow::Result<UtcOffset> {
+        match self.utc_offset {
+            Some(offset) => Ok(offset),
+            None if self.country == Country::CHINA => Ok(Map::default().offset()),
+            None => local_offset(),
+        }
+    }
+
     fn source(&self) -> anyhow::Result<Source> {
         if let [file] = &self.evidence[..]
             && (!file.contains('=') || Path::new(file).exists())
         {
             if !self.maps.is_empty() || self.applied_measure.is_some() {
                 return Err(Failure::usage(
-                    "--map, --write-map and --applied-measure apply only to loan lists",
+                    "--map, --write-map, --confirm-map and --applied-measure apply only to loan lists",
                 )
                 .into());
             }
@@ -183,9 +192,10 @@ impl BacktestCommand {
     }
 
     fn lists(&self) -> anyhow::Result<MonthlyLists> {
-        let mut reader = self.maps.reader(self.utc_offset, self.applied_measure)?;
+        let offset = self.offset()?;
+        let mut reader = self.maps.reader(offset, self.applied_measure)?;
         let (mut lists, minimums) = (ListsBuilder::default(), self.minimums()?);
-        let files = self.evidence.iter().map(|it| ListFile::parse(it, self.utc_offset));
+        let files = self.evidence.iter().map(|it| ListFile::parse(it, offset));
         let mut files = files.collect::<Result<Vec<_>, _>>()?;
         files.sort_by_key(|it| (it.lender, it.at));
         for named in &files {
@@ -198,8 +208,9 @@ impl BacktestCommand {
             let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
             lists.add((lender, as_of), list.states(), minimum.map(|it| it.0), &mut refused);
             if let Err(rows) = refused.or(()) {
+                rows.to_string().lines().for_each(say);
                 say(&format!(
-                    "{rows}\nwarning: {file}: these rows are left out, as an import would refuse them"
+                    "warning: {file}: these rows are left out, as an import would refuse them. If their numbers are another country's, pass --country"
                 ));
             }
         }
@@ -221,10 +232,10 @@ impl BacktestCommand {
             ))
             .into());
         }
-        if lists.moved > 0 {
-            let rows = counted(lists.moved, "row");
+        if let Some((lender, as_of, line)) = lists.moved.first() {
+            let rows = counted(lists.moved.len(), "row");
             say(&format!(
-                "warning: left out, because the loan was another person's in an earlier list: {rows}"
+                "warning: left out, because the loan was another person's in an earlier list: {rows}, such as line {line} of {lender}'s list as of {as_of}"
             ));
         }
         if lists.missing > 0 {

@@ -9,7 +9,7 @@ use interlock_import::{Answer, Draft, Error, Example, Input, Kind, Map, Source};
 
 use self::view::{Entry, Scope, Screen};
 use super::failure;
-use crate::consent::prompt;
+use crate::consent::{is_interactive, prompt};
 use crate::exit::{Exit, Failure};
 
 /// What a person types below the screen.
@@ -19,6 +19,16 @@ enum Command {
     Change(Entry),
     IgnoreTheRest(Answer),
     ShowAll,
+}
+
+/// Checks that `--confirm-map` has somebody to ask.
+pub(in crate::commands) fn require_terminal() -> Result<(), Failure> {
+    if is_interactive() {
+        return Ok(());
+    }
+    Err(Failure::usage(
+        "--confirm-map needs a terminal: without one, edit the draft from --write-map",
+    ))
 }
 
 /// Whether a table fits a confirmed map. Any other needs a draft, because even below our own titles,

@@ -16,8 +16,7 @@ use crate::exit::{Failure, say};
 use crate::file::read_bytes;
 use crate::screen;
 
-const ADVICE: &str =
-    "run the command in a terminal without --yes, or edit the draft from --write-map LENDER=FILE";
+const ADVICE: &str = "run the command in a terminal with --confirm-map and without --yes, or edit the draft from --write-map LENDER=FILE";
 
 #[derive(Debug, Args)]
 pub(super) struct MapArgs {
@@ -25,10 +24,13 @@ pub(super) struct MapArgs {
     /// that date on.
     #[arg(long = "map", value_name = "LENDER[@DATE]=FILE")]
     maps: Vec<String>,
-    /// Write the map for a lender's lists to this file. Without a terminal it is a draft, with its
+    /// Write the map for a lender's lists to this file. Without --confirm-map it is a draft, with its
     /// open questions as comments.
     #[arg(long = "write-map", value_name = "LENDER=FILE")]
     targets: Vec<String>,
+    /// Draft a map for each list that lacks a confirmed one, and show it for confirmation. Needs a terminal.
+    #[arg(long, conflicts_with = "yes")]
+    confirm_map: bool,
     #[command(flatten)]
     consent: Consent,
 }
@@ -51,14 +53,17 @@ pub(super) struct ListReader {
     lenders: BTreeMap<MemberId, Option<Guesses>>,
     /// A lender's lists mostly have the same warning, which is given once.
     warnings: BTreeSet<String>,
-    is_asked: bool,
+    /// Whether a person is asked about a list without a confirmed map.
+    confirms_drafts: bool,
+    /// The same for a list that differs from its confirmed map.
+    confirms_changes: bool,
     offset: UtcOffset,
     applied_measure: Option<Measure>,
 }
 
 impl MapArgs {
     pub(super) const fn is_empty(&self) -> bool {
-        self.maps.is_empty() && self.targets.is_empty()
+        self.maps.is_empty() && self.targets.is_empty() && !self.confirm_map
     }
 
     pub(super) fn reader(
@@ -66,6 +71,9 @@ impl MapArgs {
         offset: UtcOffset,
         applied_measure: Option<Measure>,
     ) -> anyhow::Result<ListReader> {
+        if self.confirm_map {
+            confirmation::require_terminal()?;
+        }
         let (mut maps, mut targets) = (BTreeMap::new(), BTreeMap::new());
         let parse = |argument: &str| {
             let (name, file) = argument.split_once('=')?;
@@ -91,10 +99,17 @@ impl MapArgs {
             map_file::check_target(&path)?;
             targets.insert(lender, path);
         }
-        // A script that captures the result may run in a terminal, and expects no prompt.
-        let is_asked = self.consent.is_asked() && screen::is_for_people();
-        let (lenders, warnings) = (BTreeMap::new(), BTreeSet::new());
-        Ok(ListReader { maps, targets, lenders, warnings, is_asked, offset, applied_measure })
+        Ok(ListReader {
+            maps,
+            targets,
+            lenders: BTreeMap::new(),
+            warnings: BTreeSet::new(),
+            confirms_drafts: self.confirm_map,
+            // A script that captures the result may run in a terminal, and expects no prompt.
+            confirms_changes: self.consent.is_asked() && screen::is_for_people(),
+            offset,
+            applied_measure,
+        })
     }
 }
 
@@ -124,10 +139,12 @@ impl ListReader {
         let source = Source::bytes(file, read_bytes(Path::new(file))?).in_country(country);
         let latest = self.maps.range((lender, None)..=(lender, Some(at))).next_back();
         let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
-        map.time_zone.get_or_insert(self.offset);
+        if !map.is_confirmed() {
+            map.time_zone.get_or_insert(self.offset);
+        }
         let mut result = self.read_with(list, &source, &map);
         let is_outdated = matches!(result, Err(Error::MapOutdated(_)));
-        if self.is_asked
+        if (self.confirms_drafts || (self.confirms_changes && map.is_confirmed()))
             && !confirmation::is_certain(result.as_ref().map(|(it, _)| &it.input))
             && let Ok(draft) = Draft::read(&source, Kind::Loans, &map)
             && confirmation::is_needed(&draft)
@@ -147,7 +164,8 @@ impl ListReader {
             say(&format!("{file} differs from its map: {ADVICE}"));
         }
         let (loans, as_of) = result.map_err(failure)?;
-        loans.input.check_columns().map_err(failure)?;
+        let advise = |_: &Error| say(&format!("{file} needs a map: {ADVICE}"));
+        loans.input.check_columns().inspect_err(advise).map_err(failure)?;
         self.lenders.entry(lender).or_insert_with(|| loans.input.guesses().cloned());
         if let Some(guesses) = loans.input.guesses() {
             let warning = format!("warning: {lender}: {guesses}. To confirm a map, {ADVICE}");

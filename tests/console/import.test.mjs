@@ -203,6 +203,36 @@ test("a map is confirmed once, and a later file is asked only about what is new"
   assert.match(await saveMap(), /丙档.*days = 61/, "codes that this file lacks are kept");
 });
 
+test("sheets and hidden rows are chosen", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const workbook = readFileSync(new URL("../integration/importing/branches.xlsx", import.meta.url));
+  await upload(page, "LOANS", workbook, "branches.xlsx");
+  await page.getByLabel("North").check();
+  await page.getByLabel("South").check();
+  await press(page, "Read only these sheets");
+  await planLoans(page);
+  assert.doesNotMatch(await text(page), /N-2|W-1/);
+  await page.getByLabel("Also read hidden").check();
+  await press(page, "Confirm the map");
+  assert.match(await text(page), /N-2/, "a change is shown before it is confirmed");
+  await press(page, "Confirm the map");
+  assert.equal(await figures(page), "3 0 0 0");
+});
+
+test("a column gets its own unit and qualifiers", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  await upload(page, "LOANS", `借据号,身份证号,逾期天数,逾期总额,贷款余额\nV-1,${idNumber(65)},95,1200,9000000\n`);
+  assert.ok(await page.getByLabel("A total").isChecked());
+  await checkAllWidths(page);
+  await page.getByLabel("A total").uncheck();
+  await page.getByLabel("Unit of “逾期总额”").selectOption("1000");
+  await planLoans(page);
+  assert.match(await page.locator("#examples").innerText(), /1200000\.00/);
+  assert.ok(!(await page.getByLabel("A total").isChecked()));
+  await press(page, "Confirm the map");
+  assert.equal(await figures(page), "1 0 0 0");
+});
+
 test("many unknown columns are ignored together", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   await upload(page, "LOANS", `loan,id_number,dpd,qa,qb,qc,qd,qe,qf\nU-1,${idNumber(60)},0,1,2,3,4,5,6\n`);

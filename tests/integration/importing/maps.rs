@@ -17,7 +17,7 @@ const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,东�
 
 /// Runs a command at a terminal in the node's directory, where `list.csv` has the table. Each word
 /// of `keys` is typed as a line, and `-` is an empty one.
-fn typed(node: &Node, command: &str, table: &str, keys: &str) -> ProgramExit {
+pub(super) fn typed(node: &Node, command: &str, table: &str, keys: &str) -> ProgramExit {
     let table = table.replace("#1", &person(1)).replace("#2", &person(2));
     fs::write(node.path("list.csv"), table).expect("the directory is writable");
     let mut terminal = terminal(&command.split_whitespace().collect::<Vec<_>>());
@@ -27,13 +27,13 @@ fn typed(node: &Node, command: &str, table: &str, keys: &str) -> ProgramExit {
     typing(terminal, &lines.chain(["\u{4}"]).collect::<String>())
 }
 
-fn list(days_ago: i64, options: &str) -> String {
+pub(super) fn list(days_ago: i64, options: &str) -> String {
     format!("{LIST} {} list.csv {options}", day(days_ago))
 }
 
 /// Checks the exit code, and that the parts appear in this order, whatever their alignment.
 #[track_caller]
-fn assert_shows(exit: &ProgramExit, code: i32, parts: &[&str]) {
+pub(super) fn assert_shows(exit: &ProgramExit, code: i32, parts: &[&str]) {
     assert_eq!(exit.code, Some(code), "{}", exit.stdout);
     let text = exit.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut rest = text.as_str();
@@ -42,7 +42,7 @@ fn assert_shows(exit: &ProgramExit, code: i32, parts: &[&str]) {
     }
 }
 
-fn status(node: &Node, loan: &str) -> Value {
+pub(super) fn status(node: &Node, loan: &str) -> Value {
     said(&["loan", "show", loan, "--node", &node.api()])["loans"][0]["status"].clone()
 }
 

@@ -4,6 +4,7 @@ mod activity;
 mod columns;
 mod countries;
 mod customers;
+mod entries;
 mod loans;
 mod maps;
 mod quota;

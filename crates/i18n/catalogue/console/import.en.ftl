@@ -227,7 +227,7 @@ ui_import_doubt =
         [MISSPELT] Its title may be misspelt.
         [KEY] Several columns could be the loan number. Choose the one that no two loans share.
         [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused.
-        [MAY_SHOW_DEBT] Its values may change what some rows mean.
+        [MAY_SHOW_DEBT] It may show that a loan is unpaid, written off or sold.
        *[other] { $doubt }
     }
 ui_import_codes = Codes in “{ $title }”
@@ -256,6 +256,30 @@ ui_import_code =
         [REFUSE] Refuse such rows
        *[other] { $code }
     }
+ui_import_qualifiers = What exactly it holds
+ui_import_qualifier =
+    { $qualifier ->
+        [DAYS] A number of days
+        [COUNT] A number of instalments or extensions
+        [MARK] Yes or no
+        [OVERDUE] Whether the loan is overdue
+        [AMOUNT] A sum, which means yes if it is above zero
+        [PRINCIPAL] Of the principal
+        [INTEREST] Of the interest
+        [PENALTY] Penalties or fees
+        [TOTAL] A total
+        [SUBTOTAL] The sum of other columns
+        [PART] Part of another column
+        [CURRENT] The present count
+        [OR_AGE] Perhaps the loan's age
+        [UNPAID] Due and unpaid
+        [FUTURE] Not due yet
+        [MATURITY] The new maturity date
+        [OR_CUSTOMER] Perhaps the customer's name
+        [OF_LOAN] About a whole, granted loan
+        [OF_BORROWER] Borrowers' rows, whatever the caption says
+       *[other] { $qualifier }
+    }
 ui_import_formats = Formats
 ui_import_format = Setting
 ui_import_unit_of = Unit of “{ $title }”
@@ -276,6 +300,7 @@ ui_import_setting_value =
         [MDY] Month, day, year
         [POINT] Point: 1,234.50
         [COMMA] Comma: 1.234,50
+        [COMMON] Like the other amounts
         [AS_WRITTEN] As written
         [UNKNOWN] Unknown: send no amounts
         [ALL] All loans

@@ -223,7 +223,7 @@ ui_import_doubt =
         [MISSPELT] 列名可能拼错了。
         [KEY] 有多列可能是借据号，请选择能唯一标识每笔借款的那一列。
         [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回。
-        [MAY_SHOW_DEBT] 这一列的内容可能改变某些行的含义。
+        [MAY_SHOW_DEBT] 这一列可能表明借款未还清、已核销或已转让。
        *[other] { $doubt }
     }
 ui_import_codes = “{ $title }”列的代码
@@ -252,6 +252,30 @@ ui_import_code =
         [REFUSE] 退回这些行
        *[other] { $code }
     }
+ui_import_qualifiers = 具体内容
+ui_import_qualifier =
+    { $qualifier ->
+        [DAYS] 天数
+        [COUNT] 期数或展期次数
+        [MARK] 是或否
+        [OVERDUE] 是否逾期
+        [AMOUNT] 金额，大于零即表示“是”
+        [PRINCIPAL] 本金部分
+        [INTEREST] 利息部分
+        [PENALTY] 罚息或费用
+        [TOTAL] 总额
+        [SUBTOTAL] 其他几列之和
+        [PART] 另一列的一部分
+        [CURRENT] 当前值
+        [OR_AGE] 也可能是借款的账龄
+        [UNPAID] 到期未还
+        [FUTURE] 尚未到期
+        [MATURITY] 新的到期日
+        [OR_CUSTOMER] 也可能是客户姓名
+        [OF_LOAN] 针对整笔已发放的借款
+        [OF_BORROWER] 各行均为借款人，不论标题如何
+       *[other] { $qualifier }
+    }
 ui_import_formats = 格式
 ui_import_format = 项目
 ui_import_unit_of = “{ $title }”的单位
@@ -272,6 +296,7 @@ ui_import_setting_value =
         [MDY] 月、日、年
         [POINT] 圆点：1,234.50
         [COMMA] 逗号：1.234,50
+        [COMMON] 与其他金额相同
         [AS_WRITTEN] 按原数
         [UNKNOWN] 不确定，不报送金额
         [ALL] 所有借款

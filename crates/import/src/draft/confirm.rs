@@ -43,7 +43,7 @@ impl Draft {
     }
 
     /// The title under which the map has a column's entries.
-    fn key(&self, title: &str) -> String {
+    pub(super) fn key(&self, title: &str) -> String {
         let key = self.columns.iter().find(|it| it.title == title).and_then(|it| it.key.as_ref());
         let is_own = |key: &&String| {
             self.columns.iter().filter(|it| it.key.as_ref() == Some(key)).count() == 1
@@ -155,7 +155,8 @@ impl Draft {
 }
 
 impl DraftColumn {
-    fn entry(&self) -> String {
+    /// Its field and qualifiers as a map writes them, or `ignore`.
+    pub fn entry(&self) -> String {
         self.read_as.map_or(IGNORE.to_owned(), |name| format!("{name}{}", self.qualifiers))
     }
 

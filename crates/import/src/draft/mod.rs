@@ -2,6 +2,7 @@
 
 mod confirm;
 mod doubts;
+mod editing;
 mod profile;
 mod questions;
 mod settings;

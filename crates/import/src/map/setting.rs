@@ -39,7 +39,7 @@ impl Setting {
     }
 
     /// Its usual values.
-    pub(crate) const fn choices(self) -> &'static [&'static str] {
+    pub const fn choices(self) -> &'static [&'static str] {
         match self {
             Self::DateFormat => &["DMY", "MDY", "YMD"],
             Self::DecimalMark => &[".", ","],
@@ -49,7 +49,11 @@ impl Setting {
         }
     }
 
-    pub(crate) fn check(self, value: &str) -> Result<(), String> {
+    /// Checks a value.
+    ///
+    /// # Errors
+    /// What was expected instead.
+    pub fn check(self, value: &str) -> Result<(), String> {
         let expected = match self {
             _ if self.choices().contains(&value) => return Ok(()),
             Self::AmountUnit | Self::CaptionDate if value.parse().is_ok_and(|it: u32| it > 0) => {

@@ -66,6 +66,7 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
     let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
     let (mut edit, mut answers) = (Edit::Entries, entries::answers(fields, draft, kind));
+    let mut qualifiers = entries::qualifiers(fields, draft);
     if draft.sheets.len() > 1 && (is_changed || fields.has("reread")) {
         let ticked = sheets().filter(|(index, _)| is_ticked(*index));
         let names: Vec<_> = ticked.map(|(_, (name, _))| name.clone()).collect();
@@ -73,17 +74,21 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
             return Err(Trouble::Answer("SHEETS"));
         }
         // Other sheets may have other titles.
-        if is_changed || answers.is_empty() {
-            (edit, answers) = (Edit::Sheets, Vec::new());
+        if is_changed || (answers.is_empty() && qualifiers.is_empty()) {
+            (edit, answers, qualifiers) = (Edit::Sheets, Vec::new(), Vec::new());
         }
         answers.push(Answer::Sheets(names));
     }
     let options = (Some(zone), fields.has("hidden_rows"));
-    if answers.is_empty() {
+    if answers.is_empty() && qualifiers.is_empty() {
         let is_same = options == (Some(draft.map.offset()), draft.map.read_hidden_rows);
         edit = if is_same { Edit::Nothing } else { Edit::Options };
     }
     (draft.map.time_zone, draft.map.read_hidden_rows) = options;
+    // An answer that gives a column another field replaces these.
+    for (position, names) in qualifiers {
+        draft.qualify(position, &names);
+    }
     for answer in &answers {
         draft.answer(answer);
     }

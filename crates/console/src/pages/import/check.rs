@@ -87,7 +87,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         examples,
         measures: Measure::ALL.iter().map(measure).collect(),
         has_measure_column: draft.reads("applied_measure"),
-        has_many_unknown: entries::has_many_unknown(draft),
+        has_many_unknown: !draft.unknown_columns().is_empty(),
         removals,
         today: today.unwrap_or_default(),
     })

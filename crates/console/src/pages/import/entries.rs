@@ -17,8 +17,8 @@ use crate::{filters, words};
 
 /// The choice for a column that is deliberately not read.
 pub(super) const IGNORE: &str = "ignore";
-/// The units that are offered for one column's amounts.
-const UNITS: [&str; 7] = ["1", "1000", "10000", "100000", "1000000", "10000000", "unknown"];
+/// The choice for a column without a unit of its own.
+const COMMON_UNIT: &str = "common";
 
 /// A table of entries.
 #[derive(Template)]
@@ -41,6 +41,8 @@ pub(super) struct Entry {
     hint: Option<Message>,
     /// The days that a status stands for, if it can stand for any.
     days: Option<String>,
+    /// A column's qualifiers, each with whether it is set.
+    qualifiers: Vec<(&'static str, Message, bool)>,
     is_new: bool,
 }
 
@@ -76,7 +78,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
         hint: None,
         headings: headings(msg!(ui_import_format)),
         entries: settings
-            .chain(columns().filter_map(|(index, it)| column_unit(index, it)))
+            .chain(draft.unit_columns().into_iter().map(|it| column_unit(it, &draft.columns[it])))
             .collect(),
     });
     groups
@@ -85,11 +87,12 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
 /// The choices that settle an open entry, or differ from what was shown.
 pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer> {
     let (mut answers, names) = (Vec::new(), kind.column_names());
+    let ignored = if fields.has("ignore_rest") { draft.unknown_columns() } else { Vec::new() };
     for (index, column) in draft.columns.iter().enumerate() {
         let (title, before) = (|| column.title.clone(), column.read_as.unwrap_or(IGNORE));
         let choice = fields.get(&format!("column{index}"));
         let chosen = names.iter().copied().chain([IGNORE]).find(|name| *name == choice);
-        let chosen = chosen.or((fields.has("ignore_rest") && is_unknown(column)).then_some(IGNORE));
+        let chosen = chosen.or(ignored.contains(&index).then_some(IGNORE));
         if let Some(name) = chosen.filter(|name| column.doubt.is_some() || *name != before) {
             answers.push(Answer::Columns(vec![(title(), name)]));
             if name != before {
@@ -109,7 +112,8 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
                 answers.push(Answer::Code { title: title(), value: entry.value.clone(), meaning });
             }
         }
-        let unit = fields.changed(&format!("unit{index}"), column.unit.as_deref());
+        let unit =
+            fields.changed(&format!("unit{index}"), column.unit.as_deref().or(Some(COMMON_UNIT)));
         answers.extend(unit.map(|unit| Answer::Unit { title: title(), unit }));
     }
     for DraftSetting { setting, value, .. } in &draft.settings {
@@ -119,15 +123,16 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
     answers
 }
 
-/// Whether so many columns are unknown that the form offers to ignore them together.
-pub(super) fn has_many_unknown(draft: &Draft) -> bool {
-    const MANY: usize = 6;
-    draft.columns.iter().filter(|it| is_unknown(it)).count() >= MANY
-}
-
-/// Whether a column is doubted only for its values.
-fn is_unknown(column: &DraftColumn) -> bool {
-    column.doubt == Some(Doubt::MayShowDebt) && column.read_as.is_none()
+/// The columns whose ticked qualifiers differ from those that were shown, by position.
+pub(super) fn qualifiers(fields: &Fields, draft: &Draft) -> Vec<(usize, Vec<&'static str>)> {
+    let changed = |(index, column): (usize, &DraftColumn)| {
+        let is_ticked = |name: &str| fields.has(&format!("column{index}-{name}"));
+        let shown = column.qualifier_choices();
+        let is_changed = shown.iter().any(|(name, is_set)| is_ticked(name) != *is_set);
+        is_changed
+            .then(|| (index, shown.iter().map(|it| it.0).filter(|it| is_ticked(it)).collect()))
+    };
+    draft.columns.iter().enumerate().filter_map(changed).collect()
 }
 
 impl Group {
@@ -148,6 +153,7 @@ impl Entry {
             chosen: chosen.unwrap_or_default().to_owned(),
             hint: None,
             days: None,
+            qualifiers: Vec::new(),
             is_new: false,
         }
     }
@@ -155,6 +161,10 @@ impl Entry {
     /// Only an open entry has a hint.
     pub(super) const fn is_open(&self) -> bool {
         self.chosen.is_empty() || self.hint.is_some()
+    }
+
+    fn is_qualified(&self) -> bool {
+        self.qualifiers.iter().any(|it| it.2)
     }
 
     /// Sets the options. A map that was edited by hand may have another value, which is offered too.
@@ -179,7 +189,11 @@ fn column(index: usize, column: &DraftColumn, kind: Kind) -> Entry {
     let entry = Entry::new(format!("column{index}"), label, &column.samples, chosen);
     let names =
         [IGNORE].into_iter().chain(column.likely.iter().copied()).chain(kind.column_names());
-    Entry { hint: column.doubt.as_ref().map(doubt), is_new: column.is_new, ..entry }
+    let qualifier = |(name, is_set): (&'static str, bool)| {
+        (name, msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase()), is_set)
+    };
+    let qualifiers = column.qualifier_choices().into_iter().map(qualifier).collect();
+    Entry { hint: column.doubt.as_ref().map(doubt), qualifiers, is_new: column.is_new, ..entry }
         .offering(names, |name| if name == IGNORE { msg!(ui_import_not_read) } else { field(name) })
 }
 
@@ -210,7 +224,8 @@ fn code(name: String, code: &DraftCode, column: &DraftColumn) -> Entry {
     let entry = Entry {
         hint: lacks_days.then(|| msg!(ui_import_code_needs_days)),
         days: days.map(|it| it.to_string()).or_else(|| code.takes_days.then(String::new)),
-        is_new: code.is_new,
+        // A renamed column inherits codes, which may now mean something else.
+        is_new: code.is_new || column.is_new,
         ..Entry::new(name, Message::verbatim(shown(&code.value)), &[code.rows.to_string()], chosen)
     };
     entry.offering(column.code_choices.iter().copied(), meaning)
@@ -238,18 +253,19 @@ fn setting(it: &DraftSetting) -> Entry {
     Entry { is_new: it.is_new, ..entry }.offering(it.choices.iter().map(String::as_str), describe)
 }
 
-fn column_unit(index: usize, column: &DraftColumn) -> Option<Entry> {
-    let chosen = column.unit.as_deref()?;
+fn column_unit(index: usize, column: &DraftColumn) -> Entry {
+    let chosen = column.unit.as_deref().unwrap_or(COMMON_UNIT);
     let label = msg!(ui_import_unit_of, title = shown(&column.title));
     let entry = Entry::new(format!("unit{index}"), label, &column.samples, Some(chosen));
-    Some(Entry { is_new: column.is_new, ..entry }.offering(UNITS, unit))
+    Entry { is_new: column.is_new, ..entry }
+        .offering(Setting::AmountUnit.choices().iter().copied(), unit)
 }
 
 fn unit(value: &str) -> Message {
     match value.parse::<u64>() {
         Ok(1) => msg!(ui_import_setting_value, value = "AS_WRITTEN"),
         Ok(factor) => msg!(ui_import_unit, factor = words::number(factor)),
-        Err(_) => msg!(ui_import_setting_value, value = "UNKNOWN"),
+        Err(_) => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),
     }
 }
 

@@ -257,11 +257,8 @@ impl Upload {
 impl State {
     /// Whether the person has to confirm the draft before there is a plan.
     pub(super) fn needs_confirmation(&self) -> bool {
-        let is_settled = |draft: &Draft| {
-            let fits = self.map.is_confirmed() && !draft.has_changes();
-            draft.is_complete() && (fits || draft.needs_no_map)
-        };
-        self.map_status == MapStatus::Edited || !self.draft.as_deref().is_some_and(is_settled)
+        self.map_status == MapStatus::Edited
+            || !self.draft.as_deref().is_some_and(Draft::is_settled)
     }
 
     /// Takes the form of the check page, and returns the task that it asks for.

@@ -63,6 +63,7 @@ impl Import {
         map.time_zone = self.utc_offset.or(map.time_zone);
         let reading = Reading {
             kind: Kind::Activity,
+            as_of: None,
             read: |source, map: &Map| {
                 Book::read(source, map, self.kind, now(), &Bar::new().callback())
             },

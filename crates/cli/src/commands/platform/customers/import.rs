@@ -57,6 +57,7 @@ impl Import {
         let (source, map) = self.table.open()?;
         let reading = Reading {
             kind: Kind::Customers,
+            as_of: None,
             read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
             input: |list: &CustomerList| &list.input,
             lacks_measure: false,

@@ -20,6 +20,8 @@ use crate::screen;
 /// How one command reads a table.
 pub(in crate::commands::platform) struct Reading<R, T, C> {
     pub kind: Kind,
+    /// The value of `--as-of`, if the command has it.
+    pub as_of: Option<String>,
     pub read: R,
     pub input: fn(&T) -> &Input,
     /// Whether the command line gives no applied measure, although loans may need one.
@@ -66,13 +68,14 @@ impl ImportArgs {
         if self.consent.is_asked()
             && (self.confirm_map || !(may_guess || confirmation::is_certain(input)))
             && let Ok(draft) = Draft::read(&source, kind, &map)
-            && (self.confirm_map || confirmation::is_needed(&draft))
+            && (self.confirm_map || !draft.is_settled())
         {
             drop(result);
             let (node, name) = (node?, self.file.display().to_string());
             let examples = async |map: &Map| preview(read(map).map_err(failure)?, &node).await;
-            let confirmed =
-                Box::pin(confirmation::confirm(&name, &source, kind, draft, examples)).await?;
+            let as_of = reading.as_of.as_deref();
+            let list = confirmation::List { name: &name, source: &source, kind, as_of };
+            let confirmed = Box::pin(confirmation::confirm(list, draft, examples)).await?;
             self.destination(kind, &map).save(&confirmed).await?;
             return Ok((read(&confirmed).map_err(failure)?, node));
         }

@@ -106,6 +106,7 @@ impl Import {
         };
         let reading = Reading {
             kind: Kind::Loans,
+            as_of: Some(self.as_of.clone()),
             read: |source, map: &Map| {
                 let options = Options { as_of: date(map)?, ..options.clone() };
                 LoanList::read(source, map, options, &Bar::new().callback())

@@ -1,10 +1,11 @@
 //! Asks for the value of one entry of a draft. An empty answer leaves the entry as it is.
 
 use std::fmt::Write as _;
-use std::num::{NonZeroU16, NonZeroU64};
+use std::num::NonZeroU16;
 
+use interlock_i18n::{Language, msg};
 use interlock_import::{
-    Answer, Doubt, Draft, DraftColumn, Kind, Meaning, Question, Source, describe_field,
+    Answer, Draft, DraftColumn, Kind, Meaning, Question, Setting, Source, describe_field,
 };
 use interlock_tables::mask_identifiers;
 
@@ -44,8 +45,11 @@ pub(super) async fn answer_questions(
 /// Changes one entry. The draft has to be refreshed afterwards.
 pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Result<(), Failure> {
     let answer = match entry {
-        Entry::Column(column) => field(&draft.columns[column], kind).await?,
+        Entry::Column(column) => field(draft, column, kind).await?,
         Entry::Code { column, code } => meaning(&draft.columns[column], code).await?,
+        Entry::Setting(index) if draft.settings[index].setting == Setting::AmountUnit => {
+            unit().await?.map(|unit| Answer::Setting(Setting::AmountUnit, unit))
+        }
         Entry::Setting(index) => {
             let it = &draft.settings[index];
             let choices: Vec<_> =
@@ -54,10 +58,8 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
             value.map(|value| Answer::Setting(it.setting, value))
         }
         Entry::Unit { column } => {
-            let request = "Type what 1 stands for in this column, such as 1000, or unknown: ";
-            let is_unit = |text: &str| text == "unknown" || text.parse::<NonZeroU64>().is_ok();
-            let unit = ask("", request, |text| is_unit(text).then(|| text.to_owned())).await?;
-            unit.map(|unit| Answer::Unit { title: draft.columns[column].title.clone(), unit })
+            let title = draft.columns[column].title.clone();
+            unit().await?.map(|unit| Answer::Unit { title, unit })
         }
         Entry::Sheets => sheets(draft).await?,
         Entry::TimeZone => {
@@ -78,10 +80,10 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
 }
 
 /// A question about one column lists only its likely fields, so a last choice leads to all others.
-async fn ask_question(question: &Question, draft: &Draft, kind: Kind) -> Reply<Answer> {
+async fn ask_question(question: &Question, draft: &mut Draft, kind: Kind) -> Reply<Answer> {
     let column = match question.choices.first() {
         Some((_, Answer::Columns(entries))) if entries.len() == 1 && entries[0].1 == "ignore" => {
-            draft.columns.iter().find(|it| it.title == entries[0].0)
+            draft.columns.iter().position(|it| it.title == entries[0].0)
         }
         _ => None,
     };
@@ -89,7 +91,7 @@ async fn ask_question(question: &Question, draft: &Draft, kind: Kind) -> Reply<A
         question.choices.iter().map(|(label, it)| (label.clone(), Some(it.clone()))).collect();
     choices.extend(column.map(|_| ("another field: show all".to_owned(), None)));
     match (choose(&question.text, &choices).await?, column) {
-        (Some(None), Some(column)) => field(column, kind).await,
+        (Some(None), Some(column)) => field(draft, column, kind).await,
         (answer, _) if question.takes_days => with_days(answer.flatten()).await,
         (answer, _) => Ok(answer.flatten()),
     }
@@ -97,22 +99,48 @@ async fn ask_question(question: &Question, draft: &Draft, kind: Kind) -> Reply<A
 
 /// The answer that leaves unread all columns that are doubted only for their values, if there are many.
 pub(super) fn ignoring_the_rest(draft: &Draft) -> Option<Answer> {
-    const MANY: usize = 6;
-    let rest = draft
-        .columns
-        .iter()
-        .filter(|it| it.doubt == Some(Doubt::MayShowDebt) && it.read_as.is_none());
-    let entries: Vec<_> = rest.map(|it| (it.title.clone(), "ignore")).collect();
-    (entries.len() >= MANY).then_some(Answer::Columns(entries))
+    let rest = draft.unknown_columns().into_iter();
+    let entries: Vec<_> = rest.map(|it| (draft.columns[it].title.clone(), "ignore")).collect();
+    (!entries.is_empty()).then_some(Answer::Columns(entries))
 }
 
-async fn field(column: &DraftColumn, kind: Kind) -> Reply<Answer> {
+/// Asks for a column's field. A last choice keeps that, and changes the qualifiers in the draft.
+async fn field(draft: &mut Draft, position: usize, kind: Kind) -> Reply<Answer> {
+    let column = &draft.columns[position];
+    let label = |name: &str, description: &str| format!("{name:18}  {description}");
     let choice = |name: &'static str| {
         let description = Some(describe_field(name)).filter(|it| *it != name).unwrap_or_default();
-        (format!("{name:18}  {description}"), Answer::Columns(vec![(column.title.clone(), name)]))
+        (label(name, description), Some(Answer::Columns(vec![(column.title.clone(), name)])))
     };
-    let choices: Vec<_> = ["ignore"].into_iter().chain(kind.column_names()).map(choice).collect();
-    choose(&format!("What is column \"{}\"?", mask_identifiers(&column.title)), &choices).await
+    let mut choices: Vec<_> =
+        ["ignore"].into_iter().chain(kind.column_names()).map(choice).collect();
+    if !column.qualifier_choices().is_empty() {
+        choices.push((label("qualifiers", "keep the field, and say what exactly it holds"), None));
+    }
+    let question = format!("What is column \"{}\"?", mask_identifiers(&column.title));
+    let Some(answer) = choose(&question, &choices).await? else { return Ok(None) };
+    if answer.is_none()
+        && let Some(names) = qualifiers(column).await?
+    {
+        draft.qualify(position, &names);
+    }
+    Ok(answer)
+}
+
+async fn qualifiers(column: &DraftColumn) -> Reply<Vec<&'static str>> {
+    let choice = |(name, _): (&'static str, bool)| {
+        let description = msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase());
+        (format!("{name:11}  {}", description.text(Language::English)), Some(name))
+    };
+    let mut choices = vec![("none of these".to_owned(), None)];
+    choices.extend(column.qualifier_choices().into_iter().map(choice));
+    let chosen = choose_several("What exactly does the column hold?", &choices).await?;
+    Ok(chosen.map(|names| names.into_iter().flatten().collect()))
+}
+
+async fn unit() -> Reply<String> {
+    let request = "Type how much of your currency an amount of 1 is, such as 1000, or unknown: ";
+    ask("", request, |text| Setting::AmountUnit.check(text).is_ok().then(|| text.to_owned())).await
 }
 
 async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
@@ -138,13 +166,24 @@ async fn with_days(mut answer: Option<Answer>) -> Reply<Answer> {
 }
 
 async fn sheets(draft: &Draft) -> Reply<Answer> {
-    let names = draft.sheets.iter().map(|(name, _)| mask_identifiers(name));
+    let choices: Vec<_> =
+        draft.sheets.iter().map(|(name, _)| (mask_identifiers(name), name.clone())).collect();
+    Ok(choose_several("Which sheets have the list?", &choices).await?.map(Answer::Sheets))
+}
+
+/// The choices with the typed numbers, each once and in the order of the menu.
+async fn choose_several<T: Clone + PartialEq>(
+    question: &str,
+    choices: &[(String, T)],
+) -> Reply<Vec<T>> {
     let parse = |text: &str| {
         let numbers = text.split([' ', ',']).filter(|it| !it.is_empty());
-        let names = numbers.map(|it| Some(numbered(&draft.sheets, it)?.0.clone()));
-        names.collect::<Option<_>>().map(Answer::Sheets)
+        let typed: Vec<_> = numbers.map(|it| numbered(choices, it)).collect::<Option<_>>()?;
+        let chosen = choices.iter().filter(|it| typed.contains(it)).map(|it| it.1.clone());
+        (!typed.is_empty()).then(|| chosen.collect())
     };
-    ask(&menu("Which sheets have the list?", names), "Type one or more numbers: ", parse).await
+    let labels = choices.iter().map(|it| it.0.clone());
+    ask(&menu(question, labels), "Type one or more numbers: ", parse).await
 }
 
 /// A choice is made by its number, or by the first word of its label if no other begins with that.

@@ -12,6 +12,15 @@ use super::failure;
 use crate::consent::{is_interactive, prompt};
 use crate::exit::{Exit, Failure};
 
+/// The table whose map is confirmed.
+pub(in crate::commands) struct List<'a> {
+    pub name: &'a str,
+    pub source: &'a Source,
+    pub kind: Kind,
+    /// The date that the command line gives a list of loans.
+    pub as_of: Option<&'a str>,
+}
+
 /// What a person types below the screen.
 enum Command {
     Confirm(Box<Map>),
@@ -37,18 +46,10 @@ pub(in crate::commands) fn is_certain(read: Result<&Input, &Error>) -> bool {
     read.is_ok_and(|input| input.map().is_confirmed() && !input.has_questions())
 }
 
-/// Whether a draft has anything for a person to confirm.
-pub(in crate::commands) fn is_needed(draft: &Draft) -> bool {
-    let fits = draft.map.is_confirmed() && !draft.has_changes();
-    !(draft.is_complete() && (fits || draft.needs_no_map))
-}
-
-/// Shows the draft for the table `name` until the person confirms it or stops. `preview` gives some
-/// rows as a map would read them.
+/// Shows the draft until the person confirms it or stops. `preview` gives some rows as a map would
+/// read them.
 pub(in crate::commands) async fn confirm(
-    name: &str,
-    source: &Source,
-    kind: Kind,
+    List { name, source, kind, as_of }: List<'_>,
     mut draft: Draft,
     preview: impl AsyncFn(&Map) -> anyhow::Result<Vec<Example>>,
 ) -> anyhow::Result<Map> {
@@ -63,7 +64,7 @@ pub(in crate::commands) async fn confirm(
             };
             previewed = map;
         }
-        let screen = Screen { name, kind, draft: &draft, scope, examples: &examples };
+        let screen = Screen { name, kind, as_of, draft: &draft, scope, examples: &examples };
         match read_command(&screen).await? {
             Command::Confirm(map) => return Ok(*map),
             Command::ShowAll => scope = Scope::All,

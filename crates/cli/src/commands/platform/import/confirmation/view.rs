@@ -38,6 +38,7 @@ pub(super) enum Scope {
 pub(super) struct Screen<'a> {
     pub name: &'a str,
     pub kind: Kind,
+    pub as_of: Option<&'a str>,
     pub draft: &'a Draft,
     pub scope: Scope,
     pub examples: &'a anyhow::Result<Vec<Example>>,
@@ -60,8 +61,7 @@ impl Screen<'_> {
             entries.extend((0..it.codes.len()).map(|code| Entry::Code { column, code }));
         }
         entries.extend((0..settings.len()).map(Entry::Setting));
-        let with_unit = (0..columns.len()).filter(|column| columns[*column].unit.is_some());
-        entries.extend(with_unit.map(|column| Entry::Unit { column }));
+        entries.extend(self.draft.unit_columns().into_iter().map(|column| Entry::Unit { column }));
         entries.extend((self.kind != Kind::Customers).then_some(Entry::TimeZone));
         entries.extend((sheets.len() > 1).then_some(Entry::Sheets));
         entries.extend((*hidden_rows > 0 || map.read_hidden_rows).then_some(Entry::HiddenRows));
@@ -76,7 +76,8 @@ impl Screen<'_> {
             }
             Entry::Code { column, code } => {
                 let code = &columns[column].codes[code];
-                code.is_new || code.is_open
+                // A renamed column inherits codes, which may now mean something else.
+                code.is_new || code.is_open || columns[column].is_new
             }
             Entry::Setting(index) => settings[index].is_new || settings[index].value.is_none(),
             Entry::TimeZone | Entry::Sheets | Entry::HiddenRows => false,
@@ -93,10 +94,15 @@ impl Screen<'_> {
         match entry {
             Entry::Column(index) => {
                 let column = &columns[index];
-                let field = if column.doubt.is_some() { Some(OPEN) } else { column.read_as };
+                let field = if column.doubt.is_some() {
+                    Some(OPEN.to_owned())
+                } else {
+                    column.read_as.map(|_| column.entry())
+                };
+                let section = if field.is_some() { Section::Columns } else { Section::Unread };
                 let mut cells = vec![title(index), samples(&column.samples)];
-                cells.extend(field.map(str::to_owned));
-                (if field.is_some() { Section::Columns } else { Section::Unread }, cells)
+                cells.extend(field);
+                (section, cells)
             }
             Entry::Code { column, code } => {
                 let code = &columns[column].codes[code];
@@ -112,7 +118,9 @@ impl Screen<'_> {
             }
             Entry::Unit { column } => {
                 let (it, name) = (&columns[column], format!("unit of {}", title(column)));
-                format(&name, samples(&it.samples), unit(it.unit.as_deref().unwrap_or(OPEN)))
+                let value =
+                    it.unit.as_deref().map_or_else(|| "like the other amounts".to_owned(), unit);
+                format(&name, samples(&it.samples), value)
             }
             Entry::TimeZone => format("time zone", String::new(), format!("UTC{}", map.offset())),
             Entry::Sheets => {
@@ -163,6 +171,9 @@ impl fmt::Display for Screen<'_> {
             Scope::Changes => {
                 writeln!(f, "\n{name} differs from its map. Nothing has been imported yet.")?;
             }
+        }
+        if let Some(date) = self.as_of {
+            writeln!(f, "It is taken for the state of your loans as of {}.", printable(date))?;
         }
         let gone = draft.gone.iter().map(|(title, field)| match *field {
             "ignore" => format!("{title}, which was not read"),

@@ -147,7 +147,7 @@ impl ListReader {
         if (self.confirms_drafts || (self.confirms_changes && map.is_confirmed()))
             && !confirmation::is_certain(result.as_ref().map(|(it, _)| &it.input))
             && let Ok(draft) = Draft::read(&source, Kind::Loans, &map)
-            && confirmation::is_needed(&draft)
+            && !draft.is_settled()
         {
             // It installs no signal handlers, so that Ctrl-C still ends the back-test afterwards.
             let runtime = tokio::runtime::Builder::new_current_thread().build()?;
@@ -211,7 +211,8 @@ impl ListReader {
         // The map that this list differs from is still needed for other lists.
         let (is_first, is_revision) =
             (!self.lenders.contains_key(&lender), draft.map.is_confirmed());
-        let map = confirmation::confirm(file, source, Kind::Loans, draft, preview).await?;
+        let shown = confirmation::List { name: file, source, kind: Kind::Loans, as_of: Some(date) };
+        let map = confirmation::confirm(shown, draft, preview).await?;
         let name =
             if is_first && !is_revision { lender.to_string() } else { format!("{lender}@{date}") };
         let destination = Destination {

@@ -1,0 +1,72 @@
+//! What the terminal and the console offer to change in a draft, beside its questions.
+
+use super::{Doubt, Draft, DraftColumn};
+use crate::Setting;
+use crate::field::{Field, Qualifier};
+
+/// From this many on, unknown columns can be ignored together.
+const MANY_UNKNOWN: usize = 6;
+
+impl Draft {
+    /// Whether a person has nothing to confirm.
+    pub fn is_settled(&self) -> bool {
+        let fits = self.map.is_confirmed() && !self.has_changes();
+        self.is_complete() && (fits || self.needs_no_map)
+    }
+
+    /// The positions of the columns that are doubted only for their values, if there are many.
+    pub fn unknown_columns(&self) -> Vec<usize> {
+        let all = self.positions(|it| it.doubt == Some(Doubt::MayShowDebt) && it.read_as.is_none());
+        if all.len() >= MANY_UNKNOWN { all } else { Vec::new() }
+    }
+
+    /// The positions of the columns that have a unit of their own, or may need one because
+    /// `amount_unit` applies to several.
+    pub fn unit_columns(&self) -> Vec<usize> {
+        let shares_unit = |it: &DraftColumn| {
+            it.unit.is_none() && it.settled_field().is_some_and(|field| field.is_sum(it.qualifiers))
+        };
+        let is_shared = self.positions(shares_unit).len() > 1
+            && self.settings.iter().any(|it| it.setting == Setting::AmountUnit);
+        self.positions(|it| it.unit.is_some() || (is_shared && shares_unit(it)))
+    }
+
+    /// Replaces the qualifiers of the column at a position. Like an answer, it shows after [`Self::refresh`].
+    pub fn qualify(&mut self, position: usize, qualifiers: &[&str]) {
+        let column = &self.columns[position];
+        let Some(field) = column.settled_field() else { return };
+        // Even without a qualifier, the comma keeps any from being guessed.
+        let entry = format!("{}, {}", field.name(), qualifiers.join(", "));
+        let key = self.key(&column.title);
+        self.map.assign(&key, &entry);
+    }
+
+    fn positions(&self, filter: impl Fn(&DraftColumn) -> bool) -> Vec<usize> {
+        (0..self.columns.len()).filter(|it| filter(&self.columns[*it])).collect()
+    }
+}
+
+impl DraftColumn {
+    /// The qualifiers that it has and those that its field often needs, each with whether it has it.
+    pub fn qualifier_choices(&self) -> Vec<(&'static str, bool)> {
+        use Qualifier as Is;
+        let usual: &[Qualifier] = match self.settled_field() {
+            None => return Vec::new(),
+            Some(Field::Arrears | Field::Owed) => {
+                &[Is::Days, Is::Count, Is::Mark, Is::Principal, Is::Interest, Is::Penalty]
+            }
+            Some(Field::OverdueAmount) => &[Is::Total, Is::Interest],
+            Some(Field::OtherDays) => &[Is::Interest],
+            Some(Field::Interest) => &[Is::Unpaid, Is::Future],
+            Some(Field::Extended) => &[Is::Amount, Is::Count, Is::Maturity],
+            Some(field) if field.is_event() => &[Is::Amount],
+            Some(_) => &[],
+        };
+        let offered = Is::ALL.iter().filter(|it| usual.contains(it) || self.qualifiers.has(**it));
+        offered.map(|it| (it.name(), self.qualifiers.has(*it))).collect()
+    }
+
+    fn settled_field(&self) -> Option<Field> {
+        self.read_as.filter(|_| self.doubt.is_none()).and_then(Field::named)
+    }
+}

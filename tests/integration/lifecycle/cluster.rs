@@ -5,7 +5,7 @@ mod keys;
 mod siblings;
 mod target;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::os::unix::fs::PermissionsExt as _;
 
 use interlock_test_support::program::found;
@@ -23,7 +23,7 @@ use self::siblings::Siblings;
 pub(super) use self::target::Target;
 use super::cast::{LENDERS, Lender};
 use super::history::{Machine, Op};
-use super::model::{JOURNAL_RETENTION, KEY_RETENTION, RENEW_EVERY, policy};
+use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
 use crate::governed::all_at;
 use crate::node::{Node, program_at};
 use crate::process::reserve_address;
@@ -52,7 +52,8 @@ pub(super) struct Cluster<'a> {
     charter_version: u32,
     undialable: Option<Lender>,
     trimming: Option<Lender>,
-    renewing: BTreeSet<Lender>,
+    /// Further lines of each lender's configuration.
+    settings: BTreeMap<Lender, String>,
     /// The tokens of the lenders with four eyes, by name.
     clerks: BTreeMap<Lender, BTreeMap<&'static str, String>>,
     strict: Option<Lender>,
@@ -84,7 +85,7 @@ impl<'a> Cluster<'a> {
             charter_version: 1,
             undialable: None,
             trimming: None,
-            renewing: BTreeSet::new(),
+            settings: BTreeMap::new(),
             clerks: BTreeMap::new(),
             strict: None,
             seed,
@@ -215,8 +216,13 @@ impl<'a> Cluster<'a> {
         self.restart(&[lender], 1).await;
     }
 
-    pub(super) async fn set_renew_every(&mut self, lender: Lender) {
-        self.renewing.insert(lender);
+    /// The log of a lender's node, unless it runs several.
+    pub(super) fn log(&self, lender: Lender) -> Option<String> {
+        self.siblings_of(lender).is_none().then(|| self.nodes[lender as usize].log())
+    }
+
+    pub(super) async fn restart_with(&mut self, lender: Lender, settings: String) {
+        self.settings.insert(lender, settings);
         self.restart(&[lender], 1).await;
     }
 
@@ -289,11 +295,7 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
-            let loans = if self.renewing.contains(lender) {
-                format!("loans.renew_every = '{RENEW_EVERY}s'\n")
-            } else {
-                String::new()
-            };
+            let settings = self.settings.get(lender).map_or("", String::as_str);
             // No release knows this setting.
             let strict = if self.target.is_release() { "" } else { "api.strict_input = true\n" };
             let four_eyes = if self.strict == Some(*lender) {
@@ -304,7 +306,7 @@ impl<'a> Cluster<'a> {
                 ""
             };
             let config = format!(
-                "{keys}{listen}{strict}{four_eyes}{rows}{retention}{loans}{counter}member = '{name}'\n\
+                "{keys}{listen}{strict}{four_eyes}{rows}{retention}{settings}{counter}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\nlookups.log = 'lookups'\n"

@@ -179,6 +179,11 @@ pub(super) const RARE: &[State] = &[
         "a daily report that signs nothing",
         |it| matches!(it.op, Op::NextDay(loan) if it.after.account(loan).covered.contains_key(&it.after.now)),
     ),
+    (
+        "unpacked loans",
+        |it| matches!(it.op, Op::RenewAlways(at) if it.before.packed_run(at).is_some()),
+    ),
+    ("an import without its required map", |it| matches!(it.op, Op::ImportGuessed(_))),
     ("a renewal over the quota", |it| {
         it.after.excess.is_some() && it.trend() == Some(Ordering::Equal)
     }),

@@ -3,6 +3,7 @@
 mod counter;
 mod episodes;
 mod ops;
+mod settings;
 
 use std::collections::BTreeMap;
 
@@ -17,6 +18,7 @@ use self::episodes::add_episodes;
 pub(super) use self::ops::{
     Change, Disruption, Excess, Machine, Op, Order, Renewal, Status, TimeOfDay,
 };
+use self::settings::add_settings;
 use super::cast::{Group, LENDERS, Lender, Loan, Person, Spelling};
 use super::model::Model;
 
@@ -121,6 +123,7 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
         possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
     let ops = add_episodes(seed, &ops, &wanted);
     let ops: Vec<Op> = possible(ops.into_iter()).take(LENGTH).collect();
+    let ops = add_settings(seed, ops, &wanted);
     let ops = dispute_applications(&ops, runner).filter(|op| wanted(*op)).collect::<Vec<_>>();
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();

@@ -69,7 +69,9 @@ impl Target {
     }
 
     pub(crate) fn supports(&self, op: Op) -> bool {
-        if let Op::RenewEvery(_) = op {
+        if let Op::RenewEvery(_) | Op::RenewAlways(_) | Op::RequireMap(_) | Op::ImportGuessed(_) =
+            op
+        {
             return !self.is_release();
         }
         // These are procedures for a single node.

@@ -91,7 +91,8 @@ impl Driver<'_> {
                     }
                     return Ok(self.expected);
                 }
-                if let (Lender::Acme, [item]) = (loan.0, &request.loans[..])
+                if let [item] = &request.loans[..]
+                    && (loan.0 == Lender::Acme || self.model.requiring_maps.contains(&loan.0))
                     && self.import(loan.0, item).await?
                 {
                     return Ok(Answer::Done);

@@ -22,6 +22,7 @@ mod renewal;
 mod reports;
 mod restore;
 mod retention;
+mod settings;
 mod stream;
 mod unreported;
 mod views;
@@ -238,7 +239,10 @@ impl Driver<'_> {
             Op::Disrupt(disruption) => self.cluster.disrupt(disruption).await,
             Op::StartAlone(lender) => self.start_alone(lender).await?,
             Op::Firewall(lender) => self.cluster.make_undialable(lender).await,
-            Op::RenewEvery(lender) => self.cluster.set_renew_every(lender).await,
+            Op::RenewEvery(at) | Op::RenewAlways(at) | Op::RequireMap(at) => {
+                self.change_settings(at).await?;
+            }
+            Op::ImportGuessed(lender) => return self.import_guessed(lender).await,
             Op::Backup(lender) => self.back_up(lender)?,
             Op::Restore(lender, machine) => self.restore(lender, machine).await?,
             Op::RotatePepper => {

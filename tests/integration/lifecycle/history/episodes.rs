@@ -28,7 +28,7 @@ pub(super) fn add_episodes(seed: u64, ops: &[Op], wanted: impl Fn(Op) -> bool) -
     all
 }
 
-/// Every episode has one of these operations, which occur nowhere else.
+/// Every episode has one of these operations, which are never drawn alone.
 pub(super) fn marks_episode(op: Op) -> bool {
     matches!(op, Op::NextDay(_) | Op::Stray(..) | Op::Backup(_))
 }

@@ -168,6 +168,12 @@ pub(crate) enum Op {
     UseReports(Lender),
     /// Restarts a node with `[loans] renew_every`.
     RenewEvery(Lender),
+    /// Restarts it without that setting, which unpacks its loans. Covered reports stay covered.
+    RenewAlways(Lender),
+    /// Restarts a node with `[imports] require_map`. From then on its lender imports its reports.
+    RequireMap(Lender),
+    /// Tries to import a list that would change every loan, without the map that the node requires.
+    ImportGuessed(Lender),
     WaitDays(i64),
     /// Kills a node and starts it again. It is also down during another lender's next report.
     Restart(Lender),
@@ -250,6 +256,8 @@ impl Op {
                 | Self::Firewall(_)
                 | Self::FourEyes(_)
                 | Self::RenewEvery(_)
+                | Self::RenewAlways(_)
+                | Self::RequireMap(_)
                 | Self::RotatePepper
                 | Self::RotateKey(_)
                 | Self::RetireFeed(_)

@@ -2,13 +2,33 @@
 
 use super::account::Flag;
 use super::policy::{self, DAY};
-use super::{Account, Api, Model, Report};
-use crate::lifecycle::cast::Loan;
+use super::{Account, Api, Model, Report, TICK};
+use crate::lifecycle::cast::{Lender, Loan};
 
 /// So short that every second daily report renews the flag.
 pub(crate) const RENEW_EVERY: i64 = 2 * DAY;
+/// The fewest equal reports in a row of which a node packs one.
+pub(crate) const PACKED_RUN: usize = 3;
 
 impl Model {
+    /// Whether any report is covered, or the next one may be.
+    pub(super) fn has_covering(&self) -> bool {
+        !self.renewing.is_empty() || self.accounts.values().any(|it| !it.covered.is_empty())
+    }
+
+    /// The reports of the last operations, if the lender's node must have packed them.
+    pub(crate) fn packed_run(&self, lender: Lender) -> Option<(Loan, [Report; PACKED_RUN])> {
+        let mut own = self.accounts.iter().filter(|(loan, _)| loan.0 == lender);
+        own.find_map(|(loan, account)| {
+            let run = *account.delivered.last_chunk::<PACKED_RUN>()?;
+            let is_packed = (0..).zip(run.iter().rev()).all(|(age, it)| {
+                *it == Report { as_of: self.now - age * TICK, ..run[0] }
+                    && account.covered.contains_key(&it.as_of)
+            });
+            is_packed.then_some((*loan, run))
+        })
+    }
+
     /// Decides whether a new or corrected report needs a flag of its own.
     pub(super) fn cover(&mut self, loan: Loan, report: Report) {
         if !self.renewing.contains(&loan.0) || self.is_disputed(loan) {

@@ -21,7 +21,7 @@ use interlock_wire::v1::{Measure, Outcome};
 pub(super) use self::account::{Account, Api, Report};
 use self::backup::Backup;
 pub(super) use self::counter::{LINK_LIFE, Sharing};
-pub(super) use self::covering::RENEW_EVERY;
+pub(super) use self::covering::{PACKED_RUN, RENEW_EVERY};
 use self::disputes::Dispute;
 use self::policy::DAY;
 use super::cast::{Group, Lender, Loan, Person, Spelling};
@@ -89,6 +89,8 @@ pub(super) struct Model {
     pub(super) four_eyes: BTreeSet<Lender>,
     /// The lenders with `[loans] renew_every`.
     pub(super) renewing: BTreeSet<Lender>,
+    /// The lenders with `[imports] require_map`.
+    pub(super) requiring_maps: BTreeSet<Lender>,
     /// Whether a report was sent for which the node may or may not sign a flag. No history has one.
     is_unspecified: bool,
     pub(super) backup: Option<Backup>,
@@ -178,6 +180,9 @@ impl Model {
             Op::FillQuota(lender, excess) => self.full_quota = Some((lender, excess)),
             Op::FourEyes(lender) => self.four_eyes.extend([lender]),
             Op::RenewEvery(lender) => self.renewing.extend([lender]),
+            Op::RenewAlways(lender) => _ = self.renewing.remove(&lender),
+            Op::RequireMap(lender) => self.requiring_maps.extend([lender]),
+            Op::ImportGuessed(_) => return Answer::Refused,
             Op::Batch(lender, order) => self.send_batch(lender, order),
             Op::DisputeActivity(at, who) => {
                 let opened = self.accounts.values_mut().map(|it| it.dispute_activity(at, who, now));

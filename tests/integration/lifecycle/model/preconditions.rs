@@ -19,7 +19,7 @@ impl Model {
         };
         !(self.sharing == Sharing::CounterDown && self.needs_counter(op))
             && op.loan().map_or_else(|| self.allows_other(op), |it| self.allows_on_loan(it, op))
-            && (self.renewing.is_empty() || is_specified())
+            && (!self.has_covering() || is_specified())
     }
 
     fn allows_on_loan(&self, loan: Loan, op: Op) -> bool {
@@ -110,6 +110,9 @@ impl Model {
             Op::RenewEvery(lender) => {
                 self.api(lender) == Api::Reports && !self.renewing.contains(&lender)
             }
+            Op::RenewAlways(lender) => self.renewing.contains(&lender),
+            Op::RequireMap(lender) => !self.requiring_maps.contains(&lender),
+            Op::ImportGuessed(lender) => self.requiring_maps.contains(&lender),
             Op::Backup(lender) => self.api(lender) == Api::Reports,
             Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
             Op::Recall(lender) => {

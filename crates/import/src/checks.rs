@@ -17,12 +17,12 @@ impl<'a> Fields<'a> {
     /// Skips or refuses a row that is not the borrower's.
     pub(crate) fn check_role(&self) -> Result<(), Unusable> {
         self.get(Field::Role)?;
-        let is_borrower = |field| self.all(field).any(|it| it.sense.role == Some(Role::Borrower));
+        let is_borrower = |field| self.all(field).any(|it| it.reading.role == Some(Role::Borrower));
         let relationship =
             self.all(Field::Relationship).next().filter(|_| !is_borrower(Field::Role));
         let skipped = |cell: &Cell<'_>| Unusable::Skipped(format!("{cell}: {NOT_THE_BORROWER}"));
         for cell in self.all(Field::Role).chain(relationship) {
-            let cause = match cell.sense.role {
+            let cause = match cell.reading.role {
                 Some(Role::Borrower | Role::Unstated) => continue,
                 Some(Role::Other) => return Err(skipped(cell)),
                 Some(Role::Company) => format!("{cell}: the borrower is not a person"),
@@ -86,11 +86,15 @@ impl<'a> Fields<'a> {
             && buyer.text.contains(|it: char| it == ' ' || !it.is_ascii());
         let is_later =
             |it: &Cell<'_>| it.says(Fact::Pending) || it.date().is_some_and(|at| at > until);
-        if buyer.sense.mark == Some(false) || may_be_customer || self.all(Field::Sold).any(is_later)
+        if buyer.reading.mark == Some(false)
+            || may_be_customer
+            || self.all(Field::Sold).any(is_later)
         {
             return Ok(false);
         }
-        match self.all(Field::Sold).find(|it| it.amount().is_none() && it.sense.mark == Some(false))
+        match self
+            .all(Field::Sold)
+            .find(|it| it.amount().is_none() && it.reading.mark == Some(false))
         {
             Some(denial) => {
                 Err(contradiction(denial, buyer, "they disagree on whether the loan has been sold"))
@@ -107,8 +111,9 @@ impl<'a> Fields<'a> {
             return Err(contradiction(basis, cell, "the loan was not paid out"));
         }
         let is_settled = status == Some(Status::Settled);
-        let denial = self.all(Field::Settled).find(|it| is_settled && it.sense.mark == Some(false));
-        let other = self.all(Field::Classification).find(|cell| match cell.sense.status {
+        let denial =
+            self.all(Field::Settled).find(|it| is_settled && it.reading.mark == Some(false));
+        let other = self.all(Field::Classification).find(|cell| match cell.reading.status {
             Some(Status::Settled | Status::Skip | Status::ReportedInError) => {
                 matches!(
                     status,
@@ -155,7 +160,7 @@ fn check_denial(
 ) -> Result<(), String> {
     match status {
         Some((claimed, basis))
-            if *claimed == event && cell.amount().is_none() && cell.sense.mark.is_some() =>
+            if *claimed == event && cell.amount().is_none() && cell.reading.mark.is_some() =>
         {
             Err(contradiction(basis, cell, "they disagree on how the loan has ended"))
         }

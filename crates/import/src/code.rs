@@ -36,7 +36,7 @@ pub(crate) type Codes = BTreeMap<String, Meaning>;
 
 /// Everything that a value says, according to the map or else to the vocabulary.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Sense {
+pub(crate) struct CellReading {
     /// Set if it comes from the map. The text is then no number or date, whatever it looks like.
     pub meaning: Option<Meaning>,
     pub status: Option<Status>,
@@ -149,10 +149,10 @@ impl Meaning {
     }
 }
 
-impl Sense {
+impl CellReading {
     pub(crate) fn of(meaning: Meaning) -> Self {
         let (code, status) = (meaning.code, by_name(&Status::ALL, meaning.code));
-        let sense = Self {
+        let reading = Self {
             meaning: Some(meaning),
             status,
             mark: by_name(&MARKS, code).or(by_name(&CURRENCIES, code)),
@@ -163,7 +163,7 @@ impl Sense {
             document: code.parse().ok(),
             ..Self::default()
         };
-        sense.with([(Fact::Pending, code == PENDING)])
+        reading.with([(Fact::Pending, code == PENDING)])
     }
 
     /// Adds the facts that hold.

@@ -31,7 +31,7 @@ pub(crate) enum Unit {
 
 /// Which of two notations the cells of a file fit, with a sample of each case.
 #[derive(Debug, Default)]
-pub(crate) struct Evidence {
+pub(crate) struct NotationSamples {
     /// A cell that fits only the first, and one that fits only the second.
     pub only: [Option<String>; 2],
     /// A cell that fits both.
@@ -98,7 +98,7 @@ fn with_point(text: &str, mark: char) -> Option<String> {
         .then(|| [&text[..start], &whole, point, fraction, &text[end..]].concat())
 }
 
-impl Evidence {
+impl NotationSamples {
     /// The notations are day first and month first.
     pub(crate) fn add_date(&mut self, text: &str) {
         let fits = DateOrder::ALL.map(|it| it.rewrite(text).is_some());

@@ -66,12 +66,12 @@ impl<'a> Fields<'a> {
                 quoted(cell.text)
             )
         };
-        Ok(Some((cell.sense.status.ok_or_else(unknown)?, cell)))
+        Ok(Some((cell.reading.status.ok_or_else(unknown)?, cell)))
     }
 
     /// The repayment date. People also write a status such as 未结清 there.
     pub(crate) fn closed_at(&self) -> Result<Stated<'a, Time>, String> {
-        match self.get(Field::ClosedAt)?.and_then(|it| it.sense.status) {
+        match self.get(Field::ClosedAt)?.and_then(|it| it.reading.status) {
             Some(Status::Running | Status::Current) => Ok(None),
             _ => self.date(Field::ClosedAt),
         }

@@ -84,7 +84,7 @@ impl ActivityReader {
         if let Some(cell) = row.get(Field::Kind)? {
             let unknown =
                 || format!("kind: expected APPLIED or GRANTED, got {}", quoted(cell.text));
-            return Ok(cell.sense.kind.ok_or_else(unknown)?);
+            return Ok(cell.reading.kind.ok_or_else(unknown)?);
         }
         if let Some(kind) = self.kind {
             return Ok(kind);

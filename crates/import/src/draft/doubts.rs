@@ -7,7 +7,7 @@ use interlock_tables::{
     Concern, folded, identifier_column, names_borrower, names_party, names_staff,
 };
 
-use super::profile::{Profile, Profiles, Share};
+use super::profile::{Profile, Profiles, RowGroup};
 use super::{Doubt, Draft, DraftColumn};
 use crate::Kind;
 use crate::field::Field;
@@ -202,7 +202,7 @@ fn has_free_text(column: &Column, shown: &DraftColumn) -> bool {
 
 /// Whether a check refuses repayments that may well be true.
 fn contradicts(column: &Column, Profile { current, repaid, .. }: &Profile) -> bool {
-    let is_always = |it: &Share| it.set > 0 && it.set == it.rows;
+    let is_always = |it: &RowGroup| it.set > 0 && it.set == it.rows;
     match column.field() {
         Some(Field::Arrears) => current.set + repaid.set > 0,
         Some(Field::Remaining) => repaid.set > 0,
@@ -214,7 +214,7 @@ fn contradicts(column: &Column, Profile { current, repaid, .. }: &Profile) -> bo
 
 /// Whether a column groups the rows, tells apart loans that would be cured, or shows too little to judge.
 fn may_show_debt(profile: &Profile) -> bool {
-    let is_telling = |Share { rows, set, varies, .. }| {
+    let is_telling = |RowGroup { rows, set, varies, .. }| {
         let are_few = rows < MIN_ROWS && (profile.has_numbers() || profile.has_marks());
         set > 0 && (set < rows || are_few || (varies && profile.has_codes()))
     };

@@ -28,10 +28,10 @@ pub(super) struct Profiles(HashMap<String, Profile>);
 pub(super) struct Profile {
     /// Its first values. They may be identifiers.
     pub samples: Vec<String>,
-    pub current: Share,
-    pub repaid: Share,
+    pub current: RowGroup,
+    pub repaid: RowGroup,
     /// The rows whose status has no meaning yet.
-    pub unknown: Share,
+    pub unknown: RowGroup,
     /// Whether any row has something other than nothing, zero or no.
     pub is_ever_set: bool,
     /// The most characters of a value.
@@ -53,7 +53,7 @@ pub(super) struct Profile {
 
 /// Some rows, and how many of them have something other than nothing, zero or no.
 #[derive(Default, Clone, Copy)]
-pub(super) struct Share {
+pub(super) struct RowGroup {
     pub rows: u64,
     pub set: u64,
     /// Whether their values differ.
@@ -85,7 +85,7 @@ impl Profiles {
             let text = clean(raw);
             profile.add(column, &text);
             profile.is_ever_set = profile.is_ever_set || is_set(column, &text);
-            let share = match (&status, days) {
+            let group = match (&status, days) {
                 (Ok(None | Some(Status::Settled | Status::Current)), _) if is_repaid => {
                     &mut profile.repaid
                 }
@@ -95,9 +95,9 @@ impl Profiles {
                 (Err(_), None | Some(0)) => &mut profile.unknown,
                 _ => continue,
             };
-            share.rows += 1;
-            share.set += u64::from(is_set(column, &text));
-            share.varies = share.varies || *share.first.get_or_insert(hash(&text)) != hash(&text);
+            group.rows += 1;
+            group.set += u64::from(is_set(column, &text));
+            group.varies = group.varies || *group.first.get_or_insert(hash(&text)) != hash(&text);
         }
     }
 }
@@ -110,7 +110,7 @@ impl Profile {
         {
             self.samples.push(text.to_owned());
         }
-        let sense = &column.value.sense;
+        let reading = &column.value.reading;
         let facts = [
             (Fact::Enforced, Field::Enforced),
             (Fact::Defaulted, Field::Classification),
@@ -118,8 +118,8 @@ impl Profile {
         ];
         self.field = self
             .field
-            .or(sense.field)
-            .or(facts.into_iter().find(|it| sense.says(it.0)).map(|it| it.1));
+            .or(reading.field)
+            .or(facts.into_iter().find(|it| reading.says(it.0)).map(|it| it.1));
         self.has_gaps = self.has_gaps || is_placeholder(text);
         if self.filled == MAX_SHAPED || is_placeholder(text) {
             return;
@@ -192,9 +192,9 @@ impl Profile {
 }
 
 fn is_set(column: &Column, text: &str) -> bool {
-    let sense = &column.value.sense;
+    let reading = &column.value.reading;
     let is_zero = text.contains('0') && !text.contains(|it| ('1'..='9').contains(&it));
-    let stated = sense.mark.or(sense.grade.map(Grade::is_bad));
+    let stated = reading.mark.or(reading.grade.map(Grade::is_bad));
     !(is_zero || is_placeholder(text) || (text.contains(['-', '/']) && is_no_date(text)))
         && stated.or_else(|| yes_or_no("", text)) != Some(false)
 }

@@ -11,7 +11,7 @@ use super::{Doubt, Draft, DraftCode, DraftColumn, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::kind::identifier_type;
 use crate::map::IGNORE;
-use crate::mapping::{Column, Mapping, Seen, mask_caption};
+use crate::mapping::{Column, FileCode, Mapping, mask_caption};
 use crate::refused::ADDED_TITLES;
 use crate::{Error, Kind, Map, Source};
 
@@ -206,13 +206,13 @@ impl DraftColumn {
         self.unit = column.unit.filter(|_| column.is_sum()).map(|it| it.to_string());
         (self.code_choices, self.stated) = (label.field.codes(), column.codes.clone());
         let takes_days = mapping.takes_days(column);
-        for code @ Seen { text, rows, sense, is_in_map } in column.used_codes() {
+        for code @ FileCode { text, rows, reading, is_in_map } in column.used_codes() {
             if let Some(same) = self.codes.iter_mut().find(|it| it.value == *text) {
                 same.rows += rows;
                 continue;
             }
             let (meaning, lacks_days) =
-                (sense.in_map(label.field), takes_days && sense.lacks_days());
+                (reading.in_map(label.field), takes_days && reading.lacks_days());
             let is_new = mapping.map.is_confirmed() && (!is_in_map || lacks_days);
             self.codes.push(DraftCode {
                 value: text.clone(),

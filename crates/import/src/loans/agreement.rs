@@ -93,7 +93,7 @@ impl Claim<'_> {
         self.refuse(pending, "the loan is about to be written off")?;
         let mut warning = self.doubt(row);
         for cell in row.all(Field::Classification) {
-            match cell.sense.grade {
+            match cell.reading.grade {
                 // A repaid loan often keeps its last grade.
                 Some(Grade::Impaired) if is_settled => {}
                 Some(Grade::Impaired | Grade::Bad) => {
@@ -146,7 +146,7 @@ impl Claim<'_> {
                 age.title()
             ));
         }
-        if let Some(buyer) = row.all(Field::Buyer).find(|it| it.sense.mark.is_none()) {
+        if let Some(buyer) = row.all(Field::Buyer).find(|it| it.reading.mark.is_none()) {
             warning = Some(format!(
                 "{}: the loan has a buyer, but is not reported as sold",
                 buyer.title()
@@ -163,14 +163,15 @@ impl Claim<'_> {
         let is_written_off = self.status == LoanStatus::WrittenOff;
         let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
         let normal =
-            row.all(Field::Classification).find(|it| it.sense.grade == Some(Grade::Normal));
+            row.all(Field::Classification).find(|it| it.reading.grade == Some(Grade::Normal));
         self.refuse(normal.filter(|_| is_long), "the loan is classified as normal")?;
         // A write-off takes the amounts off the books.
         if is_written_off {
             return Ok(());
         }
         let sums = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
-        let is_denial = |it: &&Cell<'_>| it.sense.mark == Some(false) && it.is(Qualifier::Overdue);
+        let is_denial =
+            |it: &&Cell<'_>| it.reading.mark == Some(false) && it.is(Qualifier::Overdue);
         self.refuse(sums.clone().find(is_denial), "the loan is marked as not overdue")?;
         if sums.clone().any(|it| it.amount().is_some_and(|sum| sum > 0) && it.is_sum()) {
             return Ok(());
@@ -268,7 +269,7 @@ impl Claim<'_> {
         cell.amount()
             .map(|sum| sum > 0)
             .or_else(|| cell.has_happened(self.as_of.plus(DAY)))
-            .or_else(|| cell.sense.grade.map(Grade::is_bad))
+            .or_else(|| cell.reading.grade.map(Grade::is_bad))
             .unwrap_or_else(|| cell.has_figure())
     }
 }

@@ -152,7 +152,7 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
 
 /// Who bought a sold loan; empty if the row does not say.
 pub(super) fn buyer(row: &Fields<'_>, status: LoanStatus) -> String {
-    let named = only(row, Field::Buyer).filter(|it| it.sense.mark.is_none());
+    let named = only(row, Field::Buyer).filter(|it| it.reading.mark.is_none());
     named.filter(|_| status == LoanStatus::Sold).map(|it| it.text.to_owned()).unwrap_or_default()
 }
 

@@ -191,7 +191,7 @@ impl LoanReader<'_> {
 
     fn measure(&self, row: &Fields<'_>) -> Result<Measure, Unusable> {
         let cell = row.get(Field::Measure)?;
-        if let Some(measure) = cell.and_then(|it| it.sense.measure) {
+        if let Some(measure) = cell.and_then(|it| it.reading.measure) {
             return Ok(measure);
         }
         match (cell.map(|it| it.text), self.options.applied_measure) {
@@ -251,7 +251,7 @@ fn with_days_of_status<'a>(
     counted: Stated<'a, u16>,
     status: Stated<'a, Status>,
 ) -> Result<Stated<'a, u16>, String> {
-    match (counted, status.and_then(|(_, cell)| Some((cell.sense.days()?, cell)))) {
+    match (counted, status.and_then(|(_, cell)| Some((cell.reading.days()?, cell)))) {
         (Some((days, count)), Some((least, status)))
             if Span::from_days(least.saturating_sub(days)) > MONTH =>
         {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use interlock_record::Time;
 use interlock_tables::{MomentError, is_no_date, mask_identifiers, moment, whole_number};
 
-use crate::code::{Fact, Sense};
+use crate::code::{CellReading, Fact};
 use crate::field::{Field, Qualifier, Qualifiers};
 use crate::notation::{Notation, Unit, band_start, bucket};
 use crate::vocabulary::list_date::dates_in;
@@ -35,7 +35,7 @@ pub(crate) struct Label {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Cell<'a> {
     pub text: &'a str,
-    pub sense: &'a Sense,
+    pub reading: &'a CellReading,
     pub(super) label: &'a Label,
 }
 
@@ -65,7 +65,7 @@ impl<'a> Cell<'a> {
     }
 
     pub(crate) const fn says(&self, fact: Fact) -> bool {
-        self.sense.says(fact)
+        self.reading.says(fact)
     }
 
     pub(crate) const fn is_sum(&self) -> bool {
@@ -87,7 +87,7 @@ impl<'a> Cell<'a> {
 
     /// Its text, unless that is a code of the map.
     fn literal(&self) -> Option<&'a str> {
-        self.sense.meaning.is_none().then(|| self.figure())
+        self.reading.meaning.is_none().then(|| self.figure())
     }
 
     /// Its text without a dash that stands for no cents, as in `500/-`.
@@ -167,7 +167,7 @@ impl<'a> Cell<'a> {
 
     /// The first day of a band of days overdue.
     pub(crate) fn least_days(&self) -> Option<u16> {
-        self.sense.days().or_else(|| band_start(self.literal()?))
+        self.reading.days().or_else(|| band_start(self.literal()?))
     }
 
     /// A date, unless it is one that stands for "no date".
@@ -193,7 +193,7 @@ impl<'a> Cell<'a> {
             return self.amount().map(|it| it > 0);
         }
         let by_date = || Some(self.moment().ok()?.is_some_and(|at| at <= until));
-        self.sense.mark.or_else(by_date).or(self.says(Fact::Normal).then_some(false))
+        self.reading.mark.or_else(by_date).or(self.says(Fact::Normal).then_some(false))
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use interlock_tables::{Place, Row, Usage, UtcOffset, clean, is_no_date, is_placeholder, moment};
 
 use super::cell::{Cell, Label, Title};
-use crate::code::{Codes, Meaning, REFUSE, Sense, look_up};
+use crate::code::{CellReading, Codes, Meaning, REFUSE, look_up};
 use crate::field::{Field, Qualifier, Qualifiers};
 use crate::notation::{DateOrder, Unit};
 use crate::status::is_harmless;
@@ -40,7 +40,7 @@ pub(crate) struct Column {
     /// What the map says about its values.
     pub codes: Codes,
     /// The codes that its cells have had.
-    pub seen: Vec<Seen>,
+    pub seen: Vec<FileCode>,
     pub hints: Hints,
     /// Whether a row of data has anything in it.
     pub is_filled: bool,
@@ -51,23 +51,23 @@ pub(crate) struct Column {
     possible: Vec<Label>,
     choices: Vec<&'static str>,
     is_confirmed: bool,
-    remembered: HashMap<String, (Sense, Option<usize>)>,
+    remembered: HashMap<String, (CellReading, Option<usize>)>,
 }
 
 /// A code in a file.
 #[derive(Debug)]
-pub(crate) struct Seen {
+pub(crate) struct FileCode {
     pub text: String,
     pub rows: u64,
     /// What the map says, or else the vocabulary.
-    pub sense: Sense,
+    pub reading: CellReading,
     pub is_in_map: bool,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Value {
     pub text: String,
-    pub sense: Sense,
+    pub reading: CellReading,
     pub(super) damage: Option<String>,
     /// Its index in [`Column::seen`].
     pub(super) code: Option<usize>,
@@ -160,17 +160,17 @@ impl Column {
     }
 
     /// The codes in its rows of data.
-    pub(crate) fn used_codes(&self) -> impl Iterator<Item = &Seen> {
+    pub(crate) fn used_codes(&self) -> impl Iterator<Item = &FileCode> {
         self.seen.iter().filter(|it| it.rows > 0)
     }
 
     /// Whether a status or a role has no meaning, so that its rows are refused.
-    pub(crate) fn is_unknown(&self, code: &Seen) -> bool {
+    pub(crate) fn is_unknown(&self, code: &FileCode) -> bool {
         matches!(self.field(), Some(Field::Status | Field::Role))
             && !code.is_in_map
             && !is_placeholder(&code.text)
-            && code.sense.status.is_none()
-            && code.sense.role.is_none()
+            && code.reading.status.is_none()
+            && code.reading.role.is_none()
     }
 
     /// Moves on to a row, whose cell at `index` is `raw`.
@@ -184,14 +184,14 @@ impl Column {
         self.value = match text {
             Ok(text) if self.is_empty(&text) => Value::default(),
             Ok(text) => {
-                let (sense, code) = self.resolve(&text);
+                let (reading, code) = self.resolve(&text);
                 // Until a map says otherwise, a status or role such as `-` is none.
                 let is_blank = matches!(self.field(), Some(Field::Status | Field::Role))
-                    && sense.meaning.is_none()
+                    && reading.meaning.is_none()
                     && is_placeholder(&text);
                 Value {
                     text: if is_blank { String::new() } else { text },
-                    sense,
+                    reading,
                     damage: None,
                     code,
                 }
@@ -202,15 +202,15 @@ impl Column {
 
     /// The current cell, once for each field that it has.
     pub(crate) fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
-        let Value { text, sense, .. } = &self.value;
+        let Value { text, reading, .. } = &self.value;
         let of_value =
-            sense.field.and_then(|field| self.possible.iter().find(|it| it.field == field));
+            reading.field.and_then(|field| self.possible.iter().find(|it| it.field == field));
         let labels = self.label.iter().chain(&self.implied).chain(of_value);
         labels
             .filter(|it| {
                 !text.is_empty() || matches!(it.field, Field::Unexplained | Field::Instalment)
             })
-            .map(|label| Cell { text, sense, label })
+            .map(|label| Cell { text, reading, label })
     }
 
     fn is_empty(&self, text: &str) -> bool {
@@ -233,7 +233,7 @@ impl Column {
     }
 
     /// The meaning of a value, and its index among the codes. Each distinct value is looked up once.
-    fn resolve(&mut self, text: &str) -> (Sense, Option<usize>) {
+    fn resolve(&mut self, text: &str) -> (CellReading, Option<usize>) {
         let is_figure = || {
             text.len() > 1
                 && text.starts_with(|it: char| it.is_ascii_digit())
@@ -264,33 +264,37 @@ impl Column {
         resolved
     }
 
-    fn look_up(&mut self, field: Field, text: &str) -> (Sense, Option<usize>) {
+    fn look_up(&mut self, field: Field, text: &str) -> (CellReading, Option<usize>) {
         let stated = look_up(&self.codes, text);
         if stated.is_none() && !self.is_code(text) {
-            let sense = if self.is_confirmed {
+            let reading = if self.is_confirmed {
                 values::of_free_text(field, text)
             } else {
                 self.guess(field, text)
             };
-            return (sense, None);
+            return (reading, None);
         }
         let guess = self.guess(field, text);
         // A draft's entry only records the guess.
         let answer = stated.filter(|_| self.is_confirmed || stated != guess.in_map(field));
-        let (sense, is_in_map) = (answer.map_or(guess, Sense::of), stated.is_some());
+        let (reading, is_in_map) = (answer.map_or(guess, CellReading::of), stated.is_some());
         let has_room = self.seen.len() < self.codes.len() + MAX_NEW_CODES;
         let index = (has_room && (is_in_map || is_harmless(text))).then(|| {
-            self.seen.push(Seen { text: text.to_owned(), rows: 0, sense, is_in_map });
+            self.seen.push(FileCode { text: text.to_owned(), rows: 0, reading, is_in_map });
             self.seen.len() - 1
         });
         (
-            if self.is_confirmed && !is_in_map { Sense::of(Meaning::of(REFUSE)) } else { sense },
+            if self.is_confirmed && !is_in_map {
+                CellReading::of(Meaning::of(REFUSE))
+            } else {
+                reading
+            },
             index,
         )
     }
 
-    fn guess(&self, field: Field, text: &str) -> Sense {
-        let sense = match self.place.named_by {
+    fn guess(&self, field: Field, text: &str) -> CellReading {
+        let reading = match self.place.named_by {
             Some(_) => values::of_assigned(field, &self.hints, text),
             None => values::of_recognised(field, &self.hints, text),
         };
@@ -298,8 +302,8 @@ impl Column {
         let is_own =
             self.place.title == field.name() && ![REFUSE, Status::Skip.name()].contains(&text);
         match self.choices.iter().find(|it| is_own && **it == text) {
-            Some(own) if sense.in_map(field).is_none() => Sense::of(Meaning::of(own)),
-            _ => sense,
+            Some(own) if reading.in_map(field).is_none() => CellReading::of(Meaning::of(own)),
+            _ => reading,
         }
     }
 

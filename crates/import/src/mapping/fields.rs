@@ -29,7 +29,7 @@ impl<'a> Fields<'a> {
 
     /// The first of them that says yes.
     pub(crate) fn marked(&self, field: Field) -> Option<&Cell<'a>> {
-        self.all(field).find(|it| it.sense.mark == Some(true))
+        self.all(field).find(|it| it.reading.mark == Some(true))
     }
 
     /// The cell of a field, or why it cannot be read.
@@ -59,8 +59,8 @@ impl<'a> Fields<'a> {
     /// The borrower's identifiers, and a warning for each cell that is left out.
     pub(crate) fn identifiers(&self) -> Result<(Vec<Identifier>, Vec<String>), String> {
         let mut row = self.row;
-        let coded = self.all(Field::DocumentType).find(|it| it.sense.meaning.is_some());
-        row.document_type = coded.and_then(|it| it.sense.document);
+        let coded = self.all(Field::DocumentType).find(|it| it.reading.meaning.is_some());
+        row.document_type = coded.and_then(|it| it.reading.document);
         identifiers(&row)
     }
 
@@ -71,7 +71,7 @@ impl<'a> Fields<'a> {
 
     /// Refuses a row with a code to which the map gives no meaning.
     pub(crate) fn check_codes(&self) -> Result<(), String> {
-        match self.cells.iter().find(|it| it.sense.meaning.is_some_and(|it| it.code == REFUSE)) {
+        match self.cells.iter().find(|it| it.reading.meaning.is_some_and(|it| it.code == REFUSE)) {
             Some(cell) if is_harmless(cell.text) => {
                 Err(format!("{cell}: the map refuses this value"))
             }

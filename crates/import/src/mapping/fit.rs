@@ -41,9 +41,9 @@ impl Mapping {
                 _ => is_own &= matches!(column.place.usage, Usage::Unread | Usage::Unlisted),
             }
             for code in column.used_codes().filter(|it| it.is_in_map || !is_placeholder(&it.text)) {
-                match column.field().and_then(|it| code.sense.in_map(it)) {
+                match column.field().and_then(|it| code.reading.in_map(it)) {
                     Some(it) if it.days.is_none() && folded(it.code) == folded(&code.text) => {}
-                    Some(it) if code.sense.meaning.is_none() => {
+                    Some(it) if code.reading.meaning.is_none() => {
                         add(&mut guesses.codes, (code.text.clone(), it.code));
                     }
                     _ => is_own = false,
@@ -82,7 +82,7 @@ impl Mapping {
     /// Whether some rows need days overdue, and nothing gives them.
     pub(crate) fn lacks_days(&self) -> bool {
         let statuses = self.columns().filter(|it| self.takes_days(it));
-        statuses.flat_map(Column::used_codes).any(|it| it.sense.lacks_days())
+        statuses.flat_map(Column::used_codes).any(|it| it.reading.lacks_days())
     }
 
     pub(crate) fn has_unknown_codes(&self) -> bool {
@@ -147,7 +147,7 @@ impl Mapping {
                         line,
                         format!("the value {text:?} of column {title:?} is not in the map"),
                     );
-                } else if code.sense.lacks_days() && self.takes_days(column) {
+                } else if code.reading.lacks_days() && self.takes_days(column) {
                     changes.add(line, format!("neither the map nor a column gives days overdue for the status {text:?}"));
                 }
             }

@@ -16,12 +16,12 @@ pub(crate) use self::captions::mask_caption;
 use self::cell::Label;
 pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
 use self::column::Context;
-pub(crate) use self::column::{Column, Seen};
+pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
-use crate::code::Sense;
+use crate::code::CellReading;
 use crate::field::{Field, Qualifier, Qualifiers};
-use crate::notation::{Evidence, Notation, Unit};
+use crate::notation::{Notation, NotationSamples, Unit};
 use crate::refused::ADDED_TITLES;
 use crate::vocabulary::{caption, hints, values};
 use crate::{Kind, Map, Status};
@@ -32,8 +32,8 @@ pub(crate) struct Mapping {
     pub kind: Kind,
     pub map: Map,
     pub captions: Captions,
-    pub dates: Evidence,
-    pub numbers: Evidence,
+    pub dates: NotationSamples,
+    pub numbers: NotationSamples,
     /// The days overdue of a repaid loan, if one has any.
     pub days_after_repayment: Option<String>,
     /// Whether a list or section of guarantors was read, because it identifies the borrower.
@@ -43,7 +43,7 @@ pub(crate) struct Mapping {
     /// The index of the current row's sheet, and its section's heading.
     section: Option<(usize, Option<String>)>,
     /// What the names of that sheet and section say about their rows.
-    names: Vec<(Label, String, Sense)>,
+    names: Vec<(Label, String, CellReading)>,
 }
 
 impl Mapping {
@@ -68,8 +68,8 @@ impl Mapping {
             kind,
             map: map.clone(),
             captions,
-            dates: Evidence::default(),
-            numbers: Evidence::default(),
+            dates: NotationSamples::default(),
+            numbers: NotationSamples::default(),
             days_after_repayment: None,
             reads_list_of_others: false,
             section: None,
@@ -140,8 +140,8 @@ impl Mapping {
     /// Whether a cell of the current row says that its loan is repaid.
     pub(crate) fn is_repaid(&self) -> bool {
         self.current().iter().any(|it| match it.field() {
-            Some(Field::Status) => it.value.sense.status == Some(Status::Settled),
-            Some(Field::Settled) => it.value.sense.mark == Some(true),
+            Some(Field::Status) => it.value.reading.status == Some(Status::Settled),
+            Some(Field::Settled) => it.value.reading.mark == Some(true),
             Some(Field::ClosedAt) => it.cells().any(|cell| cell.date().is_some()),
             _ => false,
         })
@@ -158,7 +158,7 @@ impl Mapping {
                 .filter(|it| it.label.is_some() == is_read)
                 .for_each(|it| cells.extend(it.cells()));
         }
-        cells.extend(self.names.iter().map(|(label, text, sense)| Cell { text, sense, label }));
+        cells.extend(self.names.iter().map(|(label, text, reading)| Cell { text, reading, label }));
         let damaged = columns.iter().filter_map(|it| it.field().zip(it.value.damage.as_deref()));
         Fields { cells, damaged: damaged.collect(), columns, row: *row }
     }

@@ -15,7 +15,7 @@ use super::remarks::{
 use super::role;
 use super::titles::{recognise, recognise_value};
 use crate::Status;
-use crate::code::{Fact, Grade, Role, Sense};
+use crate::code::{CellReading, Fact, Grade, Role};
 use crate::field::Field;
 
 /// Values that have one meaning at every lender. `closed`, `paid` and 已还 do not.
@@ -49,7 +49,7 @@ const KINDS: [(ActivityKind, [&str; 4]); 2] = [
 ];
 
 /// What a value says in a column that the map assigns to this field.
-pub(crate) fn of_assigned(field: Field, hints: &Hints, text: &str) -> Sense {
+pub(crate) fn of_assigned(field: Field, hints: &Hints, text: &str) -> CellReading {
     // Under a title such as 客户类型, a Chinese word that names no role is a type of customer.
     let is_type = || {
         !text.is_ascii()
@@ -58,49 +58,55 @@ pub(crate) fn of_assigned(field: Field, hints: &Hints, text: &str) -> Sense {
     };
     match field {
         Field::Role if !is_type() => {
-            Sense { role: role::of_value(&hints.title, text, None), ..Sense::default() }
+            CellReading { role: role::of_value(&hints.title, text, None), ..CellReading::default() }
         }
         _ => of_recognised(field, hints, text),
     }
 }
 
 /// What a value says in a column whose title suggests this field.
-pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> Sense {
-    let (title, none) = (hints.title.as_str(), Sense::default());
+pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellReading {
+    let (title, none) = (hints.title.as_str(), CellReading::default());
     match field {
-        Field::Status | Field::ClosedAt => Sense { status: usual_meaning(text), ..none },
-        Field::Measure => Sense { measure: term(text).ok(), ..none },
+        Field::Status | Field::ClosedAt => CellReading { status: usual_meaning(text), ..none },
+        Field::Measure => CellReading { measure: term(text).ok(), ..none },
         Field::Kind => {
             let found = KINDS.iter().find(|(_, names)| names.contains(&&*text.to_lowercase()));
-            Sense { kind: found.map(|it| it.0), ..none }
+            CellReading { kind: found.map(|it| it.0), ..none }
         }
         Field::DocumentType => {
             let found = document_type(text);
-            Sense { document: found.flatten(), ..none }
+            CellReading { document: found.flatten(), ..none }
                 .with([(Fact::Unsupported, found == Some(None))])
         }
-        Field::Role => Sense { role: role::of_value(title, text, Some(Role::Unstated)), ..none },
-        Field::Classification => Sense { status: usual_meaning(text), grade: grade(text), ..none }
-            .with([(Fact::Disposed, says_disposed(text))]),
+        Field::Role => {
+            CellReading { role: role::of_value(title, text, Some(Role::Unstated)), ..none }
+        }
+        Field::Classification => {
+            CellReading { status: usual_meaning(text), grade: grade(text), ..none }
+                .with([(Fact::Disposed, says_disposed(text))])
+        }
         Field::Currency => {
             let is_other = unit_note(text).map(|_| true);
-            Sense { mark: is_yuan(text).then_some(false).or(is_other), ..none }
+            CellReading { mark: is_yuan(text).then_some(false).or(is_other), ..none }
         }
         Field::Remark => of_free_text(field, text),
-        Field::Arrears => Sense { grade: grade(text), ..of_mark(title, text) }
+        Field::Arrears => CellReading { grade: grade(text), ..of_mark(title, text) }
             .with([(Fact::Repaid, says_repaid(text))]),
         Field::NotGranted | Field::PaidByOther if recognise_value(title, text) == Some(field) => {
-            Sense { mark: Some(true), ..none }
+            CellReading { mark: Some(true), ..none }
         }
-        Field::Enforced if is_enforced(Topic::Lawsuit, text) => Sense { mark: Some(true), ..none },
+        Field::Enforced if is_enforced(Topic::Lawsuit, text) => {
+            CellReading { mark: Some(true), ..none }
+        }
         _ => of_mark(title, text),
     }
 }
 
 /// What a remark or a buyer's cell says, under any title.
-pub(crate) fn of_free_text(field: Field, text: &str) -> Sense {
+pub(crate) fn of_free_text(field: Field, text: &str) -> CellReading {
     match field {
-        Field::Remark => Sense::default().with([
+        Field::Remark => CellReading::default().with([
             (Fact::Repaid, says_repaid(text)),
             (Fact::Disposed, says_disposed(text)),
             (Fact::StillOwed, says_still_owed(text)),
@@ -110,32 +116,32 @@ pub(crate) fn of_free_text(field: Field, text: &str) -> Sense {
             (Fact::Extended, states(text, &["展期", "延期", "extended"])),
         ]),
         Field::Buyer => of_mark("", text),
-        _ => Sense::default(),
+        _ => CellReading::default(),
     }
 }
 
 /// What a value says in a column that is not read.
-pub(crate) fn of_unread(hints: &Hints, text: &str) -> Sense {
+pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
     let Hints { title, topic, .. } = hints;
     let is_unit = || {
         (title.ends_with("单位") || title.eq_ignore_ascii_case("unit")) && unit_note(text).is_some()
     };
     let field = recognise_value(title, text).or_else(|| is_unit().then_some(Field::Currency));
-    let mut sense =
-        Sense { field, ..field.map(|it| of_recognised(it, hints, text)).unwrap_or_default() };
+    let mut reading =
+        CellReading { field, ..field.map(|it| of_recognised(it, hints, text)).unwrap_or_default() };
     if is_currency(title) {
-        sense.mark = Some(!is_yuan(text));
+        reading.mark = Some(!is_yuan(text));
     } else if *topic == Topic::Impersonation {
-        sense.mark = yes_or_no(title, text);
+        reading.mark = yes_or_no(title, text);
     } else if hints.fields.contains(&Field::Relationship) {
-        sense.role = Some(role::of_relationship(text, hints.phone.as_deref()));
+        reading.role = Some(role::of_relationship(text, hints.phone.as_deref()));
     }
     let has_words = text.contains(char::is_alphabetic);
     let is_third = || {
         let stage = text.chars().find(|it| "123一二三".contains(*it));
         text.contains("III") || stage.is_some_and(|it| "3三".contains(it))
     };
-    sense.with([
+    reading.with([
         (
             Fact::Impersonated,
             has_words && *topic != Topic::Impersonation && says_impersonated(text),
@@ -145,11 +151,11 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> Sense {
     ])
 }
 
-fn of_mark(title: &str, text: &str) -> Sense {
+fn of_mark(title: &str, text: &str) -> CellReading {
     let is_pending = text.starts_with(['待', '拟'])
         || text.ends_with('中')
         || text.eq_ignore_ascii_case("pending");
-    Sense { mark: yes_or_no(title, text), ..Sense::default() }
+    CellReading { mark: yes_or_no(title, text), ..CellReading::default() }
         .with([(Fact::Pending, is_pending), (Fact::Normal, text.starts_with("正常"))])
 }
 

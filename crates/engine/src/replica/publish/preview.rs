@@ -14,7 +14,7 @@ use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
     RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence, subject_of,
 };
-use crate::replica::evidence::known::{DELAYS, Delay, EvidenceReader, late_withdrawal};
+use crate::replica::evidence::known::{DELAYS, DelayedReport, EvidenceReader, late_withdrawal};
 use crate::replica::publish::own_case_number;
 use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
@@ -66,7 +66,7 @@ pub fn preview_recall(
     if next.is_none() {
         let reader = EvidenceReader { ledger, charters, member, now };
         let (delays, rest) = reader.recalled_delays(recall, from)?;
-        for id in delays.iter().filter_map(Delay::id) {
+        for id in delays.iter().filter_map(DelayedReport::id) {
             subjects.extend(subject_of(ledger, id)?);
         }
         next = rest;
@@ -277,10 +277,10 @@ fn has_milder_report(
     let Some(DatedState { state, waiting: Some(waiting), .. }) = row.dated_payment() else {
         return Ok(false);
     };
-    let delay = Delay {
+    let delay = DelayedReport {
         since: waiting.since,
         rule_version: state.rule_version.clone(),
-        ..Delay::default()
+        ..DelayedReport::default()
     };
     let facts = (state.severity(reader.policy()), measure(state.applied_measure));
     Ok(facts < (Some(old.severity), old.applied_measure)
@@ -294,7 +294,7 @@ fn with_true_easing(
     reader: EvidenceReader<'_>,
     recall: &Recall,
     (id, flag): (StatementId, Flag),
-    easings: &[Delay],
+    easings: &[DelayedReport],
 ) -> Result<Option<Flag>, LedgerError> {
     let Some(easing) = easings.iter().rfind(|it| !it.matches(recall)) else {
         return Ok(Some(flag));
@@ -307,7 +307,7 @@ fn with_true_easing(
     let Some(number) = own_case_number(reader.ledger, id)? else { return Ok(None) };
     Ok(reader.loan_row(&number)?.and_then(|row| {
         let dated = row.state_at(easing.eased_as_of?).filter(|DatedState { state, .. }| {
-            Delay::facts(state) == easing.facts && state.rule_version == easing.rule_version
+            DelayedReport::facts(state) == easing.facts && state.rule_version == easing.rule_version
         })?;
         let severity = dated.state.severity(reader.policy())?;
         Some(Flag {

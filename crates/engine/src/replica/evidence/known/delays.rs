@@ -28,7 +28,7 @@ type Page<T> = (Vec<T>, Option<Vec<u8>>);
 
 /// A report whose flag had to wait.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub(crate) struct Delay {
+pub(crate) struct DelayedReport {
     /// When its flag would have been signed, in µs.
     #[prost(sint64, tag = "1")]
     pub since: i64,
@@ -41,12 +41,12 @@ pub(crate) struct Delay {
     /// The report's rule version.
     #[prost(string, optional, tag = "4")]
     pub rule_version: Option<String>,
-    /// See [`Delay::facts`]. Set with `eased_as_of`.
+    /// See [`DelayedReport::facts`]. Set with `eased_as_of`.
     #[prost(uint32, repeated, tag = "5")]
     pub facts: Vec<u32>,
 }
 
-impl Delay {
+impl DelayedReport {
     /// What decides a report's flag. It shows whether the report has been corrected since.
     pub(crate) fn facts(state: &LoanState) -> Vec<u32> {
         vec![state.status.cast_unsigned(), state.days_overdue, state.applied_measure]
@@ -108,7 +108,7 @@ impl EvidenceReader<'_> {
         self,
         recall: &Recall,
         from: &[u8],
-    ) -> Result<Page<Delay>, LedgerError> {
+    ) -> Result<Page<DelayedReport>, LedgerError> {
         let start = time_key(recall.from.map_or(0, Time::micros));
         let end = time_key(recall.to.map_or(i64::MAX, Time::micros));
         let from = from.max(start.as_slice());
@@ -116,8 +116,11 @@ impl EvidenceReader<'_> {
             return Ok((Vec::new(), None));
         }
         let rows = self.ledger.range(Column::Meta, from, &end, PAGE + 1)?;
-        let mut delays =
-            rows.iter().take(PAGE).map(|(_, it)| Delay::read(it)).collect::<Result<Vec<_>, _>>()?;
+        let mut delays = rows
+            .iter()
+            .take(PAGE)
+            .map(|(_, it)| DelayedReport::read(it))
+            .collect::<Result<Vec<_>, _>>()?;
         delays.retain(|it| it.matches(recall));
         Ok((delays, rows.get(PAGE).map(|(key, _)| key.clone())))
     }
@@ -136,7 +139,9 @@ impl EvidenceReader<'_> {
         let mut withdrawals = Vec::new();
         let is_left =
             |it: &KnownFlag<'_>| !it.is_recalled_by(recall) && it.retracted_at().is_none();
-        for statement in delays.iter().filter(|it| it.eased_as_of.is_none()).filter_map(Delay::id) {
+        for statement in
+            delays.iter().filter(|it| it.eased_as_of.is_none()).filter_map(DelayedReport::id)
+        {
             let Some(tag) = subject_of(self.ledger, statement)? else { continue };
             if self.tag(tag)?.flags().any(|it| it.placed.id == statement && is_left(&it)) {
                 withdrawals.push(late_withdrawal(statement, recall));
@@ -146,12 +151,12 @@ impl EvidenceReader<'_> {
     }
 
     /// The delay of a flag that was signed late.
-    pub(crate) fn delay(self, flag: StatementId) -> Result<Option<Delay>, LedgerError> {
+    pub(crate) fn delay(self, flag: StatementId) -> Result<Option<DelayedReport>, LedgerError> {
         Ok(self.delays(flag)?.into_iter().find(|it| it.eased_as_of.is_none()))
     }
 
     /// The reports that have waited to take the place of a withdrawn flag, the oldest first.
-    pub(crate) fn easings(self, flag: StatementId) -> Result<Vec<Delay>, LedgerError> {
+    pub(crate) fn easings(self, flag: StatementId) -> Result<Vec<DelayedReport>, LedgerError> {
         Ok(self.delays(flag)?.into_iter().filter(|it| it.eased_as_of.is_some()).collect())
     }
 
@@ -165,7 +170,7 @@ impl EvidenceReader<'_> {
         Ok(planned.iter().any(|it| delay.matches(it)) || self.has_recalled(&delay)?)
     }
 
-    pub(crate) fn has_recalled(self, delay: &Delay) -> Result<bool, LedgerError> {
+    pub(crate) fn has_recalled(self, delay: &DelayedReport) -> Result<bool, LedgerError> {
         Ok(self.recalls_since(delay.time())?.iter().any(|(_, it)| delay.matches(it)))
     }
 
@@ -193,9 +198,9 @@ impl EvidenceReader<'_> {
         })
     }
 
-    fn delays(self, flag: StatementId) -> Result<Vec<Delay>, LedgerError> {
+    fn delays(self, flag: StatementId) -> Result<Vec<DelayedReport>, LedgerError> {
         let rows = self.ledger.prefix(Column::Meta, &[BY_FLAG, flag.0.as_slice()].concat())?;
-        rows.iter().map(|(_, it)| Delay::read(it)).collect()
+        rows.iter().map(|(_, it)| DelayedReport::read(it)).collect()
     }
 }
 

@@ -23,7 +23,7 @@ use crate::timeline::{
     closed_disputes, dispute_state, explain,
 };
 
-pub(crate) use delays::{DELAYS, Delay, LATE_RECALLS, late_withdrawal};
+pub(crate) use delays::{DELAYS, DelayedReport, LATE_RECALLS, late_withdrawal};
 use digests::DigestCache;
 pub(crate) use digests::{case_digest, history_digest, is_digest, is_signed_case};
 pub use digests::{is_case, is_history_of};

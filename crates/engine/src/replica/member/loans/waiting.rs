@@ -8,7 +8,7 @@ use interlock_record::{Reason, Recall, Span, Statement, StatementId, Time, Withd
 use crate::evidence::recalls;
 use crate::ledger::rows::{DatedState, LoanRow, StoredRow as _, WaitingFlag};
 use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
-use crate::replica::evidence::known::{Delay, EvidenceReader, History};
+use crate::replica::evidence::known::{DelayedReport, EvidenceReader, History};
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::Trend;
 use crate::replica::member::loans::merge::{MergedLoan, time};
@@ -149,7 +149,7 @@ impl MergedLoan {
         });
         if let Some(WaitingFlag { since, .. }) = dated.and_then(|it| it.waiting) {
             let rule_version = flag.rule_version.clone();
-            Delay { since, flag: id.0.to_vec(), rule_version, ..Delay::default() }
+            DelayedReport { since, flag: id.0.to_vec(), rule_version, ..DelayedReport::default() }
                 .store(&mut work.draft);
         }
     }
@@ -184,12 +184,12 @@ impl MergedLoan {
         };
         for flag in eased {
             let (eased_as_of, rule_version) = (Some(state.as_of), state.rule_version.clone());
-            Delay {
+            DelayedReport {
                 since: waiting.since,
                 flag,
                 eased_as_of,
                 rule_version,
-                facts: Delay::facts(state),
+                facts: DelayedReport::facts(state),
             }
             .store(&mut work.draft);
         }

@@ -6,7 +6,7 @@ use interlock_record::{Reason, Statement, Time};
 use super::{BACK_OFF, Executor};
 use crate::ledger::{Column, Ledger as _, LedgerError, end_of_prefix};
 use crate::local::Actor;
-use crate::replica::evidence::known::{Delay, LATE_RECALLS};
+use crate::replica::evidence::known::{DelayedReport, LATE_RECALLS};
 use crate::replica::member::loans::{Recovery, WaitingQueue};
 use crate::replica::publish::reader;
 use crate::replica::step::interface::{LoanBatch, SaltedDraft, Write, WriteOutcome};
@@ -65,7 +65,7 @@ impl Executor<'_, '_> {
             return self.withdraw_late_flags(&task).map(drop);
         }
         let retention = self.feeds.charters.limits_at(now).retention;
-        Delay::remove_before(self.work.horizon().minus(retention), &mut self.work.draft)
+        DelayedReport::remove_before(self.work.horizon().minus(retention), &mut self.work.draft)
     }
 
     /// Withdraws one page of a recall's late flags. Returns whether more are left.

@@ -15,7 +15,7 @@ use crate::evidence::recalls;
 use crate::ledger::rows::{ErasureRow, StatementRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::evidence::index::{Eligibility, Target, TargetKind, subject_of, target};
-use crate::replica::evidence::known::{Delay, keep_repayment};
+use crate::replica::evidence::known::{DelayedReport, keep_repayment};
 use crate::replica::evidence::wrongful::keep_statements;
 use crate::replica::replication::forks::Forks;
 use crate::replica::step::work::Work;
@@ -262,7 +262,7 @@ pub(crate) fn update_erased(
                 matches!(statement, Statement::Erase(it) if it.ground == EraseGround::Error);
         }
         keep_repayment((id, subject), is_error, target.position.member, charters, work)?;
-        Delay::remove_of(id, &mut work.draft)?;
+        DelayedReport::remove_of(id, &mut work.draft)?;
     }
     if work.draft.set_erased(subject, (target.position, id), erased)? {
         work.touched.insert(subject);

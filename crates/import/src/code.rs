@@ -1,13 +1,17 @@
 //! What the values of a coded column can mean.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::fmt;
 
 use interlock_record::{ActivityKind, IdType, Measure};
+use interlock_tables::{clean, composed};
 
 use crate::Status;
 use crate::field::Field;
 
+/// The code of an empty status or role.
+pub const BLANK: &str = "(blank)";
 /// The meaning of a value whose rows are refused.
 pub(crate) const REFUSE: &str = "REFUSE";
 const ROLES: [(Role, &str); 3] =
@@ -119,7 +123,11 @@ impl Field {
                 IdType::ALL.iter().filter(|it| it.is_document()).map(|it| it.name()).collect()
             }
             Self::Sold | Self::WrittenOff => [names(&MARKS), vec![PENDING]].concat(),
+            Self::Remark => [Status::Settled, Status::Overdue, Status::WrittenOff, Status::Sold]
+                .map(Status::name)
+                .to_vec(),
             Self::Settled
+            | Self::Buyer
             | Self::Arrears
             | Self::Extended
             | Self::NotGranted
@@ -164,6 +172,17 @@ impl CellReading {
             ..Self::default()
         };
         reading.with([(Fact::Pending, code == PENDING)])
+    }
+
+    /// A remark or a heading that gives its loans this status.
+    pub(crate) fn of_remark(code: &'static str) -> Self {
+        let status = by_name(&Status::ALL, code);
+        Self { meaning: Some(Meaning::of(code)), ..Self::default() }.with([
+            (Fact::Repaid, status == Some(Status::Settled)),
+            (Fact::StillOwed, status == Some(Status::Overdue)),
+            (Fact::StillOverdue, status == Some(Status::Overdue)),
+            (Fact::Disposed, matches!(status, Some(Status::WrittenOff | Status::Sold))),
+        ])
     }
 
     /// Adds the facts that hold.
@@ -238,10 +257,17 @@ pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<Meaning> {
     })
 }
 
+/// The meaning of the longest phrase that a remark contains, so that "not paid" outweighs "paid".
+pub(crate) fn look_up_phrase(codes: &Codes, remark: &str) -> Option<Meaning> {
+    let remark = LazyCell::new(|| composed(remark).to_lowercase());
+    let found = codes.iter().filter(|it| remark.contains(&it.0.to_lowercase()));
+    found.max_by_key(|it| it.0.len()).map(|it| *it.1)
+}
+
 /// A code without case, spaces, hyphens between words, and the zeros that spreadsheets add and
 /// drop. Signs stay, and so does the hyphen of a range.
 fn plain(code: &str) -> String {
-    let code = interlock_tables::clean(code).to_lowercase().replace('−', "-");
+    let code = composed(&clean(code)).to_lowercase().replace('−', "-");
     let code = code.replace(|it: char| it.is_whitespace() || it == '_', "");
     if code.bytes().all(|it| it == b'-') {
         return String::new();

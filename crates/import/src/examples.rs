@@ -8,7 +8,9 @@ use crate::checks::NOT_THE_BORROWER;
 use crate::items::{ItemId, Items};
 use crate::{RowOutcome, Rows};
 
-const MAX_EXAMPLES: usize = 8;
+/// How many rows are shown only for their codes, and how many for different refusals.
+const MAX_CODES: usize = 16;
+const MAX_REFUSALS: usize = 3;
 
 /// One row, as the parts of a sentence.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,7 +33,7 @@ pub struct Example {
     pub effect: Option<&'static str>,
 }
 
-/// The first item with each state, effect and fate, and the first row that is refused.
+/// The first item with each state, effect and fate, the first row with each code, and the first refusals.
 pub(crate) fn pick<T>(
     rows: &Rows,
     items: &Items<T>,
@@ -48,19 +50,30 @@ pub(crate) fn pick<T>(
         overdue_amount: None,
         effect: None,
     };
-    let first = |is_it: &dyn Fn(u32) -> bool| {
-        (0..u32::MAX).take_while(|it| rows.line(*it).is_some()).find(|it| is_it(*it))
-    };
-    let refused = first(&|row| rows.fate(row) == RowOutcome::Refused);
-    let of_other = first(&|row| rows.cause(row).is_some_and(|it| it.ends_with(NOT_THE_BORROWER)));
-    let mut examples: Vec<_> = refused.into_iter().chain(of_other).map(of_row).collect();
+    let coded = &rows.with_new_code[..rows.with_new_code.len().min(MAX_CODES)];
+    let (mut examples, mut reasons) = (Vec::new(), Vec::new());
+    for row in (0..u32::MAX).take_while(|it| rows.line(*it).is_some()) {
+        // The rest of a cause quotes the row's cells.
+        let cause = rows.cause(row).unwrap_or_default();
+        let reason = cause.rsplit(": ").next().and_then(|it| it.split(", got").next());
+        let is_shown = match rows.fate(row) {
+            RowOutcome::Refused => reasons.len() < MAX_REFUSALS,
+            RowOutcome::Skipped => cause.ends_with(NOT_THE_BORROWER),
+            _ => continue,
+        };
+        if coded.contains(&row) || (is_shown && !reasons.contains(&reason)) {
+            reasons.push(reason);
+            examples.push(of_row(row));
+        }
+    }
     for id in items.ids() {
         let (item, (state, effect)) = (items.get(id), state_and_effect(id));
         let fate = rows.fate(item.row);
         let (state, effect) = (Some(state), effect.filter(|_| fate == RowOutcome::Applied));
         let is_new =
             examples.iter().all(|it| (it.state, it.effect, it.fate) != (state, effect, fate));
-        if is_new && fate != RowOutcome::Refused && examples.len() < MAX_EXAMPLES {
+        let is_shown = if coded.contains(&item.row) { fate != RowOutcome::Skipped } else { is_new };
+        if is_shown && fate != RowOutcome::Refused {
             let mut example = Example {
                 key: Some(mask_identifiers(items.key(id))),
                 state,

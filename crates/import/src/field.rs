@@ -120,7 +120,8 @@ named! {
         Maturity "maturity",
         OrCustomer "or_customer",
         OfLoan "of_loan",
-        OfBorrower "of_borrower",
+        Signed "signed",
+        UsualWords "usual_words",
     }
 }
 
@@ -132,6 +133,15 @@ impl Field {
     /// Whether it tells loans apart.
     pub(crate) const fn is_loan_number(self) -> bool {
         matches!(self, Self::Loan | Self::CaseRef)
+    }
+
+    pub(crate) const fn is_days(self) -> bool {
+        matches!(self, Self::Days | Self::OtherDays)
+    }
+
+    /// Whether it is an amount that the node gets.
+    pub(crate) const fn is_sent_amount(self) -> bool {
+        matches!(self, Self::OverdueAmount | Self::Balance)
     }
 
     pub(crate) const fn is_date(self) -> bool {
@@ -190,12 +200,15 @@ impl FromStr for Qualifiers {
     type Err = String;
 
     fn from_str(entry: &str) -> Result<Self, String> {
-        entry.split(',').skip(1).map(str::trim).try_fold(Self::default(), |all, name| {
-            Qualifier::named(name).map(|it| all.with(it)).ok_or_else(|| {
-                let names: Vec<_> = Qualifier::ALL.iter().map(|it| it.name()).collect();
-                format!("unknown qualifier {name:?}: expected one of {}", names.join(", "))
-            })
-        })
+        entry.split(',').skip(1).map(str::trim).filter(|it| !it.is_empty()).try_fold(
+            Self::default(),
+            |all, name| {
+                Qualifier::named(name).map(|it| all.with(it)).ok_or_else(|| {
+                    let names: Vec<_> = Qualifier::ALL.iter().map(|it| it.name()).collect();
+                    format!("unknown qualifier {name:?}: expected one of {}", names.join(", "))
+                })
+            },
+        )
     }
 }
 

@@ -40,16 +40,16 @@ pub mod activity;
 pub mod customers;
 pub mod loans;
 
-pub use code::Meaning;
+pub use code::{BLANK, Meaning};
 pub use draft::{
-    Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, Entry, Question, Questions,
-    describe_field,
+    Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Question,
+    Questions, describe_field,
 };
 pub use error::Error;
 pub use examples::Example;
 pub use input::Input;
 pub use kind::Kind;
-pub use map::{Map, SavedMap, Setting};
+pub use map::{Map, SavedMap, Setting, TermKind};
 pub use mapping::Guesses;
 pub use measures::Measures;
 pub use progress::{OnProgress, Progress, Stage};

@@ -1,17 +1,25 @@
 //! How a file writes dates and numbers, and what its cells reveal about that.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::fmt;
 
-use interlock_tables::UtcOffset;
+use interlock_tables::{UtcOffset, WrittenDate, english_month, is_currency_sign, written_dates};
+
+use crate::TermKind;
+use crate::map::SAME_UNIT;
 
 /// What a map says about all cells of a file.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Notation {
     pub offset: UtcOffset,
     /// The order of dates whose year comes last. Without it, they are not read.
     pub order: Option<DateOrder>,
     pub decimal_mark: Option<char>,
+    /// Without a confirmed map, cells with other months and symbols than the usual ones are not read.
+    pub is_confirmed: bool,
+    pub months: BTreeMap<String, &'static str>,
+    pub symbols: BTreeMap<String, &'static str>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,19 +41,97 @@ pub(crate) enum Unit {
 #[derive(Debug, Default)]
 pub(crate) struct NotationSamples {
     /// A cell that fits only the first, and one that fits only the second.
-    pub only: [Option<String>; 2],
+    pub only: [Option<Sample>; 2],
     /// A cell that fits both.
-    pub either: Option<String>,
+    pub either: Option<Sample>,
+    /// Whether one of the former is certain. `26-01-05` is not, since its year may be the first number.
+    is_certain: bool,
+}
+
+/// A cell, and where it is.
+#[derive(Debug)]
+pub(crate) struct Sample {
+    pub text: String,
+    pub title: String,
+    pub line: u64,
+}
+
+/// A number with a currency sign or a word beside it.
+pub(crate) struct Symbol<'a> {
+    /// Its key in a map.
+    pub key: String,
+    /// Whether it is placed as a currency is. Letters after a number may be a multiple.
+    pub is_currency: bool,
+    digits: &'a str,
+    is_negative: bool,
 }
 
 impl Notation {
-    /// A date with its year first.
-    pub(crate) fn date(self, text: &str) -> Cow<'_, str> {
-        self.order.and_then(|it| it.rewrite(text)).map_or(text.into(), Cow::Owned)
+    /// A date in digits, with its year first.
+    pub(crate) fn date<'a>(&self, text: &'a str) -> Cow<'a, str> {
+        /// What the first and last days of calendars become with a year of two digits.
+        const NO_DAYS: [&str; 3] = ["1999-12-3", "2000-01-01", "2001-01-01"];
+        match self.order.and_then(|it| it.rewrite(&punctuated(text))) {
+            Some(date) if has_short_year(text) && NO_DAYS.iter().any(|it| date.starts_with(it)) => {
+                "0".into()
+            }
+            Some(date) => with_plain_time(date).into(),
+            None if self.order.is_some()
+                && (text.starts_with("00/01/") || text.starts_with("01/00/")) =>
+            {
+                "0".into()
+            }
+            None if self.is_confirmed && has_foreign_month(text) => {
+                with_plain_time(self.with_numeric_months(text)).into()
+            }
+            None => text.into(),
+        }
+    }
+
+    /// The number of a date's month. Between a day and a year, a word may begin like the English name.
+    pub(crate) fn month(&self, date: &WrittenDate<'_>) -> Option<u8> {
+        let word = TermKind::Month.key(date.month);
+        match self.months.get(&word) {
+            Some(stated) => stated.parse().ok(),
+            None => (word.parse().ok().or_else(|| english_month(&word)))
+                .or_else(|| english_month(date.day.and(word.get(..3))?)),
+        }
+    }
+
+    /// Rewrites dates such as `30 de junio de 2026` and `06/2026` in digits, with the year first.
+    pub(crate) fn with_numeric_months(&self, text: &str) -> String {
+        let mut rewritten = text.to_owned();
+        for date in written_dates(text).into_iter().rev() {
+            let Some(month) = self.month(&date) else { continue };
+            let day = date.day.map(|it| format!("-{it:02}")).unwrap_or_default();
+            rewritten.replace_range(date.range, &format!("{}-{month:02}{day}", date.year));
+        }
+        rewritten
+    }
+
+    /// A number without its symbol, unless that may change its value.
+    pub(crate) fn without_symbol<'a>(&self, text: &'a str) -> Cow<'a, str> {
+        let is_plain = |it: &Symbol<'_>| {
+            self.symbols.get(&it.key).map_or(it.is_currency, |it| *it == SAME_UNIT)
+        };
+        match self.is_confirmed.then(|| Symbol::of(text)).flatten().filter(is_plain) {
+            Some(Symbol { digits, is_negative: true, .. }) => format!("-{digits}").into(),
+            Some(Symbol { digits, .. }) => digits.into(),
+            None => text.into(),
+        }
+    }
+
+    /// A number such as `1.25E+03` written out. A larger one than any amount is a rounded identifier.
+    pub(crate) fn without_exponent(&self, text: &str) -> Option<String> {
+        const MAX_AMOUNT: f64 = 1e10;
+        let number: f64 =
+            text.contains(['E', 'e']).then(|| text.trim().replace(',', "."))?.parse().ok()?;
+        let mark = self.decimal_mark.unwrap_or('.');
+        (number.abs() < MAX_AMOUNT).then(|| number.to_string().replace('.', &mark.to_string()))
     }
 
     /// A number with a decimal point and without groups. One that fits only the other mark is read too.
-    pub(crate) fn number(self, text: &str) -> Cow<'_, str> {
+    pub(crate) fn number<'a>(&self, text: &'a str) -> Cow<'a, str> {
         let mark = self.decimal_mark.filter(|_| !text.bytes().all(|it| it.is_ascii_digit()));
         let plain =
             mark.and_then(|mark| [mark, '.', ','].into_iter().find_map(|it| with_point(text, it)));
@@ -53,13 +139,95 @@ impl Notation {
     }
 }
 
+impl<'a> Symbol<'a> {
+    /// Splits a cell such as `Rp 85.000`, `-$5` or `95 dias`.
+    pub(crate) fn of(text: &'a str) -> Option<Self> {
+        /// Longer texts are remarks.
+        const MAX_LETTERS: [usize; 2] = [4, 8];
+        let start = text.find(|it: char| it.is_ascii_digit())?;
+        let end = text.rfind(|it: char| it.is_ascii_digit())? + 1;
+        let (before, after) = (&text[..start], &text[end..]);
+        let is_fraction =
+            before.strip_suffix(['.', ',']).is_some_and(|it| !it.ends_with(char::is_alphabetic));
+        if (before.is_empty() && after.is_empty()) || is_fraction || bucket(text).is_some() {
+            return None;
+        }
+        let [prefix, suffix] = [before, after].map(|it| it.replace([' ', '.', '-', '(', ')'], ""));
+        let (key, digits) = (TermKind::Symbol.key(&format!("{prefix}{suffix}")), &text[start..end]);
+        let is_symbol = !key.is_empty()
+            && key.chars().all(|it| it.is_alphabetic() || is_currency_sign(it))
+// The yuan's signs and multiples are read without a map.
+&& !key.contains(['元', '万'])
+            && [&prefix, &suffix]
+                .iter()
+                .zip(MAX_LETTERS)
+                .all(|(it, most)| it.chars().count() <= most)
+            && digits.bytes().all(|it| it.is_ascii_digit() || b".,' ".contains(&it));
+        is_symbol.then(|| Self {
+            key,
+            is_currency: suffix.chars().all(is_currency_sign),
+            digits,
+            is_negative: before.contains('-')
+                || after.ends_with('-')
+                || (before.contains('(') && after.contains(')')),
+        })
+    }
+}
+
+/// Whether a cell is a date whose month has a name that is not English, or a month such as `06/2026`.
+pub(crate) fn has_foreign_month(text: &str) -> bool {
+    let has_year_first = text.bytes().take_while(u8::is_ascii_digit).count() >= 4;
+    !has_year_first
+        && written_dates(text).first().is_some_and(|it| {
+            it.range.start == 0 && english_month(&it.month.to_lowercase()).is_none()
+        })
+}
+
+/// Whether a cell is a date that only a map makes readable.
+pub(crate) fn is_foreign_date(text: &str) -> bool {
+    DateOrder::ALL.iter().any(|it| it.rewrite(&punctuated(text)).is_some())
+        || has_foreign_month(text)
+}
+
+fn has_short_year(date: &str) -> bool {
+    date.split(|it: char| !it.is_ascii_digit()).all(|it| it.len() < 4)
+}
+
+/// `21122026` as `21/12/2026`, also if it has lost a leading zero. With the year first, its month would be 19 or 20.
+fn punctuated(text: &str) -> Cow<'_, str> {
+    match text.parse::<u32>() {
+        Ok(date) if matches!(text.len(), 7 | 8) && (1900..2100).contains(&(date % 10_000)) => {
+            format!("{}/{}/{}", date / 1_000_000, date / 10_000 % 100, date % 10_000).into()
+        }
+        _ => text.into(),
+    }
+}
+
+/// Rewrites a time such as `, 14.30` or `2:30 p. m.` after a date with its year first.
+fn with_plain_time(date: String) -> String {
+    let Some((day, time)) = date.split_once(' ') else { return date };
+    let time = time.to_lowercase().replace(' ', "").replace(".m.", "m");
+    let time = if time.contains(':') { time } else { time.replacen('.', ":", 2) };
+    format!("{} {time}", day.trim_end_matches(','))
+}
+
+/// Whether a text is only a number whose thousands are grouped.
+pub(crate) fn is_grouped_number(text: &str) -> bool {
+    let digits = Symbol::of(text).map_or(text, |it| it.digits);
+    digits.bytes().all(|it| it.is_ascii_digit() || b".,".contains(&it))
+        && ['.', ',']
+            .into_iter()
+            .filter_map(|it| with_point(digits, it))
+            .any(|it| it.len() < digits.len())
+}
+
 impl DateOrder {
     pub(crate) const ALL: [Self; 2] = [Self::DayFirst, Self::MonthFirst];
 
     /// A date such as `21/12/2026 9:00` with its year first; nothing if it does not have this order.
     pub(crate) fn rewrite(self, text: &str) -> Option<String> {
-        /// As in Excel, years of two digits are from 1930 to 2029.
-        const PIVOT: &str = "30";
+        /// Years of two digits are from 1970 to 2069, since loans mature decades ahead.
+        const PIVOT: &str = "70";
         let mark = text.chars().take(3).find(|it| "/-.".contains(*it))?;
         let mut parts = text.splitn(3, mark);
         let mut number = || parts.next()?.parse::<u8>().ok();
@@ -100,44 +268,54 @@ fn with_point(text: &str, mark: char) -> Option<String> {
 
 impl NotationSamples {
     /// The notations are day first and month first.
-    pub(crate) fn add_date(&mut self, text: &str) {
-        let fits = DateOrder::ALL.map(|it| it.rewrite(text).is_some());
-        // 26-01-05 proves nothing, since its year may be the first number.
-        let is_short = || text.split(|it: char| !it.is_ascii_digit()).all(|it| it.len() < 4);
-        self.add(text, if fits.contains(&true) && is_short() { [true; 2] } else { fits });
+    pub(crate) fn add_date(&mut self, text: &str, place: (&str, u64)) {
+        let fits = DateOrder::ALL.map(|it| it.rewrite(&punctuated(text)).is_some());
+        self.is_certain = self.is_certain || (fits[0] != fits[1] && !has_short_year(text));
+        self.add(text, place, fits);
     }
 
     /// The notations are a decimal point and a decimal comma.
-    pub(crate) fn add_number(&mut self, text: &str) {
+    pub(crate) fn add_number(&mut self, text: &str, place: (&str, u64)) {
         let digits = text.trim_matches(|it: char| !it.is_ascii_digit());
         if digits.contains(',')
             || (digits.contains('.')
                 && (self.only[0].is_none() || digits.bytes().nth_back(3) == Some(b'.')))
         {
-            self.add(text, ['.', ','].map(|it| with_point(digits, it).is_some()));
+            self.is_certain = true;
+            self.add(text, place, ['.', ','].map(|it| with_point(digits, it).is_some()));
         }
     }
 
-    fn add(&mut self, text: &str, fits: [bool; 2]) {
+    fn add(&mut self, text: &str, (title, line): (&str, u64), fits: [bool; 2]) {
         let sample = match fits {
             [false, false] => return,
             [true, true] => &mut self.either,
             [_, is_second] => &mut self.only[usize::from(is_second)],
         };
-        sample.get_or_insert_with(|| text.to_owned());
+        sample.get_or_insert_with(|| Sample {
+            text: text.to_owned(),
+            title: title.to_owned(),
+            line,
+        });
     }
 
     /// The notation that some cells need and none contradicts.
     pub(crate) const fn proven(&self) -> Option<usize> {
         match self.only {
+            _ if !self.is_certain => None,
             [Some(_), None] => Some(0),
             [None, Some(_)] => Some(1),
             _ => None,
         }
     }
 
-    pub(crate) fn samples(&self) -> Vec<String> {
-        self.only.iter().chain([&self.either]).flatten().cloned().collect()
+    /// A cell that does not fit the notation with this index, unless another cell needs that one.
+    pub(crate) fn misfit(&self, index: usize) -> Option<&Sample> {
+        self.only[1 - index].as_ref().filter(|_| self.only[index].is_none())
+    }
+
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Sample> {
+        self.only.iter().chain([&self.either]).flatten()
     }
 }
 

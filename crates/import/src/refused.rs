@@ -49,9 +49,7 @@ impl Input {
             None => (title, title),
         });
         let (upper, lower): (Vec<_>, Vec<_>) = split.unzip();
-        if let Some(note) =
-            self.mapping.captions.unit_note.as_ref().or(self.mapping.unexplained_note())
-        {
+        if let Some(note) = &self.mapping.captions.unit_note {
             write(&[note.as_str()])?;
         }
         if !self.groups.is_empty() {

@@ -49,6 +49,8 @@ pub struct Remark<'a> {
 #[derive(Debug, Default)]
 pub struct Rows {
     entries: Vec<Entry>,
+    /// The first row with each code.
+    pub(crate) with_new_code: Vec<RowId>,
     /// The first row of each sheet, and its name.
     sheets: Vec<(RowId, Option<String>)>,
     /// What has been noted about rows. It is shown unless they are left out.

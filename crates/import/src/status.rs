@@ -7,6 +7,8 @@ use crate::field::Field;
 use crate::mapping::{Fields, Stated, contradiction};
 
 pub(crate) const DAY: Span = Span::from_days(1);
+/// A longer value is free text.
+pub(crate) const MAX_CODE_CHARS: usize = 64;
 
 /// The meaning of a value in the status column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,10 +111,15 @@ impl<'a> Ending<'a> {
 
 /// Whether a cell is too short, and has too few digits, to be an identifier in the wrong column.
 pub(crate) fn is_harmless(text: &str) -> bool {
-    text.chars().count() <= 64 && text.bytes().filter(u8::is_ascii_digit).count() < 7
+    text.chars().count() <= MAX_CODE_CHARS && text.bytes().filter(u8::is_ascii_digit).count() < 7
 }
 
 /// A cell for a message.
 pub(crate) fn quoted(text: &str) -> String {
-    if is_harmless(text) { format!("{text:?}") } else { "the value".to_owned() }
+    if is_harmless(text) { in_quotes(text) } else { "the value".to_owned() }
+}
+
+/// A text in quotation marks. `{:?}` would escape the vowel signs of Indian scripts.
+pub(crate) fn in_quotes(text: &str) -> String {
+    format!("\"{}\"", text.escape_debug()).replace("\\'", "'")
 }

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use interlock_record::characters::{ascii_form, is_invisible};
 use interlock_record::{IdType, find_identifier};
+use unicode_normalization::UnicodeNormalization as _;
 
 /// Stands for a formula without a value. It is text so that a copy of the row is refused too.
 pub(crate) const NOT_CALCULATED: &str = "#NOT_CALCULATED!";
@@ -50,6 +51,12 @@ pub fn clean(text: &str) -> Cow<'_, str> {
     let narrow: String =
         text.chars().filter(|letter| !is_invisible(*letter)).map(ascii_form).collect();
     Cow::Owned(unwrap(trim(&narrow)).to_owned())
+}
+
+/// A text whose accents are joined to their letters. Some programs save them apart.
+pub fn composed(text: &str) -> Cow<'_, str> {
+    let has_accent = text.contains(|it| matches!(it, '\u{300}'..='\u{36f}'));
+    if has_accent { text.nfc().collect() } else { text.into() }
 }
 
 fn trim(text: &str) -> &str {

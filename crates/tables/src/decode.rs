@@ -47,30 +47,65 @@ impl Rewind for &[u8] {
     }
 }
 
+/// What a table is taken to be in if its bytes fit several encodings.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Script {
+    Chinese,
+    Other,
+}
+
+/// How well bytes fit Windows-1252.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Western {
+    Impossible,
+    Possible,
+    /// As GB18030, they would have a Chinese character within a Latin word.
+    Certain,
+}
+
 /// The encoding of a table, which may have a few broken characters. Spreadsheets in China save tables as GB18030, so
-/// text that is equally likely in that and in UTF-8 is refused.
-pub(crate) fn detect(bytes: &mut impl Rewind) -> io::Result<Result<&'static Encoding, BadText>> {
-    let line = match likeliest(bytes)? {
-        Ok((_, Some(line))) => line,
+/// there text that is equally likely in that and in UTF-8 is refused.
+pub(crate) fn detect(
+    bytes: &mut impl Rewind,
+    script: Script,
+) -> io::Result<Result<&'static Encoding, BadText>> {
+    let found = match likeliest(bytes)? {
+        Ok((_, Some(line))) if script == Script::Chinese && may_be_chinese(bytes)? => {
+            return Ok(Err(BadText { line, message: AMBIGUOUS }));
+        }
+        Ok((encoding, _)) if encoding != GB18030 => return Ok(Ok(encoding)),
         // UTF-8 with a broken character may be valid GB18030 by chance.
-        Ok((encoding, None)) if encoding == GB18030 && is_mostly_valid(bytes, UTF_8)? => {
-            return Ok(Ok(UTF_8));
-        }
-        Ok((encoding, None)) if encoding == GB18030 && is_western(bytes)? => {
-            return Ok(Ok(WINDOWS_1252));
-        }
-        Ok((encoding, None)) => return Ok(Ok(encoding)),
-        Err(_) if is_mostly_valid(bytes, UTF_8)? => return Ok(Ok(UTF_8)),
-        Err(_) if is_western(bytes)? => return Ok(Ok(WINDOWS_1252)),
-        Err(_) if is_mostly_valid(bytes, GB18030)? => return Ok(Ok(GB18030)),
-        Err(error) => return Ok(Err(error)),
+        _ if is_mostly_valid(bytes, UTF_8)? => return Ok(Ok(UTF_8)),
+        found => found.map(|it| it.0),
     };
-    let mut is_chinese = true;
+    Ok(match (western(bytes)?, script) {
+        (Western::Certain, _) | (Western::Possible, Script::Other) => Ok(WINDOWS_1252),
+        _ if found.is_ok() || is_mostly_valid(bytes, GB18030)? => Ok(GB18030),
+        (Western::Possible, _) => Ok(WINDOWS_1252),
+        (Western::Impossible, _) => found,
+    })
+}
+
+/// Whether UTF-8 text is also Chinese in GB18030, and has nothing that Chinese would hardly give: a
+/// word in one alphabet, an accent within a Latin word, or a no-break space.
+fn may_be_chinese(bytes: &mut impl Rewind) -> io::Result<bool> {
+    /// Most Chinese names are shorter.
+    const MIN_WORD_LETTERS: usize = 4;
+    let alphabet = |letter: char| letter.is_alphabetic().then_some(u32::from(letter) >> 7);
+    let (mut is_chinese, mut last, mut run) = (true, ' ', 0);
+    scan(bytes, UTF_8, |_, letter| {
+        let is_accent = last.is_ascii_alphabetic() && matches!(letter, 'À'..='\u{36f}');
+        run = if alphabet(last) == alphabet(letter) { run + 1 } else { 1 };
+        is_chinese &= letter.is_ascii()
+            || !(is_accent
+                || letter == '\u{a0}'
+                || (letter.is_alphabetic() && run >= MIN_WORD_LETTERS));
+        last = letter;
+    })?;
     let invalid = scan(bytes, GB18030, |_, letter| {
         is_chinese &= letter.is_ascii() || CHINESE.contains(&letter);
     })?;
-    let is_ambiguous = is_chinese && invalid.is_none();
-    Ok(if is_ambiguous { Err(BadText { line, message: AMBIGUOUS }) } else { Ok(UTF_8) })
+    Ok(is_chinese && invalid.is_none())
 }
 
 /// The encoding, and for UTF-8 without a mark the first line that may be GB18030 all the same: the
@@ -123,30 +158,35 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
     }
 }
 
-/// Whether the bytes beyond ASCII are mostly small letters well within Latin words, and never form a
-/// Chinese word. Each such letter would also form a Chinese character with the byte after it.
-fn is_western(bytes: &mut impl Rewind) -> io::Result<bool> {
-    let (mut within_words, mut others) = (0_u64, 0_u64);
-    // How many Latin letters there have been in a row, how many other bytes after them, and the last byte.
-    let (mut latin, mut run, mut last) = (0_u64, 0, 0);
-    for byte in BufReader::new(bytes.restart()?).bytes() {
+/// Judges the bytes word by word. An accented letter would also form a Chinese character with the byte after it.
+fn western(bytes: &mut impl Rewind) -> io::Result<Western> {
+    const MAX_WORD_BYTES: usize = 64;
+    const NO_BREAK_SPACE: u8 = 0xa0;
+    let (mut verdict, mut word) = (Western::Possible, Vec::new());
+    for byte in BufReader::new(bytes.restart()?).bytes().chain([Ok(b' ')]) {
         let byte = byte?;
-        if !byte.is_ascii() {
-            run += 1;
-        } else if run == 0 {
-            latin = if byte.is_ascii_alphabetic() { latin + 1 } else { 0 };
-        } else {
-            within_words +=
-                u64::from(run == 1 && latin > 1 && last >= 0xe0 && !byte.is_ascii_uppercase());
-            others += u64::from(run > 1 || latin == 0);
-            (latin, run) = (0, 0);
+        if (byte.is_ascii_alphabetic() || !byte.is_ascii()) && word.len() < MAX_WORD_BYTES {
+            word.push(byte);
+            continue;
         }
-        if byte == 0 || run > 2 {
-            return Ok(false);
+        let has_latin = word.iter().any(|it| it.is_ascii() || *it == NO_BREAK_SPACE);
+        let is_chinese = word.split(u8::is_ascii).any(|run| run.len() > 1 + usize::from(has_latin));
+        let is_utf_8 = word.windows(2).any(|it| matches!(it, [0xc3, 0x80..0xc0]));
+        if byte == 0 || is_chinese || is_utf_8 {
+            return Ok(Western::Impossible);
         }
-        last = byte;
+        // As in "Días", "ação" and "CRÉDITO".
+        let is_within = |at: usize| {
+            matches!(word[at..],
+            [0..0x80, 0xe0..=0xff, b'a'..=b'z' | 0xe0..=0xff, b'a'..=b'z', ..]
+            | [0..0x80, 0xc0..0xe0, b'A'..=b'Z', b'A'..=b'Z', b'A'..=b'Z', b'A'..=b'Z', ..])
+        };
+        if (0..word.len()).any(is_within) {
+            verdict = Western::Certain;
+        }
+        word.clear();
     }
-    Ok(within_words > others)
+    Ok(verdict)
 }
 
 /// Whether two bytes beyond ASCII follow each other, as in Chinese text. A one-byte encoding such as
@@ -278,24 +318,43 @@ mod tests {
         // 摹摹 in GBK, and two Cyrillic letters in UTF-8.
         let bytes = b"a\n\xc4\xa1\xc4\xa1\n".to_vec();
         assert!(decode(bytes.clone()).is_ok());
-        let detected = |mut bytes: &[u8]| detect(&mut bytes).expect("memory can be read");
+        let detected =
+            |mut bytes: &[u8]| detect(&mut bytes, Script::Chinese).expect("memory can be read");
         let error = detected(&bytes).expect_err("two readings");
         assert_eq!((error.line, error.message), (2, AMBIGUOUS));
         // One letter at a time is a European name; with a Chinese one beside it there is no doubt.
-        for text in ["a\nM\u{fc}ller\n", "a\n\u{121}\u{121}\n张\n"] {
+        for text in ["Иванов", "Situação", "é\u{a0}", "a\nM\u{fc}ller\n", "a\n\u{121}\u{121}\n张\n"]
+        {
             assert_eq!(detected(text.as_bytes()), Ok(UTF_8));
         }
     }
 
     #[test]
     fn a_western_table_is_not_taken_for_a_chinese_one() {
-        for text in ["Crédito,Días\n", "Pagó,Crédito,Situação\n"] {
+        for text in ["Días", "CRÉDITO", "Situação,João", "JOSÉ MUÑOZ", "Pagó,Crédito,Situação\n"]
+        {
             let bytes = WINDOWS_1252.encode(text).0;
-            assert_eq!(detect(&mut &*bytes).expect("memory can be read"), Ok(WINDOWS_1252));
+            assert_eq!(
+                detect(&mut &*bytes, Script::Chinese).expect("memory can be read"),
+                Ok(WINDOWS_1252)
+            );
         }
-        for text in ["产品\nweb銀\nweb銀\n", "e貸1,黃鳳輝\ne貸2,王\ne貸3,\n"] {
+        let short = WINDOWS_1252.encode("Año").0;
+        assert_eq!(
+            detect(&mut &*short, Script::Other).expect("memory can be read"),
+            Ok(WINDOWS_1252)
+        );
+        for text in [
+            "web銀1,王\nweb銀2,\n",
+            "web銀1",
+            "产品\nweb銀\nweb銀\n",
+            "e貸1,黃鳳輝\ne貸2,王\ne貸3,\n",
+        ] {
             let bytes = GB18030.encode(text).0;
-            assert_eq!(detect(&mut &*bytes).expect("memory can be read"), Ok(GB18030));
+            assert_eq!(
+                detect(&mut &*bytes, Script::Chinese).expect("memory can be read"),
+                Ok(GB18030)
+            );
         }
     }
 

@@ -28,7 +28,6 @@ pub struct Place {
     /// A name that no other column of the sheet has: its title, or else its letters.
     pub name: String,
     /// For a repeated title, a name that moves with its neighbour, such as `Phone (after Spouse)`.
-    /// Only a complete list of titles can use it.
     pub anchored: Option<String>,
     /// The title by which the [`Options`](crate::Options) assign or ignore it.
     pub named_by: Option<String>,
@@ -159,17 +158,15 @@ impl Header {
                 None => Usage::Unlisted,
             };
             let named_by = self.named_by.get(&place).or(exact).cloned();
-            Place { title: title.clone(), name, anchored: self.anchored(place), named_by, usage }
+            Place {
+                title: title.clone(),
+                name,
+                anchored: anchored(&self.titles, place),
+                named_by,
+                usage,
+            }
         });
         places.collect()
-    }
-
-    /// See [`Place::anchored`].
-    pub(crate) fn anchored(&self, place: usize) -> Option<String> {
-        let count = |title: &String| self.titles.iter().filter(|it| *it == title).take(2).count();
-        let title = Some(&self.titles[place]).filter(|it| !it.is_empty() && count(it) > 1)?;
-        let mut before = self.titles[..place].iter().rev().take_while(|it| *it != title);
-        before.find(|it| !it.is_empty() && count(it) == 1).map(|it| format!("{title} (after {it})"))
     }
 
     /// A name for a place that no other has: its title, or else its letters.
@@ -189,4 +186,12 @@ impl Header {
         let title = self.titles.get(place).map_or("", String::as_str);
         is_named(place, &folded(title), &folded(name))
     }
+}
+
+/// See [`Place::anchored`].
+pub(crate) fn anchored(titles: &[String], place: usize) -> Option<String> {
+    let count = |title: &String| titles.iter().filter(|it| *it == title).take(2).count();
+    let title = Some(&titles[place]).filter(|it| !it.is_empty() && count(it) > 1)?;
+    let mut before = titles[..place].iter().rev().take_while(|it| *it != title);
+    before.find(|it| !it.is_empty() && count(it) == 1).map(|it| format!("{title} (after {it})"))
 }

@@ -5,6 +5,7 @@ use std::fmt;
 use interlock_engine::text::FileError;
 use interlock_record::Country;
 
+use crate::decode::Script;
 use crate::limits::Limits;
 use crate::mistakes::{FileErrors, error};
 
@@ -33,6 +34,19 @@ pub struct Options {
     pub limits: Limits,
     /// The columns that the caller compares with the others.
     pub checks: Option<Checks>,
+}
+
+impl Options {
+    /// The script to expect, by the lender's country and the titles that the user has listed.
+    pub(crate) fn script(&self) -> Script {
+        let mut titles = self.titles.iter().map(|it| &it.0).chain(&self.ignored);
+        let is_foreign = |it: char| it.is_alphabetic() && it.len_utf8() == 2;
+        if self.country != Country::CHINA || titles.any(|it| it.contains(is_foreign)) {
+            Script::Other
+        } else {
+            Script::Chinese
+        }
+    }
 }
 
 /// Columns whose titles vary too much to be listed, and of which a table may have several. They play

@@ -9,6 +9,7 @@
 mod cell;
 mod classify;
 mod country;
+mod dated;
 mod decode;
 mod header;
 mod identifiers;
@@ -34,9 +35,10 @@ mod text;
 mod title;
 mod workbook;
 
-pub use cell::{clean, is_placeholder, plain_number, starts_formula, whole_number};
+pub use cell::{clean, composed, is_placeholder, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
 pub use country::{has_foreign_number, qualified};
+pub use dated::{WrittenDate, english_month, is_currency_sign, undated, wording, written_dates};
 pub use decode::{BadText, decode};
 pub use header::{Column, Place, Usage};
 pub use identifiers::{
@@ -51,6 +53,7 @@ pub use limits::{
 pub use list::{List, ListOptions, ListRow, ListValue, read_list};
 pub use listed::match_titles;
 pub use mask::{mask, mask_identifiers};
+pub use matcher::usual_name;
 pub use mistakes::{FileErrors, Mistakes};
 pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
@@ -60,4 +63,4 @@ pub use row::Row;
 pub use survey::{Concern, Summary, Unread, says_ended, states};
 pub use table::{Entry, Table};
 pub use terms::{ChineseTerms, term};
-pub use title::{consists_of, folded, has_word, undated};
+pub use title::{consists_of, folded, has_word};

@@ -99,7 +99,7 @@ pub fn read_list(
         country: options.country,
         ..Options::default()
     };
-    let content = source::open(file, Cursor::new(bytes), table_options.limits)?;
+    let content = source::open(file, Cursor::new(bytes), &table_options)?;
     let mut table = Table::open_as(file, content, &columns, &table_options, Shape::TableOrList)?;
     for header in table.headers() {
         if let Some(message) = objection(header, unused.len(), options) {

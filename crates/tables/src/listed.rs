@@ -1,11 +1,13 @@
 //! Finds a header whose titles the caller has all listed. What the titles say plays no part.
 
+use std::cell::LazyCell;
+
 use crate::cell::{clean, identifier_type};
-use crate::header::{Column, Found, Header, NoHeader};
+use crate::dated::{is_currency_sign, undated};
+use crate::header::{Column, Found, Header, NoHeader, anchored};
 use crate::layout::Options;
-use crate::moment::MONTH_NAMES;
 use crate::source::Record;
-use crate::title::{Title, folded, stacked, undated};
+use crate::title::{Title, folded, stacked};
 
 /// For each title, the index of its name. Case, punctuation and dates may differ, as long as only one
 /// title and one name fit each other.
@@ -14,7 +16,7 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
     let keys = |key: fn(&str) -> String| {
         [titles, names].map(|all| all.iter().map(|it| key(it)).collect::<Vec<_>>())
     };
-    let dateless = keys(without_dates);
+    let dateless = keys(|it| undated(it) + &symbols(it));
     for [titles, names] in [
         &keys(str::to_owned),
         &keys(str::to_lowercase),
@@ -39,39 +41,12 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
 
 /// The signs that change what a title means.
 fn symbols(title: &str) -> String {
-    clean(title).chars().filter(|it| "%‰$€£¥₹₦<>≤≥".contains(*it)).collect()
+    clean(title).chars().filter(|it| "#%‰<>≤≥".contains(*it) || is_currency_sign(*it)).collect()
 }
 
 fn only(keys: &[String], key: &str) -> Option<usize> {
     let first = keys.iter().position(|it| it == key)?;
     keys[first + 1..].iter().all(|it| it != key).then_some(first)
-}
-
-/// As [`undated`], also for dates with a month's name, such as `Nov 2026` or `31 Des 2026`.
-fn without_dates(title: &str) -> String {
-    let title = clean(title).to_lowercase();
-    let words: Vec<_> =
-        title.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
-    let number = |at: usize| words.get(at).and_then(|it| it.parse::<u16>().ok());
-    let parts = words.iter().enumerate().map(|(at, word)| {
-        let letters = word.trim_matches(|it: char| it.is_ascii_digit());
-        let is_month = letters.len() >= 3 && MONTH_NAMES.iter().any(|it| it.starts_with(letters));
-        let is_within_date = matches!(at.checked_sub(1).and_then(number), Some(1..=31))
-            && matches!(number(at + 1), Some(2000..2100));
-        // A band of days such as 31-60 has four digits too, but is no date.
-        let is_band = matches!(number(at), Some(32..1000));
-        if is_month || is_within_date {
-            "2000".to_owned()
-        } else if word.contains("000") && !word.starts_with("20") {
-            // Nor is a multiple.
-            word.replace('0', "o")
-        } else if is_band {
-            format!("n{word}n")
-        } else {
-            (*word).to_owned()
-        }
-    });
-    undated(&parts.collect::<String>()) + &symbols(&title)
 }
 
 /// The row, or pair of rows, that has the most of the listed titles.
@@ -112,9 +87,11 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
     let mut header = Header { titles, groups, ..Header::default() };
     let names = options.titles.iter().map(|it| &it.0).chain(&options.ignored);
     let names: Vec<_> = names.map(String::as_str).collect();
-    let is_listed = |name: &String| names.iter().any(|it| without_dates(it) == without_dates(name));
-    let name =
-        |place| header.anchored(place).filter(is_listed).unwrap_or_else(|| header.name(place));
+    let dateless = LazyCell::new(|| names.iter().map(|it| undated(it)).collect::<Vec<_>>());
+    let is_listed = |name: &String| dateless.contains(&undated(name));
+    let name = |place| {
+        anchored(&header.titles, place).filter(is_listed).unwrap_or_else(|| header.name(place))
+    };
     let own: Vec<_> = (0..header.titles.len()).map(name).collect();
     let own: Vec<_> = own.iter().map(String::as_str).collect();
     let mut places = vec![Vec::new(); columns.len()];
@@ -149,6 +126,12 @@ mod tests {
                 ["DPD Nov-26", "Saldo 31 Okt 2026"],
                 [Some(0), Some(1)],
             ),
+            (
+                ["# Vencido", "Saldo al 31 de enero de 2027"],
+                ["Vencido", "Saldo al 31 de diciembre de 2026"],
+                [None, Some(1)],
+            ),
+            (["Di\u{301}as", "Saldo Bunga 2026"], ["Días", "Saldo Pokok 2026"], [Some(0), None]),
             (["Due x1000", "Paid %"], ["Due x100000", "Paid"], [None, None]),
             (["Due 61-90", "Phone 2"], ["Due 31-60", "Phone 1"], [None, None]),
             (["11月余额", "12月余额"], ["10月余额", "11月余额"], [None, None]),

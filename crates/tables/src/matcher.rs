@@ -7,7 +7,7 @@ use interlock_record::IdType;
 use crate::cell::{clean, column_letters, identifier_type, is_blank};
 use crate::header::{Column, Found, Header, NoHeader};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
-use crate::layout::Options;
+use crate::layout::{Checks, Options};
 use crate::listed;
 use crate::names::{Purpose, places_named};
 use crate::owner::{Owner, is_group_heading, owner};
@@ -207,9 +207,7 @@ impl<'a> Matcher<'a> {
             let name = match chosen(place) {
                 Some(name) => name,
                 None if is_overruled || header.ignored.contains(&place) => return None,
-                None => {
-                    titles[place].readings.iter().rev().find_map(|it| (checks.recognise)(it))?
-                }
+                None => usual_check(&titles[place], checks)?,
             };
             Some((place, *checks.names.iter().find(|it| **it == name)?))
         };
@@ -345,6 +343,17 @@ impl<'a> Matcher<'a> {
             ))
         })
     }
+}
+
+/// The name of the column or check that a title usually stands for.
+pub fn usual_name(title: &str, columns: &[Column], checks: Option<Checks>) -> Option<&'static str> {
+    let title = Title::new(title);
+    let column = Matcher::new(columns, &Options::default()).columns_named(&title).next();
+    column.map(|it| columns[it].name).or_else(|| usual_check(&title, checks?))
+}
+
+fn usual_check(title: &Title, checks: Checks) -> Option<&'static str> {
+    title.readings.iter().rev().find_map(|it| (checks.recognise)(it))
 }
 
 /// Orders attempts: by the columns that they name, and then by whether they are a header.

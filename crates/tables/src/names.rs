@@ -1,8 +1,10 @@
 //! Finds the columns and sheets that a user has named, also in next month's file.
 
 use crate::cell::column_letters;
+use crate::dated::{DATE_MARK, undated};
+use crate::header::anchored;
 use crate::owner::{Owner, owner};
-use crate::title::{Title, folded, undated};
+use crate::title::{Title, folded};
 
 /// Why a user has named a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,6 +34,10 @@ pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Ve
     if !whole.is_empty() {
         return whole;
     }
+    if text.contains(" (after ") {
+        let texts: Vec<_> = titles.iter().map(|it| it.text.clone()).collect();
+        return places(&|place, _| anchored(&texts, place).is_some_and(|it| it == text));
+    }
     let mut grouped = places(&|place, title| is_named(place, &title.own, &name));
     match purpose {
         Purpose::Read => grouped.retain(|place| owner(titles, *place) != Owner::Other),
@@ -40,11 +46,11 @@ pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Ve
         }
         Purpose::Ignore => {}
     }
-    let plain = undated(&name);
-    if !grouped.is_empty() || plain == name {
+    let plain = undated(text);
+    if !grouped.is_empty() || !plain.contains(DATE_MARK) {
         return grouped;
     }
-    let alike = places(&|_, title| undated(title.whole()) == plain);
+    let alike = places(&|_, title| undated(&title.text) == plain);
     if alike.len() == 1 { alike } else { Vec::new() }
 }
 

@@ -3,7 +3,7 @@
 use std::io::{Read, Seek};
 
 use crate::cell::{clean, is_blank};
-use crate::header::{Column, Header};
+use crate::header::{Column, Header, anchored};
 use crate::layout::{OpenError, Options};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
 use crate::mask::mask_identifiers;
@@ -36,6 +36,8 @@ pub struct SheetOutline {
 pub struct ColumnOutline {
     /// Its name in [`Options::titles`] and [`Options::ignored`].
     pub title: String,
+    /// See [`Place::anchored`](crate::Place::anchored).
+    pub anchored: Option<String>,
     /// The [`Column::name`] that it is read as, or would be.
     pub read_as: Option<&'static str>,
     /// Its first values. They may be identifiers.
@@ -53,7 +55,7 @@ impl<'a> Outline<'a> {
         columns: &'a [Column],
         options: &Options,
     ) -> Result<Self, OpenError> {
-        let mut content = source::open(file, source, options.limits)?;
+        let mut content = source::open(file, source, options)?;
         let matcher = Matcher::new(columns, options);
         let sheets = match &mut content {
             Content::Text(_, lines) => {
@@ -93,7 +95,12 @@ fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetO
         }
         let read_as = read.iter().find(|it| it.0 == place).map(|it| it.1);
         let is_empty = header.titles[place].is_empty() && samples.is_empty();
-        (!is_empty).then(|| ColumnOutline { title: header.name(place), read_as, samples })
+        (!is_empty).then(|| ColumnOutline {
+            title: header.name(place),
+            anchored: anchored(&header.titles, place),
+            read_as,
+            samples,
+        })
     };
     SheetOutline { name, columns: (0..header.titles.len()).filter_map(column).collect() }
 }

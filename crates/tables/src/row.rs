@@ -17,8 +17,6 @@ pub struct Row<'a> {
     pub sheet: Option<&'a str>,
     /// The heading of its section, if it has one.
     pub heading: Option<&'a str>,
-    /// The first cell of each row above its header.
-    pub captions: &'a [String],
     /// As [`Options::country`](crate::Options::country).
     pub country: Country,
     /// What its document type stands for, if the caller knows the file's codes.

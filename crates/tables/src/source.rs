@@ -7,7 +7,7 @@ use flate2::read::MultiGzDecoder;
 use zip::ZipArchive;
 
 use crate::decode::{BadText, Rewind, detect};
-use crate::layout::{Format, OpenError};
+use crate::layout::{Format, OpenError, Options};
 use crate::limits::{Limits, size};
 use crate::text::Lines;
 use crate::workbook::{self, Sheet};
@@ -109,9 +109,9 @@ impl From<zip::result::ZipError> for Unreadable {
 pub(crate) fn open(
     file: &str,
     source: impl Read + Seek + Send + 'static,
-    limits: Limits,
+    options: &Options,
 ) -> Result<Content, OpenError> {
-    content(Box::new(source), Format::Csv, limits).map_err(|unreadable| match unreadable {
+    content(Box::new(source), Format::Csv, options).map_err(|unreadable| match unreadable {
         Unreadable::Io(error) => OpenError::new(file, 1, format!("cannot read the file: {error}")),
         Unreadable::Text(bad) => OpenError::new(file, bad.line, bad.message),
         Unreadable::Other(message) => OpenError::new(file, 1, message),
@@ -122,9 +122,10 @@ pub(crate) fn open(
 fn content(
     mut source: Box<dyn Source>,
     as_text: Format,
-    limits: Limits,
+    options: &Options,
 ) -> Result<Content, Unreadable> {
     const MAGIC_BYTES: u64 = 16;
+    let limits = options.limits;
     let too_large =
         || Unreadable::Other(format!("expected at most {}: split the file", size(limits.bytes)));
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
@@ -140,7 +141,7 @@ fn content(
         let bytes = input.first(limits.unpacked_bytes + 1)?;
         check_unpacked(bytes.len() as u64, limits)?;
         if magic.starts_with(ZIP_MAGIC) {
-            return archive(&bytes, as_text, limits);
+            return archive(&bytes, as_text, options);
         }
         let sheets = workbook::read_xls(&bytes, limits).map_err(Unreadable::Other)?;
         return Ok(Content::Workbook(Format::Xls, sheets));
@@ -149,7 +150,7 @@ fn content(
     if size > limits.bytes {
         return Err(too_large());
     }
-    let encoding = detect(&mut input)?.map_err(Unreadable::Text)?;
+    let encoding = detect(&mut input, options.script())?.map_err(Unreadable::Text)?;
     let mut lines = Lines::new(input.into_stream()?, encoding, size);
     match markup(&lines.beginning()?) {
         Some(name) => Err(other_format(name)),
@@ -158,7 +159,8 @@ fn content(
 }
 
 /// An XLSX workbook, or the one file of a zip archive.
-fn archive(bytes: &[u8], as_text: Format, limits: Limits) -> Result<Content, Unreadable> {
+fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, Unreadable> {
+    let limits = options.limits;
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
     if let Some((_, name)) = OTHER_ARCHIVES.iter().find(|it| zip.index_for_name(it.0).is_some()) {
         return Err(other_format(name));
@@ -185,7 +187,7 @@ fn archive(bytes: &[u8], as_text: Format, limits: Limits) -> Result<Content, Unr
         [index] if as_text != Format::ZippedCsv => {
             let mut inner = Vec::new();
             zip.by_index(index)?.read_to_end(&mut inner)?;
-            content(Box::new(Cursor::new(inner)), Format::ZippedCsv, limits)
+            content(Box::new(Cursor::new(inner)), Format::ZippedCsv, options)
         }
         _ => Err(Unreadable::Other(
             "expected one table, got a zip archive that holds something else or several files: unpack it"

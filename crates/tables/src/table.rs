@@ -28,8 +28,6 @@ pub struct Table<'a> {
     other_header: Option<u64>,
     /// The heading of the section that is being read.
     heading: Option<String>,
-    /// The first cell of each row above the current part's header.
-    captions: Vec<String>,
     counts: Counts,
 }
 
@@ -70,7 +68,7 @@ impl<'a> Table<'a> {
         columns: &'a [Column],
         options: &Options,
     ) -> Result<Self, OpenError> {
-        let content = source::open(file, source, options.limits)?;
+        let content = source::open(file, source, options)?;
         Self::open_as(file, content, columns, options, Shape::Table)
     }
 
@@ -111,7 +109,6 @@ impl<'a> Table<'a> {
             record: Record::default(),
             other_header: None,
             heading: None,
-            captions: Vec::new(),
             counts: Counts::default(),
         })
     }
@@ -249,7 +246,6 @@ impl<'a> Table<'a> {
             line: *line,
             sheet: name.as_deref(),
             heading: self.heading.as_deref(),
-            captions: &self.captions,
             country: self.matcher.options.country,
             document_type: None,
             record: cells,
@@ -278,12 +274,9 @@ impl<'a> Table<'a> {
             Outcome::Skipped(skip) => {
                 self.counts.skipped += 1;
                 self.counts.hidden += u64::from(skip == Skip::Hidden);
-                let label = self.record.cells.iter().find(|cell| !is_blank(cell));
-                let label = label.map(|it| clean(it).into_owned());
-                match skip {
-                    Skip::Heading => self.heading = label,
-                    Skip::AboveHeader => self.captions.extend(label),
-                    _ => {}
+                if skip == Skip::Heading {
+                    let label = self.record.cells.iter().find(|cell| !is_blank(cell));
+                    self.heading = label.map(|it| clean(it).into_owned());
                 }
             }
             Outcome::Refused(_) => self.counts.refused += 1,
@@ -308,7 +301,6 @@ impl<'a> Table<'a> {
             }
             self.current += 1;
             (self.other_header, self.heading) = (None, None);
-            self.captions.clear();
         }
         Ok(false)
     }

@@ -2,7 +2,7 @@
 
 use interlock_record::IdType;
 
-use crate::cell::clean;
+use crate::cell::{clean, composed};
 use crate::owner::OTHER_PEOPLE;
 use crate::survey::Concern;
 
@@ -170,7 +170,7 @@ pub(crate) fn stacked(upper: &[Title], lower: &[Title]) -> Vec<Title> {
 
 /// A title in lower case, without spaces and punctuation.
 pub fn folded(title: &str) -> String {
-    clean(title)
+    composed(&clean(title))
         .chars()
         .filter(|letter| letter.is_alphanumeric())
         .flat_map(char::to_lowercase)
@@ -216,23 +216,6 @@ pub(crate) fn is_routine(title: &str, concern: Concern) -> bool {
             has_word(&title, SIDE_TOPICS) && !has_word(&title, "结清 还清 清偿 核销 settle payoff")
         }
     }
-}
-
-/// A title or a sheet's name, folded and without a date in it: "11月明细" and "12月明细" are alike.
-pub fn undated(name: &str) -> String {
-    let is_numeral = |it: char| it.is_ascii_digit() || "〇一二三四五六七八九十".contains(it);
-    let (mut plain, mut number) = (String::new(), String::new());
-    for letter in folded(name).chars().map(Some).chain([None]) {
-        if letter.is_some_and(is_numeral) {
-            number.extend(letter);
-            continue;
-        }
-        let is_date = number.chars().count() >= 4 || letter.is_some_and(|it| "年月日".contains(it));
-        plain += if is_date && !number.is_empty() { "#" } else { &number };
-        plain.extend(letter);
-        number.clear();
-    }
-    plain
 }
 
 /// Whether a text has any of the words, which are separated by spaces.

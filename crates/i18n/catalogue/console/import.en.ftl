@@ -280,6 +280,29 @@ ui_import_qualifier =
         [OF_BORROWER] Borrowers' rows, whatever the caption says
        *[other] { $qualifier }
     }
+ui_import_code_blank = (empty cell)
+ui_import_terms = Captions, months and symbols
+ui_import_term_question = Question
+ui_import_term_text = In the file
+ui_import_term =
+    { $kind ->
+        [MONTHS] Which month is this?
+        [CAPTIONS] What does this say about all rows below it?
+        [SYMBOLS] What does this mean beside a number?
+       *[other] { $kind }
+    }
+ui_import_month = Month { $month }
+ui_import_term_meaning =
+    { $meaning ->
+        [NONE] Not a month
+        [NEUTRAL] Nothing
+        [SETTLED] They are repaid
+        [WRITTEN_OFF] They are written off, sold or paid by others
+        [OTHER_PERSON] They are not about borrowers
+        [SAME_UNIT] Our currency, or days
+        [OTHER_UNIT] Another unit: send no such numbers
+       *[other] { $meaning }
+    }
 ui_import_formats = Formats
 ui_import_format = Setting
 ui_import_unit_of = Unit of “{ $title }”
@@ -458,6 +481,12 @@ ui_import_waiting =
 ui_import_contradiction = “{ $one }” and “{ $other }” contradict each other. Correct one of them, or choose not to read a column that does not matter.
 ui_import_cause =
     { $cause ->
+        [NEW_CAPTION] A caption is not in the map, so it has no effect.
+        [BY_POSITION] A column is recognised only by its position. Check that the columns have not moved.
+        [CAPTION_UNIT] A caption may give a unit, but the amounts are sent as written.
+        [UNREADABLE_CHECK] This cell cannot be read, so the row cannot be checked.
+        [NEGATIVE_DEBTS] This list writes debts as negative amounts, so the loan may not be repaid.
+        [UNIDENTIFIED] Nothing in this row identifies the loan's borrower. Add their identity number.
         [TOO_LARGE] The table is too large once unpacked. Split it, or save it as CSV.
         [TOO_MANY_ROWS] The table has too many rows. Split it.
         [OTHER_FORMAT] This is not a CSV, XLSX or XLS file. Save or export the table in one of these formats.

@@ -276,6 +276,29 @@ ui_import_qualifier =
         [OF_BORROWER] 各行均为借款人，不论标题如何
        *[other] { $qualifier }
     }
+ui_import_code_blank = （空白）
+ui_import_terms = 标题、月份和符号
+ui_import_term_question = 问题
+ui_import_term_text = 文件中的文字
+ui_import_term =
+    { $kind ->
+        [MONTHS] 这是几月？
+        [CAPTIONS] 该标题对下方各行有何说明？
+        [SYMBOLS] 数字旁的这个符号表示什么？
+       *[other] { $kind }
+    }
+ui_import_month = { $month } 月
+ui_import_term_meaning =
+    { $meaning ->
+        [NONE] 不是月份
+        [NEUTRAL] 没有特别说明
+        [SETTLED] 均已结清
+        [WRITTEN_OFF] 均已核销、转让或代偿
+        [OTHER_PERSON] 均不是借款人
+        [SAME_UNIT] 本币或天数
+        [OTHER_UNIT] 其他单位，不报送此类数字
+       *[other] { $meaning }
+    }
 ui_import_formats = 格式
 ui_import_format = 项目
 ui_import_unit_of = “{ $title }”的单位
@@ -430,6 +453,12 @@ ui_import_waiting =
 ui_import_contradiction = “{ $one }”与“{ $other }”相互矛盾。请更正其中一项；如果某列无关，可选择不读取。
 ui_import_cause =
     { $cause ->
+        [NEW_CAPTION] 有一个标题不在映射中，因此不起作用。
+        [BY_POSITION] 有一列仅按位置识别，请确认各列的位置没有变动。
+        [CAPTION_UNIT] 标题可能注明了单位，但金额仍按原数报送。
+        [UNREADABLE_CHECK] 无法识别该单元格，因此无法核对这一行。
+        [NEGATIVE_DEBTS] 该清单以负数表示欠款，这笔借款可能尚未还清。
+        [UNIDENTIFIED] 这一行无法确认是该借款的借款人，请补充其证件号码。
         [TOO_LARGE] 表格解压后过大。请拆分，或另存为 CSV。
         [TOO_MANY_ROWS] 表格的行数超过上限，请拆分。
         [OTHER_FORMAT] 这不是 CSV、XLSX 或 XLS 文件。请将表格另存或导出为其中一种格式。

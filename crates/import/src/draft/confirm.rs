@@ -3,11 +3,11 @@
 use super::questions::about_gone;
 use super::{Answer, Draft, DraftColumn, Questions};
 use crate::code::look_up;
-use crate::field::{Field, field_of};
+use crate::field::{Field, Qualifier, field_of};
 use crate::map::{Guessed, IGNORE};
 use crate::notation::Unit;
 use crate::vocabulary::hints;
-use crate::{Error, Map, SavedMap, Source};
+use crate::{Error, Map, SavedMap, Setting, Source, TermKind};
 
 impl Draft {
     /// Adds an answer to [`Self::map`]. The rest of the draft stays as it is until [`Self::refresh`].
@@ -37,6 +37,19 @@ impl Draft {
             Answer::Unit { title, .. } if !self.map.units.contains_key(title) => {
                 *title = self.key(title);
             }
+            // A new caption may give another unit, or put another date first.
+            Answer::Term { kind: TermKind::Caption, text, .. }
+                if self.map.is_confirmed() && self.map.term(TermKind::Caption, text).is_none() =>
+            {
+                self.map.reopen(Setting::AmountUnit);
+                self.map.reopen(Setting::CaptionDate);
+            }
+            // With another unit, the old captions must stop an import in their turn.
+            Answer::Setting(Setting::AmountUnit, unit)
+                if unit != "1" || !self.given.has_plain_amounts() =>
+            {
+                self.map.terms.retain(|(_, key), _| !self.lost_captions.contains(key));
+            }
             _ => {}
         }
         self.map.answer(&answer);
@@ -56,13 +69,13 @@ impl Draft {
         if self.map.columns.get(&key).is_some_and(|it| field_of(it) == name) {
             return;
         }
-        self.map.assign(&key, name);
+        let column = self.columns.iter().find(|it| it.title == title);
+        let mut entry = column.map_or(name.to_owned(), |it| it.entry_for(name));
+        self.map.assign(&key, &entry);
         // Without a confirmed map, the title gives the qualifiers and the unit each time.
         let Some(field) = Field::named(name).filter(|_| self.map.is_confirmed()) else { return };
-        let mut entry = format!("{name}{}", hints::qualifiers(field, title, &self.titles()));
-        let unit = hints::unit(title);
-        if unit.is_none() && matches!(field, Field::OverdueAmount | Field::Balance) {
-            self.reopen_unit();
+        if entry == name {
+            entry += &hints::qualifiers(field, title, &self.titles()).to_string();
         }
         // A column that was only renamed keeps its qualifiers and codes.
         let mut former = self.gone.iter().filter(|it| it.1 == name);
@@ -70,13 +83,18 @@ impl Draft {
             entry = self.given.columns.get(old).cloned().unwrap_or(entry);
             self.map.codes.extend(self.given.codes.get(old).map(|it| (key.clone(), it.clone())));
         }
+        let unit = hints::unit(title);
+        if unit.is_none() && entry.parse().is_ok_and(|it| field.is_sum(it)) {
+            self.reopen_unit();
+        }
         self.map.units.extend(unit.map(|it| (key.clone(), it)));
         self.map.columns.insert(key, entry);
     }
 
     /// A new title may give another unit, so that is asked again. The other columns keep theirs.
     fn reopen_unit(&mut self) {
-        let Some(unit) = self.map.take_amount_unit() else { return };
+        let Some(unit) = self.map.amount_unit() else { return };
+        self.map.reopen(Setting::AmountUnit);
         let is_sum = |it: &&DraftColumn| {
             it.read_as.and_then(Field::named).is_some_and(|field| field.is_sum(it.qualifiers))
         };
@@ -94,11 +112,10 @@ impl Draft {
         map.codes.clear();
         map.units.clear();
         map.guessed.columns.clear();
-        for mut column in self.columns.iter().cloned() {
-            column.title = column.anchored.take().unwrap_or(column.title);
-            map.assign(&column.title, &column.entry());
+        for column in &self.columns {
+            map.assign(column.name(), &column.entry());
             if !column.stated.is_empty() {
-                map.codes.insert(column.title.clone(), column.stated.clone());
+                map.codes.insert(column.name().to_owned(), column.stated.clone());
             }
             column.add_details(&mut map);
         }
@@ -142,11 +159,18 @@ impl Draft {
         for it in self.settings.iter().filter(|it| self.map.setting(it.setting).is_none()) {
             map.guessed.settings.extend(it.value.clone().map(|value| (it.setting, value)));
         }
+        if !map.is_confirmed() {
+            map.terms.retain(|(_, key), _| !self.lost_captions.contains(key));
+        }
+        map.terms.extend(
+            self.terms.iter().filter_map(|it| Some(((it.kind, it.text.clone()), it.meaning?))),
+        );
+        map.amount_digits = self.amount_digits.or(map.amount_digits);
         // Until the table opens, the titles are not certain to be titles.
         for column in self.columns.iter().filter(|it| it.doubt.is_none() && self.problem.is_none())
         {
             if column.key.is_none() {
-                map.guessed.columns.insert(column.title.clone(), column.entry());
+                map.guessed.columns.insert(column.name().to_owned(), column.entry());
             }
             column.add_details(&mut map);
         }
@@ -160,14 +184,30 @@ impl DraftColumn {
         self.read_as.map_or(IGNORE.to_owned(), |name| format!("{name}{}", self.qualifiers))
     }
 
+    /// The entry that reads it as a field, with the qualifiers that it cannot do without.
+    pub(super) fn entry_for(&self, name: &str) -> String {
+        let qualifier = match Field::named(name) {
+            Some(Field::Remark) => Qualifier::UsualWords,
+            Some(field) if field.is_event() && self.has_sums => Qualifier::Amount,
+            _ => return name.to_owned(),
+        };
+        format!("{name}, {}", qualifier.name())
+    }
+
+    /// Its name in a map that is saved.
+    pub(super) fn name(&self) -> &str {
+        self.anchored.as_ref().unwrap_or(&self.title)
+    }
+
     /// Adds its unit, and the codes that only the vocabulary has explained.
     fn add_details(&self, map: &mut Map) {
-        map.units
-            .extend(self.unit.as_deref().and_then(Unit::parse).map(|it| (self.title.clone(), it)));
+        map.units.extend(
+            self.unit.as_deref().and_then(Unit::parse).map(|it| (self.name().to_owned(), it)),
+        );
         for code in
             self.codes.iter().filter(|it| !it.is_open && look_up(&self.stated, &it.value).is_none())
         {
-            let codes = map.codes.entry(self.title.clone()).or_default();
+            let codes = map.codes.entry(self.name().to_owned()).or_default();
             codes.extend(code.meaning.map(|it| (code.value.clone(), it)));
         }
     }

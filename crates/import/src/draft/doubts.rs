@@ -4,7 +4,7 @@
 
 use interlock_record::IdType;
 use interlock_tables::{
-    Concern, folded, identifier_column, names_borrower, names_party, names_staff,
+    Concern, folded, identifier_column, names_borrower, names_party, names_staff, usual_name,
 };
 
 use super::profile::{Profile, Profiles, RowGroup};
@@ -14,7 +14,6 @@ use crate::field::Field;
 use crate::kind::identifier_type;
 use crate::map::IGNORE;
 use crate::mapping::{Column, Mapping};
-use crate::vocabulary::titles::recognise;
 
 /// Fewer rows show no pattern.
 const MIN_ROWS: u64 = 5;
@@ -29,6 +28,7 @@ impl Draft {
         let (keys, names) = (rival_keys(&all), self.kind.column_names());
         let has_document =
             all.iter().filter_map(|it| identifier_type(it.0.read_as()?)).any(IdType::is_document);
+        let lacks_status = self.kind != Kind::Customers && !mapping.has(Field::Status);
         for (index, &(column, profile)) in all.iter().enumerate() {
             let is_own =
                 self.needs_no_map || column.read_as().is_some_and(|it| it == column.place.title);
@@ -57,7 +57,15 @@ impl Draft {
             {
                 Some(Doubt::LooksLike(Concern::Identifier(IdType::IdNumber)))
             } else {
-                (self.kind == Kind::Loans && may_show_debt(profile)).then_some(Doubt::MayShowDebt)
+                let is_telling = self.kind == Kind::Loans
+                    && !column.hints.counts_other_days()
+                    && !profile.is_constant()
+                    && may_show_debt(profile);
+                // A first list often has only overdue loans, so its status tells no rows apart yet.
+                let is_unknown =
+                    || usual_name(&column.place.title, &self.kind.columns(), None).is_none();
+                (is_telling || (lacks_status && profile.may_be_status() && is_unknown()))
+                    .then_some(Doubt::MayShowDebt)
             };
         }
     }
@@ -108,15 +116,15 @@ impl Draft {
             if column.doubt != Some(Doubt::New) {
                 continue;
             }
-            let title = folded(&column.title);
-            let known = self
-                .kind
-                .columns()
-                .into_iter()
-                .find(|it| folded(it.name) == title || it.titles.contains(&&*title));
-            let usual = known.map(|it| it.name).or_else(|| recognise(&title).map(Field::name));
-            let likely =
+            let usual = usual_name(&column.title, &self.kind.columns(), self.kind.checks());
+            let mut likely =
                 self.choices(lost.iter().copied().chain(usual).chain(column.likely.clone()));
+            if likely == [IGNORE] {
+                likely = self.likely(&DraftColumn {
+                    doubt: Some(Doubt::MayShowDebt),
+                    ..DraftColumn::default()
+                });
+            }
             let column = &mut self.columns[index];
             column.read_as = if is_renamed { Some(lost[0]) } else { usual }
                 .filter(|it| likely[1..].contains(it));
@@ -161,7 +169,11 @@ fn rival_keys(all: &[(&Column, &Profile)]) -> Vec<usize> {
     let is_weak = own.is_none() || is_count || !numbers.is_unique();
     let is_rival = |index: &usize| {
         let (column, profile) = all[*index];
-        is_weak && column.is_unread() && profile.has_serials() && profile.longest > MAX_COUNT_CHARS
+        is_weak
+            && column.is_unread()
+            && !names_party(&folded(&column.place.title))
+            && profile.has_serials()
+            && profile.longest > MAX_COUNT_CHARS
     };
     let mut rivals: Vec<_> = (0..all.len()).filter(is_rival).take(MAX_RIVALS).collect();
     if is_count || (own.is_some() && !rivals.is_empty()) {
@@ -194,6 +206,7 @@ fn has_free_text(column: &Column, shown: &DraftColumn) -> bool {
     let unknown = shown.codes.iter().filter(|it| it.meaning.is_none()).count();
     match column.field() {
         Some(Field::Status) => false,
+        Some(field) if field.is_event() && shown.has_sums && !column.is_sum() => true,
         // One word anywhere in a title suggests this field.
         Some(Field::Arrears) => unknown > 0,
         _ => unknown > MAX_UNKNOWN_CODES,

@@ -51,7 +51,7 @@ impl DraftColumn {
     pub fn qualifier_choices(&self) -> Vec<(&'static str, bool)> {
         use Qualifier as Is;
         let usual: &[Qualifier] = match self.settled_field() {
-            None => return Vec::new(),
+            None | Some(Field::Remark) => return Vec::new(),
             Some(Field::Arrears | Field::Owed) => {
                 &[Is::Days, Is::Count, Is::Mark, Is::Principal, Is::Interest, Is::Penalty]
             }

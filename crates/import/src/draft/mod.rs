@@ -1,5 +1,6 @@
 //! Drafts a map from a file, for a person to complete and confirm.
 
+mod answer;
 mod confirm;
 mod doubts;
 mod editing;
@@ -11,12 +12,13 @@ mod wording;
 
 use interlock_tables::{Concern, Layout, OpenError};
 
-pub use self::questions::{Answer, Entry, Question, Questions};
+pub use self::answer::Answer;
+pub use self::questions::{Entry, Question, Questions};
 pub use self::settings::DraftSetting;
 pub use self::wording::describe_field;
 use crate::code::Codes;
 use crate::field::{Field, Qualifiers};
-use crate::{Error, Kind, Map, Meaning, Source};
+use crate::{Error, Kind, Map, Meaning, Source, TermKind};
 
 /// How a file is read with a map, and what that leaves open.
 #[derive(Debug, Clone)]
@@ -31,6 +33,8 @@ pub struct Draft {
     pub columns: Vec<DraftColumn>,
     /// The settings that matter for this file.
     pub settings: Vec<DraftSetting>,
+    /// Its months, captions and symbols.
+    pub terms: Vec<DraftTerm>,
     /// The titles of the given map that the file lacks, each with its field or `ignore`.
     pub gone: Vec<(String, &'static str)>,
     /// Whether the file has only our own titles and codes.
@@ -50,6 +54,9 @@ pub struct Draft {
     kind: Kind,
     /// The map before any answer.
     given: Map,
+    /// The map's captions that the file lacks.
+    lost_captions: Vec<String>,
+    amount_digits: Option<u8>,
 }
 
 /// One column of a file.
@@ -84,6 +91,8 @@ pub struct DraftColumn {
     concern: Option<Concern>,
     /// The check that it serves while it is not read.
     proposal: Option<Field>,
+    /// Whether its values look like amounts.
+    has_sums: bool,
 }
 
 /// One value of a coded column.
@@ -104,6 +113,21 @@ pub struct DraftCode {
     pub takes_days: bool,
     /// Whether an import without a confirmed map refuses its rows for lack of a meaning.
     is_unknown: bool,
+}
+
+/// A month, a caption or a symbol.
+#[derive(Debug, Clone)]
+pub struct DraftTerm {
+    /// Which of them it is.
+    pub kind: TermKind,
+    /// Its key in a [`Map`].
+    pub text: String,
+    /// How the file has it, with identifiers masked.
+    pub sample: String,
+    /// One of its kind's choices; `None` if a person has to choose.
+    pub meaning: Option<&'static str>,
+    /// Whether the confirmed map lacks it.
+    pub is_new: bool,
 }
 
 /// Why a column is an open question.
@@ -164,7 +188,27 @@ impl Draft {
         }
         (draft.gone, draft.given) = (gone, map.clone());
         draft.suggest_for_new_columns();
+        if draft.lacks_dates() {
+            draft.missing.push(&["observed_at", "application_date"]);
+        }
         Ok(draft)
+    }
+
+    /// Whether it is a book of running loans or applications without their dates. Only repayments need none.
+    fn lacks_dates(&self) -> bool {
+        let statuses = self.columns.iter().filter(|it| it.read_as == Some(Field::Status.name()));
+        let mut meanings = statuses.flat_map(|it| &it.codes).filter_map(|it| it.meaning);
+        let may_run = !self.reads(Field::Status.name())
+            || meanings.any(|it| ["RUNNING", "CURRENT", "OVERDUE"].contains(&it.code));
+        let has_date = [Field::ObservedAt, Field::AppliedAt, Field::ClosedAt, Field::Settled]
+            .iter()
+            .any(|it| self.reads(it.name()));
+        self.kind == Kind::Activity
+            && !self.map.is_confirmed()
+            && !self.needs_no_map
+            && self.problem.is_none()
+            && may_run
+            && !has_date
     }
 
     /// Reads the file again with the answers so far, which may raise new questions.
@@ -185,6 +229,9 @@ impl Draft {
         }
         for new in &mut self.settings {
             new.is_new |= before.settings.iter().any(|it| it.is_new && it.setting == new.setting);
+        }
+        for new in &mut self.terms {
+            new.is_new |= before.terms.iter().any(|it| it.is_new && it.text == new.text);
         }
         self.gone.extend(before.gone);
         self.given = before.given;
@@ -208,6 +255,7 @@ impl Draft {
                 .iter()
                 .all(|it| it.doubt.is_none() && it.codes.iter().all(|it| !it.is_open))
             && self.settings.iter().all(|it| it.value.is_some())
+            && self.terms.iter().all(|it| it.meaning.is_some())
     }
 
     /// Whether the file differs from those for which the map was confirmed.
@@ -215,6 +263,7 @@ impl Draft {
         self.map.is_confirmed()
             && (!self.gone.is_empty()
                 || self.columns.iter().any(|it| it.is_new || it.codes.iter().any(|it| it.is_new))
+                || self.terms.iter().any(|it| it.is_new)
                 || self.settings.iter().any(|it| it.is_new))
     }
 }

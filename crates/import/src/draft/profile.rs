@@ -9,7 +9,7 @@ use crate::code::{Fact, Grade};
 use crate::field::Field;
 use crate::items::hash;
 use crate::mapping::{Cell, Column, Mapping};
-use crate::notation::DateOrder;
+use crate::notation::is_foreign_date;
 use crate::vocabulary::values::yes_or_no;
 
 /// How many different values of a column are shown.
@@ -49,6 +49,8 @@ pub(super) struct Profile {
     serials: usize,
     dates: usize,
     has_gaps: bool,
+    /// Whether a whole number is above zero, and one below.
+    signs: [bool; 2],
 }
 
 /// Some rows, and how many of them have something other than nothing, zero or no.
@@ -120,6 +122,9 @@ impl Profile {
             .field
             .or(reading.field)
             .or(facts.into_iter().find(|it| reading.says(it.0)).map(|it| it.1));
+        if let Ok(number @ (..=-1 | 1..)) = text.parse::<i32>() {
+            self.signs[usize::from(number < 0)] = true;
+        }
         self.has_gaps = self.has_gaps || is_placeholder(text);
         if self.filled == MAX_SHAPED || is_placeholder(text) {
             return;
@@ -128,7 +133,7 @@ impl Profile {
         // Here such a number is more likely an amount than a spreadsheet's number of days.
         let is_amount = text.parse::<f64>().is_ok_and(|it| it < 1e5);
         let is_date = (!is_amount && moment(text, UtcOffset::default()).is_ok())
-            || DateOrder::ALL.iter().any(|it| it.rewrite(text).is_some());
+            || (text.parse::<u64>().is_err() && is_foreign_date(text));
         // A currency may precede or follow it.
         let figure = text.trim_matches(|it: char| !it.is_ascii_digit());
         let is_number = figure.bytes().all(|it| it.is_ascii_digit() || b",. ".contains(&it))
@@ -156,6 +161,38 @@ impl Profile {
 
     pub(super) const fn has_numbers(&self) -> bool {
         self.all(self.numbers)
+    }
+
+    pub(super) const fn has_sums(&self) -> bool {
+        self.has_numbers() && self.longest > MAX_MARK_CHARS
+    }
+
+    pub(super) const fn has_both_signs(&self) -> bool {
+        self.signs[0] && self.signs[1]
+    }
+
+    /// Whether loans in arrears have the same number as the others, in a list that is long enough to tell.
+    pub(super) fn is_constant(&self) -> bool {
+        const MIN_ROWS: usize = 20;
+        let has_others =
+            self.current.rows + self.repaid.rows + self.unknown.rows < self.filled as u64;
+        self.has_numbers()
+            && self.is_ever_set
+            && self.samples.len() == 1
+            && !self.has_gaps
+            && self.filled >= MIN_ROWS
+            && has_others
+    }
+
+    /// Whether its values could be statuses: a few words or short codes, but not full names.
+    pub(super) fn may_be_status(&self) -> bool {
+        const MAX_STATUSES: usize = 16;
+        let has_full_names =
+            self.has_names() && self.is_unique() && self.samples.iter().all(|it| it.contains(' '));
+        let has_shape = self.words > 0
+            || self.longest <= MAX_MARK_CHARS
+            || (self.has_codes() && self.dates == 0 && !self.has_sums());
+        self.distinct.len() <= MAX_STATUSES && has_shape && !has_full_names
     }
 
     /// Whether its values could be yes and no.

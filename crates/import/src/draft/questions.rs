@@ -3,10 +3,10 @@
 use interlock_tables::{Concern, Remedy, mask_identifiers};
 
 use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
-use super::{Doubt, Draft, DraftCode, DraftColumn, DraftSetting};
+use super::{Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
 use crate::field::Field;
 use crate::map::IGNORE;
-use crate::{Error, Kind, Map, Meaning, Setting, Source, Status};
+use crate::{Error, Kind, Map, Meaning, Setting, Source, Status, TermKind};
 
 /// How often a file is inspected, each time with provisional answers to the questions so far.
 const MAX_ROUNDS: usize = 8;
@@ -51,35 +51,6 @@ pub struct Entry {
     pub hint: String,
 }
 
-/// An answer, for [`Map::answer`].
-#[derive(Debug, Clone)]
-pub enum Answer {
-    /// The sheets to read.
-    Sheets(Vec<String>),
-    /// Titles, each with the name of its column or `ignore`.
-    Columns(Vec<(String, &'static str)>),
-    /// What a value of the status column means.
-    Status(String, Status),
-    /// What a value of any coded column means.
-    Code {
-        /// The column's title.
-        title: String,
-        /// The value.
-        value: String,
-        /// Its meaning.
-        meaning: Meaning,
-    },
-    /// The value of a setting.
-    Setting(Setting, String),
-    /// The unit of one column's amounts.
-    Unit {
-        /// The column's title.
-        title: String,
-        /// A whole number, or `unknown`.
-        unit: String,
-    },
-}
-
 impl Questions {
     /// Reads the file as often as is needed. This blocks the thread.
     ///
@@ -101,7 +72,9 @@ impl Questions {
             Question { is_required: !can_omit, ..about_column(column) }
         }));
         list.extend(draft.missing.iter().map(|names| about_missing(names[0], &draft)));
-        if draft.codes().any(|(_, code)| code.takes_days && code.is_open && !code.is_unknown) {
+        if draft.codes().any(|(_, code)| {
+            code.takes_days && code.meaning.is_some() && code.is_open && !code.is_unknown
+        }) {
             list.push(Question { is_required: false, ..about_missing("days_overdue", &draft) });
         }
         // If a column turns out to be the status, its values are the next questions.
@@ -132,7 +105,13 @@ impl Draft {
         let codes = self.codes().filter(|(column, code)| code.is_open && column.doubt.is_none());
         list.extend(codes.map(|(column, code)| about_code(column, code, self)));
         list.extend(late.into_iter().map(about_column));
-        list.extend(self.settings.iter().filter(|it| it.value.is_none()).map(about_setting));
+        list.extend(self.terms.iter().filter(|it| it.meaning.is_none()).map(about_term));
+        list.extend(
+            self.settings
+                .iter()
+                .filter(|it| it.value.is_none())
+                .map(|it| about_setting(it, &self.map)),
+        );
         list
     }
 
@@ -178,7 +157,7 @@ fn obstacle(draft: &Draft, kind: Kind) -> Option<Question> {
         };
         (described(chosen), Answer::Columns(rivals.iter().map(entry).collect()))
     };
-    let titles: Vec<_> = rivals.iter().map(|it| quoted(&it.title)).collect();
+    let titles: Vec<_> = rivals.iter().map(|it| quoted(it.name())).collect();
     (rivals.len() > 1).then(|| Question {
         text: format!("Which of {} has {}?", titles.join(" and "), describe_field(name)),
         without_samples: None,
@@ -214,8 +193,8 @@ fn about_column(column: &DraftColumn) -> Question {
     let choice = |name: &&'static str| {
         (describe_field(name).to_owned(), Answer::Columns(vec![(column.title.clone(), *name)]))
     };
-    let listed: Vec<_> = column.likely.iter().map(|it| quoted(it)).collect();
-    let (title, reason) = (quoted(&column.title), reason(column));
+    let listed: Vec<_> = column.likely.iter().map(|it| quoted(&column.entry_for(it))).collect();
+    let (title, reason) = (quoted(column.name()), reason(column));
     Question {
         text: format!("What is column {}? {reason}", described(column)),
         without_samples: Some(format!("What is column {title}? {reason}")),
@@ -242,7 +221,10 @@ pub(super) fn about_gone(title: &str) -> Question {
     }
 }
 
-fn about_setting(DraftSetting { setting, choices, samples, .. }: &DraftSetting) -> Question {
+fn about_setting(
+    DraftSetting { setting, choices, samples, .. }: &DraftSetting,
+    map: &Map,
+) -> Question {
     let choice = |(index, value): (usize, &String)| {
         let caption = samples.get(index).filter(|_| *setting == Setting::CaptionDate);
         let label = caption.map_or(setting_choice(value).to_owned(), |it| {
@@ -262,11 +244,41 @@ fn about_setting(DraftSetting { setting, choices, samples, .. }: &DraftSetting) 
         choices: choices.iter().enumerate().map(choice).collect(),
         is_required: true,
         takes_days: false,
-        entry: Entry::new(
-            &[],
-            format!("{} = \"\"", setting.name()),
-            format!("fill in {}", listed.join(" or ")),
-        ),
+        entry: match (setting.name(), map.setting(*setting), listed.join(" or ")) {
+            (name, None, listed) => {
+                Entry::new(&[], format!("{name} = \"\""), format!("fill in {listed}"))
+            }
+            (name, Some(_), _) if *setting == Setting::AmountUnit => Entry::new(
+                &[],
+                String::new(),
+                format!("check {name}, and remove the captions that the file no longer has"),
+            ),
+            (name, Some(_), listed) => {
+                Entry::new(&[], String::new(), format!("change {name} to {listed}"))
+            }
+        },
+    }
+}
+
+fn about_term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Question {
+    let choice = |meaning: &&'static str| {
+        (
+            kind.describe(meaning).to_owned(),
+            Answer::Term { kind: *kind, text: text.clone(), meaning },
+        )
+    };
+    let (question, mut hint) =
+        (kind.question(&quoted(text)), format!("fill in one of {}", kind.choices().join(", ")));
+    if *kind == TermKind::Caption {
+        hint += "; remove any caption that it replaces, and check amount_unit and caption_date";
+    }
+    Question {
+        text: format!("{question} The file has: {sample}"),
+        without_samples: Some(question),
+        choices: kind.choices().iter().map(choice).collect(),
+        is_required: true,
+        takes_days: false,
+        entry: Entry::new(&[kind.name()], format!("{} = \"\"", quoted(text)), hint),
     }
 }
 
@@ -282,7 +294,7 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
     let mut entry = title_entry(name);
     // No column is drafted until the table opens.
     if draft.problem.is_some() && free().next().is_some() {
-        let titles: Vec<_> = free().map(|it| quoted(&mask_identifiers(&it.title))).collect();
+        let titles: Vec<_> = free().map(|it| quoted(&mask_identifiers(it.name()))).collect();
         entry.hint = format!("{}, one of {}", entry.hint, titles.join(", "));
     }
     Question {
@@ -323,7 +335,11 @@ fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question
     }
     let own = [
         "codes",
-        column.key.as_ref().filter(|_| draft.map.is_confirmed()).unwrap_or(&column.title),
+        column
+            .key
+            .as_ref()
+            .filter(|_| draft.map.is_confirmed())
+            .map_or(column.name(), String::as_str),
     ];
     let path: &[&str] =
         if is_status && !draft.map.status.contains_key(&code.value) { &["status"] } else { &own };

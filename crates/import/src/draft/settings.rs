@@ -85,7 +85,7 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             return Some(((texts.len() == 1 && first.is_labelled).then_some("1"), texts));
         }
     };
-    let samples = evidence.samples();
+    let samples: Vec<_> = evidence.all().map(|it| it.text.clone()).collect();
     let guess = if samples.is_empty() {
         Some(usual)
     } else {
@@ -97,9 +97,8 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
 /// Any caption, and any title that is not understood, may give a unit in words that are not known.
 fn unit(mapping: &Mapping, profiles: &Profiles) -> Finding {
     let sums = || mapping.columns().filter(|it| it.is_sum());
-    let sent = sums().filter(|it| {
-        it.unit.is_none() && matches!(it.field(), Some(Field::OverdueAmount | Field::Balance))
-    });
+    let sent =
+        sums().filter(|it| it.unit.is_none() && it.field().is_some_and(Field::is_sent_amount));
     let is_plain = mapping.captions.samples.is_empty()
         && mapping.captions.unit_note.is_none()
         && sums().all(|it| it.unit.is_none())

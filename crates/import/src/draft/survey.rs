@@ -6,14 +6,14 @@ use interlock_tables::{
     Concern, Entry, Outcome, Outline, Skip, Summary, Table, mask, match_titles,
 };
 
-use super::profile::Profiles;
-use super::{Doubt, Draft, DraftCode, DraftColumn, settings};
+use super::profile::{Profile, Profiles};
+use super::{Doubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::kind::identifier_type;
 use crate::map::IGNORE;
 use crate::mapping::{Column, FileCode, Mapping, mask_caption};
 use crate::refused::ADDED_TITLES;
-use crate::{Error, Kind, Map, Source};
+use crate::{Error, Kind, Map, Source, TermKind};
 
 impl Draft {
     /// Reads the file once. `proposed` gives fields to columns that would not be read.
@@ -45,6 +45,9 @@ impl Draft {
             plan_bytes: 0,
             kind,
             given: map.clone(),
+            terms: Vec::new(),
+            lost_captions: Vec::new(),
+            amount_digits: None,
         };
         draft.add_outline(&outline);
         match outline.table {
@@ -77,6 +80,7 @@ impl Draft {
                 for it in sheet.columns.iter().filter(|it| !ADDED_TITLES.contains(&&*it.title)) {
                     let column = self.column(&it.title);
                     (column.read_as, column.samples) = (it.read_as, it.samples.clone());
+                    column.anchored.clone_from(&it.anchored);
                 }
             }
         }
@@ -117,19 +121,20 @@ impl Draft {
         while let Some(Entry { row, outcome }) = table.next_entry()? {
             self.plan_bytes += BYTES_PER_ROW + row.cells().map(str::len).sum::<usize>() as u64;
             self.hidden_rows += u64::from(outcome == Outcome::Skipped(Skip::Hidden));
+            let outcome = mapping.classify(&row, outcome);
             mapping.captions.add(&row, &outcome, &self.map);
             if outcome == Outcome::Data {
                 mapping.add(&row);
                 profiles.add(&row, &mapping);
             }
         }
+        mapping.is_read = true;
+        self.add_terms(&mapping);
         for column in mapping
             .columns()
             .filter(|it| it.is_filled || !it.place.title.is_empty() || it.read_as().is_some())
         {
-            let shown = self.column(&column.place.name);
-            shown.add(column, &mapping);
-            shown.samples.clone_from(&profiles.of(column).samples);
+            self.column(&column.place.name).add(column, profiles.of(column), &mapping);
         }
         let summary = table.summary();
         self.add_concerns(&summary);
@@ -142,6 +147,25 @@ impl Draft {
         (self.settings, self.data_rows) = (settings::find(&mapping, &profiles), summary.data);
         self.captions = mapping.captions.samples;
         Ok(())
+    }
+
+    fn add_terms(&mut self, mapping: &Mapping) {
+        for term in mapping.terms() {
+            let stated = self.map.term(term.kind, &term.key);
+            let is_new = self.map.is_confirmed()
+                && stated.is_none()
+                && (term.is_needed || term.kind != TermKind::Symbol);
+            let meaning = stated.or(term.guess.filter(|_| !is_new));
+            self.terms.push(DraftTerm {
+                kind: term.kind,
+                text: term.key,
+                sample: term.sample,
+                meaning,
+                is_new,
+            });
+        }
+        self.lost_captions = mapping.lost_captions().cloned().collect();
+        self.amount_digits = mapping.cell_terms.amount_digits;
     }
 
     fn add_concerns(&mut self, summary: &Summary) {
@@ -193,26 +217,31 @@ impl Draft {
 
 impl DraftColumn {
     /// Adds what one sheet says about it.
-    fn add(&mut self, column: &Column, mapping: &Mapping) {
+    fn add(&mut self, column: &Column, profile: &Profile, mapping: &Mapping) {
+        self.samples.clone_from(&profile.samples);
+        self.has_sums = profile.has_sums();
         self.read_as = self.read_as.or(column.read_as());
         self.anchored.clone_from(&column.place.anchored);
         self.key.clone_from(&column.place.named_by);
         let Some(label) = &column.label else { return };
-        let is_number = label.field.is_loan_number() || label.field == Field::Contract;
         self.qualifiers = label.qualifiers;
-        if is_number && mapping.reads_list_of_others {
-            self.qualifiers = self.qualifiers.with(Qualifier::OfBorrower);
+        let entry = self.key.as_ref().and_then(|it| mapping.map.columns.get(it));
+        let is_stated = mapping.map.is_confirmed() || entry.is_some_and(|it| it.contains(','));
+        if label.field.is_days() && profile.has_both_signs() && !is_stated {
+            self.qualifiers = self.qualifiers.with(Qualifier::Signed);
         }
         self.unit = column.unit.filter(|_| column.is_sum()).map(|it| it.to_string());
         (self.code_choices, self.stated) = (label.field.codes(), column.codes.clone());
         let takes_days = mapping.takes_days(column);
-        for code @ FileCode { text, rows, reading, is_in_map } in column.used_codes() {
+        for code @ FileCode { text, rows, reading, is_in_map, .. } in column.used_codes() {
             if let Some(same) = self.codes.iter_mut().find(|it| it.value == *text) {
                 same.rows += rows;
                 continue;
             }
             let (meaning, lacks_days) =
                 (reading.in_map(label.field), takes_days && reading.lacks_days());
+            let is_plain = column.has_own_title() && !takes_days;
+            let meaning = meaning.or(column.default_meaning(text).filter(|_| is_plain));
             let is_new = mapping.map.is_confirmed() && (!is_in_map || lacks_days);
             self.codes.push(DraftCode {
                 value: text.clone(),

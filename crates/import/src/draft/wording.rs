@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use interlock_tables::mask_identifiers;
 
 use super::{Doubt, DraftColumn};
-use crate::Setting;
 use crate::map::IGNORE;
+use crate::{Setting, TermKind};
 
 /// The most characters of a sample value that are shown.
 const MAX_SAMPLE_CHARS: usize = 20;
@@ -95,7 +95,7 @@ pub(super) fn reason(column: &DraftColumn) -> String {
         Some(Doubt::Misspelt) => "Its title may be misspelt.".to_owned(),
         Some(Doubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
         Some(Doubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too.".to_owned(),
-        Some(Doubt::MayShowDebt) => "Its values may change what some rows mean.".to_owned(),
+        Some(Doubt::MayShowDebt) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
         Some(Doubt::New) | None => "The map does not have it.".to_owned(),
     }
 }
@@ -124,5 +124,29 @@ pub(super) fn setting_choice(value: &str) -> &str {
         "running" => "running loans only: the others keep an old count",
         "all" => "all loans: refuse these rows",
         value => value,
+    }
+}
+
+impl TermKind {
+    /// One of its choices, in English.
+    pub fn describe(self, meaning: &str) -> &str {
+        match (self, meaning) {
+            (Self::Month, "none") => "not a month",
+            (Self::Caption, "NEUTRAL") => "nothing about the rows",
+            (Self::Caption, "SETTLED") => "the loans are repaid",
+            (Self::Caption, "WRITTEN_OFF") => "the loans are written off, sold or paid by others",
+            (Self::Caption, "OTHER_PERSON") => "the rows are not about borrowers",
+            (Self::Symbol, "SAME_UNIT") => "the list's usual currency, or days",
+            (Self::Symbol, "OTHER_UNIT") => "another unit: do not send such numbers",
+            _ => meaning,
+        }
+    }
+
+    pub(super) fn question(self, text: &str) -> String {
+        match self {
+            Self::Month => format!("Which month is {text}?"),
+            Self::Caption => format!("What does the caption {text} say?"),
+            Self::Symbol => format!("What does {text} beside a number mean?"),
+        }
     }
 }

@@ -8,6 +8,7 @@ use interlock_wire::v1::LoanStatus;
 use crate::code::{Fact, Grade};
 use crate::field::{Field, Qualifier};
 use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
+use crate::rows::RowId;
 use crate::status::DAY;
 
 /// From so many days overdue, no lender grades a loan as normal.
@@ -47,11 +48,47 @@ pub(super) struct Fillers {
     pub has_refused_row: bool,
 }
 
+/// Finds out whether negative amounts are debts or overpayments, by the loans in arrears.
+#[derive(Debug, Default)]
+pub(super) struct NegativeAmounts {
+    /// How many more of their amounts are negative than positive.
+    majority: i64,
+    /// The current and repaid loans that would still owe money.
+    eased: Vec<RowId>,
+}
+
+impl NegativeAmounts {
+    pub(super) fn add(&mut self, id: RowId, row: &Fields<'_>, status: LoanStatus) {
+        let balances = row.all(Field::Balance).filter(|_| status != LoanStatus::Current);
+        for cell in row
+            .all(Field::OverdueAmount)
+            .chain(balances)
+            .filter(|it| row.is_confirmed && it.has_figure())
+        {
+            match status {
+                LoanStatus::Overdue => self.majority += if cell.is_negative() { 1 } else { -1 },
+                LoanStatus::Current | LoanStatus::Settled if cell.is_negative() => {
+                    self.eased.push(id);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Whether a row, which has been added, eases a loan that has a debt.
+    pub(super) fn is_owing(&self, id: RowId) -> bool {
+        self.majority > 0 && self.eased.binary_search(&id).is_ok()
+    }
+}
+
 impl Claim<'_> {
     /// Gives a warning about a cell that is not understood, or a contradiction that changes nothing.
     pub(super) fn check(&self, row: &Fields<'_>) -> Result<Option<String>, String> {
         match self.status {
-            LoanStatus::Current | LoanStatus::Settled => self.check_easing(row),
+            LoanStatus::Current | LoanStatus::Settled => {
+                row.check_readable(|_| true)?;
+                self.check_easing(row)
+            }
             LoanStatus::Overdue => {
                 self.check_dates(row)?;
                 self.check_days(row)?;
@@ -59,7 +96,7 @@ impl Claim<'_> {
             }
             // Its flag does not depend on the days overdue.
             LoanStatus::WrittenOff => self.check_arrears(row).map(|()| self.check_dates(row).err()),
-            _ => Ok(None),
+            _ => row.check_readable(|_| true).map(|()| None),
         }
     }
 
@@ -123,7 +160,10 @@ impl Claim<'_> {
         let is_settled = self.status == LoanStatus::Settled;
         // A negative amount is an overpayment in some ledgers, and a debt in others.
         let owed = row.all(Field::Owed).find(|it| it.is_positive() && !it.is(Qualifier::Total));
-        let owed = owed.or_else(|| row.all(Field::OverdueAmount).find(|it| it.is_negative()));
+        let owed = owed.or_else(|| {
+            let balances = row.all(Field::Balance).filter(|_| is_settled && row.is_confirmed);
+            row.all(Field::OverdueAmount).chain(balances).find(|it| it.is_negative())
+        });
         let owed = owed.or_else(|| {
             row.all(Field::Interest)
                 .find(|it| it.is_positive() && (is_settled || it.is(Qualifier::Unpaid)))
@@ -207,7 +247,7 @@ impl Claim<'_> {
 
     /// Whether the status follows from the days overdue alone.
     pub(super) fn rests_on_days(&self) -> bool {
-        matches!(self.basis.field(), Field::Days | Field::OtherDays)
+        self.basis.field().is_days()
     }
 
     /// Whether a value such as `M12` may count the months since the loan was granted.

@@ -58,6 +58,7 @@ impl Amounts {
         // The node refuses an overdue loan of which nothing is overdue.
         let stated = exact(Field::OverdueAmount)
             .filter(|it| Some(*it) >= largest_part && (*it > 0 || status != LoanStatus::Overdue));
+        let stated = stated.filter(|_| row.check_readable(|it| !it.is_date()).is_ok());
         let overdue = stated.map(|it| with_charges(it, row));
         let warning = match overdue {
             None if only(row, Field::OverdueAmount).is_some_and(Cell::is_positive) => {
@@ -130,18 +131,17 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
     let overdue =
         || items.ids().filter_map(|id| items.get(id).data.amounts.overdue).filter(|it| *it > 0);
     let (count, large) = (overdue().count(), overdue().filter(|it| *it >= SMALL_AMOUNT).count());
-    // A note in brackets often gives the unit, in words that may not be known.
-    let bracketed = input.mapping.unexplained_note().filter(|_| count > 0 && large == 0);
-    let warning = match (
-        input.mapping.other_unit().or(bracketed),
-        input.mapping.amount_without_unit(),
-    ) {
+    let note = input.mapping.unexplained_note().filter(|_| count > 0 && large == 0);
+    let warning = match (input.mapping.other_unit(), input.mapping.amount_without_unit()) {
         (Some(note), _) => format!("{note:?}: amounts in such a unit are checked, but not sent"),
         (None, Some(title)) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => format!(
             "{title}: nearly all amounts are below 100 and may not be in yuan, so they are not sent: add (元) or (万元) to the title"
         ),
         (None, Some(title)) if doubted >= count.max(1) => format!("{title}: {DOUBTFUL_UNIT}"),
-        _ => return,
+        _ => {
+            input.warnings.extend(note.map(|it| format!("{it:?}: this may give a unit, but the amounts are sent as written: set amount_unit in a map")));
+            return;
+        }
     };
     let mut has_amounts = false;
     for id in items.ids() {

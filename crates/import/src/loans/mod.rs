@@ -16,7 +16,7 @@ use interlock_record::{Measure, Time};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
-use self::agreement::Fillers;
+use self::agreement::{Fillers, NegativeAmounts};
 pub use self::details::Amounts;
 use self::details::{decimal, withhold_other_units};
 pub use self::quota::{Quota, hourly_quota};
@@ -172,6 +172,7 @@ impl LoanList {
             options: &options,
             has_days_of_running_loans: map.has_days_of_running_loans(),
             fillers: Fillers::default(),
+            negatives: NegativeAmounts::default(),
             unread: UnreadColumns::default(),
             doubted_units: 0,
             omitted: Vec::new(),
@@ -205,6 +206,8 @@ impl LoanList {
                 || (!first.is_in_arrears() && input.may_contradict(&items.text(group[0])))
             {
                 IN_DOUBT.to_owned()
+            } else if items.rows(group).any(|it| reader.negatives.is_owing(it)) {
+                "this list writes debts as negative amounts, so money is still owed".to_owned()
             } else {
                 items.rows(&group[1..]).for_each(|row| {
                     input.rows.set(row, RowOutcome::Skipped, "it repeats an earlier row");

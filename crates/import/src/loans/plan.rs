@@ -19,7 +19,9 @@ use crate::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 const OTHER_BORROWER: &str = "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake";
-const NO_MOVE: &str = "this number belongs to somebody else's loan, and a loan moves to another person only with --correction: check the column of loan numbers";
+const NO_MOVE: &str = "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers";
+const UNIDENTIFIED: &str =
+    "nothing in this row identifies the loan's borrower: add the identity number";
 const NO_MATCH: &str = "it is repaid, but matches no flag or running loan of this borrower";
 const DETAILS_DIFFER: &str = "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it";
 const BAD_BUYER: &str = "its amounts and buyer are not sent, because the buyer is not accepted";
@@ -206,22 +208,26 @@ impl Plan {
         Ok(())
     }
 
-    /// Refuses the rows that may not move their loans to other people. If there are any, returns the rest.
+    /// Refuses the rows that would move their loans to other people, or ease a stranger's. If there are any, returns the rest.
     fn refuse_moves(
         &mut self,
         batch: &[ItemId],
         outcomes: &[v1::LoanOutcome],
     ) -> Option<Vec<ItemId>> {
-        let moved = batch
-            .iter()
-            .zip(outcomes)
-            .filter(|(_, it)| it.borrower_corrected && !self.options.correction);
-        let refused: Vec<_> = moved
-            .map(|it| *it.0)
-            .filter(|id| !self.input.mapping.may_move(self.items.key(*id)))
-            .collect();
-        for id in &refused {
-            self.set(*id, RowOutcome::Refused, NO_MOVE);
+        if self.options.correction || !self.input.map().is_confirmed() {
+            return None;
+        }
+        let mut refused = Vec::new();
+        for (&id, outcome) in batch.iter().zip(outcomes) {
+            let cause = match code(outcome) {
+                _ if outcome.borrower_corrected => NO_MOVE,
+                DiagnosticCode::LoanBorrowerAssumed if !self.items.get(id).data.is_in_arrears() => {
+                    UNIDENTIFIED
+                }
+                _ => continue,
+            };
+            self.set(id, RowOutcome::Refused, cause);
+            refused.push(id);
         }
         (!refused.is_empty())
             .then(|| batch.iter().copied().filter(|id| !refused.contains(id)).collect())

@@ -4,7 +4,7 @@ use interlock_record::{Measure, Span, Time};
 use interlock_wire::v1::LoanStatus;
 
 use super::Options;
-use super::agreement::{Claim, Fillers};
+use super::agreement::{Claim, Fillers, NegativeAmounts};
 use super::details::{Amounts, DOUBTFUL_UNIT, buyer};
 use super::unread::UnreadColumns;
 use crate::field::{Field, Qualifier};
@@ -36,6 +36,7 @@ pub(super) struct LoanReader<'a> {
     /// Whether the days overdue of loans that have ended are left out.
     pub has_days_of_running_loans: bool,
     pub fillers: Fillers,
+    pub negatives: NegativeAmounts,
     pub unread: UnreadColumns,
     /// How many rows have amounts that may not be in yuan.
     pub doubted_units: usize,
@@ -128,6 +129,7 @@ impl LoanReader<'_> {
                 "{cell}: the row is dated more than a day away from the date of this import"
             ));
         }
+        row.check_readable(|it| matches!(it, Field::ListDay | Field::ListMonth))?;
         let mut warning = None;
         for cell in [Field::ListDay, Field::ListMonth, Field::ReportDate]
             .into_iter()
@@ -186,6 +188,7 @@ impl LoanReader<'_> {
             claim.check(row).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
         let warning = warning.or(claim.check_signs(row)?);
         self.unread.count(id, row, status);
+        self.negatives.add(id, row, status);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
     }
 
@@ -230,8 +233,15 @@ fn number(row: &Fields<'_>) -> Result<String, String> {
 
 /// The largest of the row's counts of days overdue.
 fn days_overdue<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, String> {
-    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| match cell.days() {
+    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| match cell
+        .days()
+        .filter(|_| !row.may_be_grouped(&cell))
+    {
         Some(days) => Ok((days, cell)),
+        None if row.is_confirmed && cell.is_negative() => Err(format!(
+            "{name}: expected a whole number of days, got {}: if that means not due yet, add the qualifier signed in the map",
+            quoted(cell.text)
+        )),
         None => Err(format!("{name}: expected a whole number of days, got {}", quoted(cell.text))),
     };
     let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
@@ -253,7 +263,7 @@ fn with_days_of_status<'a>(
 ) -> Result<Stated<'a, u16>, String> {
     match (counted, status.and_then(|(_, cell)| Some((cell.reading.days()?, cell)))) {
         (Some((days, count)), Some((least, status)))
-            if Span::from_days(least.saturating_sub(days)) > MONTH =>
+            if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
         {
             Err(contradiction(&count, &status, "they disagree on the days overdue"))
         }

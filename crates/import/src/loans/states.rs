@@ -54,7 +54,7 @@ impl LoanList {
             let (item, text) = (self.items.get(id), self.items.text(id));
             (self.input.rows.fate(item.row) == RowOutcome::Applied).then_some(LoanState {
                 line: self.input.rows.line(item.row)?,
-                may_move: self.options.correction || self.input.mapping.may_move(&text.key),
+                may_move: self.options.correction || !self.input.map().is_confirmed(),
                 loan: text.key,
                 borrower: text.identifiers,
                 status: item.data.status,

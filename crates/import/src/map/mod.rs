@@ -3,6 +3,7 @@
 mod parse;
 mod save;
 mod setting;
+mod terms;
 
 use std::collections::BTreeMap;
 
@@ -11,6 +12,8 @@ use sha2::{Digest as _, Sha256};
 
 pub use self::save::SavedMap;
 pub use self::setting::Setting;
+pub use self::terms::TermKind;
+pub(crate) use self::terms::{NEUTRAL, SAME_UNIT};
 use crate::code::{Codes, look_up};
 use crate::field::{Field, field_of};
 use crate::notation::Unit;
@@ -42,6 +45,10 @@ pub struct Map {
     pub(crate) codes: BTreeMap<String, Codes>,
     /// The titles whose amounts have a unit of their own.
     pub(crate) units: BTreeMap<String, Unit>,
+    /// The meanings of months, captions and symbols. They count only once the map is confirmed.
+    pub(crate) terms: BTreeMap<(TermKind, String), &'static str>,
+    /// How many digits the largest overdue amount had when the map was made.
+    pub(crate) amount_digits: Option<u8>,
     pub(crate) guessed: Guessed,
     settings: BTreeMap<Setting, String>,
     is_confirmed: bool,
@@ -72,8 +79,8 @@ impl Map {
     pub fn answer(&mut self, answer: &Answer) {
         match answer {
             Answer::Sheets(names) => self.sheets.clone_from(names),
-            Answer::Status(value, status) => {
-                self.status.insert(value.clone(), Meaning::of(status.name()));
+            Answer::Term { kind, text, meaning } if kind.choices().contains(meaning) => {
+                self.terms.insert((*kind, kind.key(text)), meaning);
             }
             Answer::Columns(columns) => {
                 for (title, name) in columns {
@@ -89,7 +96,10 @@ impl Map {
             Answer::Unit { title, unit } if Setting::AmountUnit.check(unit).is_ok() => {
                 self.units.extend(Unit::parse(unit).map(|it| (title.clone(), it)));
             }
-            Answer::Code { .. } | Answer::Setting(..) | Answer::Unit { .. } => {}
+            Answer::Code { .. }
+            | Answer::Setting(..)
+            | Answer::Unit { .. }
+            | Answer::Term { .. } => {}
         }
     }
 

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use interlock_tables::UtcOffset;
+use interlock_tables::{UtcOffset, match_titles};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Deserializer, de};
 use toml::{Spanned, Value};
 
-use super::{IGNORE, Map, Setting, VERSION, fingerprint};
-use crate::code::Codes;
-use crate::field::{Field, Qualifiers};
+use super::{IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
+use crate::code::{Codes, look_up};
+use crate::field::{Field, Qualifier, Qualifiers, field_of};
 use crate::notation::Unit;
 use crate::{Error, Meaning};
 
@@ -38,6 +38,10 @@ struct Document {
     ignore: Vec<String>,
     columns: Entries,
     units: Entries,
+    months: Entries,
+    captions: Entries,
+    symbols: Entries,
+    amount_digits: Option<u8>,
     status: Entries,
     codes: BTreeMap<String, Entries>,
     guessed: Guessed,
@@ -70,7 +74,7 @@ impl Map {
         }
         let document: Document = toml::from_str(text).map_err(|error| {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-            let advice = if text[before.len()..].lines().next().is_some_and(|it| !it.is_ascii()) {
+            let advice = if text[before.len()..].split(['\r', '\n']).next().is_some_and(|it| !it.is_ascii()) {
  ": put Chinese text in straight quotation marks, and use only ASCII spaces and punctuation outside them" } else { "" };
             let line = before.matches('\n').count() as u64 + 1;
             Error::at(file, line, format!("{}{advice}", error.message()))
@@ -87,8 +91,9 @@ impl Map {
 
 impl Document {
     fn into_map(self) -> Result<Map, Mistake> {
-        let Self { sheets, time_zone, read_hidden_rows, ignore, .. } = self;
-        let mut map = Map { sheets, time_zone, read_hidden_rows, ignore, ..Map::default() };
+        let Self { sheets, time_zone, read_hidden_rows, ignore, amount_digits, .. } = self;
+        let mut map =
+            Map { sheets, time_zone, read_hidden_rows, ignore, amount_digits, ..Map::default() };
         let settings = [
             self.date_format,
             self.decimal_mark,
@@ -98,7 +103,7 @@ impl Document {
         ];
         for (setting, value) in Setting::ALL.into_iter().zip(settings) {
             if let Some(value) = value {
-                map.settings.insert(setting, checked(&value, |it| setting.check(it))?);
+                map.settings.insert(setting, setting_value(setting, &value)?);
             }
         }
         for (title, value) in &self.columns {
@@ -108,9 +113,18 @@ impl Document {
             }
             map.assign(title, &entry);
         }
-        for (title, value) in self.units {
-            let unit = checked(&value, |it| Setting::AmountUnit.check(it))?;
-            map.units.extend(Unit::parse(&unit).map(|it| (title, it)));
+        for (title, value) in &self.units {
+            let unit = setting_value(Setting::AmountUnit, value)?;
+            map.units.extend(Unit::parse(&unit).map(|it| (title.clone(), it)));
+        }
+        for (kind, entries) in
+            TermKind::ALL.into_iter().zip([self.months, self.captions, self.symbols])
+        {
+            for (text, value) in entries {
+                let meaning = choice(&text_of(&value), kind.choices())
+                    .map_err(|it| (value.span().start, it))?;
+                map.terms.insert((kind, kind.key(&text)), meaning);
+            }
         }
         self.guessed.add_to(&mut map)?;
         map.status = codes(self.status, &Field::Status.codes())?;
@@ -119,7 +133,10 @@ impl Document {
         }
         map.codes.retain(|_, it| !it.is_empty());
         match (self.confirmed, self.version) {
-            (true, Some(VERSION)) => map.confirm(),
+            (true, Some(VERSION)) => {
+                map.confirm();
+                check_entries(&map).map_err(|it| (0, it))?;
+            }
             (true, _) => return Err((0, format!("a confirmed map needs version = {VERSION}"))),
             (false, _) => {}
         }
@@ -136,7 +153,7 @@ impl Guessed {
             let setting = Setting::ALL.into_iter().find(|it| it.name() == key);
             let setting =
                 setting.ok_or_else(|| (value.span().start, format!("unknown field `{key}`")))?;
-            let value = checked(value, |it| setting.check(it))?;
+            let value = setting_value(setting, value)?;
             let settings =
                 if is_guess(key, &value) { &mut map.guessed.settings } else { &mut map.settings };
             settings.entry(setting).or_insert(value);
@@ -153,12 +170,61 @@ impl Guessed {
     }
 }
 
+/// Checks that no entry of a confirmed map is silently without effect.
+fn check_entries(map: &Map) -> Result<(), String> {
+    let titles: Vec<_> = map.entries().map(|it| it.0).collect();
+    let column = |key: &str| match_titles(&[key], &titles)[0].map(|it| titles[it]);
+    if let Some(title) = map.units.keys().find(|it| column(it).is_none()) {
+        return Err(format!("{title:?} is under [units], but not under [columns]"));
+    }
+    for (title, entry) in &map.columns {
+        let own = map.codes.iter().filter(|it| column(it.0) == Some(title));
+        let mut codes = own.flat_map(|it| it.1);
+        let has_words = entry.parse().is_ok_and(|it: Qualifiers| it.has(Qualifier::UsualWords));
+        match Field::named(field_of(entry)) {
+            Some(Field::Remark) if !has_words && codes.next().is_none() => {
+                return Err(format!(
+                    "nothing checks the remarks in {title:?}: list phrases under [codes.{title:?}], or write \"remark, usual_words\""
+                ));
+            }
+            Some(Field::Status) => {
+                let differs = |(text, own): &(&String, &Meaning)| {
+                    look_up(&map.status, text).is_some_and(|it| it.code != own.code)
+                };
+                if let Some((text, _)) = codes.find(differs) {
+                    return Err(format!(
+                        "{text:?} has different meanings under [status] and [codes.{title:?}]: keep one of them"
+                    ));
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn text_of(value: &Spanned<Value>) -> String {
+    value.get_ref().as_str().map_or_else(|| value.get_ref().to_string(), str::to_owned)
+}
+
+/// The choice that a text names, in any case.
+fn choice(text: &str, choices: &[&'static str]) -> Result<&'static str, String> {
+    let found = choices.iter().copied().find(|it| it.eq_ignore_ascii_case(text));
+    found.ok_or_else(|| format!("unknown variant `{text}`, expected one of {}", choices.join(", ")))
+}
+
+fn setting_value(setting: Setting, value: &Spanned<Value>) -> Result<String, Mistake> {
+    choice(&text_of(value), setting.choices())
+        .map(str::to_owned)
+        .or_else(|_| checked(value, |it| setting.check(it)))
+}
+
 /// The text of a string or a number that passes a check.
 fn checked<T>(
     value: &Spanned<Value>,
     check: impl Fn(&str) -> Result<T, String>,
 ) -> Result<String, Mistake> {
-    let text = value.get_ref().as_str().map_or_else(|| value.get_ref().to_string(), str::to_owned);
+    let text = text_of(value);
     check(&text).map(|_| text).map_err(|message| (value.span().start, message))
 }
 
@@ -182,10 +248,7 @@ fn meaning(value: &Value, choices: &[&'static str]) -> Result<Meaning, String> {
             "expected a meaning such as \"SETTLED\" or { status = \"OVERDUE\", days = 61 }",
         ))?,
     };
-    let code = choices.iter().find(|it| **it == status);
-    let code = code.ok_or_else(|| {
-        format!("unknown variant `{status}`, expected one of {}", choices.join(", "))
-    })?;
+    let code = choice(&status, choices)?;
     let meaning = Meaning { code, days };
     meaning
         .is_valid()

@@ -2,7 +2,7 @@
 
 use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
-use super::{Guessed, IGNORE, Map, Setting, VERSION, fingerprint};
+use super::{Guessed, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
 use crate::field::{Field, field_of};
 use crate::{Answer, Error, Meaning, Question};
 
@@ -88,6 +88,9 @@ impl Map {
         for (title, unit) in self.units.iter().filter(|it| !old.units.contains_key(it.0)) {
             set(table(&mut document, &["units"]), title, number_or_text(&unit.to_string()));
         }
+        for ((kind, key), meaning) in self.terms.iter().filter(|it| !old.terms.contains_key(it.0)) {
+            set(table(&mut document, &[kind.name()]), key, number_or_text(meaning));
+        }
         let coded =
             self.codes.iter().map(|(title, it)| (vec!["codes", title], it, old.codes.get(title)));
         for (path, codes, before) in
@@ -118,6 +121,11 @@ impl Map {
         retain(root, "columns", |title| old.entry(title) == self.entry(title));
         retain(root, "units", |title| old.units.get(title) == self.units.get(title));
         retain(root, "status", |text| old.status.get(text) == self.status.get(text));
+        for kind in TermKind::ALL {
+            retain(root, kind.name(), |it| {
+                old.term(kind, &kind.key(it)) == self.term(kind, &kind.key(it))
+            });
+        }
         retain(root, "codes", |title| self.codes.contains_key(title));
         for (title, codes) in &self.codes {
             if let Some(before) = old.codes.get(title) {
@@ -190,6 +198,9 @@ impl Map {
                 }
                 None => set(document.as_item_mut(), setting.name(), number_or_text(text)),
             }
+        }
+        if let Some(digits) = self.amount_digits {
+            set(document.as_item_mut(), "amount_digits", i64::from(digits).into());
         }
         conflicts
     }

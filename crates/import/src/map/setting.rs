@@ -1,6 +1,6 @@
 //! The settings of a map that say how cells are written.
 
-use super::Map;
+use super::{Map, TermKind};
 use crate::notation::{DateOrder, Notation, Unit};
 
 /// A setting that a file cannot always settle by itself.
@@ -79,15 +79,29 @@ impl Map {
             _ => None,
         };
         let decimal_mark = self.setting(Setting::DecimalMark).and_then(|it| it.parse().ok());
-        Notation { offset: self.offset(), order, decimal_mark }
+        let table = |kind| self.terms_of(kind).map(|(key, it)| (key.clone(), it)).collect();
+        Notation {
+            offset: self.offset(),
+            order,
+            decimal_mark,
+            is_confirmed: self.is_confirmed,
+            months: table(TermKind::Month),
+            symbols: table(TermKind::Symbol),
+        }
     }
 
     pub(crate) fn amount_unit(&self) -> Option<Unit> {
         Unit::parse(self.setting(Setting::AmountUnit)?)
     }
 
-    pub(crate) fn take_amount_unit(&mut self) -> Option<Unit> {
-        Unit::parse(&self.settings.remove(&Setting::AmountUnit)?)
+    /// Whether amounts are taken as they are written.
+    pub(crate) fn has_plain_amounts(&self) -> bool {
+        matches!(self.amount_unit(), None | Some(Unit::Times(1)))
+    }
+
+    /// Removes a setting, so that it is asked for again.
+    pub(crate) fn reopen(&mut self, setting: Setting) {
+        self.settings.remove(&setting);
     }
 
     pub(crate) fn has_days_of_running_loans(&self) -> bool {

@@ -1,14 +1,16 @@
-//! What the text around a table says about its date and its unit.
+//! What the text around a table says about its date, its unit and its rows.
 
 use interlock_record::Time;
-use interlock_tables::{MONTH_NAMES, Outcome, Row, Skip, clean, mask_identifiers};
+use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers, wording};
 
+use super::terms::whole_digits;
 use crate::Map;
+use crate::field::Field;
 use crate::loans::Options;
-use crate::map::Setting;
-use crate::notation::{DateOrder, Notation};
+use crate::map::{Setting, TermKind};
+use crate::notation::{DateOrder, Notation, is_grouped_number};
 use crate::status::DAY;
-use crate::vocabulary::caption::unit_note;
+use crate::vocabulary::caption::{subject, unit_note};
 use crate::vocabulary::list_date::{self, OtherDate, SLACK, dates_in, has_label, other_date};
 
 /// The captions and notes so far.
@@ -22,6 +24,30 @@ pub(crate) struct Captions {
     pub bracketed: Option<String>,
     /// The dates above the headers.
     pub dates: Vec<CaptionDate>,
+    /// Each different wording of each sheet.
+    pub all: Vec<Caption>,
+}
+
+/// A caption, a note, a heading or a sheet's name.
+#[derive(Debug)]
+pub(crate) struct Caption {
+    /// It may contain identifiers.
+    pub text: String,
+    /// Its key in a map.
+    pub wording: String,
+    pub position: Position,
+    pub sheet: Option<String>,
+    pub line: u64,
+    /// What the vocabulary takes all of its rows for.
+    pub subject: Option<Field>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Position {
+    SheetName,
+    AboveHeader,
+    Heading,
+    Note,
 }
 
 /// A date above a header.
@@ -35,6 +61,8 @@ pub(crate) struct CaptionDate {
     pub is_labelled: bool,
     /// Whether the vocabulary knows nothing about it.
     pub is_unexplained: bool,
+    /// Whether the map has its caption.
+    pub is_in_map: bool,
     sheet: Option<String>,
     line: u64,
     /// Its first and last day, if the day comes first and if the month does.
@@ -46,42 +74,87 @@ impl Captions {
     pub(crate) fn add(&mut self, row: &Row<'_>, outcome: &Outcome, map: &Map) -> bool {
         const MAX_SAMPLES: usize = 3;
         let filled = || row.cells().filter(|cell| !cell.trim().is_empty());
-        let is_caption = match outcome {
-            Outcome::Skipped(skip) => matches!(skip, Skip::AboveHeader | Skip::Note),
+        let position = match outcome {
+            Outcome::Skipped(Skip::AboveHeader) => Position::AboveHeader,
+            Outcome::Skipped(Skip::Note) => Position::Note,
+            Outcome::Skipped(Skip::Heading) => {
+                let text = row.heading.unwrap_or_default();
+                self.record(text, subject(text), Position::Heading, (row.sheet, row.line));
+                return false;
+            }
             // A footer without a usual label passes for data.
-            _ => filled().nth(1).is_none() && row.cells().any(|it| !it.is_ascii()),
+            Outcome::Data | Outcome::Refused(_)
+                if filled().nth(1).is_none() && row.cells().any(|it| !it.is_ascii()) =>
+            {
+                Position::Note
+            }
+            _ => return false,
         };
-        if !is_caption {
-            return false;
-        }
-        self.add_unit(row.cells());
-        let text = filled().map(clean).collect::<Vec<_>>().join(" ").replace("T00:00:00.000", "");
+        let (text, is_above) = (text_of(row), position == Position::AboveHeader);
+        let subject = filled().next().filter(|_| is_above).and_then(subject);
+        self.record(&text, subject, position, (row.sheet, row.line));
+        self.add_unit(row.cells().filter(|_| !map.is_confirmed()));
         if self.samples.len() < MAX_SAMPLES {
             self.samples.push(mask_caption(&text));
         }
         // The vocabulary knows the Chinese units.
-        let may_be_unit = text.is_ascii() && *outcome == Outcome::Skipped(Skip::AboveHeader);
-        if may_be_unit
+        if text.is_ascii()
+            && is_above
             && text.starts_with('(')
             && text.ends_with(')')
             && !text.contains(char::is_numeric)
         {
             self.bracketed.get_or_insert_with(|| text.clone());
         }
-        if *outcome == Outcome::Skipped(Skip::AboveHeader) {
-            self.add_dates(row, &text, map.notation());
+        if is_above {
+            self.add_dates(row, &text, map);
         }
         true
+    }
+
+    pub(super) fn add_sheet(&mut self, name: &str, map: &Map) {
+        self.record(name, subject(name), Position::SheetName, (Some(name), 1));
+        self.add_unit((!map.is_confirmed()).then_some(name));
+    }
+
+    fn record(
+        &mut self,
+        text: &str,
+        subject: Option<Field>,
+        position: Position,
+        (sheet, line): (Option<&str>, u64),
+    ) {
+        const MAX_CAPTIONS: usize = 1_000;
+        if self.all.len() == MAX_CAPTIONS {
+            return;
+        }
+        let wording = wording(text);
+        let is_same = |it: &Caption| {
+            (&it.wording, it.position, it.sheet.as_deref()) == (&wording, position, sheet)
+        };
+        if position == Position::AboveHeader || !self.all.iter().any(is_same) {
+            let (text, sheet) = (text.to_owned(), sheet.map(str::to_owned));
+            self.all.push(Caption { text, wording, position, sheet, line, subject });
+        }
     }
 
     pub(crate) fn add_unit<'a>(&mut self, texts: impl IntoIterator<Item = &'a str>) {
         self.unit_note = self.unit_note.take().or_else(|| texts.into_iter().find_map(unit_note));
     }
 
-    fn add_dates(&mut self, row: &Row<'_>, text: &str, Notation { offset, order, .. }: Notation) {
+    fn add_dates(&mut self, row: &Row<'_>, text: &str, map: &Map) {
         const MAX_PER_SHEET: usize = 20;
+        let (notation, wording) = (map.notation(), wording(text));
+        let Notation { offset, order, .. } = notation;
+        let is_in_map = wording.is_empty() || map.term(TermKind::Caption, &wording).is_some();
+        // An added caption must not change which date the map's number names.
+        let is_numbered = map.is_confirmed() && map.setting(Setting::CaptionDate).is_some();
+        if is_numbered && !is_in_map && map.terms_of(TermKind::Caption).next().is_some() {
+            return;
+        }
+
         let [one, other] = DateOrder::ALL
-            .map(|it| with_years_first(&with_english_months(text), order.unwrap_or(it)));
+            .map(|it| with_years_first(&notation.with_numeric_months(text), order.unwrap_or(it)));
         let before =
             self.dates.iter().rev().take_while(|it| it.sheet.as_deref() == row.sheet).count();
         let dates = dates_in(&one, offset).into_iter().zip(dates_in(&other, offset));
@@ -93,6 +166,7 @@ impl Captions {
                 text: mask_identifiers(&one),
                 number,
                 is_unexplained: known.is_none() && (one != other || !has_label(text)),
+                is_in_map,
                 is_labelled: known.is_some_and(|it| it.is_certain),
                 sheet: row.sheet.map(str::to_owned),
                 line: row.line,
@@ -147,10 +221,19 @@ impl CaptionDate {
     }
 }
 
-/// A caption with identifiers masked. One whose only long numbers are dates stays as it is.
+/// A caption with identifiers masked. One whose only long numbers are dates stays as it is, and so does
+/// an amount.
 pub(crate) fn mask_caption(text: &str) -> String {
+    /// A longer number may be a phone that a spreadsheet has grouped.
+    const MAX_AMOUNT_DIGITS: u8 = 8;
     let dated = with_years_first(text, DateOrder::DayFirst);
-    if mask_identifiers(&dated) == dated { text.to_owned() } else { mask_identifiers(text) }
+    let is_amount =
+        is_grouped_number(text) && whole_digits(text).is_some_and(|it| it <= MAX_AMOUNT_DIGITS);
+    if is_amount || mask_identifiers(&dated) == dated {
+        text.to_owned()
+    } else {
+        mask_identifiers(text)
+    }
 }
 
 /// Rewrites the dates in a text whose year comes last, in this order where they allow it.
@@ -161,30 +244,9 @@ fn with_years_first(text: &str, order: DateOrder) -> String {
     parts.map(|part| rewritten(part).unwrap_or_else(|| part.to_owned())).collect()
 }
 
-/// Rewrites `06/2026`, and a month between a day and a year that begins like its English name, as in
-/// `30 de junio de 2026`.
-fn with_english_months(text: &str) -> String {
-    let is_year = |word: &str| {
-        word.trim_end_matches([',', '.', ')'])
-            .parse()
-            .is_ok_and(|it: u16| (2000..2100).contains(&it))
-    };
-    let is_link = |word: &str| word.len() <= 2 && word.chars().all(char::is_alphabetic);
-    let mut words: Vec<_> = text.split(' ').map(str::to_owned).collect();
-    for day in (0..words.len()).rev() {
-        let mut next = (day + 1..words.len()).filter(|it| !is_link(&words[*it]));
-        if let Some((month, year)) =
-            words[day].split_once('/').filter(|it| it.0.parse::<u8>().is_ok() && is_year(it.1))
-        {
-            words[day] = format!("{}-{month}", &year[..4]);
-        } else if words[day].parse::<u8>().is_ok()
-            && let Some((month, year)) =
-                next.next().zip(next.next()).filter(|it| is_year(&words[it.1]))
-            && let Some(name) =
-                MONTH_NAMES.iter().find(|it| words[month].to_lowercase().starts_with(&it[..3]))
-        {
-            words.splice(day + 1..year, [(*name).to_owned()]);
-        }
-    }
-    words.join(" ")
+/// The filled cells of a row as one text.
+pub(super) fn text_of(row: &Row<'_>) -> String {
+    let cells: Vec<_> = row.cells().map(clean).filter(|it| !it.is_empty()).collect();
+    // This is how a workbook gives a date.
+    cells.join(" ").replace("T00:00:00.000", "")
 }

@@ -4,11 +4,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use interlock_record::Time;
-use interlock_tables::{MomentError, is_no_date, mask_identifiers, moment, whole_number};
+use interlock_tables::{MomentError, is_no_date, mask_identifiers, moment, month, whole_number};
 
 use crate::code::{CellReading, Fact};
 use crate::field::{Field, Qualifier, Qualifiers};
-use crate::notation::{Notation, Unit, band_start, bucket};
+use crate::notation::{Notation, Symbol, Unit, band_start, bucket};
+use crate::status::in_quotes;
 use crate::vocabulary::list_date::dates_in;
 
 /// The most characters of a cell that a message repeats.
@@ -73,7 +74,7 @@ impl<'a> Cell<'a> {
     }
 
     pub(crate) const fn counts_days(&self) -> bool {
-        matches!(self.field(), Field::Days | Field::OtherDays) || self.is(Qualifier::Days)
+        self.field().is_days() || self.is(Qualifier::Days)
     }
 
     /// The unit of its column, if anything states it.
@@ -92,16 +93,46 @@ impl<'a> Cell<'a> {
 
     /// Its text without a dash that stands for no cents, as in `500/-`.
     fn figure(&self) -> &'a str {
-        self.text
-            .strip_suffix('-')
-            .and_then(|it| it.strip_suffix(['/', ',', '.']))
-            .unwrap_or(self.text)
+        let text = self.text.strip_suffix(['-', '=']).map(|it| it.trim_end_matches('-'));
+        text.and_then(|it| it.strip_suffix(['/', ',', '.'])).unwrap_or(self.text)
+    }
+
+    pub(super) fn symbol(&self) -> Option<Symbol<'a>> {
+        Symbol::of(self.literal()?)
+    }
+
+    /// Whether it holds what its field does. The other methods take a cell that does not for an empty one.
+    pub(super) fn is_readable(&self) -> bool {
+        let has_digit = || self.text.contains(|it: char| it.is_ascii_digit());
+        match self.field() {
+            _ if self.reading.meaning.is_some() => true,
+            Field::ListDay | Field::ListMonth | Field::ReportDate => {
+                self.moment().is_ok() || self.period().is_some()
+            }
+            field if field.is_date() => self.moment().is_ok(),
+            Field::Arrears
+                if self.bucket().or_else(|| self.least_days()).is_some()
+                    || self.date().is_some() =>
+            {
+                true
+            }
+            // Accounting formats show zero as `$ -`.
+            _ if self.is_sum() => {
+                self.amount().is_some()
+                    || self.is_negative()
+                    || self.symbol().is_some()
+                    || (self.text.ends_with('-') && !has_digit())
+            }
+            Field::Owed => has_digit() || self.is(Qualifier::Mark),
+            _ => true,
+        }
     }
 
     /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
     pub(crate) fn amount(&self) -> Option<u64> {
         const MICROS_PER_HUNDREDTH: u64 = 10_000;
-        let text = self.label.notation.number(self.literal()?).replace([' ', '¥', '￥', '元'], "");
+        let text = self.label.notation.without_symbol(self.literal()?);
+        let text = self.label.notation.number(&text).replace([' ', '¥', '￥', '元'], "");
         let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
         // Databases write a decimal zero as 0E-8.
         let text = if text.starts_with("0E") { "0" } else { text };
@@ -121,13 +152,26 @@ impl<'a> Cell<'a> {
 
     /// Whether it is a sum above zero, even in a notation that [`Self::amount`] does not read.
     pub(crate) fn is_positive(&self) -> bool {
-        self.amount()
-            .map_or_else(|| self.has_figure() && !self.figure().contains(['-', '(']), |sum| sum > 0)
+        let may_be_negative = || {
+            if self.label.notation.is_confirmed {
+                self.is_negative()
+            } else {
+                self.figure().contains(['-', '('])
+            }
+        };
+        self.amount().map_or_else(|| self.has_figure() && !may_be_negative(), |sum| sum > 0)
     }
 
-    /// Whether it is a sum below zero.
+    /// Whether it is a sum below zero. Some ledgers write the sign last.
     pub(crate) fn is_negative(&self) -> bool {
-        self.text.starts_with(['-', '(']) && self.amount() == Some(0) && self.has_figure()
+        let has_sign_last = || {
+            self.figure()
+                .strip_suffix('-')
+                .is_some_and(|text| Self { text, ..*self }.amount().is_some())
+        };
+        self.figure().contains(['-', '('])
+            && self.has_figure()
+            && (self.amount() == Some(0) || has_sign_last())
     }
 
     /// Whether it has a digit other than 0.
@@ -141,7 +185,13 @@ impl<'a> Cell<'a> {
             whole.len() <= 3 && !whole.starts_with('0') && rest.len() == 3
         };
         let mark = self.label.notation.decimal_mark.unwrap_or('.');
-        self.multiple() == 1 && self.figure().split_once(mark).is_some_and(is_grouped)
+        self.multiple() == 1
+            && self
+                .label
+                .notation
+                .without_symbol(self.figure())
+                .split_once(mark)
+                .is_some_and(is_grouped)
     }
 
     /// Whether it says that nothing is owed. Some ledgers show debts as negative, and small ones
@@ -152,7 +202,17 @@ impl<'a> Cell<'a> {
     }
 
     pub(crate) fn days(&self) -> Option<u16> {
-        let text = self.label.notation.number(self.literal()?);
+        let notation = &self.label.notation;
+        let listed = self.symbol().filter(|it| notation.symbols.contains_key(&it.key));
+        let text = if listed.is_some() {
+            notation.without_symbol(self.text)
+        } else {
+            self.literal()?.into()
+        };
+        let text = notation.number(&text);
+        if let Some(ahead) = text.strip_prefix('-').filter(|_| self.is(Qualifier::Signed)) {
+            return whole_number(ahead).and(Some(0));
+        }
         if ["未逾期", "未欠息", "无欠息"].contains(&&*text) {
             return Some(0);
         }
@@ -176,15 +236,21 @@ impl<'a> Cell<'a> {
     }
 
     pub(super) fn moment(&self) -> Result<Option<Time>, MomentError> {
-        let notation = self.label.notation;
+        let notation = &self.label.notation;
         let text = self.literal().map(|it| notation.date(it)).filter(|it| !is_no_date(it));
         text.map(|it| Ok(moment(&it, notation.offset)?.at)).transpose()
     }
 
     /// A day or a month, as its first and last day.
     pub(crate) fn period(&self) -> Option<(Time, Time)> {
-        let notation = self.label.notation;
-        dates_in(&notation.date(self.text), notation.offset).first().copied()
+        let notation = &self.label.notation;
+        let text = notation.date(self.text);
+        let found = dates_in(&text, notation.offset).first().copied();
+        if found.is_some() || !notation.is_confirmed {
+            return found;
+        }
+        // A spreadsheet may give a day as a number, and a month as `Jun-26`.
+        self.date().or_else(|| month(&text)).map(|it| (it, it))
     }
 
     /// Whether the event of its column had happened by `until`, given as a mark, a sum or a date.
@@ -192,7 +258,17 @@ impl<'a> Cell<'a> {
         if self.is(Qualifier::Amount) && self.literal().is_some() {
             return self.amount().map(|it| it > 0);
         }
-        let by_date = || Some(self.moment().ok()?.is_some_and(|at| at <= until));
+        let by_date = || match self.moment().ok()? {
+            // As a spreadsheet's number of days, a sum such as 50000 is a date in the future.
+            Some(at)
+                if at > until
+                    && self.label.notation.is_confirmed
+                    && self.text.parse().is_ok_and(|it: f64| it < 1e5) =>
+            {
+                None
+            }
+            date => Some(date.is_some_and(|at| at <= until)),
+        };
         self.reading.mark.or_else(by_date).or(self.says(Fact::Normal).then_some(false))
     }
 }
@@ -208,6 +284,6 @@ impl fmt::Display for Cell<'_> {
         // This is how a workbook gives a date.
         let text = mask_identifiers(self.text.trim_end_matches("T00:00:00.000"));
         let text: String = text.chars().take(MAX_QUOTED_CHARS).collect();
-        write!(f, "{} {text:?}", self.title())
+        write!(f, "{} {}", self.title(), in_quotes(&text))
     }
 }

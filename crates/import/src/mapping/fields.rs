@@ -1,6 +1,6 @@
 //! A row as typed fields. This is all that the readers and their checks see of a file.
 
-use interlock_record::{Time, find_identifier};
+use interlock_record::{Country, Time, find_identifier};
 use interlock_tables::Row;
 
 use super::cell::{Cell, Label, Stated, Title};
@@ -10,7 +10,8 @@ use crate::code::REFUSE;
 use crate::field::{Field, Qualifier};
 use crate::items::Identifier;
 use crate::kind::LOAN_CHECKS;
-use crate::status::is_harmless;
+use crate::notation::DateOrder;
+use crate::status::{in_quotes, is_harmless};
 
 /// The filled cells of a row.
 pub(crate) struct Fields<'a> {
@@ -19,6 +20,7 @@ pub(crate) struct Fields<'a> {
     pub(super) damaged: Vec<(Field, &'a str)>,
     pub(super) columns: &'a [Column],
     pub(super) row: Row<'a>,
+    pub is_confirmed: bool,
 }
 
 impl<'a> Fields<'a> {
@@ -52,7 +54,17 @@ impl<'a> Fields<'a> {
             Err(_) if find_identifier(cell.text).is_some() => {
                 Err(format!("{name}: expected a date, got an identifier: are the columns shifted?"))
             }
-            Err(error) => Err(format!("{name}: {error}")),
+            Err(error) => {
+                let example = match cell.label.notation.order {
+                    None => return Err(format!("{name}: {error}")),
+                    Some(DateOrder::DayFirst) => "31/01/2026",
+                    Some(DateOrder::MonthFirst) => "01/31/2026",
+                };
+                Err(format!(
+                    "{name}: expected a time like {example} or {example} 09:00, got {}",
+                    in_quotes(&super::mask_caption(cell.text))
+                ))
+            }
         }
     }
 
@@ -67,6 +79,27 @@ impl<'a> Fields<'a> {
     /// The checks whose cells cannot be read, and why.
     pub(crate) fn damaged_checks(&self) -> impl Iterator<Item = (Field, &'a str)> {
         self.damaged.iter().copied().filter(|it| LOAN_CHECKS.contains(&it.0.name()))
+    }
+
+    /// Under a confirmed map, refuses a row in which one of these fields is filled but cannot be read.
+    pub(crate) fn check_readable(&self, is_checked: impl Fn(Field) -> bool) -> Result<(), String> {
+        if !self.is_confirmed {
+            return Ok(());
+        }
+        if let Some((_, cause)) = self.damaged.iter().copied().find(|it| is_checked(it.0)) {
+            return Err(cause.to_owned());
+        }
+        let unreadable = self.cells.iter().find(|it| is_checked(it.field()) && !it.is_readable());
+        unreadable.map_or(Ok(()), |cell| {
+            Err(format!("{cell}: this cell cannot be read, so the row cannot be checked"))
+        })
+    }
+
+    /// Whether a number such as `1.000` may be a thousand. Lenders in China never group digits with a point.
+    pub(crate) fn may_be_grouped(&self, cell: &Cell<'_>) -> bool {
+        self.row.country != Country::CHINA
+            && cell.label.notation.decimal_mark.is_none()
+            && cell.is_ambiguous()
     }
 
     /// Refuses a row with a code to which the map gives no meaning.

@@ -4,11 +4,13 @@ use std::fmt;
 
 use interlock_tables::{Mistakes, Usage, folded, is_placeholder, mask_identifiers};
 
-use super::{Column, Mapping};
+use super::{Column, Mapping, mask_caption};
+use crate::code::{Role, look_up};
 use crate::field::{Field, field_of};
 use crate::map::{IGNORE, Setting};
-use crate::notation::{DateOrder, Unit};
-use crate::{Error, Kind};
+use crate::notation::{DateOrder, Sample, Unit};
+use crate::status::{in_quotes, is_harmless};
+use crate::{Error, Kind, TermKind};
 
 /// What was taken for granted in reading a file without a confirmed map.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -29,11 +31,12 @@ impl Mapping {
                 list.push(item);
             }
         }
-        let (mut guesses, mut is_own) = (Guesses::default(), self.dates.samples().is_empty());
+        let (mut guesses, mut is_own) = (Guesses::default(), self.dates.all().next().is_none());
+        is_own &= self.terms().iter().all(|it| it.kind == TermKind::Caption);
         for column in self.columns() {
             let title = mask_identifiers(&column.place.name);
             match column.read_as() {
-                Some(name) if folded(name) == folded(&title) => {}
+                Some(_) if column.has_own_title() => {}
                 Some(name) if column.place.named_by.is_none() => {
                     add(&mut guesses.columns, (title, name));
                 }
@@ -42,6 +45,17 @@ impl Mapping {
             }
             for code in column.used_codes().filter(|it| it.is_in_map || !is_placeholder(&it.text)) {
                 match column.field().and_then(|it| code.reading.in_map(it)) {
+                    meaning
+                        if column
+                            .default_meaning(&code.text)
+                            .is_some_and(|it| meaning.unwrap_or(it) == it) => {}
+                    None if code.reading.role == Some(Role::Unstated)
+                        && column.place.named_by.is_some()
+                        && is_harmless(&code.text) =>
+                    {
+                        add(&mut guesses.codes, (code.text.clone(), "BORROWER"));
+                    }
+
                     Some(it) if it.days.is_none() && folded(it.code) == folded(&code.text) => {}
                     Some(it) if code.reading.meaning.is_none() => {
                         add(&mut guesses.codes, (code.text.clone(), it.code));
@@ -91,25 +105,43 @@ impl Mapping {
 
     /// Whether the file needs a setting that the map lacks, or contradicts the map's.
     pub(crate) fn needs(&self, setting: Setting) -> bool {
-        let notation = self.map.notation();
         match setting {
-            Setting::DateFormat => match notation.order {
-                Some(order) => self.dates.proven().is_some_and(|it| DateOrder::ALL[it] != order),
-                None => !self.dates.samples().is_empty(),
-            },
-            Setting::DecimalMark => match (notation.decimal_mark, self.numbers.proven()) {
-                (Some(mark), proven) => {
-                    self.numbers.either.is_some() && proven.is_some_and(|it| ['.', ','][it] != mark)
-                }
-                (None, proven) => proven != Some(0) && !self.numbers.samples().is_empty(),
-            },
+            Setting::DateFormat | Setting::DecimalMark => self.misfit(setting).is_some(),
+            Setting::AmountUnit if self.lost_unit().is_some() => true,
             _ if self.map.setting(setting).is_some() => false,
             Setting::AmountUnit => self.has_sums_without_unit(),
             Setting::DaysApplyTo => self.days_after_repayment.is_some(),
             Setting::CaptionDate => {
-                self.kind == Kind::Loans && self.captions.dates.iter().any(|it| it.is_unexplained)
+                self.kind == Kind::Loans
+                    && self.captions.dates.iter().any(|it| it.is_unexplained || it.is_in_map)
             }
         }
+    }
+
+    /// A cell that needs another notation than the map's.
+    fn misfit(&self, setting: Setting) -> Option<&Sample> {
+        let (notation, Self { dates, numbers, .. }) = (self.map.notation(), self);
+        match (setting, notation.order, notation.decimal_mark) {
+            (Setting::DateFormat, Some(order), _) => {
+                dates.misfit(usize::from(order == DateOrder::MonthFirst))
+            }
+            (Setting::DateFormat, None, _) => dates.all().next(),
+            (Setting::DecimalMark, _, Some(mark)) => {
+                numbers.either.as_ref().and(numbers.misfit(usize::from(mark == ',')))
+            }
+            (Setting::DecimalMark, _, None) => {
+                numbers.all().last().filter(|_| numbers.proven() != Some(0))
+            }
+            _ => None,
+        }
+    }
+
+    /// A missing caption that may have been the reason for the map's unit.
+    fn lost_unit(&self) -> Option<&String> {
+        let matters = self.map.is_confirmed()
+            && !self.map.has_plain_amounts()
+            && self.has_sums_without_unit();
+        self.lost_captions().next().filter(|_| matters)
     }
 
     /// Whether amounts are sent, and some columns have no unit of their own.
@@ -121,47 +153,108 @@ impl Mapping {
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
         let (is_confirmed, mut changes) = (self.map.is_confirmed(), Mistakes::new(file));
-        let new: Vec<_> = self
-            .columns()
-            .filter(|it| it.is_unread() && !self.map.guessed.columns.contains_key(&it.place.name))
-            .map(|it| &it.place.name)
-            .collect();
+        let is_drafted = |it: &Column| {
+            self.map
+                .guessed
+                .columns
+                .contains_key(it.place.anchored.as_ref().unwrap_or(&it.place.name))
+        };
+        let new: Vec<_> = self.columns().filter(|it| it.is_unread() && !is_drafted(it)).collect();
         let gone = if is_confirmed { self.gone() } else { self.lost_key().into_iter().collect() };
-        if !is_confirmed && (gone.is_empty() || new.is_empty()) {
-            return Ok(());
-        }
-        for (title, name) in gone {
-            changes.add(
-                line,
-                format!("the header has changed: the map's column {title:?} ({name}) is missing"),
-            );
-        }
-        for title in new.into_iter().map(|it| mask_identifiers(it)) {
-            changes.add(line, format!("column {title:?} is not in the map"));
-        }
-        for column in self.columns().filter(|_| is_confirmed) {
-            for code in column.used_codes() {
-                let (title, text) = (&column.place.name, &code.text);
-                if !code.is_in_map {
-                    changes.add(
-                        line,
-                        format!("the value {text:?} of column {title:?} is not in the map"),
-                    );
-                } else if code.reading.lacks_days() && self.takes_days(column) {
-                    changes.add(line, format!("neither the map nor a column gives days overdue for the status {text:?}"));
-                }
+        if is_confirmed || !(gone.is_empty() || new.is_empty()) {
+            for (title, name) in gone {
+                changes.add(
+                    line,
+                    format!(
+                        "the header has changed: the map's column {} ({name}) is missing",
+                        in_quotes(title)
+                    ),
+                );
+            }
+            for title in new.into_iter().map(|it| in_quotes(&mask_identifiers(&it.place.name))) {
+                changes.add(line, format!("column {title} is not in the map"));
             }
         }
-        for setting in Setting::ALL.into_iter().filter(|it| is_confirmed && self.needs(*it)) {
-            let message = match (setting.name(), self.map.setting(setting)) {
-                (name, Some(value)) => {
-                    format!("the file does not fit the map's {name} = {value:?}")
+        self.check_codes(&mut changes);
+        if is_confirmed {
+            self.check_terms_and_settings(&mut changes, line);
+        }
+        changes.or(()).map_err(Error::MapOutdated)
+    }
+
+    fn check_codes(&self, changes: &mut Mistakes) {
+        for column in self.columns().filter(|it| it.place.named_by.is_some() || it.has_own_title())
+        {
+            for code in column.used_codes() {
+                let (title, text) = (in_quotes(&column.place.name), in_quotes(&code.text));
+                let message = match look_up(&column.misfits, &code.text).filter(|_| !code.is_in_map)
+                {
+                    Some(meaning) => format!(
+                        "the value {text} of column {title} cannot mean {meaning}, as the map says"
+                    ),
+                    None if !self.map.is_confirmed() => continue,
+                    None if !code.is_in_map => {
+                        format!("the value {text} of column {title} is not in the map")
+                    }
+                    None if code.reading.lacks_days() && self.takes_days(column) => format!(
+                        "neither the map nor a column gives days overdue for the status {text}"
+                    ),
+                    None => continue,
+                };
+                changes.add(code.line, message);
+            }
+        }
+    }
+
+    fn check_terms_and_settings(&self, changes: &mut Mistakes, line: u64) {
+        for term in self
+            .terms()
+            .iter()
+            .filter(|it| it.is_needed && self.map.term(it.kind, &it.key).is_none())
+        {
+            let (key, sample, table) =
+                (in_quotes(&term.key), in_quotes(&term.sample), term.kind.name());
+            changes.add(term.line, format!("{sample} is not in the map: [{table}] lacks {key}"));
+        }
+        for setting in Setting::ALL.into_iter().filter(|it| self.needs(*it)) {
+            let (line, cause) = match (self.misfit(setting), self.lost_unit()) {
+                (Some(Sample { text, title, line }), _) => (
+                    *line,
+                    format!("{} in column {}", in_quotes(&mask_caption(text)), in_quotes(title)),
+                ),
+                (None, Some(caption)) if setting == Setting::AmountUnit => {
+                    (line, format!("a file without the caption {}", in_quotes(caption)))
                 }
-                (name, None) => format!("the file needs {name}, which is not in the map"),
+                (None, _) => (line, "the file".to_owned()),
+            };
+            let message = match (setting.name(), self.map.setting(setting)) {
+                (name, Some(value)) => format!("{cause} does not fit the map's {name} = {value:?}"),
+                (name, None) => format!("{cause} needs {name}, which is not in the map"),
             };
             changes.add(line, message);
         }
-        changes.or(()).map_err(Error::MapOutdated)
+    }
+
+    /// What a confirmed map leaves in doubt without stopping the import.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let added = self
+            .terms()
+            .into_iter()
+            .filter(|it| it.kind == TermKind::Caption && self.map.term(it.kind, &it.key).is_none());
+        let added = added.map(|it| format!("{}: this caption is not in the map, so it has no effect: check the list's unit and date, and add {} under [captions]", in_quotes(&it.sample), in_quotes(&it.key)));
+        let repeated = self.columns().filter(|it| it.read_as().is_some()).filter_map(|it| {
+            let anchored = it
+                .place
+                .anchored
+                .as_ref()
+                .filter(|_| it.place.named_by.as_ref() == Some(&it.place.name))?;
+            Some(format!(
+                "{}: this column is matched by its position: name it {} in the map",
+                it.place.name,
+                in_quotes(anchored)
+            ))
+        });
+        added.chain(repeated).filter(|_| self.map.is_confirmed()).collect()
     }
 
     /// A draft's column of loan numbers, if other numbers would silently take its place.
@@ -173,27 +266,16 @@ impl Mapping {
             |it: &Column| it.place.name == key.0 || it.field().is_some_and(Field::is_loan_number);
         (self.has(Field::Contract) && !self.columns().any(is_there)).then_some(key)
     }
-
-    /// Whether a list may move this loan to another person without being a correction.
-    pub(crate) fn may_move(&self, loan: &str) -> bool {
-        // Such a number may count a customer's loans, while an unread column has the real one.
-        let is_guessed = |it: &Column| {
-            it.field() == Some(Field::Loan)
-                && it.place.named_by.is_none()
-                && folded(&it.place.title) != Field::Loan.name()
-        };
-        let is_doubtful = loan.parse().is_ok_and(|it: u8| it < 100)
-            && self.columns().any(is_guessed)
-            && self.columns().any(Column::is_unread);
-        !self.map.is_confirmed() && !is_doubtful
-    }
 }
 
 impl fmt::Display for Guesses {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let guessed =
-            self.columns.iter().chain(&self.codes).map(|(it, name)| format!("{it:?} as {name}"));
-        let unread = self.unread.iter().map(|it| format!("{it:?}"));
+        let guessed = self
+            .columns
+            .iter()
+            .chain(&self.codes)
+            .map(|(it, name)| format!("{} as {name}", in_quotes(it)));
+        let unread = self.unread.iter().map(|it| in_quotes(it));
         f.write_str("no map is confirmed")?;
         for (label, list) in [
             ("guessed", guessed.collect::<Vec<_>>()),

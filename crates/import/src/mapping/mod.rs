@@ -6,25 +6,29 @@ mod cell;
 mod column;
 mod fields;
 mod fit;
+mod terms;
 
 use std::collections::BTreeMap;
 
-use interlock_tables::{Place, Row, Table, Usage, clean, match_titles};
+use interlock_tables::{
+    Outcome, Place, Row, Skip, Table, Usage, clean, is_placeholder, match_titles, wording,
+};
 
-use self::captions::Captions;
 pub(crate) use self::captions::mask_caption;
+use self::captions::{Captions, Position, text_of};
 use self::cell::Label;
 pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
 use self::column::Context;
 pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
-use crate::code::CellReading;
-use crate::field::{Field, Qualifier, Qualifiers};
-use crate::notation::{Notation, NotationSamples, Unit};
+use self::terms::{CellTerms, SUBJECTS};
+use crate::code::{CellReading, Role};
+use crate::field::{Field, Qualifiers};
+use crate::notation::{Notation, NotationSamples, Unit, has_foreign_month};
 use crate::refused::ADDED_TITLES;
 use crate::vocabulary::{caption, hints, values};
-use crate::{Kind, Map, Status};
+use crate::{Kind, Map, Status, TermKind};
 
 /// A map applied to one file, and what the rows so far have shown.
 #[derive(Debug)]
@@ -36,8 +40,9 @@ pub(crate) struct Mapping {
     pub numbers: NotationSamples,
     /// The days overdue of a repaid loan, if one has any.
     pub days_after_repayment: Option<String>,
-    /// Whether a list or section of guarantors was read, because it identifies the borrower.
-    pub reads_list_of_others: bool,
+    pub cell_terms: CellTerms,
+    /// Whether all rows have been read.
+    pub is_read: bool,
     /// The name and the columns of each sheet that is read.
     sheets: Vec<(Option<String>, Vec<Column>)>,
     /// The index of the current row's sheet, and its section's heading.
@@ -56,7 +61,9 @@ impl Mapping {
     ) -> Self {
         let mut captions = Captions::default();
         let sheets = table.places().map(|(name, mut places)| {
-            captions.add_unit(name);
+            if let Some(name) = name {
+                captions.add_sheet(name, map);
+            }
             for place in places.iter_mut().filter(|it| it.usage == Usage::Unread) {
                 place.usage =
                     proposed.get(&place.name).map_or(place.usage, |it| Usage::Read(it.name()));
@@ -71,7 +78,8 @@ impl Mapping {
             dates: NotationSamples::default(),
             numbers: NotationSamples::default(),
             days_after_repayment: None,
-            reads_list_of_others: false,
+            cell_terms: CellTerms::default(),
+            is_read: false,
             section: None,
             names: Vec::new(),
         }
@@ -87,6 +95,63 @@ impl Mapping {
 
     pub(crate) fn has(&self, field: Field) -> bool {
         self.columns().any(|it| it.field() == Some(field))
+    }
+
+    pub(crate) fn is_refused_rows(&self) -> bool {
+        self.sheets.iter().flat_map(|it| &it.1).any(|it| it.place.title == ADDED_TITLES[1])
+    }
+
+    /// Whether an assigned role has one unknown value, and no other that could be the borrower's. A list is about
+    /// borrowers, so that value is theirs.
+    pub(crate) fn has_one_unknown_role(&self) -> bool {
+        let roles =
+            self.columns().filter(|it| it.field() == Some(Field::Role) && !it.accepts_any_role);
+        let mut codes = roles
+            .flat_map(|column| column.used_codes().map(move |it| (column, it)))
+            .filter(|it| !matches!(it.1.reading.role, Some(Role::Other | Role::Company)));
+        let Some((column, first)) = codes.next() else { return false };
+        !self.map.is_confirmed()
+            && !self.is_refused_rows()
+            && column.codes.is_empty()
+            && column.is_unknown(first)
+            && codes.all(|it| it.1.text == first.text)
+    }
+
+    pub(crate) fn accept_any_role(&mut self) {
+        for column in self.sheets.iter_mut().flat_map(|it| &mut it.1) {
+            column.accepts_any_role = true;
+        }
+    }
+
+    /// Recognises totals and notes by their shape or by the map, where the table reader knows no word for them.
+    pub(crate) fn classify(&self, row: &Row<'_>, outcome: Outcome) -> Outcome {
+        let sheet = self.sheets.iter().find(|it| it.0.as_deref() == row.sheet);
+        let Some((_, columns)) = sheet.filter(|_| !matches!(outcome, Outcome::Skipped(_))) else {
+            return outcome;
+        };
+        let has_digit = |text: &str| text.contains(char::is_numeric);
+        let cells = || columns.iter().zip(row.cells());
+        if !columns.iter().any(|it| it.is_identifier)
+            || cells().any(|it| it.0.is_identifier && has_digit(it.1))
+        {
+            return outcome;
+        }
+        let (figures, labels): (Vec<_>, Vec<_>) =
+            cells().filter(|it| !is_placeholder(&clean(it.1))).partition(|it| has_digit(it.1));
+        let are_sums =
+            !figures.is_empty() && figures.iter().all(|it| it.0.is_sum() || it.0.field().is_none());
+        match outcome {
+            _ if self.map.term(TermKind::Caption, &wording(&text_of(row))).is_some() => {
+                Outcome::Skipped(Skip::Note)
+            }
+            Outcome::Data if figures.is_empty() && labels.is_empty() => {
+                Outcome::Skipped(Skip::Note)
+            }
+            Outcome::Data if self.kind != Kind::Customers && are_sums && labels.len() <= 1 => {
+                Outcome::Skipped(Skip::Total)
+            }
+            outcome => outcome,
+        }
     }
 
     /// The columns of the current row.
@@ -110,31 +175,41 @@ impl Mapping {
         }
     }
 
-    /// Moves on to a row of data, and takes note of its codes and notation.
-    pub(crate) fn add(&mut self, row: &Row<'_>) {
+    /// Moves on to a row of data, and takes note of its codes and notation. Returns whether it is the
+    /// first row with one of its codes.
+    pub(crate) fn add(&mut self, row: &Row<'_>) -> bool {
         self.load(row);
         // A lone cell is more likely a footer than a code.
         let is_row = row.cells().filter(|it| !it.trim().is_empty()).nth(1).is_some();
-        let (Some((sheet, _)), true) = (&self.section, is_row) else { return };
+        let (Some((sheet, _)), true) = (&self.section, is_row) else { return false };
+        let mut has_new_code = false;
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
             if let Some(code) = column.value.code {
-                column.seen[code].rows += 1;
-            } else if let Some(field) = column.field() {
-                if column.is_sum() || matches!(field, Field::Days | Field::OtherDays) {
-                    self.numbers.add_number(&column.value.text);
-                } else if field.is_date() || field.is_event() {
-                    self.dates.add_date(&column.value.text);
+                let code = &mut column.seen[code];
+                (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));
+                has_new_code |= code.rows == 1;
+            } else if let Some(label) =
+                column.label.as_ref().filter(|_| !column.value.text.is_empty())
+            {
+                let cell = Cell { text: &column.value.text, reading: &column.value.reading, label };
+                let place = (column.place.name.as_str(), row.line);
+                if cell.is_sum() || label.field.is_days() {
+                    self.numbers.add_number(cell.text, place);
+                    self.cell_terms.add_number(&cell, row.line);
+                } else if label.field.is_date() || label.field.is_event() {
+                    self.dates.add_date(cell.text, place);
+                    self.cell_terms.add_date(&cell, row.line);
                 }
             }
         }
         if self.days_after_repayment.is_none() && self.is_repaid() {
             let mut days = self.current().iter().flat_map(Column::cells);
-            let late = days
-                .find(|it| matches!(it.field(), Field::Days | Field::OtherDays) && it.has_figure());
+            let late = days.find(|it| it.field().is_days() && it.has_figure());
             drop(days);
             self.days_after_repayment = late.map(|it| it.to_string());
         }
+        has_new_code
     }
 
     /// Whether a cell of the current row says that its loan is repaid.
@@ -142,7 +217,9 @@ impl Mapping {
         self.current().iter().any(|it| match it.field() {
             Some(Field::Status) => it.value.reading.status == Some(Status::Settled),
             Some(Field::Settled) => it.value.reading.mark == Some(true),
-            Some(Field::ClosedAt) => it.cells().any(|cell| cell.date().is_some()),
+            Some(Field::ClosedAt) => it.cells().any(|cell| {
+                cell.date().is_some() || (!self.map.is_confirmed() && has_foreign_month(cell.text))
+            }),
             _ => false,
         })
     }
@@ -160,26 +237,58 @@ impl Mapping {
         }
         cells.extend(self.names.iter().map(|(label, text, reading)| Cell { text, reading, label }));
         let damaged = columns.iter().filter_map(|it| it.field().zip(it.value.damage.as_deref()));
-        Fields { cells, damaged: damaged.collect(), columns, row: *row }
+        Fields {
+            cells,
+            damaged: damaged.collect(),
+            columns,
+            row: *row,
+            is_confirmed: self.map.is_confirmed(),
+        }
     }
 
     fn read_names(&mut self, row: &Row<'_>) {
-        let names_borrower = self.current().iter().any(|it| {
-            it.label.as_ref().is_some_and(|it| it.qualifiers.has(Qualifier::OfBorrower))
-                || (!self.map.is_confirmed() && caption::is_borrowers(&it.place.title))
-        });
-        let heading = row.heading.map(|text| ("the heading", text));
-        let captions = row.captions.iter().map(|text| ("the caption", text.as_str()));
-        let subject = |name: (_, _)| Some((caption::subject(name.1)?, name));
-        let names = (heading.map(|it| (Field::Remark, it)).into_iter())
-            .chain(heading.and_then(subject).filter(|it| it.0 == Field::OthersList))
-            .chain(captions.chain(row.sheet.map(|name| ("the sheet", name))).filter_map(subject));
-        self.names.clear();
-        for (field, (title, text)) in names.filter(|_| self.kind != Kind::Customers) {
-            if field == Field::OthersList && names_borrower {
-                self.reads_list_of_others = true;
-                continue;
+        let (is_confirmed, mut names) = (self.map.is_confirmed(), Vec::new());
+        let names_borrower = self.current().iter().any(|it| caption::is_borrowers(&it.place.title));
+        let stated = |wording: &str| self.map.term(TermKind::Caption, wording);
+        let subject = |wording: &str, guess: Option<Field>| {
+            if is_confirmed {
+                SUBJECTS.iter().find(|it| Some(it.1) == stated(wording)).map(|it| it.0)
+            } else {
+                guess.filter(|it| *it != Field::OthersList || !names_borrower)
             }
+        };
+        if let Some(text) = row.heading {
+            let wording = wording(text);
+            let remark = if is_confirmed {
+                stated(&wording).map(CellReading::of_remark).unwrap_or_default()
+            } else {
+                values::of_remark(text)
+            };
+            let others =
+                subject(&wording, caption::subject(text)).filter(|it| *it == Field::OthersList);
+            names.extend(
+                [Field::Remark]
+                    .into_iter()
+                    .chain(others)
+                    .map(|it| (it, "the heading", text, remark)),
+            );
+        }
+        for (position, title) in
+            [(Position::AboveHeader, "the caption"), (Position::SheetName, "the sheet")]
+        {
+            let own = self
+                .captions
+                .all
+                .iter()
+                .filter(|it| (it.position, it.sheet.as_deref()) == (position, row.sheet));
+            names.extend(own.filter_map(|it| {
+                Some((subject(&it.wording, it.subject)?, title, &*it.text, CellReading::default()))
+            }));
+        }
+        self.names.clear();
+        for (field, title, text, reading) in
+            names.into_iter().filter(|_| self.kind != Kind::Customers)
+        {
             let label = Label {
                 field,
                 qualifiers: Qualifiers::default(),
@@ -189,38 +298,34 @@ impl Mapping {
                 title: Title(title.into()),
                 phone_beside: Title::default(),
             };
-            self.names.push((label, text.to_owned(), values::of_free_text(field, text)));
+            self.names.push((label, text.to_owned(), reading));
         }
     }
 
     /// A caption whose unit the map does not account for.
     pub(crate) fn other_unit(&self) -> Option<&String> {
-        self.captions.unit_note.as_ref().filter(|note| match self.map.amount_unit() {
-            Some(Unit::Times(1)) => true,
-            Some(unit) => hints::multiple(note).is_some_and(|it| Unit::Times(it) != unit),
-            None => !self.map.is_confirmed(),
-        })
+        let is_stated = |note| {
+            hints::multiple(note).is_some_and(|it| self.map.amount_unit() == Some(Unit::Times(it)))
+        };
+        self.captions.unit_note.as_ref().filter(|note| !is_stated(note))
     }
 
-    /// A note in brackets, if the overdue amounts are taken for plain ones.
-    pub(crate) fn unexplained_note(&self) -> Option<&String> {
-        let is_plain = matches!(self.map.amount_unit(), None | Some(Unit::Times(1)))
-            && self
-                .columns()
-                .any(|it| it.field() == Some(Field::OverdueAmount) && it.unit.is_none());
-        self.captions.bracketed.as_ref().filter(|_| is_plain)
-    }
-
-    /// A column of overdue amounts that may be in 万元 without saying so.
-    pub(crate) fn amount_without_unit(&self) -> Option<&Title> {
-        self.bare_amounts().find(|it| hints::may_omit_unit(&it.0))
-    }
-
+    /// The columns of overdue amounts for which nothing states a unit.
     fn bare_amounts(&self) -> impl Iterator<Item = &Title> {
         let labels = self.columns().filter_map(|it| it.label.as_ref());
         labels
             .filter(|it| it.field == Field::OverdueAmount && it.unit.is_none())
             .map(|it| &it.title)
+    }
+
+    /// A note in brackets, which may give their unit in words that are not known.
+    pub(crate) fn unexplained_note(&self) -> Option<&String> {
+        self.bare_amounts().next().and(self.captions.bracketed.as_ref())
+    }
+
+    /// One of them that may be in 万元 without saying so.
+    pub(crate) fn amount_without_unit(&self) -> Option<&Title> {
+        self.bare_amounts().find(|it| hints::may_omit_unit(&it.0))
     }
 }
 
@@ -239,7 +344,8 @@ fn entries<'a, T>(places: &[Place], table: &'a BTreeMap<String, T>) -> Vec<Optio
     let names: Vec<_> = places.iter().map(|it| it.name.as_str()).collect();
     let keys: Vec<_> = table.keys().map(String::as_str).collect();
     let found = places.iter().zip(match_titles(&names, &keys)).map(|(place, key)| {
-        key.map(|it| &table[keys[it]]).or_else(|| table.get(place.named_by.as_ref()?))
+        key.map(|it| &table[keys[it]])
+            .or_else(|| place.named_by.iter().chain(&place.anchored).find_map(|it| table.get(it)))
     });
     found.collect()
 }

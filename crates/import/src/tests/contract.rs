@@ -53,7 +53,16 @@ fn anything_new_stops_the_import_and_is_the_only_question() {
         ("Kol", "Kolek", "column \"Kolek\" is not in the map", "Kolek=status"),
         ("\n", ";x\n", "column \"x\" is not in the map", "x=ignore"),
         (";01;", ";SETTLED;", "\"SETTLED\" of column \"Kol\"", "SETTLED=SETTLED"),
-        ("07/05", "05/17", "does not fit the map's date_format", "date_format=MDY"),
+        (";01;", ";;", ":2: the value \"(blank)\" of column \"Kol\"", "(blank)=SETTLED"),
+        (";01;", ";चूका;", "\"चूका\"", "चूका=SETTLED"),
+        ("07/05/2026", "05/17/26", "does not fit", "date_format=MDY"),
+        ("07/05/2026", "7 Mei 2026", "[months] lacks \"mei\"", "mei=5"),
+        (
+            "07/05",
+            "05/17",
+            ":2: \"05/17/2026\" in column \"Lunas\" does not fit the map's date_format",
+            "date_format=MDY",
+        ),
     ] {
         let text = LIST.replace(old, new);
         let stop = reports(source(&text), &parsed(MAP));
@@ -87,10 +96,10 @@ fn refused_rows_are_imported_again_with_the_same_map() {
 }
 
 #[test]
-fn a_loan_stays_with_its_borrower_under_a_confirmed_map_or_a_doubtful_number() {
+fn a_loan_stays_with_its_borrower_only_under_a_confirmed_map() {
     for (text, map, expected) in [
         (LIST, parsed(MAP), false),
-        ("Folio,Loan No,id_number,dpd\nF-7001,001,ID,9\n", Map::default(), false),
+        ("Folio,Loan No,id_number,dpd\nF-7001,001,ID,9\n", Map::default(), true),
         ("Folio,Loan No,id_number,dpd\nF-7001,L-1,ID,9\n", Map::default(), true),
     ] {
         let first = loan_list(source(text), &map).expect(text).states().next();
@@ -104,12 +113,9 @@ fn a_doubtful_amount_cures_no_loan_under_a_map_for_plain_amounts() {
         format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,{cells}\n")
     };
     let map = confirmed(&list("", "9,85000"), Kind::Loans, &Map::default(), &[]);
-    for (caption, cells, expected) in [
-        ("In millions", "9,2.5", "A Overdue 9"),
-        ("(en miles)", "9,2.5", "A Overdue 9"),
-        ("", "9,85.000", "A Overdue 9"),
-        ("", "9,500/-", "A Overdue 9 50000"),
-    ] {
+    for (caption, cells, expected) in
+        [("", "9,85.000", "A Overdue 9"), ("", "9,500/-", "A Overdue 9 50000")]
+    {
         assert_eq!(reports(source(&list(caption, cells)), &map), expected, "{caption} {cells}");
     }
     let repaid = source("loan,id_number,status,balance\nA,ID,SETTLED,Rs. 500/-\n");
@@ -126,7 +132,7 @@ fn a_repeated_title_moves_with_its_neighbour() {
         text,
         Kind::Loans,
         &Map::default(),
-        &["KTP (column C)=id_number", "KTP (column E)=ignore"],
+        &["KTP (column C)=id_number", "KTP (column E)=ignore", "Nama=ignore", "Penjamin=ignore"],
     );
     let swapped = "loan,Penjamin,KTP,Nama,KTP,dpd\nA,Budi,932682198501010017,Sari,ID,9\n";
     let first = loan_list(source(swapped), &map).expect("a table").states().next();
@@ -139,6 +145,9 @@ fn a_mistake_in_a_new_map_is_named() {
         ("version = 2", "version = 3\nother = 1", "upgrade"),
         ("version = 2", "", "needs version = 2"),
         ("DMY", "D/M", "map:3: date_format"),
+        ("[codes", "[units]\nTungakan = 1\n[codes", "not under [columns]"),
+        ("[codes", "[status]\n1 = 'SOLD'\n[codes", "different meanings"),
+        ("'ignore'", "'remark'", "nothing checks the remarks"),
         ("1000", "0", "map:5: amount_unit"),
         ("'loan'", "'loan, odd'", "map:8: unknown qualifier"),
         ("'OVERDUE'", "'SETTLED'", "map:16: SETTLED cannot have"),
@@ -164,7 +173,7 @@ const COLUMNS: &[(&str, &[&str])] = &[
     ("classification", &["'NEUTRAL'", "'NORMAL'", "'LOSS'", "'SETTLED'"]),
     ("written_off", &["'NO'", "'YES'", "'PENDING'", "2026-03-01"]),
     ("sold", &["'NO'", "'YES'"]),
-    ("buyer", &["", "bolt", "Acme Recoveries", "loan"]),
+    ("buyer", &["", "'NO'"]),
     ("closed_at", &["", "2026-05-01"]),
     ("overdue_amount", &["", "0", "8.25", "1.200"]),
     ("balance", &["900", "0"]),

@@ -33,16 +33,17 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
             Answer::Columns(columns) => columns[0].0 == key && columns[0].1 == name,
             Answer::Code { value, meaning, .. } => value == key && meaning.code == name,
             Answer::Setting(setting, value) => setting.name() == key && value == name,
+            Answer::Term { text, meaning, .. } => text == key && *meaning == name,
             _ => false,
         });
-        let mut answer = found.unwrap_or_else(|| panic!("{wanted}: {:#?}", draft.questions()));
+        let mut answer = found.unwrap_or_else(|| panic!("{wanted}: {:?}", draft.questions()));
         if let Answer::Code { meaning, .. } = &mut answer {
             *meaning = Meaning { days, ..*meaning };
         }
         draft.answer(&answer);
         draft.refresh(&file).expect(text);
     }
-    let map = draft.confirm().unwrap_or_else(|| panic!("{text}: {:#?}", draft.questions()));
+    let map = draft.confirm().unwrap_or_else(|| panic!("{text}: {:?}", draft.questions()));
     let saved = map.save("map", "", &[]).expect("a map").text;
     assert_eq!(parsed(&saved), map, "{saved}");
     assert!(!Draft::read(&file, kind, &map).expect(text).has_changes(), "{saved}");
@@ -53,7 +54,7 @@ pub(super) fn parsed(text: &str) -> Map {
     Map::parse("map", text).unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
-fn written(text: &str, before: &str) -> String {
+pub(super) fn written(text: &str, before: &str) -> String {
     let draft = Draft::read(&source(text), Kind::Loans, &parsed(before)).expect(text);
     draft.save(&source(text), "map", before).expect("a map").text
 }
@@ -87,7 +88,7 @@ const CASES: &[(&str, &[&str], &str)] = &[
     ),
     (
         "loan,Nama,phone,dpd,Penjamin,Id No\nA,Sari,13912345678,9,Budi,ID\n",
-        &["Id No=ignore"],
+        &["Id No=ignore", "Nama=ignore", "Penjamin=ignore"],
         "A Overdue 9",
     ),
     (
@@ -151,7 +152,7 @@ const CASES: &[(&str, &[&str], &str)] = &[
     (
         "Al 31 de marzo de 2026\nloan,id_number,dpd\nA,ID,0\n",
         &["caption_date=1"],
-        "f.csv:1: \"Al 31",
+        "f.csv:1: \"Al 2026-03-31",
     ),
     ("Mes 02/2026\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "f.csv:1: \"Mes"),
     ("loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n", &["7=PASSPORT"], "A Overdue 9"),
@@ -161,6 +162,25 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["Folio=loan", "Clave=id_number", "Atraso 2026=days_overdue"],
         "F-1 Overdue 9",
     ),
+    (
+        "loan,id_number,dpd,Estado\nA,ID,9,Mora\nB,ID,9,Mora\n",
+        &["Estado=status", "Mora=OVERDUE"],
+        "A Overdue 9",
+    ),
+    ("loan,id_number,dpd,Loan Status\nA,ID,0,\n", &["(blank)=WRITTEN_OFF"], "A WrittenOff 0"),
+    ("loan,id_number,status\nA,ID,10010002\n", &["10010002=SETTLED"], "A Settled 0"),
+    ("loan,id_number,dpd,Castigo\nA,ID,0,50000\n", &["Castigo=written_off"], "A WrittenOff 0"),
+    ("loan,id_number,dpd,Sold To\nA,ID,9,Tidak\n", &["Tidak=NO"], "A Overdue 9"),
+    ("loan,id_number,dpd\nA,ID,-6\nB,ID,9\n", &[], "A Current 0, B Overdue 9"),
+    ("loan,id_number,dpd\nA,ID,9 hari\n", &["hari=SAME_UNIT"], "A Overdue 9"),
+    ("loan,id_number,dpd,Payoff Date\nA,ID,0,15-Mei-2026\n", &["mei=5"], "A Settled 0"),
+    (
+        "Bulan Agustus 2025\nloan,id_number,dpd\nA,ID,0\n",
+        &["agustus=8", "caption_date=1"],
+        "f.csv:1: \"Bulan",
+    ),
+    ("Printed 2026-06-01\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=none"], "A Current 0"),
+    ("已核销贷款清单\nloan,id_number,dpd\nA,ID,0\n", &[], "refused 3"),
     ("loan,id_number,dpd,最早未还日期\nA,ID,0,2026-01-05\n", &[], "refused 2"),
     ("loan,id_number,dpd,余额(元),未还利息(元)\nA,ID,95,0,300\n", &[], "A Overdue 95"),
 ];
@@ -190,7 +210,7 @@ fn a_written_draft_changes_nothing_and_cannot_be_confirmed_with_open_questions()
 
 #[test]
 fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
-    let draft = written("Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,x\n", "");
+    let draft = written("Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,Team One\n", "");
     let read = |text| reports(source(text), &parsed(&draft));
     assert_eq!(read("Contract,id_number,dpd,Queue\nK,ID,9,x\n"), "K Overdue 9");
     assert_eq!(read("借据号,id_number,status\nA,ID,sold\n"), "A Sold 0");
@@ -227,6 +247,17 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
     for (map, caption, title, cells, expected) in [
         ("", "(内部资料)", "逾期金额", "9,35", "A Overdue 9 3500"),
         ("", "", "逾期金额(万美元)", "0,0.004", "refused 3"),
+        ("", "(Confidential)", "Past Due Amount", "9,35", "A Overdue 9 3500"),
+        (
+            "columns.'类别' = 'role'",
+            "",
+            "类别",
+            "9,农户\nB,ID,9,个体户",
+            "A Overdue 9, B Overdue 9",
+        ),
+        ("columns.'本人' = 'role'", "", "本人", "9,是", "A Overdue 9"),
+        ("columns.Who = 'role'", "", "Who", "9,Holder\nB,ID,9,Guarantor", "A Overdue 9"),
+        ("columns.Who = 'role'", "", "Who", "9,H\nB,ID,9,G", "refused 3, refused 4"),
         ("", "", "status", "9,SKIP", "refused 3"),
         ("columns.'客户类型' = 'role'", "", "客户类型", "9,农户", "A Overdue 9"),
         ("columns.'是否本人' = 'role'", "", "是否本人", "9,是", "A Overdue 9"),
@@ -243,6 +274,10 @@ fn only_our_own_titles_and_codes_need_no_map() {
         |text| loans(text, &Map::default()).expect(text).guesses().map(ToString::to_string);
     assert_eq!(warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"), None);
     assert_eq!(
+        warning("loan,id_number,status,days_overdue,buyer,enforced\nA,ID,,9,bolt,NO\n"),
+        None
+    );
+    assert_eq!(
         warning("loan,id_number,status,dpd,Branch\nA,ID,late,9,x\n").as_deref(),
         Some(
             r#"no map is confirmed; guessed: "dpd" as days_overdue, "late" as OVERDUE; columns that are not read: "Branch""#
@@ -253,7 +288,7 @@ fn only_our_own_titles_and_codes_need_no_map() {
 #[test]
 fn captions_in_unknown_words_are_noticed_without_a_map() {
     let text = "Corte al 2026-01-31\n(en miles)\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n";
-    assert_eq!(reports(source(text), &Map::default()), "A Overdue 9");
+    assert_eq!(reports(source(text), &Map::default()), "A Overdue 9 250");
     assert_eq!(loans(text, &Map::default()).expect("a table").warnings.len(), 2);
 }
 

@@ -2,6 +2,8 @@
 
 mod agreement;
 mod borrowers;
+mod cells;
+mod changes;
 mod contract;
 mod drafts;
 mod maps;

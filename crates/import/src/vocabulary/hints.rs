@@ -117,6 +117,11 @@ impl Hints {
         }
     }
 
+    /// Whether its title is that of a count of days in the past or in the contract.
+    pub(crate) fn counts_other_days(&self) -> bool {
+        self.topic == Topic::Unrelated && counts_days(&self.title)
+    }
+
     /// Whether the size of a number makes a difference to what it says.
     pub(crate) fn tells_numbers_apart(&self) -> bool {
         self.topic == Topic::Impairment || is_currency(&self.title)
@@ -181,6 +186,7 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
         Field::Remaining if recognise_value(title, "1") == Some(Field::Interest) => {
             return qualifiers(Field::Interest, title, titles).with(Is::Interest);
         }
+        Field::Remark => vec![(Is::UsualWords, true)],
         Field::UnpaidSince => vec![(Is::Unpaid, has("未还 unpaid"))],
         Field::Extended => vec![(Is::Maturity, has("到期 maturity")), (Is::Count, has("次数"))],
         // In a list of purchases on credit, the "buyer" is the customer.

@@ -1,7 +1,9 @@
 //! Compares the date that a list gives itself, above or below its table, with that of the import.
 
 use interlock_record::{Span, Time};
-use interlock_tables::{Layout, Row, UtcOffset, clean, has_word, mask_identifiers, moment, month};
+use interlock_tables::{
+    Layout, Row, UtcOffset, clean, english_month, has_word, mask_identifiers, moment, month,
+};
 
 use crate::field::Field;
 use crate::status::DAY;
@@ -133,13 +135,7 @@ fn with_year_first(text: &str) -> String {
 /// The day or month with which these words begin, and how many words it takes. `is_joined`
 /// says that one mark, such as a slash, joins them.
 fn english_date(words: &[&str], is_joined: bool) -> Option<(String, usize)> {
-    const MONTHS: &str =
-        "january february march april may june july august september october november december";
-    let named = |word: &str| {
-        let word = word.to_ascii_lowercase();
-        let mut months = (1_u8..).zip(MONTHS.split(' '));
-        months.find(|(_, it)| word.len() >= 3 && it.starts_with(&word)).map(|it| it.0)
-    };
+    let named = |word: &str| english_month(&word.to_ascii_lowercase());
     let number = |word: &str| {
         let digits = ["st", "nd", "rd", "th"].iter().find_map(|it| word.strip_suffix(it));
         digits.unwrap_or(word).parse::<u8>().ok().filter(|it| (1..=31).contains(it))

@@ -1,7 +1,8 @@
 //! The words from which a map is drafted. Nothing else in this crate interprets a title.
 //!
 //! More words cannot settle what a title means at one lender: that is what a confirmed map is for.
-//! With one, only captions, remarks and buyers are still looked up here, because they are free text.
+//! With one, they can only stop an import at a caption that the map lacks, and check the remarks for which
+//! the map asks.
 
 pub(crate) mod caption;
 pub(crate) mod columns;

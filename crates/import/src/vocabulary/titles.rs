@@ -25,6 +25,12 @@ const SELF_NAMED: &[Field] = &[
     Field::MaturesAt,
     Field::Role,
     Field::Remark,
+    Field::NotGranted,
+    Field::PaidByOther,
+    Field::Enforced,
+    Field::Impersonated,
+    Field::ListDay,
+    Field::ListMonth,
 ];
 
 /// Words that change the meaning of no title.

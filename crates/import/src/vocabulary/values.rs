@@ -13,7 +13,7 @@ use super::remarks::{
     says_still_owed,
 };
 use super::role;
-use super::titles::{recognise, recognise_value};
+use super::titles::recognise_value;
 use crate::Status;
 use crate::code::{CellReading, Fact, Grade, Role};
 use crate::field::Field;
@@ -48,19 +48,13 @@ const KINDS: [(ActivityKind, [&str; 4]); 2] = [
     (ActivityKind::Granted, ["granted", "loan", "放款", "贷款"]),
 ];
 
-/// What a value says in a column that the map assigns to this field.
-pub(crate) fn of_assigned(field: Field, hints: &Hints, text: &str) -> CellReading {
-    // Under a title such as 客户类型, a Chinese word that names no role is a type of customer.
-    let is_type = || {
-        !text.is_ascii()
-            && text.chars().count() > 1
-            && recognise(&folded(&hints.title)) == Some(field)
-    };
-    match field {
-        Field::Role if !is_type() => {
-            CellReading { role: role::of_value(&hints.title, text, None), ..CellReading::default() }
-        }
-        _ => of_recognised(field, hints, text),
+/// What a value says in a column that the map assigns to the role.
+pub(crate) fn of_assigned_role(hints: &Hints, text: &str) -> CellReading {
+    // The Chinese words for other people are known, so any other is a type of customer, such as 农户.
+    let is_type = text.chars().filter(|it| matches!(it, '\u{4e00}'..='\u{9fff}')).count() > 1;
+    CellReading {
+        role: role::of_value(&hints.title, text, is_type.then_some(Role::Unstated)),
+        ..CellReading::default()
     }
 }
 
@@ -90,7 +84,7 @@ pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellRead
             let is_other = unit_note(text).map(|_| true);
             CellReading { mark: is_yuan(text).then_some(false).or(is_other), ..none }
         }
-        Field::Remark => of_free_text(field, text),
+
         Field::Arrears => CellReading { grade: grade(text), ..of_mark(title, text) }
             .with([(Fact::Repaid, says_repaid(text))]),
         Field::NotGranted | Field::PaidByOther if recognise_value(title, text) == Some(field) => {
@@ -103,21 +97,17 @@ pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellRead
     }
 }
 
-/// What a remark or a buyer's cell says, under any title.
-pub(crate) fn of_free_text(field: Field, text: &str) -> CellReading {
-    match field {
-        Field::Remark => CellReading::default().with([
-            (Fact::Repaid, says_repaid(text)),
-            (Fact::Disposed, says_disposed(text)),
-            (Fact::StillOwed, says_still_owed(text)),
-            (Fact::StillOverdue, says_still_overdue(text)),
-            (Fact::Impersonated, says_impersonated(text)),
-            (Fact::InCollection, has_word(text, "催收中 委外中 电催中")),
-            (Fact::Extended, states(text, &["展期", "延期", "extended"])),
-        ]),
-        Field::Buyer => of_mark("", text),
-        _ => CellReading::default(),
-    }
+/// What a remark or a heading says.
+pub(crate) fn of_remark(text: &str) -> CellReading {
+    CellReading::default().with([
+        (Fact::Repaid, says_repaid(text)),
+        (Fact::Disposed, says_disposed(text)),
+        (Fact::StillOwed, says_still_owed(text)),
+        (Fact::StillOverdue, says_still_overdue(text)),
+        (Fact::Impersonated, says_impersonated(text)),
+        (Fact::InCollection, has_word(text, "催收中 委外中 电催中")),
+        (Fact::Extended, states(text, &["展期", "延期", "extended"])),
+    ])
 }
 
 /// What a value says in a column that is not read.

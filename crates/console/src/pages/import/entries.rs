@@ -6,7 +6,8 @@ use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
 use interlock_import::{
-    Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, Kind, Meaning, Setting, Status,
+    Answer, BLANK, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Kind, Meaning,
+    Setting, Status,
 };
 use interlock_tables::{Concern, identifier_column};
 
@@ -46,7 +47,7 @@ pub(super) struct Entry {
     is_new: bool,
 }
 
-/// The columns that are read, those that are not, each column's codes, and the formats.
+/// The columns that are read, those that are not, each column's codes, the formats and the terms.
 pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
     let columns = || draft.columns.iter().enumerate();
     let headings = |first| [first, msg!(ui_import_column_samples), msg!(ui_import_column_read_as)];
@@ -80,6 +81,16 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
         entries: settings
             .chain(draft.unit_columns().into_iter().map(|it| column_unit(it, &draft.columns[it])))
             .collect(),
+    });
+    groups.push(Group {
+        title: msg!(ui_import_terms),
+        hint: None,
+        headings: [
+            msg!(ui_import_term_question),
+            msg!(ui_import_term_text),
+            msg!(ui_import_code_meaning),
+        ],
+        entries: draft.terms.iter().enumerate().map(|(index, it)| term(index, it)).collect(),
     });
     groups
 }
@@ -119,6 +130,15 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
     for DraftSetting { setting, value, .. } in &draft.settings {
         let value = fields.changed(setting.name(), value.as_deref());
         answers.extend(value.map(|value| Answer::Setting(*setting, value)));
+    }
+    for (index, DraftTerm { kind, text, meaning, .. }) in draft.terms.iter().enumerate() {
+        let choice = fields.changed(&format!("term{index}"), *meaning);
+        let chosen = kind.choices().iter().find(|it| Some(**it) == choice.as_deref());
+        answers.extend(chosen.map(|&meaning| Answer::Term {
+            kind: *kind,
+            text: text.clone(),
+            meaning,
+        }));
     }
     answers
 }
@@ -221,12 +241,17 @@ fn code(name: String, code: &DraftCode, column: &DraftColumn) -> Entry {
     let (chosen, days) = (code.meaning.map(|it| it.code), code.meaning.and_then(|it| it.days));
     let lacks_days = code.is_open && code.takes_days && chosen == Some("OVERDUE");
     let chosen = chosen.filter(|_| !code.is_open || lacks_days);
+    let label = if code.value == BLANK {
+        msg!(ui_import_code_blank)
+    } else {
+        Message::verbatim(shown(&code.value))
+    };
     let entry = Entry {
         hint: lacks_days.then(|| msg!(ui_import_code_needs_days)),
         days: days.map(|it| it.to_string()).or_else(|| code.takes_days.then(String::new)),
         // A renamed column inherits codes, which may now mean something else.
         is_new: code.is_new || column.is_new,
-        ..Entry::new(name, Message::verbatim(shown(&code.value)), &[code.rows.to_string()], chosen)
+        ..Entry::new(name, label, &[code.rows.to_string()], chosen)
     };
     entry.offering(column.code_choices.iter().copied(), meaning)
 }
@@ -251,6 +276,17 @@ fn setting(it: &DraftSetting) -> Entry {
     };
     let entry = Entry::new(name.to_owned(), label, &it.samples, it.value.as_deref());
     Entry { is_new: it.is_new, ..entry }.offering(it.choices.iter().map(String::as_str), describe)
+}
+
+fn term(index: usize, it: &DraftTerm) -> Entry {
+    let label = msg!(ui_import_term, kind = it.kind.name().to_ascii_uppercase());
+    let describe = |value: &str| match value.parse::<u8>() {
+        Ok(_) => msg!(ui_import_month, month = value.to_owned()),
+        Err(_) => msg!(ui_import_term_meaning, meaning = value.to_ascii_uppercase()),
+    };
+    let entry =
+        Entry::new(format!("term{index}"), label, std::slice::from_ref(&it.sample), it.meaning);
+    Entry { is_new: it.is_new, ..entry }.offering(it.kind.choices().iter().copied(), describe)
 }
 
 fn column_unit(index: usize, column: &DraftColumn) -> Entry {

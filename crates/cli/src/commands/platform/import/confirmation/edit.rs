@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 
 use interlock_i18n::{Language, msg};
 use interlock_import::{
-    Answer, Draft, DraftColumn, Kind, Meaning, Question, Setting, Source, describe_field,
+    Answer, Draft, DraftColumn, DraftTerm, Kind, Meaning, Question, Setting, Source, describe_field,
 };
 use interlock_tables::mask_identifiers;
 
@@ -61,6 +61,7 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
             let title = draft.columns[column].title.clone();
             unit().await?.map(|unit| Answer::Unit { title, unit })
         }
+        Entry::Term(index) => term(&draft.terms[index]).await?,
         Entry::Sheets => sheets(draft).await?,
         Entry::TimeZone => {
             let request = "Type the dates' offset from UTC, such as +07:00: ";
@@ -154,6 +155,17 @@ async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
     let answer = choose(&question, &choices).await?;
     let has_days = entry.meaning.is_some_and(|it| it.days.is_some());
     if entry.takes_days || has_days { with_days(answer).await } else { Ok(answer) }
+}
+
+async fn term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Reply<Answer> {
+    let choice = |&meaning: &&'static str| {
+        (
+            kind.describe(meaning).to_owned(),
+            Answer::Term { kind: *kind, text: text.clone(), meaning },
+        )
+    };
+    let choices: Vec<_> = kind.choices().iter().map(choice).collect();
+    choose(&format!("What does \"{sample}\" mean?"), &choices).await
 }
 
 /// Adds the number of days to an answer that says that a status means OVERDUE.

@@ -25,6 +25,7 @@ pub(super) enum Entry {
     TimeZone,
     Sheets,
     HiddenRows,
+    Term(usize),
 }
 
 /// Which entries are shown. Their numbers are the same either way.
@@ -50,6 +51,7 @@ enum Section {
     Unread,
     Codes,
     Formats,
+    Terms,
 }
 
 impl Screen<'_> {
@@ -65,11 +67,12 @@ impl Screen<'_> {
         entries.extend((self.kind != Kind::Customers).then_some(Entry::TimeZone));
         entries.extend((sheets.len() > 1).then_some(Entry::Sheets));
         entries.extend((*hidden_rows > 0 || map.read_hidden_rows).then_some(Entry::HiddenRows));
+        entries.extend((0..self.draft.terms.len()).map(Entry::Term));
         entries
     }
 
     fn is_shown(&self, entry: Entry) -> bool {
-        let Draft { columns, settings, problem, .. } = self.draft;
+        let Draft { columns, settings, terms, problem, .. } = self.draft;
         let is_new = match entry {
             Entry::Column(column) | Entry::Unit { column } => {
                 columns[column].is_new || columns[column].doubt.is_some()
@@ -80,6 +83,7 @@ impl Screen<'_> {
                 code.is_new || code.is_open || columns[column].is_new
             }
             Entry::Setting(index) => settings[index].is_new || settings[index].value.is_none(),
+            Entry::Term(index) => terms[index].is_new || terms[index].meaning.is_none(),
             Entry::TimeZone | Entry::Sheets | Entry::HiddenRows => false,
         };
         is_new || self.scope == Scope::All || problem.is_some()
@@ -122,6 +126,12 @@ impl Screen<'_> {
                     it.unit.as_deref().map_or_else(|| "like the other amounts".to_owned(), unit);
                 format(&name, samples(&it.samples), value)
             }
+            Entry::Term(index) => {
+                let it = &self.draft.terms[index];
+                let meaning = it.meaning.map_or(OPEN, |meaning| it.kind.describe(meaning));
+                let text = samples(std::slice::from_ref(&it.sample));
+                (Section::Terms, vec![text, meaning.to_owned()])
+            }
             Entry::TimeZone => format("time zone", String::new(), format!("UTC{}", map.offset())),
             Entry::Sheets => {
                 let names = |it: &(String, bool)| mask_identifiers(&it.0);
@@ -142,11 +152,12 @@ impl Screen<'_> {
     fn write_entries(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let shown = (1_usize..).zip(self.entries()).filter(|(_, entry)| self.is_shown(*entry));
         let rows: Vec<_> = shown.map(|(number, entry)| (number, self.row(entry))).collect();
-        let sections: [(_, &[&str]); 4] = [
+        let sections: [(_, &[&str]); 5] = [
             (Section::Columns, &["NO.", "COLUMN", SAMPLES, "READ AS"]),
             (Section::Unread, &["NO.", "NOT READ", SAMPLES]),
             (Section::Codes, &["NO.", "COLUMN", "CODE", "ROWS", "MEANS"]),
             (Section::Formats, &["NO.", "FORMAT", SAMPLES, "READ AS"]),
+            (Section::Terms, &["NO.", "TEXT", "MEANS"]),
         ];
         for (section, titles) in sections {
             let mut table = Table::new(titles).right(&["NO.", "ROWS"]).prose(&[SAMPLES]);

@@ -1,15 +1,14 @@
 //! Reads a file once, and accounts for its rows and columns. What a row means is up to the caller.
 
+mod columns;
+
 use std::collections::{BTreeMap, HashSet};
 
-use interlock_tables::{
-    Concern, Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Unread, undated,
-};
+use interlock_tables::{Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, undated};
 use interlock_wire::v1::EffectWarning;
 
 use crate::items::{Identifier, Items, Text, hash};
 use crate::mapping::{Fields, Mapping};
-use crate::refused::ADDED_TITLES;
 use crate::rows::RowId;
 use crate::session::Session;
 use crate::vocabulary::list_date::check_sheets;
@@ -103,6 +102,26 @@ impl Input {
     ) -> Result<(Self, Items<R::Data>), Error> {
         let columns = R::KIND.columns();
         let mut table = source.open(R::KIND, &columns, map)?;
+        let mut mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
+        let read = Self::read_table(source.clone(), table, mapping, reader, progress)?;
+        if !read.0.mapping.has_one_unknown_role() {
+            return Ok(read);
+        }
+        // That role has kept every row from the reader.
+        drop(read);
+        table = source.open(R::KIND, &columns, map)?;
+        mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
+        mapping.accept_any_role();
+        Self::read_table(source, table, mapping, reader, progress)
+    }
+
+    fn read_table<R: Reader>(
+        source: Source,
+        mut table: Table<'_>,
+        mapping: Mapping,
+        reader: &mut R,
+        progress: OnProgress<'_>,
+    ) -> Result<(Self, Items<R::Data>), Error> {
         let mut input = Self {
             rows: Rows::default(),
             layout: table.layout().clone(),
@@ -112,7 +131,7 @@ impl Input {
             effect_warnings: Vec::new(),
             repeats_others: false,
             source,
-            mapping: Mapping::new(&table, R::KIND, map, &BTreeMap::new()),
+            mapping,
             kind: R::KIND,
             headers: Vec::new(),
             groups: BTreeMap::new(),
@@ -135,7 +154,9 @@ impl Input {
         }
         input.summary = table.summary();
         input.layout = table.layout().clone();
+        input.mapping.is_read = true;
         input.check_map()?;
+        input.warnings.extend(input.mapping.warnings());
         input.guesses = input.mapping.guesses();
         input.finish(R::ROWS)?;
         if let Some(options) = reader.loan_options() {
@@ -161,6 +182,8 @@ impl Input {
         if outcome == Outcome::Skipped(Skip::Header) {
             return Ok(());
         }
+        let outcome =
+            if self.map().is_confirmed() { self.mapping.classify(&row, outcome) } else { outcome };
         let id = self.rows.push(row.sheet, row.line);
         if !matches!(outcome, Outcome::Skipped(_))
             && !self.headers.iter().any(|it| it == row.titles())
@@ -229,7 +252,8 @@ impl Input {
         row: &Row<'_>,
         reader: &mut R,
     ) -> Result<Usable<R::Data>, Unusable> {
-        self.mapping.add(row);
+        let has_new_code = self.mapping.add(row);
+        self.rows.with_new_code.extend(has_new_code.then_some(id));
         let mut fields = self.mapping.fields(row);
         // A guarantor's row is skipped, whatever its other codes are.
         match fields.check_role() {
@@ -330,65 +354,8 @@ impl Input {
         self.guesses.as_ref()
     }
 
-    /// The titles of the columns that were neither read nor ignored.
-    pub fn unread_columns(&self) -> impl Iterator<Item = &str> {
-        self.summary.unread.iter().map(|column| column.title.as_str())
-    }
-
-    /// Whether a person should be asked about the file; see [`Questions`](crate::Questions).
-    pub fn has_questions(&self) -> bool {
-        self.check_columns().is_err()
-            || self.summary.unread.iter().any(|it| self.is_dispensable(it))
-            || self.mapping.has_unknown_codes()
-            || self.mapping.lacks_days()
-    }
-
-    /// Checks that no needed column is missing, and that no unread one could change the meaning of
-    /// the rows. Planning does this too.
-    ///
-    /// # Errors
-    /// [`Error::File`], with one message per column.
-    pub fn check_columns(&self) -> Result<(), Error> {
-        let mut mistakes = Mistakes::new(self.name());
-        let line = self.header_line();
-        for names in self.kind.missing(|name| self.reads(name)) {
-            let names = names.join(" or ");
-            mistakes.add(
-                line,
-                format!("expected a column for {names}: assign it under [columns] in a map file"),
-            );
-        }
-        for (column, concern) in self.undecided() {
-            let title = &column.title;
-            mistakes.add(
-                line,
-                format!("column {title:?} is not read, but looks like {concern}: assign it under [columns] in a map file, or add ignore = [{title:?}]"),
-            );
-        }
-        Ok(mistakes.or(())?)
-    }
-
-    /// Whether the import stops only because it lacks a column that every row needs.
-    pub fn only_lacks_columns(&self) -> bool {
-        self.check_columns().is_err() && self.undecided().next().is_none()
-    }
-
-    /// The unread columns that stop the import.
-    fn undecided(&self) -> impl Iterator<Item = (&Unread, Concern)> {
-        self.summary.concerns().filter(|(it, _)| !it.is_routine && !self.is_dispensable(it))
-    }
-
-    fn is_dispensable(&self, column: &Unread) -> bool {
-        let is_doubted = column.doubted_by.is_some() && !column.is_routine;
-        is_doubted && self.kind.can_omit(column.concern, |name| self.reads(name))
-    }
-
-    fn reads(&self, name: &str) -> bool {
-        self.layout.sheets.iter().flat_map(|sheet| &sheet.columns).any(|(_, it)| *it == name)
-    }
-
     pub(crate) fn is_refused_rows(&self) -> bool {
-        self.headers.iter().flatten().any(|title| title == ADDED_TITLES[1])
+        self.mapping.is_refused_rows()
     }
 
     /// Whether a refused or hidden row has this key.

@@ -1,0 +1,62 @@
+//! The words of a file that are neither titles nor codes, and what a map can say about them.
+
+use interlock_tables::{composed, wording};
+
+use super::Map;
+
+/// A caption that says nothing about its rows.
+pub(crate) const NEUTRAL: &str = "NEUTRAL";
+/// A symbol that does not change its number.
+pub(crate) const SAME_UNIT: &str = "SAME_UNIT";
+
+/// A kind of word that has its own table in a map.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TermKind {
+    /// The name of a month.
+    Month,
+    /// The wording of a caption, a note, a heading or a sheet's name.
+    Caption,
+    /// A currency sign or a word beside a number.
+    Symbol,
+}
+
+impl TermKind {
+    pub(crate) const ALL: [Self; 3] = [Self::Month, Self::Caption, Self::Symbol];
+
+    /// Its table in a map.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Month => "months",
+            Self::Caption => "captions",
+            Self::Symbol => "symbols",
+        }
+    }
+
+    /// What such a term can mean.
+    pub const fn choices(self) -> &'static [&'static str] {
+        match self {
+            Self::Month => &["1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "none"],
+            Self::Caption => &[NEUTRAL, "SETTLED", "WRITTEN_OFF", "OTHER_PERSON"],
+            Self::Symbol => &[SAME_UNIT, "OTHER_UNIT"],
+        }
+    }
+
+    /// The form in which a text is compared.
+    pub(crate) fn key(self, text: &str) -> String {
+        match self {
+            Self::Caption => wording(text),
+            Self::Month | Self::Symbol => composed(text).to_lowercase().replace(['.', ' '], ""),
+        }
+    }
+}
+
+impl Map {
+    pub(crate) fn term(&self, kind: TermKind, key: &str) -> Option<&'static str> {
+        self.terms.get(&(kind, key.to_owned())).copied()
+    }
+
+    /// The keys and meanings of one table.
+    pub(crate) fn terms_of(&self, kind: TermKind) -> impl Iterator<Item = (&String, &'static str)> {
+        self.terms.iter().filter(move |it| it.0.0 == kind).map(|((_, key), it)| (key, *it))
+    }
+}

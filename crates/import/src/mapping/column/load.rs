@@ -1,0 +1,220 @@
+//! Reads a column's cell in each row, and looks up what it means.
+
+use interlock_record::find_identifier;
+use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment};
+
+use super::{Column, FileCode, Value};
+use crate::Status;
+use crate::code::{BLANK, CellReading, Meaning, REFUSE, look_up, look_up_phrase};
+use crate::field::{Field, Qualifier};
+use crate::mapping::cell::{Cell, Label};
+use crate::notation::is_foreign_date;
+use crate::status::MAX_CODE_CHARS;
+use crate::vocabulary::values;
+
+/// How many codes of a column are listed, besides those that the map has.
+const MAX_NEW_CODES: usize = 100;
+/// How many other values of a column are remembered with their meaning.
+const MAX_REMEMBERED: usize = 1_000;
+
+impl Column {
+    /// Moves on to a row, whose cell at `index` is `raw`.
+    pub(in crate::mapping) fn load(&mut self, row: &Row<'_>, index: usize, raw: &str) {
+        let text = match self.field() {
+            None if self.implied.is_empty() && self.possible.is_empty() => return,
+            // Remarks may be long, and have several lines.
+            None | Some(Field::Remark) => Ok(clean(raw).into_owned()),
+            Some(field) => {
+                let label = self.label.as_ref().filter(|_| self.is_sum() || field.is_days());
+                label
+                    .and_then(|it| it.notation.without_exponent(raw))
+                    .map_or_else(|| row.text_at(index).map(Option::unwrap_or_default), Ok)
+            }
+        };
+        self.value = match text {
+            Ok(text) if !self.is_empty(&text) => self.value_of(text),
+            Ok(_) if matches!(self.field(), Some(Field::Status | Field::Role)) => {
+                self.value_of(BLANK.to_owned())
+            }
+            Ok(_) => Value::default(),
+            Err(cause) => Value { damage: Some(cause), ..Value::default() },
+        };
+    }
+
+    fn value_of(&mut self, text: String) -> Value {
+        let (reading, code) = self.resolve(&text);
+        // Until a map says otherwise, a code such as `-` is an empty cell.
+        let says_nothing = !self.choices.is_empty()
+            && reading.measure.is_none()
+            && is_placeholder(&text)
+            && (!code.is_some_and(|it| self.seen[it].is_in_map)
+                || reading.meaning == self.default_meaning(&text));
+        if says_nothing {
+            Value { code, ..Value::default() }
+        } else {
+            Value { text, reading, damage: None, code }
+        }
+    }
+
+    /// The current cell, once for each field that it has.
+    pub(crate) fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
+        let Value { text, reading, .. } = &self.value;
+        let of_value =
+            reading.field.and_then(|field| self.possible.iter().find(|it| it.field == field));
+        let labels = self.label.iter().chain(&self.implied).chain(of_value);
+        labels
+            .filter(|it| {
+                !text.is_empty() || matches!(it.field, Field::Unexplained | Field::Instalment)
+            })
+            .map(|label| Cell { text, reading, label })
+    }
+
+    fn is_empty(&self, text: &str) -> bool {
+        let Some(field) = self.field().filter(|_| !text.is_empty() && is_placeholder(text)) else {
+            return text.is_empty();
+        };
+        // A word such as `none` can be a measure, or the name of a group.
+        let is_word = match field {
+            Field::Group => {
+                !text.eq_ignore_ascii_case("null")
+                    && text.bytes().all(|it| it.is_ascii_alphanumeric())
+            }
+            Field::Status | Field::Role => {
+                !["null", "\\n"].iter().any(|it| text.eq_ignore_ascii_case(it))
+            }
+            Field::Measure => values::of_recognised(field, &self.hints, text).measure.is_some(),
+            // A question mark does not mean no, or zero.
+            Field::Loan
+            | Field::CaseRef
+            | Field::Contract
+            | Field::Application
+            | Field::Reference
+            | Field::Notice => false,
+            _ => text.contains('?') && (self.is_confirmed || !self.choices.is_empty()),
+        };
+        !is_word && look_up(&self.codes, text).is_none()
+    }
+
+    /// The meaning of a value, and its index among the codes. Each distinct value is looked up once.
+    fn resolve(&mut self, text: &str) -> (CellReading, Option<usize>) {
+        let is_figure = || {
+            text.len() > 1
+                && text.starts_with(|it: char| it.is_ascii_digit())
+                && text.bytes().all(|it| it.is_ascii_digit() || b",.".contains(&it))
+        };
+        let text = match self.field() {
+            // Any number says the same as any other here.
+            None if is_figure() && !self.hints.tells_numbers_apart() => "10",
+
+            Some(_) if self.choices.is_empty() => return Default::default(),
+            Some(_)
+                if self.is_sum() && self.codes.is_empty() && is_figure() && !self.is_code(text) =>
+            {
+                return Default::default();
+            }
+            _ => text,
+        };
+        if let Some(known) = self.remembered.get(text) {
+            return *known;
+        }
+        let resolved = match self.field() {
+            Some(Field::Remark) => (self.remark(text), None),
+            Some(field) => self.look_up(field, text),
+            None => (values::of_unread(&self.hints, text), None),
+        };
+        if resolved.1.is_some() || self.remembered.len() < MAX_REMEMBERED {
+            self.remembered.insert(text.to_owned(), resolved);
+        }
+        resolved
+    }
+
+    fn remark(&self, text: &str) -> CellReading {
+        let has_words =
+            self.label.as_ref().is_some_and(|it| it.qualifiers.has(Qualifier::UsualWords));
+        match look_up_phrase(&self.codes, text) {
+            Some(meaning) => CellReading::of_remark(meaning.code),
+            None if has_words => values::of_remark(text),
+            None => CellReading::default(),
+        }
+    }
+
+    fn look_up(&mut self, field: Field, text: &str) -> (CellReading, Option<usize>) {
+        let stated = look_up(&self.codes, text);
+        if stated.is_none() && !self.is_code(text) {
+            let reading =
+                if self.is_confirmed { CellReading::default() } else { self.guess(field, text) };
+            return (reading, None);
+        }
+        let guess = self.guess(field, text);
+        // A draft's entry only records the guess.
+        let answer = stated.filter(|_| self.is_confirmed || stated != guess.in_map(field));
+        let (mut reading, is_in_map) = (answer.map_or(guess, CellReading::of), stated.is_some());
+        // A buyer's cell that means yes is a name, not a mark.
+        reading.mark.take_if(|it| *it && field == Field::Buyer && answer.is_some());
+        let may_be_code =
+            || text.chars().count() <= MAX_CODE_CHARS && find_identifier(text).is_none();
+        let has_room = self.seen.len() < self.codes.len() + MAX_NEW_CODES;
+        let index = (has_room && (is_in_map || may_be_code())).then(|| {
+            self.seen.push(FileCode {
+                text: text.to_owned(),
+                rows: 0,
+                line: u64::MAX,
+                reading,
+                is_in_map,
+            });
+            self.seen.len() - 1
+        });
+        (
+            if self.is_confirmed && !is_in_map {
+                CellReading::of(Meaning::of(REFUSE))
+            } else {
+                reading
+            },
+            index,
+        )
+    }
+
+    fn guess(&self, field: Field, text: &str) -> CellReading {
+        let reading = match field {
+            Field::Status | Field::Role if text == BLANK => CellReading::default(),
+            Field::Role if !self.accepts_any_role => values::of_assigned_role(&self.hints, text),
+            _ => values::of_recognised(field, &self.hints, text),
+        };
+        // Under our own title, our own codes need no map. To a collector, SKIP is a debtor who has vanished.
+        let is_own =
+            self.place.title == field.name() && ![REFUSE, Status::Skip.name()].contains(&text);
+        match self.choices.iter().find(|it| is_own && **it == text) {
+            Some(own) if reading.in_map(field).is_none() => CellReading::of(Meaning::of(own)),
+            _ => reading,
+        }
+    }
+
+    /// Whether a value needs a meaning. Some fields take numbers or dates as well as codes.
+    fn is_code(&self, text: &str) -> bool {
+        let Some(Label { field, qualifiers, .. }) = self.label else { return false };
+        let has_digit = text.contains(|it: char| it.is_ascii_digit());
+        let is_mark = qualifiers.has(Qualifier::Mark) || qualifiers.has(Qualifier::Overdue);
+        let is_date = || {
+            moment(text, UtcOffset::default()).is_ok()
+                || (text.len() > "0.00".len() && is_no_date(text))
+                || is_foreign_date(text)
+        };
+        match field {
+            _ if self.choices.is_empty() => false,
+            Field::ClosedAt => !has_digit,
+            // The names of customers must not reach a map.
+            Field::Buyer if qualifiers.has(Qualifier::OrCustomer) => {
+                text.bytes().all(|it| it.is_ascii_graphic())
+            }
+            // A band that begins at zero may or may not mean arrears.
+            Field::Arrears if !is_mark => {
+                !has_digit || ["0-", "0~", "<"].iter().any(|it| text.starts_with(it))
+            }
+            _ if qualifiers.has(Qualifier::Amount) || qualifiers.has(Qualifier::Count) => {
+                !has_digit
+            }
+            _ if field.is_event() => !is_date(),
+            _ => true,
+        }
+    }
+}

@@ -1,0 +1,207 @@
+//! The months, captions and symbols of a file, and whether its map explains them.
+
+use std::collections::BTreeMap;
+
+use interlock_tables::written_dates;
+
+use super::captions::{Caption, Position};
+use super::{Cell, Mapping, mask_caption};
+use crate::code::Fact;
+use crate::field::Field;
+use crate::map::{NEUTRAL, SAME_UNIT};
+use crate::notation::{Notation, Unit, has_foreign_month};
+use crate::vocabulary::caption::{is_borrowers, unit_note};
+use crate::vocabulary::{hints, values};
+use crate::{Kind, Setting, TermKind};
+
+/// How many different months and symbols are listed.
+const MAX_TERMS: usize = 100;
+/// What a caption can say about its rows, and how a map writes that.
+pub(super) const SUBJECTS: [(Field, &str); 3] = [
+    (Field::RepaidList, "SETTLED"),
+    (Field::DisposedList, "WRITTEN_OFF"),
+    (Field::OthersList, "OTHER_PERSON"),
+];
+
+/// A term in a file.
+#[derive(Debug, Clone)]
+pub(crate) struct Term {
+    pub kind: TermKind,
+    pub key: String,
+    /// Its first cell or caption, with identifiers masked.
+    pub sample: String,
+    pub line: u64,
+    pub guess: Option<&'static str>,
+    /// Whether the import stops if a confirmed map lacks it.
+    pub is_needed: bool,
+}
+
+/// What the dates and numbers of the rows so far have shown.
+#[derive(Debug, Default)]
+pub(crate) struct CellTerms {
+    found: BTreeMap<(TermKind, String), Term>,
+    /// For the overdue amount and the balance: whether one was without a symbol, and one with.
+    forms: [[bool; 2]; 2],
+    /// How many digits the largest overdue amount has before its decimals.
+    pub amount_digits: Option<u8>,
+}
+
+impl CellTerms {
+    pub(super) fn add_date(&mut self, cell: &Cell<'_>, line: u64) {
+        if has_foreign_month(cell.text) {
+            months(cell.text, line, &cell.label.notation).for_each(|it| self.insert(it));
+        }
+    }
+
+    pub(super) fn add_number(&mut self, cell: &Cell<'_>, line: u64) {
+        /// These are read without a map.
+        const USUAL: [&str; 6] = ["¥", "cny", "rmb", "天", "day", "days"];
+        let (field, symbol) = (cell.field(), cell.symbol());
+        if field.is_sent_amount() && cell.has_figure() {
+            self.forms[usize::from(field == Field::Balance)][usize::from(symbol.is_some())] = true;
+            if field == Field::OverdueAmount {
+                self.amount_digits = self.amount_digits.max(whole_digits(cell.text));
+            }
+        }
+        let matters = field.is_sent_amount() || field.is_days();
+        if let Some(symbol) = symbol.filter(|it| matters && !USUAL.contains(&&*it.key)) {
+            let key = (TermKind::Symbol, symbol.key);
+            if !self.found.contains_key(&key) {
+                let guess = (symbol.is_currency && !field.is_days()).then_some(SAME_UNIT);
+                self.insert(Term {
+                    kind: key.0,
+                    key: key.1,
+                    sample: mask_caption(cell.text),
+                    line,
+                    guess,
+                    is_needed: true,
+                });
+            }
+        }
+    }
+
+    fn insert(&mut self, term: Term) {
+        if self.found.len() < MAX_TERMS {
+            self.found.entry((term.kind, term.key.clone())).or_insert(term);
+        }
+    }
+}
+
+impl Mapping {
+    /// The terms that belong in the file's map.
+    pub(crate) fn terms(&self) -> Vec<Term> {
+        let mut terms: Vec<_> = self.cell_terms.found.values().cloned().collect();
+        // One sign on all amounts is the currency to which `amount_unit` refers.
+        let is_uniform = terms.iter().filter(|it| it.guess.is_some()).count() == 1
+            && !self.cell_terms.forms.contains(&[true; 2]);
+        let is_first = self.map.terms_of(TermKind::Symbol).next().is_none();
+        for term in &mut terms {
+            term.guess.take_if(|_| !is_uniform);
+            term.is_needed = term.guess.is_none() || !is_first;
+        }
+        let (notation, has_lost) = (self.map.notation(), self.lost_captions().next().is_some());
+        for caption in self.captions.all.iter().filter(|_| self.kind != Kind::Customers) {
+            let may_date_list = self.map.setting(Setting::CaptionDate).is_some()
+                || caption.wording.is_empty()
+                || self.map.term(TermKind::Caption, &caption.wording).is_some();
+            if self.is_above_loans(caption) {
+                let found = months(&caption.text, caption.line, &notation);
+                terms.extend(
+                    found.map(|it| Term { is_needed: it.is_needed || may_date_list, ..it }),
+                );
+            }
+            terms.extend(
+                self.caption_term(caption)
+                    .map(|it| Term { is_needed: it.is_needed || has_lost, ..it }),
+            );
+        }
+        terms.sort_by_key(|it| (it.kind, it.key.clone(), !it.is_needed));
+        terms.dedup_by_key(|it| (it.kind, it.key.clone()));
+        terms
+    }
+
+    /// The map's captions that the file lacks.
+    pub(crate) fn lost_captions(&self) -> impl Iterator<Item = &String> {
+        let neutral = self.map.terms_of(TermKind::Caption).filter(|it| it.1 == NEUTRAL);
+        neutral.map(|it| it.0).filter(|key| {
+            self.is_read
+                && !self.is_refused_rows()
+                && self.captions.all.iter().all(|it| it.wording != **key)
+        })
+    }
+
+    fn is_above_loans(&self, caption: &Caption) -> bool {
+        self.kind == Kind::Loans && caption.position == Position::AboveHeader
+    }
+
+    /// Notes and headings may name people, so a map gets only those that may matter.
+    fn caption_term(&self, caption: &Caption) -> Option<Term> {
+        let Caption { text, wording, position, line, .. } = caption;
+        let remark = (*position == Position::Heading).then(|| values::of_remark(text));
+        let says = |fact, subject| remark.filter(|it| it.says(fact)).and(Some(subject));
+        let subject = caption
+            .subject
+            .or(says(Fact::Repaid, Field::RepaidList))
+            .or(says(Fact::Disposed, Field::DisposedList));
+        let is_other_unit =
+            |note: String| hints::multiple(&note).map(Unit::Times) != self.map.amount_unit();
+        let may_give_unit = self.has_sums_without_unit()
+            && (unit_note(text).is_some_and(is_other_unit) || self.has_other_magnitude(*position));
+        let is_needed = subject.is_some() || may_give_unit;
+        let names_borrower = || self.columns().any(|it| is_borrowers(&it.place.title));
+        let subject = subject.filter(|it| *it != Field::OthersList || !names_borrower());
+        let is_listed = is_needed
+            || self.is_above_loans(caption)
+            || self.map.term(TermKind::Caption, wording).is_some();
+        (is_listed && !wording.is_empty()).then(|| Term {
+            kind: TermKind::Caption,
+            key: wording.clone(),
+            sample: mask_caption(text),
+            line: *line,
+            guess: Some(
+                SUBJECTS.iter().find(|it| Some(it.0) == subject).map_or(NEUTRAL, |it| it.1),
+            ),
+            is_needed,
+        })
+    }
+
+    /// Whether the size of the overdue amounts suggests that a text in this position gives another unit.
+    fn has_other_magnitude(&self, position: Position) -> bool {
+        /// A list without any such amount may well be in thousands or more.
+        const USUAL_DIGITS: u8 = 4;
+        match (self.cell_terms.amount_digits, self.map.amount_digits) {
+            _ if !self.is_read || position == Position::SheetName => false,
+            (Some(digits), Some(usual)) => digits.abs_diff(usual) > 1,
+            (Some(digits), None) => {
+                position == Position::AboveHeader
+                    && self.map.has_plain_amounts()
+                    && digits < USUAL_DIGITS
+            }
+            (None, _) => false,
+        }
+    }
+}
+
+/// The months in a text that only a map can explain.
+fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = Term> {
+    written_dates(text).into_iter().filter_map(move |date| {
+        let (kind, key) = (TermKind::Month, TermKind::Month.key(date.month));
+        let is_needed = date.day.is_some();
+        (notation.months.contains_key(&key) || notation.month(&date).is_none()).then(|| Term {
+            kind,
+            key,
+            sample: text[date.range].to_owned(),
+            line,
+            guess: None,
+            is_needed,
+        })
+    })
+}
+
+/// The decimal mark may not be known yet, so three digits after the last mark count as a group.
+pub(super) fn whole_digits(amount: &str) -> Option<u8> {
+    let digits = amount.trim_matches(|it: char| !it.is_ascii_digit());
+    let whole =
+        digits.rsplit_once(['.', ',']).filter(|it| it.1.len() != 3).map_or(digits, |it| it.0);
+    whole.bytes().filter(u8::is_ascii_digit).count().try_into().ok()
+}

@@ -1,0 +1,132 @@
+//! What happens when captions and columns change after a map was confirmed, on a screen or by editing.
+
+use super::drafts::{confirmed, parsed, reports, written};
+use super::{ID, loan_list, loans, source};
+use crate::{Draft, Kind, Map};
+
+fn list(caption: &str, amount: &str) -> String {
+    format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,9,{amount}\n")
+}
+
+#[test]
+fn a_changed_caption_asks_for_the_unit_again() {
+    let first = confirmed(
+        &list("Cartera, 12 filas", "5000"),
+        Kind::Loans,
+        &Map::default(),
+        &["amount_unit=1"],
+    );
+    assert_eq!(reports(source(&list("CARTERA, 13 filas", "5")), &first), "A Overdue 9 500");
+
+    let next = list("Cartera en miles", "5000");
+    assert!(reports(source(&next), &first).contains("[captions] lacks \"cartera en miles\""));
+    let second =
+        confirmed(&next, Kind::Loans, &first, &["cartera en miles=NEUTRAL", "amount_unit=1000"]);
+    assert_eq!(reports(source(&next), &second), "A Overdue 9 500000000");
+
+    let bare = list("", "5000");
+    assert!(reports(source(&bare), &second).contains("without the caption"));
+    let third = confirmed(&bare, Kind::Loans, &second, &["amount_unit=1"]);
+    assert_eq!(reports(source(&bare), &third), "A Overdue 9 500000");
+}
+
+#[test]
+fn an_added_caption_stops_the_import_if_it_may_matter_and_warns_otherwise() {
+    let map = confirmed(&list("", "8500000"), Kind::Loans, &Map::default(), &[]);
+    for text in [
+        list("Dalam ribuan", "8500"),
+        list("In millions", "8500000"),
+        list("担保人名单", "8500000"),
+        list("", "8500\nNote: dalam ribuan"),
+    ] {
+        assert!(reports(source(&text), &map).contains("[captions] lacks"), "{text}");
+    }
+    let input = loans(&list("Daftar", "900000"), &map).expect("a table");
+    assert!(input.warnings[0].contains("is not in the map"), "{:?}", input.warnings);
+}
+
+#[test]
+fn a_caption_means_what_the_map_says() {
+    for (caption, meaning, expected) in
+        [("Daftar penjamin", "OTHER_PERSON", ""), ("担保人名单", "NEUTRAL", "A Overdue 9")]
+    {
+        let map = format!(
+            "version = 2\nconfirmed = true\ncolumns = {{ a = 'loan', b = 'id_number', c = 'days_overdue' }}\ncaptions.'{caption}' = '{meaning}'"
+        );
+        assert_eq!(
+            reports(source(&format!("{caption}\na,b,c\nA,ID,9\n")), &parsed(&map)),
+            expected
+        );
+    }
+}
+
+#[test]
+fn a_month_in_unknown_words_is_asked_for_and_then_checked() {
+    let list = |date| format!("Posisi {date}\nloan,id_number,dpd\nA,ID,0\n");
+    let map = confirmed(&list("1 Juni 2026"), Kind::Loans, &Map::default(), &["caption_date=1"]);
+    let printed = format!("Dicetak 2026-06-01\n{}", list("31 Maret 2026"));
+    assert!(reports(source(&printed), &map).contains("is not the date given"));
+    let old = list("31 Des 2025 14:30");
+    assert!(reports(source(&old), &map).contains("[months] lacks \"des\""));
+    let map = confirmed(&old, Kind::Loans, &map, &["des=12"]);
+    assert!(reports(source(&old), &map).contains("is not the date given"));
+}
+
+#[test]
+fn an_edited_draft_names_a_repeated_title_by_its_neighbour() {
+    let text = "loan,Nama,KTP,Penjamin,KTP,dpd\nA,Sari W,ID,Budi S,932682198501010017,9\n";
+    let draft = written(text, "")
+        .replace("# \"KTP (after Nama)\" = \"\"", "\"KTP (after Nama)\" = \"id_number\"")
+        .replace("# \"KTP (after Penjamin)\" = \"\"", "\"KTP (after Penjamin)\" = \"ignore\"");
+    let map = written(text, &draft).replace("confirmed = false", "confirmed = true");
+    let swapped = "loan,Penjamin,KTP,Nama,KTP,dpd\nA,Budi S,932682198501010017,Sari W,ID,9\n";
+    let first = loan_list(source(swapped), &parsed(&map)).expect(&map).states().next();
+    assert_eq!(first.expect("a loan").borrower[0].1, ID);
+    let by_position = parsed(&map.replace("after Nama", "column C"));
+    assert!(loans(text, &by_position).expect("a table").warnings[0].contains("by its position"));
+}
+
+#[test]
+fn a_renamed_charge_does_not_lose_its_unit() {
+    let map = parsed(
+        "version = 2\nconfirmed = true\namount_unit = 1\nunits.Bunga = 1000\n\
+        columns = { a = 'loan', b = 'id_number', c = 'days_overdue', d = 'overdue_amount', Bunga = 'arrears, interest' }",
+    );
+    let text = "a,b,c,d,Jasa\nA,ID,9,6000,5\n";
+    let map = confirmed(text, Kind::Loans, &map, &["Jasa=arrears", "amount_unit=1000"]);
+    assert_eq!(reports(source(text), &map), "A Overdue 9 1100000");
+    let wider = "a,b,c,d,Jasa,Kol\nA,ID,9,6000,5,\n";
+    confirmed(wider, Kind::Loans, &map, &["Kol=written_off"]);
+}
+
+#[test]
+fn a_meaning_that_the_field_lacks_is_not_dropped() {
+    let got = reports(
+        source("loan,id_number,status\nA,ID,Settled\n"),
+        &parsed("codes.status.Settled = 'LOSS'"),
+    );
+    assert!(got.contains("cannot mean LOSS"), "{got}");
+}
+
+#[test]
+fn a_book_is_asked_for_its_dates_and_its_status() {
+    let text = "case_ref,id_number,Tarehe,Hali\nA,ID,2026-05-01,Hai\n";
+    confirmed(
+        text,
+        Kind::Activity,
+        &Map::default(),
+        &["Tarehe=observed_at", "Hali=status", "Hai=RUNNING"],
+    );
+}
+
+#[test]
+fn the_terms_of_a_product_raise_no_question() {
+    let rows = (0..20)
+        .map(|it| format!("L-{it},ID,{},12,{it}", if it < 2 { "current,0" } else { "late,9" }));
+    let text = format!(
+        "loan,id_number,status,dpd,Tenor,Max Days\n{}",
+        rows.collect::<Vec<_>>().join("\n")
+    );
+    let draft = Draft::read(&source(&text), Kind::Loans, &Map::default()).expect("a table");
+    assert!(draft.is_complete(), "{:#?}", draft.questions());
+}

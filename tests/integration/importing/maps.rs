@@ -13,7 +13,7 @@ use crate::program::terminal::{terminal, typing};
 use crate::released::releases::NEWEST_RELEASE;
 
 const OWN_TITLES: &str = "loan,id_number,days_overdue\nA,#1,95\n";
-const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,东城\n";
+const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,East Gate\n";
 
 /// Runs a command at a terminal in the node's directory, where `list.csv` has the table. Each word
 /// of `keys` is typed as a line, and `-` is an empty one.
@@ -197,6 +197,22 @@ async fn a_question_leads_to_every_field_and_many_columns_are_ignored_together()
     let keys = "- another instalment - - - - - - i n";
     let done = typed(&consortium.nodes[0], &list(1, ""), table, keys);
     assert_shows(&done, 6, &["i ignores", "qa 1 instalment", "NOT READ", "qg", "y confirms"]);
+}
+
+#[tokio::test]
+async fn a_strangers_row_ends_no_flag_under_a_confirmed_map() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @9"), OWN_TITLES);
+    let columns = "{ a = 'loan', b = 'id_number', c = 'phone', d = 'days_overdue' }";
+    let map = acme.path("map.toml");
+    fs::write(&map, format!("version = 2\nconfirmed = true\ncolumns = {columns}"))
+        .expect("writable");
+    let command = format!("{LIST} @3 --yes --map {}", word(&map));
+    for row in ["A,#2,,0", "A,,13912345678,0"] {
+        assert_eq!(rows(&import(acme, &command, &format!("a,b,c,d\n{row}\n"))), (5, [0, 0, 0, 1]));
+    }
+    assert_eq!(status(acme, "A"), "OVERDUE");
 }
 
 async fn requiring_maps() -> Consortium {

@@ -134,8 +134,11 @@ impl Driver<'_> {
         {
             return Ok(false);
         }
-        // With a confirmed map, only a correction moves a loan to another person.
-        let is_moved = preview.get_ref().outcomes[0].borrower_corrected && !item.correction;
+        // With a confirmed map, only a correction moves a loan to another person, or eases it for a stranger.
+        let outcome = &preview.get_ref().outcomes[0];
+        let code = outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code);
+        let is_assumed = code == Some(v1::DiagnosticCode::LoanBorrowerAssumed);
+        let is_moved = (outcome.borrower_corrected || is_assumed) && !item.correction;
         if !is_moved && !self.cluster.target.is_release() {
             let (reworded, map) = lists::with_map(&table);
             self.cluster.write("loans-map.toml", map);

@@ -87,7 +87,7 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
 /// Whether an identity number that only its length validates looks like another column's value.
 fn may_be_misplaced(row: &Row<'_>, place: usize) -> bool {
     /// Few living people have shorter numbers.
-    const MIN_USUAL_DIGITS: usize = 6;
+    const MIN_USUAL_DIGITS: usize = 7;
     if row.country.has_distinctive_numbers() || !row.country.has_scheme() {
         return false;
     }

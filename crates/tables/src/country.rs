@@ -54,7 +54,10 @@ fn names_country(text: &str, country: Country) -> bool {
     }
     let (name, code) = (text.to_ascii_uppercase(), country.code());
     let mut letters = name.chars();
-    name.starts_with(&code[..1]) && code.chars().all(|letter| letters.any(|it| it == letter))
+    // Other codes also abbreviate a neighbour, as ZMB does Zimbabwe.
+    matches!(country, Country::KENYA | Country::NIGERIA)
+        && name.starts_with(&code[..1])
+        && code.chars().all(|letter| letters.any(|it| it == letter))
 }
 
 /// The type of identifier that a cleaned cell looks like. Outside China this is weak evidence: it counts only for a
@@ -107,6 +110,14 @@ mod tests {
         assert!(!has_foreign_number("PER-20261130") && crate::is_masked("XXXX XXXX 2346"));
         let curps = (0..10).map(|check| format!("MEX XXXX900101HNEXXX0{check}"));
         assert_eq!(curps.filter(|it| !crate::is_masked(it)).count(), 1);
+    }
+
+    #[test]
+    fn a_neighbour_is_not_taken_for_home() {
+        assert!(names_country("Nigerian", Country::NIGERIA));
+        for (name, home) in [("Niger", "NGA"), ("Nigeria", "NER"), ("Zimbabwe", "ZMB")] {
+            assert!(!names_country(name, home.parse().expect("a country")), "{name}");
+        }
     }
 
     #[test]

@@ -225,9 +225,9 @@ fn doubtful_kenyan_numbers_are_not_silently_taken() {
         ("99000002.0,KE", None),
         ("UGA 99000002,Uganda", None),
         ("99000002,Uganda", Some("which country")),
-        ("\"150,000\",", Some("an amount")),
-        ("150000.00,", Some("an amount")),
-        ("12500,", Some("an amount")),
+        ("\"1,500,000\",", Some("an amount")),
+        ("1500000.00,", Some("an amount")),
+        ("125000,", Some("an amount")),
         ("700000002,", Some("a mobile number")),
     ] {
         let text = format!("loan,id_number,passport_country,days_overdue\nL-1,{cells},95\n");

@@ -257,11 +257,30 @@ pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<Meaning> {
     })
 }
 
-/// The meaning of the longest phrase that a remark contains, so that "not paid" outweighs "paid".
-pub(crate) fn look_up_phrase(codes: &Codes, remark: &str) -> Option<Meaning> {
+/// What the phrases in a remark say. One that is part of another does not count, as "paid" in "not paid".
+pub(crate) fn look_up_phrases(codes: &Codes, remark: &str) -> Option<CellReading> {
     let remark = LazyCell::new(|| composed(remark).to_lowercase());
-    let found = codes.iter().filter(|it| remark.contains(&it.0.to_lowercase()));
-    found.max_by_key(|it| it.0.len()).map(|it| *it.1)
+    // Chinese has no spaces between its words.
+    let is_letter = |it: char| it.is_alphabetic() && it.len_utf8() <= 2;
+    let has = |text: &str, phrase: &str| {
+        text.match_indices(phrase).any(|(at, _)| {
+            !((phrase.starts_with(is_letter) && text[..at].ends_with(is_letter))
+                || (phrase.ends_with(is_letter)
+                    && text[at + phrase.len()..].starts_with(is_letter)))
+        })
+    };
+    let found: Vec<_> = codes
+        .iter()
+        .map(|it| (it.0.to_lowercase(), it.1.code))
+        .filter(|it| has(&remark, &it.0))
+        .collect();
+    let whole = found
+        .iter()
+        .filter(|it| !found.iter().any(|other| other.0 != it.0 && has(&other.0, &it.0)));
+    let facts = whole.clone().fold(0, |all, it| all | CellReading::of_remark(it.1).facts);
+    whole
+        .max_by_key(|it| it.1 == REFUSE)
+        .map(|it| CellReading { facts, ..CellReading::of_remark(it.1) })
 }
 
 /// A code without case, spaces, hyphens between words, and the zeros that spreadsheets add and

@@ -154,10 +154,11 @@ impl<'a> Symbol<'a> {
         }
         let [prefix, suffix] = [before, after].map(|it| it.replace([' ', '.', '-', '(', ')'], ""));
         let (key, digits) = (TermKind::Symbol.key(&format!("{prefix}{suffix}")), &text[start..end]);
+        // These are read without a map.
+        let is_yuan = key.contains(['元', '万']);
         let is_symbol = !key.is_empty()
             && key.chars().all(|it| it.is_alphabetic() || is_currency_sign(it))
-// The yuan's signs and multiples are read without a map.
-&& !key.contains(['元', '万'])
+            && !is_yuan
             && [&prefix, &suffix]
                 .iter()
                 .zip(MAX_LETTERS)
@@ -178,6 +179,7 @@ impl<'a> Symbol<'a> {
 pub(crate) fn has_foreign_month(text: &str) -> bool {
     let has_year_first = text.bytes().take_while(u8::is_ascii_digit).count() >= 4;
     !has_year_first
+        && (text.len() <= "06/2026".len() || text.contains(char::is_alphabetic))
         && written_dates(text).first().is_some_and(|it| {
             it.range.start == 0 && english_month(&it.month.to_lowercase()).is_none()
         })

@@ -77,11 +77,12 @@ pub fn wording(caption: &str) -> String {
             word.drain(..word.len() - word.trim_start_matches(DATE_UNITS).len());
         }
         // A few letters may belong to the figure, as in "1st" and "9:30 p.m.".
-        follows_figure =
-            (follows_figure && word.len() <= 2 && !text[..run[0].start].ends_with('('))
-                || (is_number(&run[0]) && !is_multiple(&word))
-                || english_month(&word).is_some()
-                || dates.iter().any(|it| it.range.contains(&run[0].start));
+        follows_figure = (follows_figure
+            && word.len() <= 2
+            && !text[..run[0].start].ends_with('('))
+            || (is_number(&run[0]) && (!is_multiple(&word) || text[run[0].end..].starts_with(':')))
+            || english_month(&word).is_some()
+            || dates.iter().any(|it| it.day.is_some() && it.range.contains(&run[0].start));
         words.extend((!follows_figure).then_some(word));
     }
     words.extend(text.chars().filter(|it| is_currency_sign(*it)).map(String::from));
@@ -139,13 +140,19 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
         year @ ..100 if number.is_some() && last == 2 && ["-", "/"].contains(&gap(1)) => {
             2000 + year
         }
+        year @ 10..100
+            if ["-", "'", "’", " '"].contains(&gap(last))
+                && english_month(&token(last - 1).to_lowercase()).is_some() =>
+        {
+            2000 + year
+        }
         _ => return None,
     };
     let (before, after) = (&text[..range.start], &text[range.end..]);
     let is_within_number = before.strip_suffix(MARKS).is_some_and(|it| it.ends_with(is_numeral))
         || after.strip_prefix(MARKS).is_some_and(|it| it.starts_with(is_numeral))
         || after.starts_with(DATE_UNITS);
-    if is_within_number || (1..=last).any(|it| gap(it).contains(|it| !" -/.,".contains(it))) {
+    if is_within_number || (1..=last).any(|it| gap(it).contains(|it| !" -/.,'’".contains(it))) {
         return None;
     }
     if let (Some(..=12), 1, "/" | "-" | ".") = (number, last, gap(1)) {
@@ -179,6 +186,8 @@ mod tests {
             ("15-Des-26 09:30", Some((Some(15), "Des", 2026))),
             ("Bulan Mei 2026", Some((None, "Mei", 2026))),
             ("Mes 06/2026", Some((None, "06", 2026))),
+            ("as on 30th Jun'26", Some((Some(30), "Jun", 2026))),
+            ("MIS Jun-26", Some((None, "Jun", 2026))),
             ("Corte 2026-01-31", None),
             ("Corte 31/01/2026", None),
             ("31 to 60", None),
@@ -195,7 +204,8 @@ mod tests {
     fn the_wording_of_a_caption_outlasts_its_date() {
         for (caption, expected) in [
             ("Posisi 31 Mei 2026 (Rp '000)", "posisi rp 000"),
-            ("As on Dec 1st, 2026 9:30 PM: $ 5,000", "as on $"),
+            ("As on Dec 1st, 2026 at 10:00 PM: $ 5,000", "as on $"),
+            ("Daftar Penjamin 2026", "daftar penjamin"),
             ("2026年十一月逾期台账", "逾期台账"),
         ] {
             assert_eq!([wording(caption), wording(expected)], [expected; 2]);

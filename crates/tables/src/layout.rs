@@ -113,6 +113,8 @@ pub struct SheetLayout {
     pub name: Option<String>,
     /// Whether its rows are read as data.
     pub is_read: bool,
+    /// Whether it is visible and has a header of the table, but was not chosen.
+    pub is_passed_over: bool,
     /// The last line of its header, if it is read and has one of its own.
     pub header_line: Option<u64>,
     /// Pairs of a title in the file and the name of the column that it is read as.

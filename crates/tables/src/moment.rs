@@ -241,8 +241,7 @@ impl Rest<'_> {
         }
         let (word, rest) = self.0.split_at(letters);
         self.0 = rest;
-        let word = word.to_ascii_lowercase();
-        (1..).zip(MONTH_NAMES).find(|(_, name)| name.starts_with(&word)).map(|(month, _)| month)
+        crate::english_month(&word.to_ascii_lowercase()).map(u32::from)
     }
 
     /// Year, month and day of a date whose month has a name. Nothing is consumed if it is none.

@@ -38,8 +38,10 @@ pub(crate) struct Part {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
     Read,
-    /// It has nothing to do with the table, or the user chose another.
+    /// It has nothing to do with the table.
     Skipped,
+    /// It has a header of the table, but the user chose another.
+    PassedOver,
     /// It may hold rows of the table, but is hidden or was not chosen.
     Missed,
     /// It is visible and may hold rows of the table, but has no header.
@@ -152,6 +154,11 @@ impl Opener<'_, '_> {
         let parts = sheets.into_iter().zip(headers).zip(found).map(|((sheet, header), found)| {
             let role = match (&header, found) {
                 (Some(_), _) => Role::Read,
+                (None, Ok(it))
+                    if !wanted.is_empty() && !sheet.is_hidden && it.known() == table.known() =>
+                {
+                    Role::PassedOver
+                }
                 (None, Ok(_)) if !wanted.is_empty() => Role::Skipped,
                 (None, _) if !may_hold_rows(&sheet, &table, self.matcher.options.country) => {
                     Role::Skipped

@@ -309,7 +309,7 @@ impl<'a> Table<'a> {
         let (part, _) = &self.parts[self.current];
         let outcome = match part.role {
             Role::Read => classify(&self.record, &part.header, &self.matcher),
-            Role::Skipped | Role::Missed => Outcome::Skipped(Skip::OtherSheet),
+            Role::Skipped | Role::PassedOver | Role::Missed => Outcome::Skipped(Skip::OtherSheet),
             Role::Refused => Outcome::Refused(format!(
                 "sheet {:?} may hold rows of the table, but does not have its header: move them to the table's sheet, or choose the sheets to read",
                 part.name.as_deref().unwrap_or_default()
@@ -355,6 +355,7 @@ fn sheet_layout(Part { name, role, header, .. }: &Part, columns: &[Column]) -> S
     SheetLayout {
         name: name.clone(),
         is_read: *role == Role::Read,
+        is_passed_over: *role == Role::PassedOver,
         header_line: Some(header.lines.1).filter(|line| *line > 0),
         columns: read.into_iter().map(|(place, name)| (header.name(place), name)).collect(),
         unread: unread_places(header).map(|place| header.name(place)).collect(),

@@ -188,10 +188,23 @@ impl Draft {
         }
         (draft.gone, draft.given) = (gone, map.clone());
         draft.suggest_for_new_columns();
+        if draft.lacks_states() {
+            draft.missing.push(&["days_overdue", "status"]);
+        }
         if draft.lacks_dates() {
             draft.missing.push(&["observed_at", "application_date"]);
         }
         Ok(draft)
+    }
+
+    /// Whether nothing gives the loans a state but a column of repayment dates that is empty.
+    fn lacks_states(&self) -> bool {
+        let is_empty =
+            |it: &DraftColumn| it.read_as == Some(Field::ClosedAt.name()) && it.samples.is_empty();
+        self.kind == Kind::Loans
+            && self.missing.is_empty()
+            && self.columns.iter().any(is_empty)
+            && !self.kind.missing(|it| it != Field::ClosedAt.name() && self.reads(it)).is_empty()
     }
 
     /// Whether it is a book of running loans or applications without their dates. Only repayments need none.

@@ -324,6 +324,14 @@ impl Input {
         {
             self.warnings.push(format!("sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
         }
+        let passed = self
+            .layout
+            .sheets
+            .iter()
+            .filter(|it| it.is_passed_over && self.mapping.map.is_confirmed());
+        self.warnings.extend(passed.filter_map(|it| it.name.as_ref()).map(|name| {
+            format!("sheet {name:?} is not in the map, and may hold rows of the table")
+        }));
         let left_out = self.summary.unread.iter().filter(|it| self.is_dispensable(it));
         let left_out = left_out.map(|it| {
             format!("{}: this column is not read, because it may be somebody else's: assign or ignore it in a map", it.title)

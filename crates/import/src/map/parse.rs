@@ -174,8 +174,8 @@ impl Guessed {
 fn check_entries(map: &Map) -> Result<(), String> {
     let titles: Vec<_> = map.entries().map(|it| it.0).collect();
     let column = |key: &str| match_titles(&[key], &titles)[0].map(|it| titles[it]);
-    if let Some(title) = map.units.keys().find(|it| column(it).is_none()) {
-        return Err(format!("{title:?} is under [units], but not under [columns]"));
+    if let Some(title) = map.units.keys().chain(map.codes.keys()).find(|it| column(it).is_none()) {
+        return Err(format!("{title:?} is under [units] or [codes], but not under [columns]"));
     }
     for (title, entry) in &map.columns {
         let own = map.codes.iter().filter(|it| column(it.0) == Some(title));

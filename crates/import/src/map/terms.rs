@@ -55,6 +55,38 @@ impl Map {
         self.terms.get(&(kind, key.to_owned())).copied()
     }
 
+    /// The key of a caption, without the dates that the map's months explain.
+    pub(crate) fn wording(&self, caption: &str) -> String {
+        wording(&self.notation().with_numeric_months(caption))
+    }
+
+    /// The neutral caption from which this one differs only as printouts do: after a colon, in a month, or in
+    /// the word before a date.
+    pub(crate) fn similar_caption(&self, caption: &str) -> Option<&String> {
+        let (own, text) = (self.wording(caption), caption.to_lowercase());
+        let label = text
+            .split_once(':')
+            .filter(|it| !it.0.ends_with(char::is_numeric))
+            .map(|it| wording(it.0));
+        let precedes_day = |word: &str| {
+            text.split_once(word).is_some_and(|(_, rest)| {
+                let rest = rest.trim_start_matches([',', ' ']);
+                (1..=2).contains(&rest.bytes().take_while(u8::is_ascii_digit).count())
+            })
+        };
+        let is_month = |word: &str| self.term(TermKind::Month, word).is_some_and(|it| it != "none");
+        let words = |text: &str| {
+            text.split(' ').filter(|it| !is_month(it)).map(str::to_owned).collect::<Vec<_>>()
+        };
+        let own = words(&own);
+        self.terms_of(TermKind::Caption).filter(|it| it.1 == NEUTRAL).map(|it| it.0).find(|key| {
+            let known = words(key);
+            label.as_ref().is_some_and(|it| !it.is_empty() && key.starts_with(it))
+                || (known.len() == own.len()
+                    && own.iter().zip(&known).all(|(it, other)| it == other || precedes_day(it)))
+        })
+    }
+
     /// The keys and meanings of one table.
     pub(crate) fn terms_of(&self, kind: TermKind) -> impl Iterator<Item = (&String, &'static str)> {
         self.terms.iter().filter(move |it| it.0.0 == kind).map(|((_, key), it)| (key, *it))

@@ -1,7 +1,7 @@
 //! What the text around a table says about its date, its unit and its rows.
 
 use interlock_record::Time;
-use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers, wording};
+use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers};
 
 use super::terms::whole_digits;
 use crate::Map;
@@ -35,6 +35,8 @@ pub(crate) struct Caption {
     pub text: String,
     /// Its key in a map.
     pub wording: String,
+    /// The key of the map's caption that it stands for, although it differs.
+    pub similar: Option<String>,
     pub position: Position,
     pub sheet: Option<String>,
     pub line: u64,
@@ -77,11 +79,6 @@ impl Captions {
         let position = match outcome {
             Outcome::Skipped(Skip::AboveHeader) => Position::AboveHeader,
             Outcome::Skipped(Skip::Note) => Position::Note,
-            Outcome::Skipped(Skip::Heading) => {
-                let text = row.heading.unwrap_or_default();
-                self.record(text, subject(text), Position::Heading, (row.sheet, row.line));
-                return false;
-            }
             // A footer without a usual label passes for data.
             Outcome::Data | Outcome::Refused(_)
                 if filled().nth(1).is_none() && row.cells().any(|it| !it.is_ascii()) =>
@@ -92,7 +89,7 @@ impl Captions {
         };
         let (text, is_above) = (text_of(row), position == Position::AboveHeader);
         let subject = filled().next().filter(|_| is_above).and_then(subject);
-        self.record(&text, subject, position, (row.sheet, row.line));
+        self.record(&text, subject, position, (row.sheet, row.line), map);
         self.add_unit(row.cells().filter(|_| !map.is_confirmed()));
         if self.samples.len() < MAX_SAMPLES {
             self.samples.push(mask_caption(&text));
@@ -113,28 +110,30 @@ impl Captions {
     }
 
     pub(super) fn add_sheet(&mut self, name: &str, map: &Map) {
-        self.record(name, subject(name), Position::SheetName, (Some(name), 1));
+        self.record(name, subject(name), Position::SheetName, (Some(name), 1), map);
         self.add_unit((!map.is_confirmed()).then_some(name));
     }
 
-    fn record(
+    pub(super) fn record(
         &mut self,
         text: &str,
         subject: Option<Field>,
         position: Position,
         (sheet, line): (Option<&str>, u64),
+        map: &Map,
     ) {
         const MAX_CAPTIONS: usize = 1_000;
         if self.all.len() == MAX_CAPTIONS {
             return;
         }
-        let wording = wording(text);
+        let wording = map.wording(text);
         let is_same = |it: &Caption| {
             (&it.wording, it.position, it.sheet.as_deref()) == (&wording, position, sheet)
         };
         if position == Position::AboveHeader || !self.all.iter().any(is_same) {
             let (text, sheet) = (text.to_owned(), sheet.map(str::to_owned));
-            self.all.push(Caption { text, wording, position, sheet, line, subject });
+            let similar = map.similar_caption(&text).cloned();
+            self.all.push(Caption { text, wording, similar, position, sheet, line, subject });
         }
     }
 
@@ -144,9 +143,11 @@ impl Captions {
 
     fn add_dates(&mut self, row: &Row<'_>, text: &str, map: &Map) {
         const MAX_PER_SHEET: usize = 20;
-        let (notation, wording) = (map.notation(), wording(text));
+        let (notation, wording) = (map.notation(), map.wording(text));
         let Notation { offset, order, .. } = notation;
-        let is_in_map = wording.is_empty() || map.term(TermKind::Caption, &wording).is_some();
+        let is_in_map = wording.is_empty()
+            || map.term(TermKind::Caption, &wording).is_some()
+            || map.similar_caption(text).is_some();
         // An added caption must not change which date the map's number names.
         let is_numbered = map.is_confirmed() && map.setting(Setting::CaptionDate).is_some();
         if is_numbered && !is_in_map && map.terms_of(TermKind::Caption).next().is_some() {

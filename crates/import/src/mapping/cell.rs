@@ -131,6 +131,9 @@ impl<'a> Cell<'a> {
     /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
     pub(crate) fn amount(&self) -> Option<u64> {
         const MICROS_PER_HUNDREDTH: u64 = 10_000;
+        if let Some(hundredths) = self.plain_hundredths() {
+            return hundredths.checked_mul(self.multiple());
+        }
         let text = self.label.notation.without_symbol(self.literal()?);
         let text = self.label.notation.number(&text).replace([' ', '¥', '￥', '元'], "");
         let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
@@ -148,6 +151,18 @@ impl<'a> Cell<'a> {
         let micros = whole.checked_mul(1_000_000)?.checked_add(fraction)?.checked_mul(unit)?;
         let rounded = micros.checked_add(MICROS_PER_HUNDREDTH / 2)? / MICROS_PER_HUNDREDTH;
         Some(if digits.len() < number.len() { 0 } else { rounded })
+    }
+
+    /// Most amounts are like `8200` or `8200.50`, and are read several times.
+    fn plain_hundredths(&self) -> Option<u64> {
+        let text = self.literal()?;
+        let (whole, cents) = text
+            .split_once(self.label.notation.decimal_mark.unwrap_or('.'))
+            .unwrap_or((text, "00"));
+        let is_plain = cents.len() == 2 && !text.contains('+');
+        is_plain.then_some(
+            u64::from(whole.parse::<u32>().ok()?) * 100 + u64::from(cents.parse::<u8>().ok()?),
+        )
     }
 
     /// Whether it is a sum above zero, even in a notation that [`Self::amount`] does not read.
@@ -259,11 +274,11 @@ impl<'a> Cell<'a> {
             return self.amount().map(|it| it > 0);
         }
         let by_date = || match self.moment().ok()? {
-            // As a spreadsheet's number of days, a sum such as 50000 is a date in the future.
+            // A sum such as 50000 or 1052050 would pass for a date in the future.
             Some(at)
                 if at > until
                     && self.label.notation.is_confirmed
-                    && self.text.parse().is_ok_and(|it: f64| it < 1e5) =>
+                    && self.text.parse::<f64>().is_ok() =>
             {
                 None
             }

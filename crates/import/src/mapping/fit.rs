@@ -4,6 +4,7 @@ use std::fmt;
 
 use interlock_tables::{Mistakes, Usage, folded, is_placeholder, mask_identifiers};
 
+use super::captions::Position;
 use super::{Column, Mapping, mask_caption};
 use crate::code::{Role, look_up};
 use crate::field::{Field, field_of};
@@ -55,7 +56,6 @@ impl Mapping {
                     {
                         add(&mut guesses.codes, (code.text.clone(), "BORROWER"));
                     }
-
                     Some(it) if it.days.is_none() && folded(it.code) == folded(&code.text) => {}
                     Some(it) if code.reading.meaning.is_none() => {
                         add(&mut guesses.codes, (code.text.clone(), it.code));
@@ -141,7 +141,10 @@ impl Mapping {
         let matters = self.map.is_confirmed()
             && !self.map.has_plain_amounts()
             && self.has_sums_without_unit();
-        self.lost_captions().next().filter(|_| matters)
+        let has_same_unit = self.map.amount_digits.is_some()
+            && !self.has_other_magnitude(Position::Note)
+            && self.lost_captions().count() < self.map.terms_of(TermKind::Caption).count();
+        self.lost_captions().next().filter(|_| matters && !has_same_unit)
     }
 
     /// Whether amounts are sent, and some columns have no unit of their own.

@@ -6,16 +6,15 @@ mod cell;
 mod column;
 mod fields;
 mod fit;
+mod labels;
 mod terms;
 
 use std::collections::BTreeMap;
 
-use interlock_tables::{
-    Outcome, Place, Row, Skip, Table, Usage, clean, is_placeholder, match_titles, wording,
-};
+use interlock_tables::{Place, Row, Table, Usage, clean, match_titles};
 
 pub(crate) use self::captions::mask_caption;
-use self::captions::{Captions, Position, text_of};
+use self::captions::{Captions, Position};
 use self::cell::Label;
 pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
 use self::column::Context;
@@ -45,6 +44,10 @@ pub(crate) struct Mapping {
     pub is_read: bool,
     /// The name and the columns of each sheet that is read.
     sheets: Vec<(Option<String>, Vec<Column>)>,
+    /// The sheet, the line and the text of each label since the last row of data.
+    labels: Vec<(Option<String>, u64, String)>,
+    /// Those that head the current section.
+    headings: Vec<String>,
     /// The index of the current row's sheet, and its section's heading.
     section: Option<(usize, Option<String>)>,
     /// What the names of that sheet and section say about their rows.
@@ -81,6 +84,8 @@ impl Mapping {
             cell_terms: CellTerms::default(),
             is_read: false,
             section: None,
+            labels: Vec::new(),
+            headings: Vec::new(),
             names: Vec::new(),
         }
     }
@@ -123,37 +128,6 @@ impl Mapping {
         }
     }
 
-    /// Recognises totals and notes by their shape or by the map, where the table reader knows no word for them.
-    pub(crate) fn classify(&self, row: &Row<'_>, outcome: Outcome) -> Outcome {
-        let sheet = self.sheets.iter().find(|it| it.0.as_deref() == row.sheet);
-        let Some((_, columns)) = sheet.filter(|_| !matches!(outcome, Outcome::Skipped(_))) else {
-            return outcome;
-        };
-        let has_digit = |text: &str| text.contains(char::is_numeric);
-        let cells = || columns.iter().zip(row.cells());
-        if !columns.iter().any(|it| it.is_identifier)
-            || cells().any(|it| it.0.is_identifier && has_digit(it.1))
-        {
-            return outcome;
-        }
-        let (figures, labels): (Vec<_>, Vec<_>) =
-            cells().filter(|it| !is_placeholder(&clean(it.1))).partition(|it| has_digit(it.1));
-        let are_sums =
-            !figures.is_empty() && figures.iter().all(|it| it.0.is_sum() || it.0.field().is_none());
-        match outcome {
-            _ if self.map.term(TermKind::Caption, &wording(&text_of(row))).is_some() => {
-                Outcome::Skipped(Skip::Note)
-            }
-            Outcome::Data if figures.is_empty() && labels.is_empty() => {
-                Outcome::Skipped(Skip::Note)
-            }
-            Outcome::Data if self.kind != Kind::Customers && are_sums && labels.len() <= 1 => {
-                Outcome::Skipped(Skip::Total)
-            }
-            outcome => outcome,
-        }
-    }
-
     /// The columns of the current row.
     pub(crate) fn current(&self) -> &[Column] {
         self.section.as_ref().map_or(&[], |it| &self.sheets[it.0].1)
@@ -165,7 +139,15 @@ impl Mapping {
             self.section = None;
             return;
         };
-        if self.section.as_ref().is_none_or(|it| (it.0, it.1.as_deref()) != (sheet, row.heading)) {
+        if self.section.as_ref().is_some_and(|it| it.0 != sheet) {
+            self.headings.clear();
+        }
+        if self.take_headings(row)
+            || self
+                .section
+                .as_ref()
+                .is_none_or(|it| (it.0, it.1.as_deref()) != (sheet, row.heading))
+        {
             self.section = Some((sheet, row.heading.map(str::to_owned)));
             self.read_names(row);
         }
@@ -257,8 +239,9 @@ impl Mapping {
                 guess.filter(|it| *it != Field::OthersList || !names_borrower)
             }
         };
-        if let Some(text) = row.heading {
-            let wording = wording(text);
+        let headings = self.headings.iter().map(String::as_str).filter(|_| is_confirmed);
+        for text in headings.chain(row.heading.filter(|_| !is_confirmed)) {
+            let wording = self.map.wording(text);
             let remark = if is_confirmed {
                 stated(&wording).map(CellReading::of_remark).unwrap_or_default()
             } else {

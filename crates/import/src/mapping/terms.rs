@@ -12,7 +12,7 @@ use crate::map::{NEUTRAL, SAME_UNIT};
 use crate::notation::{Notation, Unit, has_foreign_month};
 use crate::vocabulary::caption::{is_borrowers, unit_note};
 use crate::vocabulary::{hints, values};
-use crate::{Kind, Setting, TermKind};
+use crate::{Kind, TermKind};
 
 /// How many different months and symbols are listed.
 const MAX_TERMS: usize = 100;
@@ -97,23 +97,23 @@ impl Mapping {
         let is_first = self.map.terms_of(TermKind::Symbol).next().is_none();
         for term in &mut terms {
             term.guess.take_if(|_| !is_uniform);
-            term.is_needed = term.guess.is_none() || !is_first;
+            term.is_needed =
+                term.guess.is_none() || !is_first || self.has_other_magnitude(Position::Note);
         }
         let (notation, has_lost) = (self.map.notation(), self.lost_captions().next().is_some());
         for caption in self.captions.all.iter().filter(|_| self.kind != Kind::Customers) {
-            let may_date_list = self.map.setting(Setting::CaptionDate).is_some()
-                || caption.wording.is_empty()
-                || self.map.term(TermKind::Caption, &caption.wording).is_some();
-            if self.is_above_loans(caption) {
-                let found = months(&caption.text, caption.line, &notation);
+            let found = months(&caption.text, caption.line, &notation)
+                .filter(|_| self.is_above_loans(caption));
+            let found: Vec<_> = found.collect();
+            // Its wording depends on whether these words are months.
+            if found.iter().all(|it| notation.months.contains_key(&it.key)) {
+                let replaces = has_lost && caption.similar.is_none();
                 terms.extend(
-                    found.map(|it| Term { is_needed: it.is_needed || may_date_list, ..it }),
+                    self.caption_term(caption)
+                        .map(|it| Term { is_needed: it.is_needed || replaces, ..it }),
                 );
             }
-            terms.extend(
-                self.caption_term(caption)
-                    .map(|it| Term { is_needed: it.is_needed || has_lost, ..it }),
-            );
+            terms.extend(found);
         }
         terms.sort_by_key(|it| (it.kind, it.key.clone(), !it.is_needed));
         terms.dedup_by_key(|it| (it.kind, it.key.clone()));
@@ -122,19 +122,21 @@ impl Mapping {
 
     /// The map's captions that the file lacks.
     pub(crate) fn lost_captions(&self) -> impl Iterator<Item = &String> {
-        let neutral = self.map.terms_of(TermKind::Caption).filter(|it| it.1 == NEUTRAL);
-        neutral.map(|it| it.0).filter(|key| {
-            self.is_read
-                && !self.is_refused_rows()
-                && self.captions.all.iter().all(|it| it.wording != **key)
-        })
+        let is_there = |key: &String| {
+            self.captions
+                .all
+                .iter()
+                .any(|it| it.wording == *key || it.similar.as_ref() == Some(key))
+        };
+        let keys = self.map.terms_of(TermKind::Caption).map(|it| it.0);
+        keys.filter(move |it| self.is_read && !self.is_refused_rows() && !is_there(it))
     }
 
     fn is_above_loans(&self, caption: &Caption) -> bool {
         self.kind == Kind::Loans && caption.position == Position::AboveHeader
     }
 
-    /// Notes and headings may name people, so a map gets only those that may matter.
+    /// Notes may name people, so a map gets only those that may matter.
     fn caption_term(&self, caption: &Caption) -> Option<Term> {
         let Caption { text, wording, position, line, .. } = caption;
         let remark = (*position == Position::Heading).then(|| values::of_remark(text));
@@ -147,7 +149,7 @@ impl Mapping {
             |note: String| hints::multiple(&note).map(Unit::Times) != self.map.amount_unit();
         let may_give_unit = self.has_sums_without_unit()
             && (unit_note(text).is_some_and(is_other_unit) || self.has_other_magnitude(*position));
-        let is_needed = subject.is_some() || may_give_unit;
+        let is_needed = subject.is_some() || may_give_unit || *position == Position::Heading;
         let names_borrower = || self.columns().any(|it| is_borrowers(&it.place.title));
         let subject = subject.filter(|it| *it != Field::OthersList || !names_borrower());
         let is_listed = is_needed
@@ -166,7 +168,7 @@ impl Mapping {
     }
 
     /// Whether the size of the overdue amounts suggests that a text in this position gives another unit.
-    fn has_other_magnitude(&self, position: Position) -> bool {
+    pub(super) fn has_other_magnitude(&self, position: Position) -> bool {
         /// A list without any such amount may well be in thousands or more.
         const USUAL_DIGITS: u8 = 4;
         match (self.cell_terms.amount_digits, self.map.amount_digits) {
@@ -186,14 +188,13 @@ impl Mapping {
 fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = Term> {
     written_dates(text).into_iter().filter_map(move |date| {
         let (kind, key) = (TermKind::Month, TermKind::Month.key(date.month));
-        let is_needed = date.day.is_some();
         (notation.months.contains_key(&key) || notation.month(&date).is_none()).then(|| Term {
             kind,
             key,
             sample: text[date.range].to_owned(),
             line,
             guess: None,
-            is_needed,
+            is_needed: true,
         })
     })
 }

@@ -41,6 +41,7 @@ fn amounts_are_sent_with_any_one_currency_sign() {
         ("", "A;ID;9;5 jt"),
         ("", "A;ID;9;$5\nB;ID;9;900"),
         ("", "A;ID;9;$5\nB;ID;9;Rp 900"),
+        ("amount_digits = 7", "A;ID;9;USD 50"),
         ("symbols.Rp = 'SAME_UNIT'", "A;ID;9;$5"),
     ] {
         assert!(read("overdue_amount", more, rows).contains("[symbols] lacks"), "{rows}");
@@ -72,7 +73,7 @@ fn dates_are_read_as_other_countries_write_them() {
 
 #[test]
 fn checks_go_by_the_map_alone() {
-    let phrases = "codes.X = { lunas = 'SETTLED', 'belum lunas' = 'OVERDUE' }";
+    let phrases = "codes.X = { wo = 'SOLD', lunas = 'SETTLED', 'belum lunas' = 'OVERDUE' }";
     for (entry, more, rows, expected) in [
         (
             "remark",
@@ -86,7 +87,15 @@ fn checks_go_by_the_map_alone() {
             "A;ID;0;01/2026\nB;ID;0;05/2026\nC;ID;0;May-26\nD;ID;9;soon",
             "B Current 0, C Current 0, refused 2, refused 5",
         ),
-        ("written_off", "", "A;ID;0;50000", "refused 2"),
+        ("written_off", "", "A;ID;0;50000\nB;ID;0;1052050", "refused 2, refused 3"),
+        ("remark", phrases, "A;ID;0;WO, sebagian lunas\nB;ID;0;network", "B Current 0, refused 2"),
+        (
+            "balance",
+            "captions = { Hapus = 'WRITTEN_OFF', Penjamin = 'OTHER_PERSON', Aktif = 'NEUTRAL' }",
+            "Hapus;;;700\nA;ID;0;\nPenjamin\nB;ID;9;\nAktif;;;\nC;ID;0;",
+            "C Current 0, refused 3",
+        ),
+        ("balance", "", "A;ID;9;700\nSoma;1 crédito;;700\nRevisó:;Ana López;;", "A Overdue 9"),
         ("status", "codes.X.2 = { status = 'RUNNING', days = 31 }", "A;ID;0;2", "refused 2"),
         ("status", "codes.X.'Al día' = 'CURRENT'", "A;ID;0;Al di\u{301}a", "A Current 0"),
         ("buyer", "codes.X.no = 'YES'", "A;ID;0;no", "A Sold 0"),

@@ -35,6 +35,8 @@ fn an_added_caption_stops_the_import_if_it_may_matter_and_warns_otherwise() {
     let map = confirmed(&list("", "8500000"), Kind::Loans, &Map::default(), &[]);
     for text in [
         list("Dalam ribuan", "8500"),
+        list("", "8500\nCifras en miles"),
+        list("", "8500000\nHapus buku,,,\nB,ID,0,"),
         list("In millions", "8500000"),
         list("担保人名单", "8500000"),
         list("", "8500\nNote: dalam ribuan"),
@@ -43,6 +45,18 @@ fn an_added_caption_stops_the_import_if_it_may_matter_and_warns_otherwise() {
     }
     let input = loans(&list("Daftar", "900000"), &map).expect("a table");
     assert!(input.warnings[0].contains("is not in the map"), "{:?}", input.warnings);
+}
+
+#[test]
+fn the_details_of_a_printout_may_change_but_not_its_subject() {
+    for (first, next, answers, stops) in [
+        ("制表人:张三", "制表人:李四", &["amount_unit=1"][..], false),
+        ("Senin, 25/05/2026", "Minggu, 31/05/2026", &["amount_unit=1", "caption_date=1"], false),
+        ("已核销贷款清单", "Hapus buku", &["amount_unit=1"], true),
+    ] {
+        let map = confirmed(&list(first, "5000"), Kind::Loans, &Map::default(), answers);
+        assert_eq!(loans(&list(next, "5000"), &map).is_err(), stops, "{next}");
+    }
 }
 
 #[test]
@@ -116,6 +130,16 @@ fn a_book_is_asked_for_its_dates_and_its_status() {
         Kind::Activity,
         &Map::default(),
         &["Tarehe=observed_at", "Hali=status", "Hai=RUNNING"],
+    );
+}
+
+#[test]
+fn empty_repayment_dates_do_not_replace_the_days_overdue() {
+    confirmed(
+        "loan,id_number,closed_at,Atraso\nA,ID,,1200\n",
+        Kind::Loans,
+        &Map::default(),
+        &["Atraso=days_overdue"],
     );
 }
 

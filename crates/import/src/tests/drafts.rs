@@ -258,6 +258,7 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
         ("columns.'本人' = 'role'", "", "本人", "9,是", "A Overdue 9"),
         ("columns.Who = 'role'", "", "Who", "9,Holder\nB,ID,9,Guarantor", "A Overdue 9"),
         ("columns.Who = 'role'", "", "Who", "9,H\nB,ID,9,G", "refused 3, refused 4"),
+        ("", "", "List Month", "9,2026-01", "A Overdue 9"),
         ("", "", "status", "9,SKIP", "refused 3"),
         ("columns.'客户类型' = 'role'", "", "客户类型", "9,农户", "A Overdue 9"),
         ("columns.'是否本人' = 'role'", "", "是否本人", "9,是", "A Overdue 9"),
@@ -274,7 +275,7 @@ fn only_our_own_titles_and_codes_need_no_map() {
         |text| loans(text, &Map::default()).expect(text).guesses().map(ToString::to_string);
     assert_eq!(warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"), None);
     assert_eq!(
-        warning("loan,id_number,status,days_overdue,buyer,enforced\nA,ID,,9,bolt,NO\n"),
+        warning("loan,id_number,status,days_overdue,buyer,paid_by_other\nA,ID,,9,bolt,NO\n"),
         None
     );
     assert_eq!(

@@ -27,10 +27,7 @@ const SELF_NAMED: &[Field] = &[
     Field::Remark,
     Field::NotGranted,
     Field::PaidByOther,
-    Field::Enforced,
     Field::Impersonated,
-    Field::ListDay,
-    Field::ListMonth,
 ];
 
 /// Words that change the meaning of no title.

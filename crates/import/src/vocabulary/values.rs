@@ -84,7 +84,6 @@ pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellRead
             let is_other = unit_note(text).map(|_| true);
             CellReading { mark: is_yuan(text).then_some(false).or(is_other), ..none }
         }
-
         Field::Arrears => CellReading { grade: grade(text), ..of_mark(title, text) }
             .with([(Fact::Repaid, says_repaid(text))]),
         Field::NotGranted | Field::PaidByOther if recognise_value(title, text) == Some(field) => {

@@ -5,7 +5,7 @@ use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment
 
 use super::{Column, FileCode, Value};
 use crate::Status;
-use crate::code::{BLANK, CellReading, Meaning, REFUSE, look_up, look_up_phrase};
+use crate::code::{BLANK, CellReading, Meaning, REFUSE, look_up, look_up_phrases};
 use crate::field::{Field, Qualifier};
 use crate::mapping::cell::{Cell, Label};
 use crate::notation::is_foreign_date;
@@ -105,7 +105,6 @@ impl Column {
         let text = match self.field() {
             // Any number says the same as any other here.
             None if is_figure() && !self.hints.tells_numbers_apart() => "10",
-
             Some(_) if self.choices.is_empty() => return Default::default(),
             Some(_)
                 if self.is_sum() && self.codes.is_empty() && is_figure() && !self.is_code(text) =>
@@ -131,8 +130,8 @@ impl Column {
     fn remark(&self, text: &str) -> CellReading {
         let has_words =
             self.label.as_ref().is_some_and(|it| it.qualifiers.has(Qualifier::UsualWords));
-        match look_up_phrase(&self.codes, text) {
-            Some(meaning) => CellReading::of_remark(meaning.code),
+        match look_up_phrases(&self.codes, text) {
+            Some(reading) => reading,
             None if has_words => values::of_remark(text),
             None => CellReading::default(),
         }

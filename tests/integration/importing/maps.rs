@@ -54,7 +54,11 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
     import(acme, &format!("{LIST} @9"), OWN_TITLES);
     let first =
         "单据,身份证号,状态,逾期天数,网\u{1b}[31m点\nA,#1,结清,0,东城\nB,#2,已代偿,40,东城\n";
-    assert_shows(&typed(acme, &list(5, ""), first, "y n"), 6, &["Questions:", "not confirmed"]);
+    assert_shows(
+        &typed(acme, &list(5, ""), first, "y n"),
+        5,
+        &["Questions:", "nothing was imported"],
+    );
     assert!(!map.exists(), "a draft with open questions cannot be confirmed");
 
     let done = typed(acme, &list(5, ""), first, "99 1 loan - 99 OVERDUE y - y");
@@ -117,7 +121,7 @@ async fn our_own_titles_and_scripts_get_no_screen() {
     let dry_run = |table: &str, keys| typed(acme, &list(1, "--dry-run"), table, keys);
     assert_shows(&dry_run("loan,id_number,status,dpd\nA,#1,Band C,9\n", ""), 5, &["--confirm-map"]);
     assert_shows(&dry_run(&format!("数据日期：2020-01-31\n{GUESSED}"), ""), 3, &[]);
-    assert_shows(&dry_run(&GUESSED.replace("借据号", "单据"), "n"), 6, &["Questions:"]);
+    assert_shows(&dry_run(&GUESSED.replace("借据号", "单据"), ""), 5, &["Questions:"]);
     assert_eq!(import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED).code, Some(2));
     let captioned = "(in crores)\nloan,id_number,days_overdue,overdue_amount\nA,#1,95,1.25\n";
     assert_shows(&typed(acme, &list(1, ""), captioned, "n"), 6, &["unit of amounts"]);

@@ -61,10 +61,10 @@ impl ImportArgs {
         let open = (!is_clear && !matches!(input, Err(Error::MapOutdated(_))))
             .then(|| Questions::find(&source, kind, &map).ok());
         let open = open.flatten().unwrap_or_default();
+        let is_stopped = open.list.iter().any(|it| it.is_required && !it.choices.is_empty());
         // Released scripts make dry runs at terminals, and expect a prompt only where they would stop.
-        let may_guess = (self.dry_run || reading.is_undo)
-            && !map.is_confirmed()
-            && !open.list.iter().any(|it| it.is_required && !it.choices.is_empty());
+        let may_guess = (self.dry_run || reading.is_undo) && !map.is_confirmed() && !is_stopped;
+        let write_draft = |path| map_file::write_draft(path, "", &source, kind, &map);
         if self.consent.is_asked()
             && (self.confirm_map || !(may_guess || confirmation::is_certain(input)))
             && let Ok(draft) = Draft::read(&source, kind, &map)
@@ -75,12 +75,18 @@ impl ImportArgs {
             let examples = async |map: &Map| preview(read(map).map_err(failure)?, &node).await;
             let as_of = reading.as_of.as_deref();
             let list = confirmation::List { name: &name, source: &source, kind, as_of };
-            let confirmed = Box::pin(confirmation::confirm(list, draft, examples)).await?;
+            let confirmed = Box::pin(confirmation::confirm(list, draft, examples)).await;
+            if confirmed.is_err() && is_stopped && !self.confirm_map {
+                // An unanswered question has the same exit code as without a terminal.
+                self.write_map.as_deref().map(write_draft).transpose()?;
+                return Ok((self.list_questions(output, &open, read(&map), &reading)?, node));
+            }
+            let confirmed = confirmed?;
             self.destination(kind, &map).save(&confirmed).await?;
             return Ok((read(&confirmed).map_err(failure)?, node));
         }
-        if let Some(path) = &self.write_map {
-            map_file::write_draft(path, "", &source, kind, &map)?;
+        if let Some(path) = self.write_map.as_deref() {
+            write_draft(path)?;
             if node.is_err() {
                 say("warning: the node did not answer, so the draft assumes that it is in China");
             }

@@ -227,10 +227,21 @@ test("a column gets its own unit and qualifiers", async (t) => {
   await page.getByLabel("A total").uncheck();
   await page.getByLabel("Unit of “逾期总额”").selectOption("1000");
   await planLoans(page);
+  // Once one column has another unit, that of the others is no longer guessed.
+  await page.getByLabel("Unit of amounts").selectOption("1");
+  await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /1200000\.00/);
   assert.ok(!(await page.getByLabel("A total").isChecked()));
   await press(page, "Confirm the map");
   assert.equal(await figures(page), "1 0 0 0");
+});
+
+test("a month in another language is asked about", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  await upload(page, "LOANS", `loan,id_number,dpd,closed_at\nT-1,${idNumber(66)},0,15 Mei 2026\n`);
+  await page.getByLabel("Which month is this?").selectOption({ label: "Month 5" });
+  await planLoans(page);
+  assert.match(await page.locator("#examples").innerText(), /Loan T-1 is repaid/);
 });
 
 test("many unknown columns are ignored together", async (t) => {

@@ -265,7 +265,7 @@ ui_import_qualifier =
         [OVERDUE] Whether the loan is overdue
         [AMOUNT] A sum, which means yes if it is above zero
         [PRINCIPAL] Of the principal
-        [INTEREST] Of the interest
+        [INTEREST] Covers the interest
         [PENALTY] Penalties or fees
         [TOTAL] A total
         [SUBTOTAL] The sum of other columns
@@ -277,7 +277,7 @@ ui_import_qualifier =
         [MATURITY] The new maturity date
         [OR_CUSTOMER] Perhaps the customer's name
         [OF_LOAN] About a whole, granted loan
-        [OF_BORROWER] Borrowers' rows, whatever the caption says
+        [SIGNED] Negative if the loan is not due yet
        *[other] { $qualifier }
     }
 ui_import_code_blank = (empty cell)
@@ -295,7 +295,7 @@ ui_import_month = Month { $month }
 ui_import_term_meaning =
     { $meaning ->
         [NONE] Not a month
-        [NEUTRAL] Nothing
+        [NEUTRAL] Nothing about their status or persons
         [SETTLED] They are repaid
         [WRITTEN_OFF] They are written off, sold or paid by others
         [OTHER_PERSON] They are not about borrowers

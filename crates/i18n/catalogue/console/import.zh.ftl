@@ -261,7 +261,7 @@ ui_import_qualifier =
         [OVERDUE] 是否逾期
         [AMOUNT] 金额，大于零即表示“是”
         [PRINCIPAL] 本金部分
-        [INTEREST] 利息部分
+        [INTEREST] 涵盖利息
         [PENALTY] 罚息或费用
         [TOTAL] 总额
         [SUBTOTAL] 其他几列之和
@@ -273,7 +273,7 @@ ui_import_qualifier =
         [MATURITY] 新的到期日
         [OR_CUSTOMER] 也可能是客户姓名
         [OF_LOAN] 针对整笔已发放的借款
-        [OF_BORROWER] 各行均为借款人，不论标题如何
+        [SIGNED] 未到期时为负数
        *[other] { $qualifier }
     }
 ui_import_code_blank = （空白）
@@ -291,7 +291,7 @@ ui_import_month = { $month } 月
 ui_import_term_meaning =
     { $meaning ->
         [NONE] 不是月份
-        [NEUTRAL] 没有特别说明
+        [NEUTRAL] 不涉及借款状态或人员
         [SETTLED] 均已结清
         [WRITTEN_OFF] 均已核销、转让或代偿
         [OTHER_PERSON] 均不是借款人

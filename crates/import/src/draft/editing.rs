@@ -56,7 +56,8 @@ impl DraftColumn {
                 &[Is::Days, Is::Count, Is::Mark, Is::Principal, Is::Interest, Is::Penalty]
             }
             Some(Field::OverdueAmount) => &[Is::Total, Is::Interest],
-            Some(Field::OtherDays) => &[Is::Interest],
+            Some(Field::Days) => &[Is::Signed],
+            Some(Field::OtherDays) => &[Is::Interest, Is::Signed],
             Some(Field::Interest) => &[Is::Unpaid, Is::Future],
             Some(Field::Extended) => &[Is::Amount, Is::Count, Is::Maturity],
             Some(field) if field.is_event() => &[Is::Amount],

@@ -208,9 +208,15 @@ impl BacktestCommand {
             let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
             lists.add((lender, as_of), list.states(), minimum.map(|it| it.0), &mut refused);
             if let Err(rows) = refused.or(()) {
-                rows.to_string().lines().for_each(say);
+                let rows = rows.to_string();
+                rows.lines().for_each(say);
+                let advice = if rows.contains(" for China") {
+                    ". If their numbers are another country's, pass --country"
+                } else {
+                    ""
+                };
                 say(&format!(
-                    "warning: {file}: these rows are left out, as an import would refuse them. If their numbers are another country's, pass --country"
+                    "warning: {file}: these rows are left out, as an import would refuse them{advice}"
                 ));
             }
         }

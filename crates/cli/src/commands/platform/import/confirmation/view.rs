@@ -184,7 +184,7 @@ impl fmt::Display for Screen<'_> {
             }
         }
         if let Some(date) = self.as_of {
-            writeln!(f, "It is taken for the state of your loans as of {}.", printable(date))?;
+            writeln!(f, "The list is read as of {}.", printable(date))?;
         }
         let gone = draft.gone.iter().map(|(title, field)| match *field {
             "ignore" => format!("{title}, which was not read"),

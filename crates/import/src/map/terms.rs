@@ -61,8 +61,8 @@ impl Map {
     }
 
     /// The neutral caption from which this one differs only as printouts do: after a colon, in a month, or in
-    /// the word before a date.
-    pub(crate) fn similar_caption(&self, caption: &str) -> Option<&String> {
+    /// the word before a date. The first line is the list's title, in which only a month may differ.
+    pub(crate) fn similar_caption(&self, caption: &str, lines_above: usize) -> Option<&String> {
         let (own, text) = (self.wording(caption), caption.to_lowercase());
         let label = text
             .split_once(':')
@@ -81,6 +81,9 @@ impl Map {
         let own = words(&own);
         self.terms_of(TermKind::Caption).filter(|it| it.1 == NEUTRAL).map(|it| it.0).find(|key| {
             let known = words(key);
+            if lines_above == 0 {
+                return known == own;
+            }
             label.as_ref().is_some_and(|it| !it.is_empty() && key.starts_with(it))
                 || (known.len() == own.len()
                     && own.iter().zip(&known).all(|(it, other)| it == other || precedes_day(it)))

@@ -132,7 +132,13 @@ impl Captions {
         };
         if position == Position::AboveHeader || !self.all.iter().any(is_same) {
             let (text, sheet) = (text.to_owned(), sheet.map(str::to_owned));
-            let similar = map.similar_caption(&text).cloned();
+            let above = self
+                .all
+                .iter()
+                .filter(|it| it.position == Position::AboveHeader && it.sheet == sheet);
+            let similar = map
+                .similar_caption(&text, above.count() + usize::from(position == Position::Note))
+                .cloned();
             self.all.push(Caption { text, wording, similar, position, sheet, line, subject });
         }
     }
@@ -147,7 +153,7 @@ impl Captions {
         let Notation { offset, order, .. } = notation;
         let is_in_map = wording.is_empty()
             || map.term(TermKind::Caption, &wording).is_some()
-            || map.similar_caption(text).is_some();
+            || self.all.last().is_some_and(|it| it.similar.is_some());
         // An added caption must not change which date the map's number names.
         let is_numbered = map.is_confirmed() && map.setting(Setting::CaptionDate).is_some();
         if is_numbered && !is_in_map && map.terms_of(TermKind::Caption).next().is_some() {

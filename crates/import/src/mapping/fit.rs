@@ -244,7 +244,7 @@ impl Mapping {
             .terms()
             .into_iter()
             .filter(|it| it.kind == TermKind::Caption && self.map.term(it.kind, &it.key).is_none());
-        let added = added.map(|it| format!("{}: this caption is not in the map, so it has no effect: check the list's unit and date, and add {} under [captions]", in_quotes(&it.sample), in_quotes(&it.key)));
+        let added = added.map(|it| format!("{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&it.sample), in_quotes(&it.key)));
         let repeated = self.columns().filter(|it| it.read_as().is_some()).filter_map(|it| {
             let anchored = it
                 .place
@@ -257,7 +257,11 @@ impl Mapping {
                 in_quotes(anchored)
             ))
         });
-        added.chain(repeated).filter(|_| self.map.is_confirmed()).collect()
+        let reversed = (self.cell_terms.day_signs == [false, true]).then(|| {
+            "no count of days is above zero: check that a negative one still means not due yet"
+                .to_owned()
+        });
+        added.chain(repeated).chain(reversed).filter(|_| self.map.is_confirmed()).collect()
     }
 
     /// A draft's column of loan numbers, if other numbers would silently take its place.

@@ -4,7 +4,9 @@ use interlock_tables::{Outcome, Row, Skip, clean, is_placeholder};
 
 use super::captions::{Position, text_of};
 use super::{Column, Mapping, mask_caption};
+use crate::code::look_up;
 use crate::field::Field;
+use crate::map::NEUTRAL;
 use crate::vocabulary::caption::subject;
 use crate::{Kind, TermKind};
 
@@ -20,7 +22,7 @@ impl Mapping {
         };
         let Some(skip) = skip else { return outcome };
         if self.labels.len() < MAX_LABELS {
-            self.labels.push((row.sheet.map(str::to_owned), row.line, text_of(row)));
+            self.labels.push((row.sheet.map(str::to_owned), row.line, text_of(row), skip));
         }
         Outcome::Skipped(skip)
     }
@@ -31,8 +33,8 @@ impl Mapping {
         if self.labels.is_empty() {
             return false;
         }
-        self.headings.clear();
-        for (_, line, text) in self.labels.drain(..) {
+        let mut new = Vec::new();
+        for (_, line, text, skip) in self.labels.drain(..) {
             self.captions.record(
                 &text,
                 subject(&text),
@@ -40,8 +42,13 @@ impl Mapping {
                 (row.sheet, line),
                 &self.map,
             );
-            self.headings.push(text);
+            let is_subtotal = skip == Skip::Total
+                && self.map.term(TermKind::Caption, &self.map.wording(&text)) == Some(NEUTRAL);
+            new.extend((!is_subtotal).then_some(text));
         }
+        // A subheading leaves the headings above it in force.
+        self.headings.truncate(self.headings.len().saturating_sub(new.len()));
+        self.headings.extend(new);
         true
     }
 
@@ -62,6 +69,17 @@ impl Mapping {
         let is_data = |(index, (column, text)): (usize, (&Column, &str))| match column.field() {
             None => false,
             Some(Field::Status | Field::Days | Field::ClosedAt) if index > 0 => true,
+            Some(Field::Status) => look_up(&column.codes, text).is_some(),
+            // As in "LN 1002".
+            Some(field)
+                if field.is_loan_number()
+                    && text
+                        .trim()
+                        .split_once(' ')
+                        .is_some_and(|it| it.1.parse::<u32>().is_ok()) =>
+            {
+                true
+            }
             Some(_) => !column.is_sum() && is_value(text),
         };
         // In a text file, a note may lack its separators.

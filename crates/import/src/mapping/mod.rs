@@ -11,7 +11,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use interlock_tables::{Place, Row, Table, Usage, clean, match_titles};
+use interlock_tables::{Place, Row, Skip, Table, Usage, clean, match_titles};
 
 pub(crate) use self::captions::mask_caption;
 use self::captions::{Captions, Position};
@@ -44,8 +44,8 @@ pub(crate) struct Mapping {
     pub is_read: bool,
     /// The name and the columns of each sheet that is read.
     sheets: Vec<(Option<String>, Vec<Column>)>,
-    /// The sheet, the line and the text of each label since the last row of data.
-    labels: Vec<(Option<String>, u64, String)>,
+    /// The sheet, the line, the text and the kind of each label since the last row of data.
+    labels: Vec<(Option<String>, u64, String, Skip)>,
     /// Those that head the current section.
     headings: Vec<String>,
     /// The index of the current row's sheet, and its section's heading.

@@ -7,7 +7,7 @@ use interlock_tables::written_dates;
 use super::captions::{Caption, Position};
 use super::{Cell, Mapping, mask_caption};
 use crate::code::Fact;
-use crate::field::Field;
+use crate::field::{Field, Qualifier};
 use crate::map::{NEUTRAL, SAME_UNIT};
 use crate::notation::{Notation, Unit, has_foreign_month};
 use crate::vocabulary::caption::{is_borrowers, unit_note};
@@ -42,6 +42,8 @@ pub(crate) struct CellTerms {
     found: BTreeMap<(TermKind, String), Term>,
     /// For the overdue amount and the balance: whether one was without a symbol, and one with.
     forms: [[bool; 2]; 2],
+    /// Whether a signed count of days was above zero, and one below.
+    pub(super) day_signs: [bool; 2],
     /// How many digits the largest overdue amount has before its decimals.
     pub amount_digits: Option<u8>,
 }
@@ -62,6 +64,9 @@ impl CellTerms {
             if field == Field::OverdueAmount {
                 self.amount_digits = self.amount_digits.max(whole_digits(cell.text));
             }
+        }
+        if cell.is(Qualifier::Signed) && cell.has_figure() {
+            self.day_signs[usize::from(cell.text.starts_with('-'))] = true;
         }
         let matters = field.is_sent_amount() || field.is_days();
         if let Some(symbol) = symbol.filter(|it| matters && !USUAL.contains(&&*it.key)) {

@@ -73,7 +73,8 @@ fn dates_are_read_as_other_countries_write_them() {
 
 #[test]
 fn checks_go_by_the_map_alone() {
-    let phrases = "codes.X = { wo = 'SOLD', lunas = 'SETTLED', 'belum lunas' = 'OVERDUE' }";
+    let phrases =
+        "codes.X = { hapus = 'SOLD', wo = 'SOLD', lunas = 'SETTLED', 'belum lunas' = 'OVERDUE' }";
     for (entry, more, rows, expected) in [
         (
             "remark",
@@ -86,6 +87,15 @@ fn checks_go_by_the_map_alone() {
             "",
             "A;ID;0;01/2026\nB;ID;0;05/2026\nC;ID;0;May-26\nD;ID;9;soon",
             "B Current 0, C Current 0, refused 2, refused 5",
+        ),
+        ("remark", phrases, "A;ID;0;dihapuskan", "refused 2"),
+        ("balance", "", "A;ID;9;700\nLN 1002;;;700", "A Overdue 9, refused 3"),
+        ("status", "codes.X.Lunas = 'SETTLED'", "A;ID;0;Lunas\n;;;Lunas", "A Settled 0, refused 3"),
+        (
+            "balance",
+            "captions = { Hapus = 'WRITTEN_OFF', Cabang = 'NEUTRAL', Jumlah = 'NEUTRAL' }",
+            "Hapus\nCabang\nA;ID;0;\nJumlah;;;5\nCabang\nB;ID;0;",
+            "refused 4, refused 7",
         ),
         ("written_off", "", "A;ID;0;50000\nB;ID;0;1052050", "refused 2, refused 3"),
         ("remark", phrases, "A;ID;0;WO, sebagian lunas\nB;ID;0;network", "B Current 0, refused 2"),

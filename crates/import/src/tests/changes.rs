@@ -50,8 +50,14 @@ fn an_added_caption_stops_the_import_if_it_may_matter_and_warns_otherwise() {
 #[test]
 fn the_details_of_a_printout_may_change_but_not_its_subject() {
     for (first, next, answers, stops) in [
-        ("制表人:张三", "制表人:李四", &["amount_unit=1"][..], false),
-        ("Senin, 25/05/2026", "Minggu, 31/05/2026", &["amount_unit=1", "caption_date=1"], false),
+        ("Daftar\n制表人:张三", "Daftar\n制表人:李四", &["amount_unit=1"][..], false),
+        (
+            "Daftar\nSenin, 25/05/2026",
+            "Daftar\nMinggu, 31/05/2026",
+            &["amount_unit=1", "caption_date=1"],
+            false,
+        ),
+        ("Laporan: aktif", "Laporan: hapus buku", &["amount_unit=1"], true),
         ("已核销贷款清单", "Hapus buku", &["amount_unit=1"], true),
     ] {
         let map = confirmed(&list(first, "5000"), Kind::Loans, &Map::default(), answers);
@@ -141,6 +147,12 @@ fn empty_repayment_dates_do_not_replace_the_days_overdue() {
         &Map::default(),
         &["Atraso=days_overdue"],
     );
+}
+
+#[test]
+fn signed_days_that_are_all_negative_cause_a_warning() {
+    let map = confirmed("loan,id_number,dpd\nA,ID,-6\nB,ID,9\n", Kind::Loans, &Map::default(), &[]);
+    assert_eq!(loans("loan,id_number,dpd\nB,ID,-40\n", &map).expect("a table").warnings.len(), 1);
 }
 
 #[test]

@@ -219,6 +219,30 @@ async fn a_strangers_row_ends_no_flag_under_a_confirmed_map() {
     assert_eq!(status(acme, "A"), "OVERDUE");
 }
 
+/// Writes a confirmed map for the titles a, b and c, of which b has the identity numbers. Returns its options.
+fn confirmed_map(node: &Node, first: &str, third: &str) -> String {
+    let (path, columns) =
+        (node.path("map.toml"), format!("a = '{first}', b = 'id_number', c = '{third}'"));
+    let text = format!("version = 2\nconfirmed = true\ncolumns = {{ {columns} }}\n");
+    fs::write(&path, text).expect("the directory is writable");
+    format!("--yes --map {}", word(&path))
+}
+
+#[tokio::test]
+async fn below_an_unknown_caption_flags_are_raised_but_not_eased() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let map = confirmed_map(acme, "loan", "days_overdue");
+    let table = |days: u16| format!("Daftar\na,b,c\nA,#1,{days}\n");
+    assert_eq!(rows(&import(acme, &format!("{LIST} @9 {map}"), &table(95))), (0, [1, 0, 1, 0]));
+    for days in [0, 10] {
+        let done = import(acme, &format!("{LIST} @3 {map}"), &table(days));
+        assert!(done.code == Some(3) && done.stderr.contains("[captions]"), "{done:?}");
+    }
+    let done = typed(acme, &list(3, "--map map.toml"), &table(0), "- 1 y y");
+    assert_shows(&done, 0, &["Daftar", "1 repayment"]);
+}
+
 async fn requiring_maps() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], POLICY);
     consortium.nodes[0].edit("node.toml", "[api]", "[imports]\nrequire_map = true\n[api]");

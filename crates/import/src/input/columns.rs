@@ -15,6 +15,7 @@ impl Input {
         self.check_columns().is_err()
             || self.summary.unread.iter().any(|it| self.is_dispensable(it))
             || self.mapping.has_unknown_codes()
+            || self.mapping.new_captions().next().is_some()
             || self.mapping.lacks_days()
     }
 

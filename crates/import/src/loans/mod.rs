@@ -225,6 +225,15 @@ impl LoanList {
     }
 }
 
+impl Queued {
+    /// Whether it ends a flag or makes one milder.
+    fn eases(&self) -> bool {
+        self.has_relief
+            || self.turn == Turn::Easing
+            || matches!(self.class, Class::Repayment | Class::Sale)
+    }
+}
+
 impl Changes {
     const fn of(&mut self, class: Class) -> &mut u64 {
         match class {

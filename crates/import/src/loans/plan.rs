@@ -74,6 +74,9 @@ impl LoanList {
             standing => standing?,
         };
         plan.order(&standing);
+        if plan.queue.iter().any(Queued::eases) {
+            plan.input.mapping.check_easing(plan.input.name())?;
+        }
         if !plan.input.is_refused_rows() {
             let is_listed =
                 |loan: &str| !plan.items.find(loan).is_empty() || plan.input.is_in_doubt(loan);

@@ -1,11 +1,13 @@
 //! The words of a file that are neither titles nor codes, and what a map can say about them.
 
-use interlock_tables::{composed, wording};
+use interlock_tables::{composed, undated, wording};
 
 use super::Map;
 
 /// A caption that says nothing about its rows.
 pub(crate) const NEUTRAL: &str = "NEUTRAL";
+/// Begins the key of a sheet's name, which a file may lose by being saved as CSV.
+const SHEET: &str = "sheet ";
 /// A symbol that does not change its number.
 pub(crate) const SAME_UNIT: &str = "SAME_UNIT";
 
@@ -60,6 +62,25 @@ impl Map {
         wording(&self.notation().with_numeric_months(caption))
     }
 
+    /// The key of a sheet's name. It is empty for a default name, a date, and a sheet that the map chooses.
+    pub(crate) fn sheet_wording(&self, name: &str) -> String {
+        let words = self.without_months(&self.wording(name)).join(" ");
+        let key = format!("{SHEET}{words}");
+        let is_covered = ["", "sheet", "工作表"].contains(&&*words)
+            || self.sheets.iter().any(|it| undated(it) == undated(name));
+        if is_covered && self.term(TermKind::Caption, &key).is_none() { String::new() } else { key }
+    }
+
+    /// The keys of the captions that each file is expected to have.
+    pub(crate) fn expected_captions(&self) -> impl Iterator<Item = &String> {
+        self.terms_of(TermKind::Caption).map(|it| it.0).filter(|it| !it.starts_with(SHEET))
+    }
+
+    fn without_months<'a>(&self, wording: &'a str) -> Vec<&'a str> {
+        let is_month = |word: &str| self.term(TermKind::Month, word).is_some_and(|it| it != "none");
+        wording.split(' ').filter(|it| !is_month(it)).collect()
+    }
+
     /// The neutral caption from which this one differs only as printouts do: after a colon, in a month, or in
     /// the word before a date. The first line is the list's title, in which only a month may differ.
     pub(crate) fn similar_caption(&self, caption: &str, lines_above: usize) -> Option<&String> {
@@ -74,13 +95,9 @@ impl Map {
                 (1..=2).contains(&rest.bytes().take_while(u8::is_ascii_digit).count())
             })
         };
-        let is_month = |word: &str| self.term(TermKind::Month, word).is_some_and(|it| it != "none");
-        let words = |text: &str| {
-            text.split(' ').filter(|it| !is_month(it)).map(str::to_owned).collect::<Vec<_>>()
-        };
-        let own = words(&own);
+        let own = self.without_months(&own);
         self.terms_of(TermKind::Caption).filter(|it| it.1 == NEUTRAL).map(|it| it.0).find(|key| {
-            let known = words(key);
+            let known = self.without_months(key);
             if lines_above == 0 {
                 return known == own;
             }

@@ -126,7 +126,14 @@ impl Captions {
         if self.all.len() == MAX_CAPTIONS {
             return;
         }
-        let wording = map.wording(text);
+        let mut wording = map.wording(text);
+        if position == Position::SheetName
+            && subject.is_none()
+            && unit_note(text).is_none()
+            && map.term(TermKind::Caption, &wording).is_none()
+        {
+            wording = map.sheet_wording(text);
+        }
         let is_same = |it: &Caption| {
             (&it.wording, it.position, it.sheet.as_deref()) == (&wording, position, sheet)
         };
@@ -156,7 +163,7 @@ impl Captions {
             || self.all.last().is_some_and(|it| it.similar.is_some());
         // An added caption must not change which date the map's number names.
         let is_numbered = map.is_confirmed() && map.setting(Setting::CaptionDate).is_some();
-        if is_numbered && !is_in_map && map.terms_of(TermKind::Caption).next().is_some() {
+        if is_numbered && !is_in_map && map.expected_captions().next().is_some() {
             return;
         }
 

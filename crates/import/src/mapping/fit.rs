@@ -143,7 +143,7 @@ impl Mapping {
             && self.has_sums_without_unit();
         let has_same_unit = self.map.amount_digits.is_some()
             && !self.has_other_magnitude(Position::Note)
-            && self.lost_captions().count() < self.map.terms_of(TermKind::Caption).count();
+            && self.lost_captions().count() < self.map.expected_captions().count();
         self.lost_captions().next().filter(|_| matters && !has_same_unit)
     }
 
@@ -238,12 +238,19 @@ impl Mapping {
         }
     }
 
+    /// Checks that a list may end or ease flags. An unknown caption may say that its loans are written off.
+    pub(crate) fn check_easing(&self, file: &str) -> Result<(), Error> {
+        let mut changes = Mistakes::new(file);
+        for term in self.new_captions() {
+            let (sample, key) = (in_quotes(&term.sample), in_quotes(&term.key));
+            changes.add(term.line, format!("{sample} is not in the map, and this list would end or ease flags: confirm it at a terminal, or add {key} = \"NEUTRAL\" under [captions] if it says nothing about the rows"));
+        }
+        changes.or(()).map_err(Error::MapOutdated)
+    }
+
     /// What a confirmed map leaves in doubt without stopping the import.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let added = self
-            .terms()
-            .into_iter()
-            .filter(|it| it.kind == TermKind::Caption && self.map.term(it.kind, &it.key).is_none());
+        let added = self.new_captions();
         let added = added.map(|it| format!("{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&it.sample), in_quotes(&it.key)));
         let repeated = self.columns().filter(|it| it.read_as().is_some()).filter_map(|it| {
             let anchored = it

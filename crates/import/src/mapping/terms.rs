@@ -112,7 +112,9 @@ impl Mapping {
             let found: Vec<_> = found.collect();
             // Its wording depends on whether these words are months.
             if found.iter().all(|it| notation.months.contains_key(&it.key)) {
-                let replaces = has_lost && caption.similar.is_none();
+                let replaces = has_lost
+                    && caption.similar.is_none()
+                    && caption.position != Position::SheetName;
                 terms.extend(
                     self.caption_term(caption)
                         .map(|it| Term { is_needed: it.is_needed || replaces, ..it }),
@@ -125,6 +127,15 @@ impl Mapping {
         terms
     }
 
+    /// The captions and names of sheets that a confirmed map lacks.
+    pub(crate) fn new_captions(&self) -> impl Iterator<Item = Term> {
+        self.terms().into_iter().filter(|it| {
+            self.map.is_confirmed()
+                && it.kind == TermKind::Caption
+                && self.map.term(it.kind, &it.key).is_none()
+        })
+    }
+
     /// The map's captions that the file lacks.
     pub(crate) fn lost_captions(&self) -> impl Iterator<Item = &String> {
         let is_there = |key: &String| {
@@ -133,7 +144,7 @@ impl Mapping {
                 .iter()
                 .any(|it| it.wording == *key || it.similar.as_ref() == Some(key))
         };
-        let keys = self.map.terms_of(TermKind::Caption).map(|it| it.0);
+        let keys = self.map.expected_captions();
         keys.filter(move |it| self.is_read && !self.is_refused_rows() && !is_there(it))
     }
 
@@ -157,8 +168,10 @@ impl Mapping {
         let is_needed = subject.is_some() || may_give_unit || *position == Position::Heading;
         let names_borrower = || self.columns().any(|it| is_borrowers(&it.place.title));
         let subject = subject.filter(|it| *it != Field::OthersList || !names_borrower());
+        let differs_in_month =
+            self.map.is_confirmed() && self.map.similar_caption(text, 0).is_some();
         let is_listed = is_needed
-            || self.is_above_loans(caption)
+            || (self.kind == Kind::Loans && *position != Position::Note && !differs_in_month)
             || self.map.term(TermKind::Caption, wording).is_some();
         (is_listed && !wording.is_empty()).then(|| Term {
             kind: TermKind::Caption,

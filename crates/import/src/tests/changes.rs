@@ -2,7 +2,7 @@
 
 use super::drafts::{confirmed, parsed, reports, written};
 use super::{ID, loan_list, loans, source};
-use crate::{Draft, Kind, Map};
+use crate::{Draft, Kind, Map, Source};
 
 fn list(caption: &str, amount: &str) -> String {
     format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,9,{amount}\n")
@@ -165,4 +165,49 @@ fn the_terms_of_a_product_raise_no_question() {
     );
     let draft = Draft::read(&source(&text), Kind::Loans, &Map::default()).expect("a table");
     assert!(draft.is_complete(), "{:#?}", draft.questions());
+}
+
+#[test]
+fn a_caption_that_changes_in_more_than_its_figures_eases_no_flag() {
+    let first = "Daftar 7\nJenis: aktif\nAktif 31/05/2026";
+    let map = confirmed(
+        &list(first, "5000"),
+        Kind::Loans,
+        &Map::default(),
+        &["amount_unit=1", "caption_date=1"],
+    );
+    for (old, new, is_covered) in [
+        ("7", "8", true),
+        ("7", "7\nHapus buku", false),
+        ("aktif", "hapus", false),
+        ("Aktif", "Hapus", false),
+    ] {
+        let input = loans(&list(&first.replace(old, new), "5000"), &map).expect(new);
+        assert_eq!(
+            [input.mapping.check_easing("f").is_ok(), !input.has_questions()],
+            [is_covered; 2],
+            "{new}"
+        );
+    }
+}
+
+#[test]
+fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
+    let file = |name: &str| {
+        let mut workbook = rust_xlsxwriter::Workbook::new();
+        let sheet = workbook.add_worksheet().set_name(name).expect("a name");
+        sheet.write_row_matrix(0, 0, [["loan", "id_number", "dpd"], ["A", ID, "0"]]).expect("rows");
+        Source::bytes("f", workbook.save_to_buffer().expect("a workbook"))
+    };
+    let draft = Draft::read(&file("Pune Apr 2026"), Kind::Loans, &Map::default()).expect("a table");
+    let saved = draft.confirm().expect("no questions").save("map", "", &[]).expect("a map").text;
+    for (name, is_covered) in
+        [("Pune May 2026", true), ("Sheet2", true), ("2026-05", true), ("Batte khate", false)]
+    {
+        let input = loan_list(file(name), &parsed(&saved)).expect(name).input;
+        assert_eq!(input.mapping.check_easing("f").is_ok(), is_covered, "{name}");
+    }
+    assert!(loans("Daftar\nloan,id_number,dpd\nA,ID,9\n", &parsed(&saved)).is_ok());
+    let map = parsed(&(saved + "'sheet batte khate' = 'WRITTEN_OFF'"));
+    assert_eq!(reports(file("Batte khate"), &map), "refused 2");
 }

@@ -307,7 +307,7 @@ impl Claim<'_> {
     /// Whether a sum, a count, a mark or a bucket such as `M2` or `31-60` is other than nothing.
     fn shows_arrears(&self, cell: &Cell<'_>) -> bool {
         cell.amount()
-            .map(|sum| sum > 0)
+            .map(|sum| sum > 0 || cell.is_positive())
             .or_else(|| cell.has_happened(self.as_of.plus(DAY)))
             .or_else(|| cell.reading.grade.map(Grade::is_bad))
             .unwrap_or_else(|| cell.has_figure())

@@ -167,6 +167,14 @@ impl<'a> Cell<'a> {
 
     /// Whether it is a sum above zero, even in a notation that [`Self::amount`] does not read.
     pub(crate) fn is_positive(&self) -> bool {
+        // In `KES-42000` and `Rp 42.000 -`, the dash may be punctuation.
+        let is_loose = |(before, _): (&str, &str)| before.contains(char::is_alphabetic);
+        if self.label.notation.is_confirmed
+            && self.literal().and_then(|it| it.split_once('-')).is_some_and(is_loose)
+            && self.symbol().is_some()
+        {
+            return self.has_figure();
+        }
         let may_be_negative = || {
             if self.label.notation.is_confirmed {
                 self.is_negative()

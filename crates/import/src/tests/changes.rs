@@ -211,3 +211,20 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
     let map = parsed(&(saved + "'sheet batte khate' = 'WRITTEN_OFF'"));
     assert_eq!(reports(file("Batte khate"), &map), "refused 2");
 }
+
+#[test]
+fn a_dash_after_a_currency_does_not_make_a_debt_a_credit() {
+    for field in ["balance", "overdue_amount"] {
+        let text = |sum| format!("loan,id_number,status,{field}\nA,ID,SETTLED,{sum}\n");
+        let map = confirmed(&text("0"), Kind::Loans, &Map::default(), &[]);
+        for (sum, expected) in [
+            ("KES-42000", "refused"),
+            ("Rp 42000 -", "refused"),
+            ("KES-0", "A Settled"),
+            ("-KES 5", "A Settled"),
+        ] {
+            let got = reports(source(&text(sum)), &map);
+            assert!(got.starts_with(expected), "{field} {sum}: {got}");
+        }
+    }
+}

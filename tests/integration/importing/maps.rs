@@ -243,6 +243,16 @@ async fn below_an_unknown_caption_flags_are_raised_but_not_eased() {
     assert_shows(&done, 0, &["Daftar", "1 repayment"]);
 }
 
+#[tokio::test]
+async fn a_confirmed_map_records_no_loan_for_a_second_person() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let command = format!("activity import {}", confirmed_map(acme, "case_ref", "observed_at"));
+    assert_eq!(rows(&import(acme, &command, "a,b,c\nA,#1,@3\n")), (0, [1, 0, 0, 0]));
+    let book = "a,b,c\nA,#2,@3\nB,#1,@3\nB,#2,@3\nC,#2,@3\n";
+    assert_eq!(rows(&import(acme, &command, book)), (5, [1, 0, 0, 3]));
+}
+
 async fn requiring_maps() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], POLICY);
     consortium.nodes[0].edit("node.toml", "[api]", "[imports]\nrequire_map = true\n[api]");

@@ -101,6 +101,10 @@ impl Book {
         plan.select();
         plan.preview(node, progress).await?;
         plan.find_other_borrowers(node).await?;
+        if plan.input.map().is_confirmed() {
+            plan.refuse_shared_numbers();
+            plan.preview_without_refused(node, progress).await?;
+        }
         plan.input.repeats_others =
             plan.changes.known > plan.repeats && !is_imported(node, &plan.item_tree()).await?;
         Ok(plan)
@@ -233,6 +237,23 @@ impl Plan {
             }
         }
         selected.sort_unstable();
+    }
+
+    /// Refuses the new rows whose number the file gives to several people.
+    fn refuse_shared_numbers(&mut self) {
+        let Self { items, input, selected, .. } = self;
+        let cause = format!("{OTHER_BORROWER} in this file");
+        for group in items.groups().filter(|group| group.len() > 1) {
+            for kind in ActivityKind::ALL {
+                let chosen = group.iter().filter(|id| selected.binary_search(id).is_ok());
+                let same = chosen.map(|id| items.get(*id)).filter(|it| it.data.kind == *kind);
+                if same.clone().count() > 1 {
+                    for item in same.filter(|it| it.data.is_unknown) {
+                        input.rows.set(item.row, RowOutcome::Refused, &cause);
+                    }
+                }
+            }
+        }
     }
 
     fn fate(&self, id: ItemId) -> RowOutcome {

@@ -11,7 +11,7 @@ use crate::items::ItemId;
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
-use crate::{Error, OnProgress, RowOutcome, Stage};
+use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 pub(super) const STAYS_ENDED: &str = "it was repaid or successfully disputed before, and stays ended. If a repaid loan runs again, \
     use `interlock loan report` with --status CURRENT, a current --as-of and --record-activity";
@@ -47,6 +47,26 @@ impl Plan {
             }
         }
         Ok(())
+    }
+
+    /// Counts again if rows that the preview took for new have been refused since.
+    pub(super) async fn preview_without_refused(
+        &mut self,
+        node: &Client,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
+        let before = self.selected.len();
+        self.selected.retain(|id| {
+            let item = self.items.get(*id);
+            !item.data.is_unknown || self.input.rows.fate(item.row) != RowOutcome::Refused
+        });
+        if self.selected.len() == before {
+            return Ok(());
+        }
+        (self.changes.recorded, self.changes.closed) = (0, 0);
+        self.measures = Some(Measures::default());
+        self.input.effect_warnings.clear();
+        self.preview(node, progress).await
     }
 
     /// Previews a batch whose running items come first.
@@ -119,7 +139,8 @@ impl Plan {
         self.set(id, RowOutcome::Refused, &cause);
     }
 
-    /// Warns of numbers that are new for their row's borrower, but open under another tag.
+    /// Warns of numbers that are new for their row's borrower, but open under another tag. A confirmed
+    /// map refuses their rows.
     pub(super) async fn find_other_borrowers(&mut self, node: &Client) -> Result<(), Error> {
         if !self.selected.iter().any(|id| self.items.get(*id).data.is_unknown) {
             return Ok(());
@@ -147,7 +168,9 @@ impl Plan {
                         let cause = format!(
                             "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"
                         );
-                        self.set(*id, self.fate(*id), &cause);
+                        let is_confirmed = self.input.map().is_confirmed();
+                        let fate = if is_confirmed { RowOutcome::Refused } else { self.fate(*id) };
+                        self.set(*id, fate, &cause);
                     }
                 }
             }

@@ -482,6 +482,7 @@ ui_import_contradiction = “{ $one }” and “{ $other }” contradict each ot
 ui_import_cause =
     { $cause ->
         [NEW_CAPTION] A caption is not in the map, so it has no effect.
+        [NO_ZONE] The map has no time zone, so dates are in China time.
         [BY_POSITION] A column is recognised only by its position. Check that the columns have not moved.
         [CAPTION_UNIT] A caption may give a unit, but the amounts are sent as written.
         [UNREADABLE_CHECK] This cell cannot be read, so the row cannot be checked.

@@ -454,6 +454,7 @@ ui_import_contradiction = “{ $one }”与“{ $other }”相互矛盾。请更
 ui_import_cause =
     { $cause ->
         [NEW_CAPTION] 有一个标题不在映射中，因此不起作用。
+        [NO_ZONE] 映射未指定时区，日期按北京时间读取。
         [BY_POSITION] 有一列仅按位置识别，请确认各列的位置没有变动。
         [CAPTION_UNIT] 标题可能注明了单位，但金额仍按原数报送。
         [UNREADABLE_CHECK] 无法识别该单元格，因此无法核对这一行。

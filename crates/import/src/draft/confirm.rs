@@ -1,7 +1,9 @@
 //! Takes a person's answers, and turns a draft into a map.
 
-use super::questions::about_gone;
-use super::{Answer, Draft, DraftColumn, Questions};
+use interlock_tables::mask_identifiers;
+
+use super::questions::{about_column, about_gone};
+use super::{Answer, Doubt, Draft, DraftColumn, Question, Questions};
 use crate::code::look_up;
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::{Guessed, IGNORE};
@@ -105,7 +107,7 @@ impl Draft {
 
     /// The map that says all that this draft shows; `None` while anything is open.
     pub fn confirm(&self) -> Option<Map> {
-        let mut map = self.is_complete().then(|| self.with_guesses())?;
+        let mut map = (self.is_complete() && !self.lacks_zone()).then(|| self.with_guesses())?;
         map.columns.clear();
         map.ignore.clear();
         map.status.clear();
@@ -145,12 +147,30 @@ impl Draft {
                     questions.push(question);
                 }
             }
+            questions.extend(self.about_unread_columns());
         }
         let mut map = self.with_guesses();
         for (title, _) in &self.gone {
             map.columns.extend(self.given.columns.get(title).map(|it| (title.clone(), it.clone())));
         }
         map.add_to(file, text, &questions)
+    }
+
+    /// For a map file only: the columns of a table without a known title, unless its header may be data.
+    fn about_unread_columns(&self) -> Vec<Question> {
+        let is_unknown = |it: &DraftColumn| {
+            it.read_as.is_none() && it.doubt.is_none() && mask_identifiers(&it.title) == it.title
+        };
+        if !self.columns.iter().all(is_unknown) {
+            return Vec::new();
+        }
+        let question = |it: &DraftColumn| {
+            let column = DraftColumn { doubt: Some(Doubt::MayShowDebt), ..it.clone() };
+            let mut likely: Vec<_> = self.missing.iter().map(|names| names[0]).collect();
+            likely.extend(self.likely(&column));
+            about_column(&DraftColumn { likely, doubt: None, ..column })
+        };
+        self.columns.iter().filter(|it| it.key.is_none()).map(question).collect()
     }
 
     fn with_guesses(&self) -> Map {

@@ -29,6 +29,9 @@ impl Draft {
         let has_document =
             all.iter().filter_map(|it| identifier_type(it.0.read_as()?)).any(IdType::is_document);
         let lacks_status = self.kind != Kind::Customers && !mapping.has(Field::Status);
+        let lacks_sums = self.kind == Kind::Loans
+            && !mapping.has(Field::OverdueAmount)
+            && !mapping.has(Field::Balance);
         for (index, &(column, profile)) in all.iter().enumerate() {
             let is_own =
                 self.needs_no_map || column.read_as().is_some_and(|it| it == column.place.title);
@@ -64,8 +67,9 @@ impl Draft {
                 // A first list often has only overdue loans, so its status tells no rows apart yet.
                 let is_unknown =
                     || usual_name(&column.place.title, &self.kind.columns(), None).is_none();
-                (is_telling || (lacks_status && profile.may_be_status() && is_unknown()))
-                    .then_some(Doubt::MayShowDebt)
+                let may_be_lacking =
+                    (lacks_status && profile.may_be_status()) || (lacks_sums && profile.has_sums());
+                (is_telling || (may_be_lacking && is_unknown())).then_some(Doubt::MayShowDebt)
             };
         }
     }

@@ -259,7 +259,12 @@ impl Draft {
         self.columns.iter().any(|it| it.read_as == Some(name) && !is_suggestion(it))
     }
 
-    /// Whether nothing is left open.
+    /// Whether a person has to set the map's time zone before confirming it.
+    pub fn lacks_zone(&self) -> bool {
+        self.kind != Kind::Customers && self.map.lacks_zone()
+    }
+
+    /// Whether nothing about the file itself is left open.
     pub fn is_complete(&self) -> bool {
         self.problem.is_none()
             && self.missing.is_empty()

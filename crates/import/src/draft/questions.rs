@@ -112,6 +112,7 @@ impl Draft {
                 .filter(|it| it.value.is_none())
                 .map(|it| about_setting(it, &self.map)),
         );
+        list.extend(self.lacks_zone().then(about_zone));
         list
     }
 
@@ -189,7 +190,7 @@ fn about_sheets(names: Vec<String>) -> Option<Question> {
     })
 }
 
-fn about_column(column: &DraftColumn) -> Question {
+pub(super) fn about_column(column: &DraftColumn) -> Question {
     let choice = |name: &&'static str| {
         (describe_field(name).to_owned(), Answer::Columns(vec![(column.title.clone(), *name)]))
     };
@@ -218,6 +219,22 @@ pub(super) fn about_gone(title: &str) -> Question {
         is_required: true,
         takes_days: false,
         entry: Entry::new(&["columns"], String::new(), "remove or rename its entries".to_owned()),
+    }
+}
+
+/// It has no choices, since the answer is typed.
+fn about_zone() -> Question {
+    Question {
+        text: "In which time zone are the list's dates?".to_owned(),
+        without_samples: None,
+        choices: Vec::new(),
+        is_required: true,
+        takes_days: false,
+        entry: Entry::new(
+            &[],
+            "time_zone = \"\"".to_owned(),
+            "fill in an offset such as +07:00".to_owned(),
+        ),
     }
 }
 

@@ -65,7 +65,16 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
     let Mapping { dates, numbers, captions, .. } = mapping;
     let (evidence, usual, has_column) = match setting {
         Setting::DateFormat => {
-            (dates, "YMD", mapping.columns().filter_map(Column::field).any(Field::is_date))
+            let mut columns = mapping.columns().filter(|it| it.field().is_some_and(Field::is_date));
+            let is_empty =
+                columns.clone().all(|it| !it.has_own_title() && !profiles.of(it).is_ever_set);
+            let has_column = columns.next().is_some();
+            if has_column && is_empty && dates.all().next().is_none() {
+                let is_shown =
+                    !mapping.map.is_confirmed() || mapping.map.setting(setting).is_some();
+                return is_shown.then(Finding::default);
+            }
+            (dates, "YMD", has_column)
         }
         Setting::DecimalMark => (numbers, ".", mapping.columns().any(Column::is_sum)),
         Setting::AmountUnit => {

@@ -118,6 +118,7 @@ pub(super) fn setting_choice(value: &str) -> &str {
     match value {
         "DMY" => "the day first",
         "MDY" => "the month first",
+        "YMD" => "the year first",
         "." => "a point, as in 1,250.50",
         "," => "a comma, as in 1.250,50",
         "unknown" => "unknown: check the amounts, but do not send them",

@@ -4,6 +4,7 @@ mod columns;
 
 use std::collections::{BTreeMap, HashSet};
 
+use interlock_record::Country;
 use interlock_tables::{Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, undated};
 use interlock_wire::v1::EffectWarning;
 
@@ -341,6 +342,10 @@ impl Input {
         });
         let warnings: Vec<_> = left_out.chain(doubted).collect();
         self.warnings.extend(warnings);
+        let needs_zone = self.source.country != Country::CHINA && self.kind != Kind::Customers;
+        if needs_zone && self.map().is_confirmed() && self.map().time_zone.is_none() {
+            self.warnings.push("the map has no time_zone, so dates are in China time".to_owned());
+        }
         if self.is_refused_rows() {
             self.gaps.push("it has only the refused rows of another file".to_owned());
         }

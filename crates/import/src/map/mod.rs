@@ -7,6 +7,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
+use interlock_record::Country;
 use interlock_tables::{HiddenRows, Options, UtcOffset};
 use sha2::{Digest as _, Sha256};
 
@@ -52,6 +53,8 @@ pub struct Map {
     pub(crate) guessed: Guessed,
     settings: BTreeMap<Setting, String>,
     is_confirmed: bool,
+    /// Whether UTC applies for lack of a time zone.
+    assumes_utc: bool,
 }
 
 /// The entries that a draft proposes. Until they are confirmed, each file is guessed anew, so that a
@@ -72,7 +75,22 @@ impl Map {
 
     /// The offset of dates that have none.
     pub fn offset(&self) -> UtcOffset {
-        self.time_zone.or_else(|| CHINA.parse().ok()).unwrap_or_default()
+        self.time_zone
+            .or_else(|| CHINA.parse().ok().filter(|_| !self.assumes_utc))
+            .unwrap_or_default()
+    }
+
+    /// Gives this machine's offset to an unconfirmed map that has none. Servers run on UTC wherever they
+    /// are, so outside China a draft asks instead of saving that.
+    pub fn assume_zone(&mut self, offset: UtcOffset, country: Country) {
+        if !self.is_confirmed && self.time_zone.is_none() {
+            self.assumes_utc = country != Country::CHINA && offset == UtcOffset::default();
+            self.time_zone = (!self.assumes_utc).then_some(offset);
+        }
+    }
+
+    pub(crate) const fn lacks_zone(&self) -> bool {
+        self.assumes_utc && self.time_zone.is_none()
     }
 
     /// Adds an answer, in place of any earlier entry for the same thing. An invalid one is dropped.
@@ -143,7 +161,7 @@ impl Map {
         }
         self.ignore.sort_unstable();
         self.ignore.dedup();
-        self.is_confirmed = true;
+        (self.is_confirmed, self.assumes_utc) = (true, false);
     }
 
     /// A column's own codes, together with those under `[status]` if they apply to its field.

@@ -179,9 +179,9 @@ impl Map {
         } else if !self.sheets.is_empty() && old.sheets != self.sheets {
             conflicts.push("sheets".to_owned());
         }
-        if *old == Self::default()
-            || (old.time_zone.is_none() && (self.is_confirmed || self.offset() != old.offset()))
-        {
+        let needs_zone = *old == Self::default()
+            || (old.time_zone.is_none() && (self.is_confirmed || self.offset() != old.offset()));
+        if needs_zone && !self.lacks_zone() {
             document["time_zone"] = value(self.offset().to_string());
         } else if self.time_zone.is_some() && self.offset() != old.offset() {
             conflicts.push("time_zone".to_owned());

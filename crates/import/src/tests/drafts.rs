@@ -316,3 +316,41 @@ fn books_and_customer_lists_have_maps_too() {
     assert_eq!(read("id_number,SOCIO\nID,C\n").expect("a table").input.rows.counts().applied, 1);
     assert!(matches!(read("reference,id_number\nC,ID\n"), Err(Error::MapOutdated(_))));
 }
+
+#[test]
+fn unread_amounts_and_empty_dates_are_asked_about() {
+    for (title, cell, answers) in [
+        ("Bakaya", "42000", &["Bakaya=balance", "amount_unit=1"][..]),
+        ("Bakaya", "42000", &["Bakaya=ignore"]),
+        ("Payoff Date", "", &["date_format=DMY"]),
+    ] {
+        confirmed(
+            &format!("loan,id_number,dpd,{title}\nA,ID,9,{cell}\n"),
+            Kind::Loans,
+            &Map::default(),
+            answers,
+        );
+    }
+}
+
+#[test]
+fn outside_china_a_servers_utc_is_not_saved() {
+    let (kenya, mut map) = ("KE".parse().expect("a country"), Map::default());
+    map.assume_zone("+00:00".parse().expect("an offset"), kenya);
+    let file = source("loan,id_number,dpd\nA,28471936,9\n").in_country(kenya);
+    let mut draft = Draft::read(&file, Kind::Loans, &map).expect("a table");
+    let text = draft.save(&file, "map", "").expect("a map").text;
+    assert!(draft.confirm().is_none() && text.contains("# time_zone = "), "{text}");
+    let forced = parsed(&text.replace("confirmed = false", "confirmed = true"));
+    assert!(loan_list(file, &forced).expect("a table").input.warnings[0].contains("time_zone"));
+    draft.map.time_zone = Some(map.offset());
+    assert!(draft.confirm().is_some());
+}
+
+#[test]
+fn a_draft_without_a_known_title_lists_every_column() {
+    let draft = written("Folio,Clave,Atraso,Castigo\nF-1,ID,9,\n", "");
+    for title in ["Folio", "Clave", "Atraso", "Castigo"] {
+        assert!(draft.contains(&format!("# {title:?} = ")), "{draft}");
+    }
+}

@@ -121,9 +121,8 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     let (wanted, is_wanted) = watch::channel(());
     let source = Source::bytes(&name, bytes).with_limits(LIMITS).in_country(staff.country);
     let offset = staff.locale.zoned(staff.source.as_of).map(|now| now.strftime("%:z").to_string());
-    // A confirmed map means the same here as on the command line.
-    if !map.is_confirmed() {
-        map.time_zone = map.time_zone.or_else(|| offset?.parse().ok());
+    if let Some(offset) = offset.and_then(|it| it.parse().ok()) {
+        map.assume_zone(offset, staff.country);
     }
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
     lock(&uploads.held).push(Held { upload: upload.clone(), _slot: slot, _wanted: wanted });

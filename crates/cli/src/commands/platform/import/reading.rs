@@ -47,7 +47,7 @@ impl ImportArgs {
         let (source, node) = match self.connect(node).await {
             Ok((node, country)) => {
                 if country != Country::CHINA && map.time_zone.is_none() && !map.is_confirmed() {
-                    map.time_zone = Some(local_offset()?);
+                    map.assume_zone(local_offset()?, country);
                 }
                 (source.in_country(country), Ok(node))
             }

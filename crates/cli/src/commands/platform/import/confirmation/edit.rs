@@ -39,6 +39,9 @@ pub(super) async fn answer_questions(
     if is_stale {
         draft.refresh(source).map_err(failure)?;
     }
+    if draft.lacks_zone() {
+        change(draft, kind, Entry::TimeZone).await?;
+    }
     Ok(())
 }
 

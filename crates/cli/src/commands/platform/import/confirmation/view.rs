@@ -132,6 +132,9 @@ impl Screen<'_> {
                 let text = samples(std::slice::from_ref(&it.sample));
                 (Section::Terms, vec![text, meaning.to_owned()])
             }
+            Entry::TimeZone if self.draft.lacks_zone() => {
+                format("time zone", String::new(), OPEN.to_owned())
+            }
             Entry::TimeZone => format("time zone", String::new(), format!("UTC{}", map.offset())),
             Entry::Sheets => {
                 let names = |it: &(String, bool)| mask_identifiers(&it.0);

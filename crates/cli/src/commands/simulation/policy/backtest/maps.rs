@@ -139,9 +139,7 @@ impl ListReader {
         let source = Source::bytes(file, read_bytes(Path::new(file))?).in_country(country);
         let latest = self.maps.range((lender, None)..=(lender, Some(at))).next_back();
         let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
-        if !map.is_confirmed() {
-            map.time_zone.get_or_insert(self.offset);
-        }
+        map.assume_zone(self.offset, country);
         let mut result = self.read_with(list, &source, &map);
         let is_outdated = matches!(result, Err(Error::MapOutdated(_)));
         if (self.confirms_drafts || (self.confirms_changes && map.is_confirmed()))

@@ -169,6 +169,9 @@ test("a map is confirmed once, and a later file is asked only about what is new"
   await page.getByLabel("<b>丙档").selectOption("OVERDUE");
   await planLoans(page);
   assert.match(await text(page), /No column has the days overdue/);
+  await page.getByLabel("Days, at least").fill("3e1");
+  await planLoans(page);
+  assert.match(await text(page), /Enter the days as a whole number/);
   await page.getByLabel("Days, at least").fill("31");
   await planLoans(page);
   assert.match(await examples(), /Loan M-1 is 31 days overdue, and is flagged/);

@@ -114,7 +114,7 @@ impl Loans {
                 Some(subject) => loan.subject = subject.reveal().into(),
                 None => mistakes.add(
                     loan.line,
-                    "subject: expected a valid identifier of a type that the lists have",
+                    "subject: expected a valid identifier of a type that the lists have: if it is another country's, check --country",
                 ),
             }
         }

@@ -74,14 +74,16 @@ impl Source {
     ) -> Result<Table<'a>, Error> {
         let opened = Table::open(&self.name, self.stream()?, columns, &self.options(kind, map));
         opened.map_err(|mut problem| {
+            problem.error.message += match problem.remedy {
+                Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
+                Some(Remedy::MapColumn) if !map.is_confirmed() => {
+                    "; a map file assigns titles under [columns]"
+                }
+                _ => "",
+            };
             if map.is_confirmed() && problem.remedy.is_some() {
                 return Error::MapOutdated(problem.into());
             }
-            problem.error.message += match problem.remedy {
-                Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
-                Some(Remedy::MapColumn) => "; a map file assigns titles under [columns]",
-                None => "",
-            };
             problem.error.into()
         })
     }

@@ -253,6 +253,18 @@ async fn a_confirmed_map_records_no_loan_for_a_second_person() {
     assert_eq!(rows(&import(acme, &command, book)), (5, [1, 0, 0, 3]));
 }
 
+#[tokio::test]
+async fn a_repaid_loan_may_stay_in_the_list() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @9"), OWN_TITLES);
+    let map = confirmed_map(acme, "loan", "closed_at");
+    for ago in [5, 3] {
+        let done = import(acme, &format!("{LIST} @{ago} {map}"), "a,b,c\nA,#1,@6\n");
+        assert!(done.code == Some(0) && !done.stderr.contains("matches no"), "{done:?}");
+    }
+}
+
 async fn requiring_maps() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], POLICY);
     consortium.nodes[0].edit("node.toml", "[api]", "[imports]\nrequire_map = true\n[api]");

@@ -245,7 +245,7 @@ fn no_spelling_of_a_borrower_passes_for_a_clean_record() {
     let lists =
         "--applied-measure LOCK --evidence a@2026-01-31=1.csv --evidence a@2026-02-28=2.csv";
     assert!(run(ANN, lists).ended(0).contains("REDUCE_LIMIT"));
-    run(&ANN[1..], lists).failed(3, "loans.csv:2: subject: expected a valid identifier");
+    run(&ANN[1..], lists).failed(3, "loans.csv:2: subject: expected a valid identifier of a type that the lists have: if it is another country's, check --country");
     run("110105********002X", "--evidence e.jsonl").failed(3, "masked");
     assert!(run("Ann", "--evidence e.jsonl").stderr.contains("letter case: 1 loan"));
 }

@@ -178,6 +178,7 @@ ui_import_problem =
         [MEASURE] The file has overdue loans. Choose the measure that you applied to them.
         [OTHERS] Say whether this is your complete customer list.
         [KIND] Say whether the rows are loans or applications.
+        [DAYS] Enter the days as a whole number, such as 31.
         [ZONE] Enter the time zone as an offset, such as +08:00.
         [SHEETS] Choose at least one sheet.
         [OUTDATED] The plan was out of date, so nothing was applied. Check this page before you go on.
@@ -483,6 +484,7 @@ ui_import_cause =
     { $cause ->
         [NEW_CAPTION] A caption is not in the map, so it has no effect.
         [NO_ZONE] The map has no time zone, so dates are in China time.
+        [NEGATIVE_DAYS] No count of days is above zero. Check that a negative one still means not due yet.
         [BY_POSITION] A column is recognised only by its position. Check that the columns have not moved.
         [CAPTION_UNIT] A caption may give a unit, but the amounts are sent as written.
         [UNREADABLE_CHECK] This cell cannot be read, so the row cannot be checked.

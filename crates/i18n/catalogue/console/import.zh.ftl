@@ -174,6 +174,7 @@ ui_import_problem =
         [MEASURE] 文件中有逾期借款，请选择本机构已采取的措施。
         [OTHERS] 请选择这是不是完整的客户名单。
         [KIND] 请选择这些行是放款还是申请。
+        [DAYS] 天数请填写整数，例如 31。
         [ZONE] 时区请按 +08:00 的格式填写。
         [SHEETS] 请至少勾选一个工作表。
         [OUTDATED] 刚才的预览已失效，因此没有导入。请核对本页后再继续。
@@ -455,6 +456,7 @@ ui_import_cause =
     { $cause ->
         [NEW_CAPTION] 有一个标题不在映射中，因此不起作用。
         [NO_ZONE] 映射未指定时区，日期按北京时间读取。
+        [NEGATIVE_DAYS] 逾期天数均不大于零，请核对负数是否仍表示尚未到期。
         [BY_POSITION] 有一列仅按位置识别，请确认各列的位置没有变动。
         [CAPTION_UNIT] 标题可能注明了单位，但金额仍按原数报送。
         [UNREADABLE_CHECK] 无法识别该单元格，因此无法核对这一行。

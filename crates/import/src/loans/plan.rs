@@ -22,7 +22,8 @@ const OTHER_BORROWER: &str = "this loan was reported for another borrower before
 const NO_MOVE: &str = "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers";
 const UNIDENTIFIED: &str =
     "nothing in this row identifies the loan's borrower: add the identity number";
-const NO_MATCH: &str = "it is repaid, but matches no flag or running loan of this borrower";
+pub(super) const NO_MATCH: &str =
+    "it is repaid, but matches no flag or running loan of this borrower";
 const DETAILS_DIFFER: &str = "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it";
 const BAD_BUYER: &str = "its amounts and buyer are not sent, because the buyer is not accepted";
 const PAST_LIST: &str = "this looks like a past list: --backfill loads it as history, without changing any current flag";
@@ -65,6 +66,7 @@ impl LoanList {
         };
         let (previewed, standing) = tokio::join!(plan.preview(node, now, progress), standing);
         previewed?;
+        let lacks_flags = standing.is_err();
         let standing = match standing {
             // A long history of flags must not keep repayments from being sent.
             Err(error @ interlock_client::Error::TimedOut { .. }) => {
@@ -74,7 +76,8 @@ impl LoanList {
             standing => standing?,
         };
         plan.order(&standing);
-        if plan.queue.iter().any(Queued::eases) {
+        plan.accept_known_repayments(node).await?;
+        if lacks_flags || plan.queue.iter().any(Queued::eases) {
             plan.input.mapping.check_easing(plan.input.name())?;
         }
         if !plan.input.is_refused_rows() {

@@ -6,6 +6,9 @@ use interlock_client::{Client, Error};
 use interlock_record::Time;
 use interlock_wire::{time, v1};
 
+use super::Plan;
+use super::plan::NO_MATCH;
+use crate::RowOutcome;
 use crate::node::MAX_BATCH;
 
 /// The latest live, unpaid OVERDUE flag of each loan.
@@ -93,5 +96,27 @@ impl StandingFlags {
             );
         }
         Ok(missing)
+    }
+}
+
+impl Plan {
+    /// Drops the warning that a repayment matches nothing, if an earlier list has reported it.
+    pub(super) async fn accept_known_repayments(&mut self, node: &Client) -> Result<(), Error> {
+        // Without a confirmed map, the stored loan may be another person's.
+        if !self.input.map().is_confirmed() {
+            return Ok(());
+        }
+        let mut ids: Vec<_> = self.queue.iter().map(|it| it.id).collect();
+        ids.retain(|id| self.input.rows.cause(self.items.get(*id).row) == Some(NO_MATCH));
+        for batch in ids.chunks(MAX_BATCH) {
+            let loans = batch.iter().map(|id| self.items.key(*id).to_owned()).collect();
+            let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
+            for loan in stored.iter().filter(|it| it.status() == v1::LoanStatus::Settled) {
+                if let Some(&id) = self.items.find(&loan.loan).first() {
+                    self.set(id, RowOutcome::Applied, "");
+                }
+            }
+        }
+        Ok(())
     }
 }

@@ -64,7 +64,11 @@ impl Map {
 
     /// The key of a sheet's name. It is empty for a default name, a date, and a sheet that the map chooses.
     pub(crate) fn sheet_wording(&self, name: &str) -> String {
-        let words = self.without_months(&self.wording(name)).join(" ");
+        // Word by word, so that an abbreviation is not taken for a part of the date before it.
+        let dated = self.notation().with_numeric_months(name);
+        let words: Vec<_> =
+            dated.split([' ', '-', '_']).map(wording).filter(|it| !it.is_empty()).collect();
+        let words = self.without_months(&words.join(" ")).join(" ");
         let key = format!("{SHEET}{words}");
         let is_covered = ["", "sheet", "工作表"].contains(&&*words)
             || self.sheets.iter().any(|it| undated(it) == undated(name));

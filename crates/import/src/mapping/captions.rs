@@ -1,7 +1,7 @@
 //! What the text around a table says about its date, its unit and its rows.
 
 use interlock_record::Time;
-use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers};
+use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers, written_dates};
 
 use super::terms::whole_digits;
 use crate::Map;
@@ -69,6 +69,8 @@ pub(crate) struct CaptionDate {
     line: u64,
     /// Its first and last day, if the day comes first and if the month does.
     readings: [(Time, Time); 2],
+    /// Its month and day, as in `-12-30`, if it is like `Dec-30` and so may have no year.
+    yearless: Option<String>,
 }
 
 impl Captions {
@@ -175,9 +177,22 @@ impl Captions {
         for (number, readings) in (before + 1..=MAX_PER_SHEET).zip(dates) {
             let later = readings.0.1.plus(SLACK).plus(SLACK);
             let known = other_date(row, later, offset);
+            let yearless = written_dates(text).into_iter().find_map(|it| {
+                let (year, month) = (it.year, notation.month(&it)?);
+                let is_this =
+                    readings.0.0.plus(DAY).to_string().starts_with(&format!("{year}-{month:02}"));
+                let day = format!("-{}", year % 100);
+                (is_this && it.day.is_none() && text[it.range].ends_with(&day))
+                    .then(|| format!("-{month:02}{day}"))
+            });
             self.dates.push(CaptionDate {
                 // Masking takes a date with its year last for a number.
-                text: mask_identifiers(&one),
+                text: if mask_identifiers(&one) == one {
+                    text.to_owned()
+                } else {
+                    mask_identifiers(&one)
+                },
+                yearless,
                 number,
                 is_unexplained: known.is_none() && (one != other || !has_label(text)),
                 is_in_map,
@@ -227,11 +242,15 @@ impl Captions {
 
 impl CaptionDate {
     fn fits(&self, as_of: Time) -> bool {
-        self.readings.iter().any(|&(first, last)| {
-            let slack = if first == last { DAY } else { SLACK };
-            // The import may have a time of day.
-            first.minus(slack) <= as_of && as_of < last.plus(slack).plus(DAY)
-        })
+        let is_near = |day: &str| {
+            [as_of.minus(DAY), as_of, as_of.plus(DAY)].iter().any(|it| it.to_string().contains(day))
+        };
+        self.yearless.as_deref().is_some_and(is_near)
+            || self.readings.iter().any(|&(first, last)| {
+                let slack = if first == last { DAY } else { SLACK };
+                // The import may have a time of day.
+                first.minus(slack) <= as_of && as_of < last.plus(slack).plus(DAY)
+            })
     }
 }
 

@@ -291,6 +291,9 @@ impl fmt::Display for Guesses {
             .map(|(it, name)| format!("{} as {name}", in_quotes(it)));
         let unread = self.unread.iter().map(|it| in_quotes(it));
         f.write_str("no map is confirmed")?;
+        if *self == Self::default() {
+            f.write_str(", and the file has other titles, codes or formats than Interlock's own")?;
+        }
         for (label, list) in [
             ("guessed", guessed.collect::<Vec<_>>()),
             ("columns that are not read", unread.collect()),

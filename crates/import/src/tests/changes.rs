@@ -201,9 +201,13 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
     };
     let draft = Draft::read(&file("Pune Apr 2026"), Kind::Loans, &Map::default()).expect("a table");
     let saved = draft.confirm().expect("no questions").save("map", "", &[]).expect("a map").text;
-    for (name, is_covered) in
-        [("Pune May 2026", true), ("Sheet2", true), ("2026-05", true), ("Batte khate", false)]
-    {
+    for (name, is_covered) in [
+        ("Pune May 2026", true),
+        ("Sheet2", true),
+        ("2026-05", true),
+        ("Batte khate", false),
+        ("Pune May 2026 WO", false),
+    ] {
         let input = loan_list(file(name), &parsed(&saved)).expect(name).input;
         assert_eq!(input.mapping.check_easing("f").is_ok(), is_covered, "{name}");
     }

@@ -43,6 +43,9 @@ fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
     )?;
     assert_eq!(reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)), REPORTS);
     workbook.add_worksheet().write_row_matrix(0, 0, LIST.lines().map(|it| it.split(';')))?;
+    assert!(
+        reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)).contains("sheets = ")
+    );
     let map = parsed(&format!("sheets = 'Sheet1'\n{MAP}"));
     let list = loan_list(Source::bytes("f", workbook.save_to_buffer()?), &map).expect("a table");
     assert!(list.input.warnings[0].contains("\"Sheet2\" is not in the map"));

@@ -152,8 +152,10 @@ const CASES: &[(&str, &[&str], &str)] = &[
     (
         "Al 31 de marzo de 2026\nloan,id_number,dpd\nA,ID,0\n",
         &["caption_date=1"],
-        "f.csv:1: \"Al 2026-03-31",
+        "f.csv:1: \"Al 31 de marzo de 2026",
     ),
+    ("Corte May-31\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "A Current 0"),
+    ("Corte Mar-31\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "f.csv:1: \"Corte Mar-31"),
     ("Mes 02/2026\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "f.csv:1: \"Mes"),
     ("loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n", &["7=PASSPORT"], "A Overdue 9"),
     ("loan,id_number,status\nA,ID,odd\nB,ID,sold\n", &["odd=REFUSE"], "B Sold 0, refused 2"),
@@ -273,6 +275,8 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
 fn only_our_own_titles_and_codes_need_no_map() {
     let warning =
         |text| loans(text, &Map::default()).expect(text).guesses().map(ToString::to_string);
+    let dated = warning("loan,id_number,closed_at\nA,ID,17/05/2026\n");
+    assert!(dated.is_some_and(|it| it.contains("formats")));
     assert_eq!(warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"), None);
     assert_eq!(
         warning("loan,id_number,status,days_overdue,buyer,paid_by_other\nA,ID,,9,bolt,NO\n"),

@@ -62,6 +62,10 @@ pub(super) enum Edit {
 /// Applies the person's corrections to the draft that was shown. After an error it is unchanged.
 pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<Edit, Trouble> {
     let zone = fields.get("zone").parse().map_err(|_| Trouble::Answer("ZONE"))?;
+    let mut days = fields.0.keys().filter(|it| it.starts_with("code") && it.ends_with("-days"));
+    if days.any(|it| fields.has(it) && fields.get(it).parse::<u16>().is_err()) {
+        return Err(Trouble::Answer("DAYS"));
+    }
     let sheets = || draft.sheets.iter().enumerate();
     let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
     let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);

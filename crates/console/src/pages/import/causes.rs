@@ -18,6 +18,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("MOVES_LOAN", &["moves to another person only"]),
     ("NEW_CAPTION", &["is not in the map, so it has no effect"]),
     ("NO_ZONE", &["the map has no time_zone"]),
+    ("NEGATIVE_DAYS", &["no count of days is above zero"]),
     ("BY_POSITION", &["is matched by its position"]),
     ("CAPTION_UNIT", &["but the amounts are sent as written"]),
     ("UNREADABLE_CHECK", &["so the row cannot be checked"]),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_import::{Draft, DraftSetting, Example, Kind, Setting};
+use interlock_import::{Draft, DraftSetting, Example, Kind, Setting, TermKind};
 use interlock_tables::mask_identifiers;
 
 use crate::output::{counted, printable};
@@ -129,7 +129,8 @@ impl Screen<'_> {
             Entry::Term(index) => {
                 let it = &self.draft.terms[index];
                 let meaning = it.meaning.map_or(OPEN, |meaning| it.kind.describe(meaning));
-                let text = samples(std::slice::from_ref(&it.sample));
+                let text = if it.kind == TermKind::Symbol { &it.text } else { &it.sample };
+                let text = samples(std::slice::from_ref(text));
                 (Section::Terms, vec![text, meaning.to_owned()])
             }
             Entry::TimeZone if self.draft.lacks_zone() => {

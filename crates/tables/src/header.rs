@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use interlock_record::IdType;
 
 use crate::cell::column_letters;
+use crate::layout::Obstacle;
 use crate::names::is_named;
 use crate::owner::Owner;
 use crate::title::folded;
@@ -81,6 +82,7 @@ pub(crate) struct NoHeader {
     /// How many columns its cells name all the same.
     pub known: usize,
     pub message: String,
+    pub obstacle: Option<Obstacle>,
 }
 
 pub(crate) type Found = Result<Header, NoHeader>;

@@ -131,6 +131,21 @@ pub struct OpenError {
     pub error: FileError,
     /// Which of the [`Options`] could help. Only the caller knows how its user sets them.
     pub remedy: Option<Remedy>,
+    /// What a caller can ask its user about.
+    pub obstacle: Option<Obstacle>,
+}
+
+/// What keeps a table from being opened.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Obstacle {
+    /// Each of these sheets has the table.
+    RivalSheets(Vec<String>),
+    /// Several titles stand for the column with this name.
+    RivalTitles(&'static str),
+    /// One of [`Options::titles`] is not in the header.
+    AbsentTitle,
+    /// This title is almost the name of a column.
+    MisspeltTitle(String),
 }
 
 /// A choice that would let a file be read.
@@ -144,7 +159,7 @@ pub enum Remedy {
 
 impl OpenError {
     pub(crate) fn new(file: &str, line: u64, message: impl Into<String>) -> Self {
-        Self { error: error(file, line, message), remedy: None }
+        Self { error: error(file, line, message), remedy: None, obstacle: None }
     }
 
     pub(crate) fn with(self, remedy: Remedy) -> Self {

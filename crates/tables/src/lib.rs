@@ -45,7 +45,9 @@ pub use identifiers::{
     IdentifierCell, PASSPORT_COUNTRY_COLUMN, document_type, identifier_column, identifier_columns,
     is_masked,
 };
-pub use layout::{Checks, Format, HiddenRows, Layout, OpenError, Options, Remedy, SheetLayout};
+pub use layout::{
+    Checks, Format, HiddenRows, Layout, Obstacle, OpenError, Options, Remedy, SheetLayout,
+};
 pub use limits::{
     Limits, MAX_BYTES, MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROW_BYTES, MAX_ROWS, MAX_UNPACKED_BYTES,
     MAX_WORKBOOK_CELLS,

@@ -111,7 +111,7 @@ pub fn read_list(
     let has_sheets = table.layout().sheets.len() > 1;
     let mut rows = Vec::new();
     while let Some(Entry { row, outcome }) =
-        table.next_entry().map_err(|error| OpenError { error, remedy: None })?
+        table.next_entry().map_err(|error| OpenError { error, remedy: None, obstacle: None })?
     {
         let value = match outcome {
             Outcome::Skipped(Skip::Header) => continue,

@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use crate::cell::{clean, identifier_type};
 use crate::dated::{is_currency_sign, undated};
 use crate::header::{Column, Found, Header, NoHeader, anchored};
-use crate::layout::Options;
+use crate::layout::{Obstacle, Options};
 use crate::source::Record;
 use crate::title::{Title, folded, stacked};
 
@@ -71,7 +71,9 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
     }
     let (line, known) = (best.lines.1.max(1), best.known());
     let mut read = columns.iter().zip(&best.places);
-    let message = match read.find(|(column, places)| places.len() > 1 && !column.is_repeatable()) {
+    let repeated = read.find(|(column, places)| places.len() > 1 && !column.is_repeatable());
+    let obstacle = repeated.map(|it| Obstacle::RivalTitles(it.0.name));
+    let message = match repeated {
         Some((column, places)) => {
             let names: Vec<_> = places.iter().map(|it| best.name(*it)).collect();
             format!("expected one column {:?}, got {names:?}: keep one of them", column.name)
@@ -79,7 +81,7 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
         None if known > 0 => return Ok(best),
         None => "expected a header with the titles of the map".to_owned(),
     };
-    Err(NoHeader { line, known, message })
+    Err(NoHeader { line, known, message, obstacle })
 }
 
 fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &Options) -> Header {

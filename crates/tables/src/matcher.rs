@@ -7,7 +7,7 @@ use interlock_record::IdType;
 use crate::cell::{clean, column_letters, identifier_type, is_blank};
 use crate::header::{Column, Found, Header, NoHeader};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
-use crate::layout::{Checks, Options};
+use crate::layout::{Checks, Obstacle, Options};
 use crate::listed;
 use crate::names::{Purpose, places_named};
 use crate::owner::{Owner, is_group_heading, owner};
@@ -235,7 +235,7 @@ impl<'a> Matcher<'a> {
     fn header(&self, lines: (u64, u64), titles: &[Title]) -> Found {
         let candidates = self.candidates(titles);
         let known = candidates.iter().filter(|places| !places.is_empty()).count();
-        let no = |message| NoHeader { line: lines.1, known, message };
+        let no = |message, obstacle| NoHeader { line: lines.1, known, message, obstacle };
         let (mut places, mut outranked) = (Vec::new(), BTreeMap::new());
         for (column, candidates) in self.columns.iter().zip(&candidates) {
             let Some(&(best, first)) = candidates.first() else {
@@ -254,20 +254,30 @@ impl<'a> Matcher<'a> {
                     read.iter().map(|place| titles[*place].text.as_str()).collect();
                 let letters: Vec<String> =
                     read.iter().map(|place| column_letters(*place)).collect();
-                return Err(no(format!(
+                let message = format!(
                     "expected one column {:?}, got {texts:?} (columns {}): keep one of them",
                     column.name,
                     letters.join(" and ")
-                )));
+                );
+                return Err(no(message, Some(Obstacle::RivalTitles(column.name))));
             }
             let others = candidates.iter().filter(|(_, place)| !read.contains(place));
             outranked.extend(others.map(|(_, place)| (*place, first)));
             places.push(read);
         }
-        if let Some(message) =
-            self.missing(titles, &places).or_else(|| self.misspelt(titles, &places))
-        {
-            return Err(no(message));
+        let is_there = |name: &str| !places_named(titles, name, Purpose::Read).is_empty();
+        if let Some((title, name)) = self.options.titles.iter().find(|it| !is_there(&it.0)) {
+            let message =
+                format!("expected a column {title:?} to read as {name}, and there is none");
+            return Err(no(message, Some(Obstacle::AbsentTitle)));
+        }
+        if let Some(message) = self.missing(&places) {
+            return Err(no(message, None));
+        }
+        if let Some((title, name)) = self.misspelt(titles, &places) {
+            let message =
+                format!("column {title:?}: did you mean {name:?}? Rename it, or remove it");
+            return Err(no(message, Some(Obstacle::MisspeltTitle(title))));
         }
         outranked.retain(|place, _| !places.iter().flatten().any(|read| read == place));
         let texts = titles.iter().map(|title| title.text.clone()).collect();
@@ -285,14 +295,7 @@ impl<'a> Matcher<'a> {
     }
 
     /// What a header lacks.
-    fn missing(&self, titles: &[Title], places: &[Vec<usize>]) -> Option<String> {
-        let is_there = |name: &str| !places_named(titles, name, Purpose::Read).is_empty();
-        if let Some((title, name)) = self.options.titles.iter().find(|(title, _)| !is_there(title))
-        {
-            return Some(format!(
-                "expected a column {title:?} to read as {name}, and there is none"
-            ));
-        }
+    fn missing(&self, places: &[Vec<usize>]) -> Option<String> {
         let required = || self.columns.iter().zip(places).filter(|(column, _)| column.is_required);
         if let Some((column, _)) = required().find(|(_, places)| places.is_empty()) {
             let names: Vec<&str> = required().map(|(column, _)| column.name).collect();
@@ -321,7 +324,7 @@ impl<'a> Matcher<'a> {
     }
 
     /// A title that is almost the name of an optional column, whose values would otherwise be left out.
-    fn misspelt(&self, titles: &[Title], places: &[Vec<usize>]) -> Option<String> {
+    fn misspelt(&self, titles: &[Title], places: &[Vec<usize>]) -> Option<(String, &'static str)> {
         let absent = self.columns.iter().zip(places).filter(|(_, places)| places.is_empty());
         absent.map(|(column, _)| column).find_map(|column| {
             let own = folded(column.name);
@@ -337,10 +340,7 @@ impl<'a> Matcher<'a> {
                     && !self.ignored(titles).contains(place)
                     && self.assigned(titles).iter().all(|it| it.0 != *place)
             })?;
-            Some(format!(
-                "column {:?}: did you mean {:?}? Rename it, or remove it",
-                title.text, column.name
-            ))
+            Some((title.text.clone(), column.name))
         })
     }
 }

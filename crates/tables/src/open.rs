@@ -6,7 +6,7 @@ use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number
 use crate::country::resembles;
 use crate::header::{Header, NoHeader};
 use crate::identifiers::identifier_columns;
-use crate::layout::{OpenError, Options, Remedy};
+use crate::layout::{Obstacle, OpenError, Options, Remedy};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
 use crate::matcher::{Matcher, score};
 use crate::moment::{UtcOffset, moment};
@@ -199,13 +199,14 @@ impl Opener<'_, '_> {
                 .as_ref()
                 .is_ok_and(|it| it.known() == table.known() || !it.identifiers.is_empty())
         });
-        let names: Vec<String> = rivals.map(|index| format!("{:?}", sheets[index].name)).collect();
+        let names: Vec<String> = rivals.map(|index| sheets[index].name.clone()).collect();
         if names.len() > 1 {
             let message = format!(
                 "expected one sheet with this table, but {} have it: save the one that counts in a file of its own",
-                names.join(" and ")
+                names.iter().map(|it| format!("{it:?}")).collect::<Vec<_>>().join(" and ")
             );
-            return Err(OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet));
+            let error = OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet);
+            return Err(OpenError { obstacle: Some(Obstacle::RivalSheets(names)), ..error });
         }
         Ok(best)
     }
@@ -248,10 +249,11 @@ impl Opener<'_, '_> {
     fn no_header(
         &self,
         sheet: Option<&str>,
-        NoHeader { line, message, .. }: NoHeader,
+        NoHeader { line, message, obstacle, .. }: NoHeader,
     ) -> OpenError {
         let sheet = sheet.map(|name| format!("sheet {name:?}: ")).unwrap_or_default();
-        OpenError::new(self.file, line, format!("{sheet}{message}")).with(Remedy::MapColumn)
+        let error = OpenError::new(self.file, line, format!("{sheet}{message}"));
+        OpenError { obstacle, ..error.with(Remedy::MapColumn) }
     }
 
     fn nothing(&self) -> OpenError {

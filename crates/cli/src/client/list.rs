@@ -181,7 +181,7 @@ impl<'a> ListUse<'a> {
         }
     }
 
-    fn with_advice(self, OpenError { mut error, remedy }: OpenError) -> FileErrors {
+    fn with_advice(self, OpenError { mut error, remedy, .. }: OpenError) -> FileErrors {
         error.message.push_str(match remedy.filter(|_| self.args().is_some()) {
             Some(Remedy::ChooseSheet) => ". --sheet NAME chooses a sheet",
             Some(Remedy::MapColumn) => {

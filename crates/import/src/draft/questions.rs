@@ -1,6 +1,6 @@
 //! Everything that a person has to say about a file, found in one go.
 
-use interlock_tables::{Concern, Remedy, mask_identifiers};
+use interlock_tables::{Concern, Obstacle, Remedy, mask_identifiers};
 
 use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
 use super::{Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
@@ -60,7 +60,7 @@ impl Questions {
         let survey = |map: &Map| Draft::survey(source, kind, map, &[].into());
         let (mut provisional, mut list, mut draft) = (map.clone(), Vec::new(), survey(map)?);
         for _ in 0..MAX_ROUNDS {
-            let Some(question) = obstacle(&draft, kind) else { break };
+            let Some(question) = obstacle(&draft) else { break };
             provisional.answer(&question.choices[0].1);
             list.push(question);
             draft = survey(&provisional)?;
@@ -95,7 +95,7 @@ impl Questions {
 impl Draft {
     /// All that keeps the draft from being confirmed. An answer can change the questions after it.
     pub fn questions(&self) -> Vec<Question> {
-        if let Some(question) = obstacle(self, self.kind) {
+        if let Some(question) = obstacle(self) {
             return vec![question];
         }
         let (late, early): (Vec<_>, Vec<_>) = (self.columns.iter().filter(|it| it.doubt.is_some()))
@@ -133,24 +133,19 @@ impl Entry {
 }
 
 /// A question without whose answer the table cannot be opened. Its first choice is a likely one.
-fn obstacle(draft: &Draft, kind: Kind) -> Option<Question> {
+fn obstacle(draft: &Draft) -> Option<Question> {
     let problem = draft.problem.as_ref()?;
     if problem.remedy == Some(Remedy::ChooseSheet) || draft.columns.is_empty() {
-        let names = draft.sheets.iter().map(|(name, _)| name.clone());
-        let named = names.clone().filter(|it| problem.error.message.contains(&format!("{it:?}")));
-        let names = if problem.remedy == Some(Remedy::ChooseSheet) {
-            named.collect()
-        } else {
-            names.collect()
-        };
-        return about_sheets(names);
+        return about_sheets(match &problem.obstacle {
+            Some(Obstacle::RivalSheets(names)) => names.clone(),
+            _ => draft.sheets.iter().map(|(name, _)| name.clone()).collect(),
+        });
     }
     if let Some(column) = draft.columns.iter().find(|column| column.doubt == Some(Doubt::Misspelt))
     {
         return Some(about_column(column));
     }
-    let mut names = kind.column_names().into_iter();
-    let name = names.find(|it| problem.error.message.contains(&format!("one column {it:?}")))?;
+    let Some(Obstacle::RivalTitles(name)) = problem.obstacle else { return None };
     let rivals: Vec<_> = draft.columns.iter().filter(|it| it.read_as == Some(name)).collect();
     let choice = |chosen: &&DraftColumn| {
         let entry = |it: &&DraftColumn| {

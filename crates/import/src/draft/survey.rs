@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_tables::{
-    Concern, Entry, Outcome, Outline, Skip, Summary, Table, mask, match_titles,
+    Concern, Entry, Obstacle, Outcome, Outline, Skip, Summary, Table, mask, match_titles,
 };
 
 use super::profile::{Profile, Profiles};
@@ -57,7 +57,7 @@ impl Draft {
             }
             Err(problem) if problem.remedy.is_none() => return Err(problem.error.into()),
             Err(problem) => {
-                draft.add_problem(&problem.error.message);
+                draft.add_problem(problem.obstacle.as_ref());
                 draft.problem = Some(problem);
             }
         }
@@ -86,21 +86,21 @@ impl Draft {
         }
     }
 
-    fn add_problem(&mut self, message: &str) {
+    fn add_problem(&mut self, obstacle: Option<&Obstacle>) {
         let (map, titles) = (self.map.clone(), self.titles());
         let keys: Vec<_> = map.entries().map(|it| it.0).collect();
         let found = match_titles(&titles, &keys);
         for (column, key) in self.columns.iter_mut().zip(&found) {
             column.key = key.map(|it| keys[it].to_owned());
-            // A misspelt title is the one problem that names an unread column.
-            column.doubt = message
-                .contains(&format!("column {:?}: ", column.title))
-                .then_some(Doubt::Misspelt);
+            column.doubt =
+                matches!(obstacle, Some(Obstacle::MisspeltTitle(it)) if *it == column.title)
+                    .then_some(Doubt::Misspelt);
         }
-        let is_other_header = !found.is_empty() && !message.contains("expected one column");
+        let is_other_header =
+            !found.is_empty() && !matches!(obstacle, Some(Obstacle::RivalTitles(_)));
         let absent = map.entries().enumerate().filter(|(index, (_, entry))| {
-            let is_needed =
-                map.is_confirmed() || (*entry != IGNORE && message.contains(" to read as "));
+            let is_needed = map.is_confirmed()
+                || (*entry != IGNORE && obstacle == Some(&Obstacle::AbsentTitle));
             is_other_header && is_needed && !found.contains(&Some(*index))
         });
         self.set_gone(absent.map(|it| it.1));

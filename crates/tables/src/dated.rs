@@ -77,9 +77,10 @@ pub fn wording(caption: &str) -> String {
             word.drain(..word.len() - word.trim_start_matches(DATE_UNITS).len());
         }
         // A few letters may belong to the figure, as in "1st" and "9:30 p.m.".
-        follows_figure = (follows_figure
-            && word.len() <= 2
-            && !text[..run[0].start].ends_with('('))
+        let is_suffix = word.len() < 2
+            || matches!(&*word, "am" | "pm")
+            || (word.len() == 2 && text[..run[0].start].ends_with(is_numeral));
+        follows_figure = (follows_figure && is_suffix && !text[..run[0].start].ends_with('('))
             || (is_number(&run[0]) && (!is_multiple(&word) || text[run[0].end..].starts_with(':')))
             || english_month(&word).is_some()
             || dates.iter().any(|it| it.day.is_some() && it.range.contains(&run[0].start));
@@ -204,7 +205,8 @@ mod tests {
     fn the_wording_of_a_caption_outlasts_its_date() {
         for (caption, expected) in [
             ("Posisi 31 Mei 2026 (Rp '000)", "posisi rp 000"),
-            ("As on Dec 1st, 2026 at 10:00 PM: $ 5,000", "as on $"),
+            ("As on Dec 1st, 2026 at 10:00 PM: $ 5,000", "as on at $"),
+            ("Daftar 2026 WO", "daftar wo"),
             ("Daftar Penjamin 2026", "daftar penjamin"),
             ("2026年十一月逾期台账", "逾期台账"),
         ] {

@@ -229,18 +229,23 @@ fn confirmed_map(node: &Node, first: &str, third: &str) -> String {
 }
 
 #[tokio::test]
-async fn below_an_unknown_caption_flags_are_raised_but_not_eased() {
+async fn below_a_reworded_caption_flags_are_raised_but_not_eased() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let map = confirmed_map(acme, "loan", "days_overdue");
-    let table = |days: u16| format!("Daftar\na,b,c\nA,#1,{days}\n");
-    assert_eq!(rows(&import(acme, &format!("{LIST} @9 {map}"), &table(95))), (0, [1, 0, 1, 0]));
+    acme.edit(
+        "map.toml",
+        "columns",
+        "captions = { daftar = 'NEUTRAL', 'jenis aktif' = 'NEUTRAL' }\ncolumns",
+    );
+    let table = |days: u16| format!("Daftar\nJenis: lain\na,b,c\nA,#1,{days}\n");
+    assert_eq!(rows(&import(acme, &format!("{LIST} @9 {map}"), &table(95))), (0, [1, 0, 2, 0]));
     for days in [0, 10] {
         let done = import(acme, &format!("{LIST} @3 {map}"), &table(days));
         assert!(done.code == Some(3) && done.stderr.contains("[captions]"), "{done:?}");
     }
     let done = typed(acme, &list(3, "--map map.toml"), &table(0), "- 1 y y");
-    assert_shows(&done, 0, &["Daftar", "1 repayment"]);
+    assert_shows(&done, 0, &["Jenis: lain", "1 repayment"]);
 }
 
 #[tokio::test]

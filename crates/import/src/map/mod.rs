@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 pub use self::save::SavedMap;
 pub use self::setting::Setting;
 pub use self::terms::TermKind;
-pub(crate) use self::terms::{NEUTRAL, SAME_UNIT};
+pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
 use crate::code::{Codes, look_up};
 use crate::field::{Field, field_of};
 use crate::notation::Unit;

@@ -7,7 +7,7 @@ use super::Map;
 /// A caption that says nothing about its rows.
 pub(crate) const NEUTRAL: &str = "NEUTRAL";
 /// Begins the key of a sheet's name, which a file may lose by being saved as CSV.
-const SHEET: &str = "sheet ";
+pub(crate) const SHEET: &str = "sheet ";
 /// A symbol that does not change its number.
 pub(crate) const SAME_UNIT: &str = "SAME_UNIT";
 

@@ -238,10 +238,10 @@ impl Mapping {
         }
     }
 
-    /// Checks that a list may end or ease flags. An unknown caption may say that its loans are written off.
+    /// Checks that a list may end or ease flags. A reworded caption may say that its loans are written off.
     pub(crate) fn check_easing(&self, file: &str) -> Result<(), Error> {
         let mut changes = Mistakes::new(file);
-        for term in self.new_captions() {
+        for term in self.reworded_captions() {
             let (sample, key) = (in_quotes(&term.sample), in_quotes(&term.key));
             changes.add(term.line, format!("{sample} is not in the map, and this list would end or ease flags: confirm it at a terminal, or add {key} = \"NEUTRAL\" under [captions] if it says nothing about the rows"));
         }

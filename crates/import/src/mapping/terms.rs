@@ -8,7 +8,7 @@ use super::captions::{Caption, Position};
 use super::{Cell, Mapping, mask_caption};
 use crate::code::Fact;
 use crate::field::{Field, Qualifier};
-use crate::map::{NEUTRAL, SAME_UNIT};
+use crate::map::{NEUTRAL, SAME_UNIT, SHEET};
 use crate::notation::{Notation, Unit, has_foreign_month};
 use crate::vocabulary::caption::{is_borrowers, unit_note};
 use crate::vocabulary::{hints, values};
@@ -133,6 +133,16 @@ impl Mapping {
             self.map.is_confirmed()
                 && it.kind == TermKind::Caption
                 && self.map.term(it.kind, &it.key).is_none()
+        })
+    }
+
+    /// Those that take the place of one in the map. A file also gains a title or a sheet's name by being saved differently.
+    pub(crate) fn reworded_captions(&self) -> impl Iterator<Item = Term> {
+        self.new_captions().filter(|new| {
+            self.map.terms_of(TermKind::Caption).any(|(key, _)| {
+                key.starts_with(SHEET) == new.key.starts_with(SHEET)
+                    && self.captions.all.iter().all(|it| it.wording != *key)
+            })
         })
     }
 

@@ -178,7 +178,7 @@ fn a_caption_that_changes_in_more_than_its_figures_eases_no_flag() {
     );
     for (old, new, is_covered) in [
         ("7", "8", true),
-        ("7", "7\nHapus buku", false),
+        ("aktif", "aktif 7 WO", false),
         ("aktif", "hapus", false),
         ("Aktif", "Hapus", false),
     ] {
@@ -189,6 +189,14 @@ fn a_caption_that_changes_in_more_than_its_figures_eases_no_flag() {
             "{new}"
         );
     }
+}
+
+#[test]
+fn an_added_title_is_asked_about_but_stops_no_script() {
+    let map = confirmed(&list("Daftar", "5000"), Kind::Loans, &Map::default(), &["amount_unit=1"]);
+    let input = loans(&list("Daftar\nPT Contoh", "5000"), &map).expect("it is read");
+    assert!(input.has_questions() && input.mapping.check_easing("f").is_ok());
+    assert!(input.mapping.warnings()[0].contains("PT Contoh"));
 }
 
 #[test]

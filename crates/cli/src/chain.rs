@@ -23,6 +23,7 @@ pub(crate) struct Chain {
 
 /// What a charter file is.
 #[derive(Debug, Clone)]
+#[expect(clippy::large_enum_variant, reason = "a command reads one or two")]
 pub(crate) enum CharterFile {
     /// One version's document; who signed it is not in it.
     Document(Box<Charter>),

@@ -4,6 +4,7 @@
 //! the original text and never re-encoded.
 
 mod chain;
+mod conflicts;
 mod effect;
 pub mod file;
 mod read;
@@ -35,8 +36,12 @@ pub const MAX_CHARTER_BYTES: usize = 1024 * 1024;
 /// The version of the charter's format.
 pub const CHARTER_FORMAT: u64 = 1;
 /// The newest version of the rules that this program knows: the highest `rules` of a charter that it
-/// can read, and those of a new consortium.
-pub const NEWEST_CHARTER_RULES: u32 = 3;
+/// can read.
+pub const NEWEST_CHARTER_RULES: u32 = 4;
+/// The rules of a new consortium, which nodes since 0.2.0 can join.
+pub const DEFAULT_CHARTER_RULES: u32 = 3;
+/// The first rules under which a version can supersede pending ones.
+pub const SUPERSEDE_RULES: u32 = 4;
 /// The first rules under which a member can have a `borrower_contact`.
 pub const BORROWER_CONTACT_RULES: u32 = 3;
 /// How far ahead of this node's clock a record may be, unless the charter says otherwise.
@@ -90,7 +95,7 @@ pub struct Charter {
     /// From which record time its policy and limits are in force, never before `issued_at`; none
     /// for the first version, which was always in force.
     pub effective_from: Option<Time>,
-    /// The rival versions that it replaces, which ends a charter fork.
+    /// The conflicting versions that its signers have agreed to discard.
     pub resolves: BTreeSet<Digest>,
     /// What members may do how often, and how long what is kept.
     pub limits: Limits,

@@ -11,10 +11,11 @@ use interlock_record::{
 };
 use sha2::{Digest as _, Sha256};
 
+use super::conflicts::{ancestry, successor};
 use super::sign::MAX_SIGNATURES;
 use super::{
-    Allowance, BadCharter, Charter, Feed, Limits, Member, NEWEST_CHARTER_RULES, Quota,
-    SignedCharter, Status, UnreadableCharter, sign, succession,
+    Allowance, BadCharter, Charter, Feed, Limits, Member, NEWEST_CHARTER_RULES, NotASuccessor,
+    Quota, SignedCharter, Status, UnreadableCharter, sign, succession,
 };
 use crate::limits::MAX_POLICIES;
 use crate::policy::{Policy, Schedule};
@@ -35,11 +36,13 @@ pub struct ConflictingCharters {
 #[derive(Debug, Clone)]
 pub struct Charters {
     /// All versions that enough groups have signed, by hash.
-    known: BTreeMap<Digest, Arc<Charter>>,
+    pub(super) known: BTreeMap<Digest, Arc<Charter>>,
     /// A digest of all those hashes.
     digest: Digest,
     /// The versions in force, from the first to the newest, without gaps; never empty.
     chain: Vec<Arc<Charter>>,
+    /// The chain without its superseded versions, so `effective_from` rises; never empty.
+    scheduled: Vec<Arc<Charter>>,
     rivals: Option<ConflictingCharters>,
     policies: Schedule,
     /// Every member that any version lists: members stay listed for good.
@@ -54,7 +57,16 @@ impl Charters {
         let known = BTreeMap::from([(charter.id(), charter.clone())]);
         let members = charter.member_ids();
         let chain = vec![charter];
-        Self { digest: digest(&known), known, chain, rivals: None, policies, members }
+        let scheduled = chain.clone();
+        Self {
+            digest: digest(known.keys()),
+            known,
+            chain,
+            scheduled,
+            rivals: None,
+            policies,
+            members,
+        }
     }
 
     /// A consortium without a document, for back-tests. Each member has feed 1 with `key`, and neither
@@ -125,6 +137,11 @@ impl Charters {
             return Err(BadCharter::UnknownPrevious(charter.previous.unwrap_or(charter.id())));
         };
         succession::check(previous, &charter)?;
+        if let Some(later) =
+            ancestry(&self.known, previous).find(|it| it.issued_at > charter.effective_from)
+        {
+            return Err(NotASuccessor::Backdated { of: later.version }.into());
+        }
         sign::check(previous, &charter, &signed.signatures)?;
         if self.known.len() >= MAX_POLICIES {
             return Err(BadCharter::TooMany { what: "charter versions", most: MAX_POLICIES });
@@ -143,28 +160,26 @@ impl Charters {
     fn choose(known: BTreeMap<Digest, Arc<Charter>>, first: Arc<Charter>) -> Self {
         let mut policies = Schedule::constant(first.policy.clone());
         let mut chain = vec![first];
-        let mut rivals = None;
-        loop {
+        let mut scheduled = chain.clone();
+        let rivals = loop {
             let newest = chain[chain.len() - 1].clone();
-            let successors: Vec<&Arc<Charter>> =
-                known.values().filter(|next| next.previous == Some(newest.id())).collect();
-            match successor(&successors) {
+            match successor(&known, &newest) {
                 Ok(Some(next)) => {
                     let from = next.effective_from.unwrap_or(Time::MIN);
                     policies = policies
+                        .before(from)
                         .then(from, next.policy.clone())
-                        .expect("succession checks that times rise, `with` how many there are");
+                        .expect("later policies were dropped, and `with` limits their number");
+                    scheduled.retain(|it| it.effective_from < Some(from));
+                    scheduled.push(next.clone());
                     chain.push(next.clone());
                 }
-                Ok(None) => break,
-                Err(ids) => {
-                    rivals = Some(ConflictingCharters { of: newest.version, ids });
-                    break;
-                }
+                Ok(None) => break None,
+                Err(ids) => break Some(ConflictingCharters { of: newest.version, ids }),
             }
-        }
+        };
         let members = chain[chain.len() - 1].member_ids();
-        Self { digest: digest(&known), known, chain, rivals, policies, members }
+        Self { digest: digest(known.keys()), known, chain, scheduled, rivals, policies, members }
     }
 
     /// The consortium: the hash of its first charter.
@@ -182,6 +197,16 @@ impl Charters {
         &self.chain
     }
 
+    /// The versions whose policy and limits apply at some time: the chain without superseded ones.
+    pub fn scheduled(&self) -> &[Arc<Charter>] {
+        &self.scheduled
+    }
+
+    /// The scheduled versions that take effect after `now`.
+    pub fn pending(&self, now: Time) -> &[Arc<Charter>] {
+        &self.scheduled[self.scheduled.partition_point(|it| it.effective_from <= Some(now))..]
+    }
+
     /// Every version that enough groups have signed, those of a charter fork among them.
     pub fn known(&self) -> impl Iterator<Item = &Arc<Charter>> {
         self.known.values()
@@ -190,6 +215,11 @@ impl Charters {
     /// A digest of the hashes of every version that is known.
     pub const fn known_digest(&self) -> Digest {
         self.digest
+    }
+
+    /// The [`Self::known_digest`] of a node that lacks only the versions after `version`.
+    pub(crate) fn digest_up_to(&self, version: u32) -> Digest {
+        digest(self.known.iter().filter(|(_, it)| it.version <= version).map(|(id, _)| id))
     }
 
     /// The rival versions that block the chain, if there are any.
@@ -210,9 +240,9 @@ impl Charters {
     /// The version whose policy and limits apply at `at`.
     pub fn at(&self, at: Time) -> &Charter {
         let next = self
-            .chain
+            .scheduled
             .partition_point(|charter| charter.effective_from.is_none_or(|from| from <= at));
-        &self.chain[next.max(1) - 1]
+        &self.scheduled[next.max(1) - 1]
     }
 
     /// The limits that apply at `at`.
@@ -259,7 +289,8 @@ impl Charters {
     }
 
     /// Quota and allowance of a feed at `at`: those of the version in force then, or of the first
-    /// version that names the feed, if that is later.
+    /// version that names the feed, if that is later. That one counts even if it is superseded,
+    /// because nodes have already held records by it.
     pub fn quota_at(&self, feed: FeedId, at: Time) -> Option<(Quota, Option<Allowance>)> {
         let in_force = self.at(at).feed(feed);
         let named =
@@ -293,28 +324,11 @@ impl Charters {
     }
 }
 
-fn digest(known: &BTreeMap<Digest, Arc<Charter>>) -> Digest {
+fn digest<'a>(ids: impl Iterator<Item = &'a Digest>) -> Digest {
     let mut hash = Sha256::new();
     hash.update(b"interlock/charters/v1\0");
-    for id in known.keys() {
+    for id in ids {
         hash.update(id.0);
     }
     Digest(hash.finalize().into())
-}
-
-/// The successor that takes effect: the only one, or the one that resolves all others. An error has
-/// the hashes of rivals.
-fn successor<'a>(
-    successors: &[&'a Arc<Charter>],
-) -> Result<Option<&'a Arc<Charter>>, BTreeSet<Digest>> {
-    let ids: BTreeSet<Digest> = successors.iter().map(|charter| charter.id()).collect();
-    let resolves_all = |charter: &&&'a Arc<Charter>| {
-        ids.iter().all(|id| *id == charter.id() || charter.resolves.contains(id))
-    };
-    let mut resolving = successors.iter().filter(resolves_all);
-    match (resolving.next(), resolving.next()) {
-        (Some(one), None) => Ok(Some(*one)),
-        _ if ids.is_empty() => Ok(None),
-        _ => Err(ids),
-    }
 }

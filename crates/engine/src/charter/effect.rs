@@ -20,6 +20,8 @@ impl Charters {
         self.chain()[start..].windows(2).all(|pair| {
             let (old, new) = (&*pair[0], &*pair[1]);
             has_same_terms(old, new)
+                // An earlier date brings pending terms forward.
+                && old.effective_from <= new.effective_from
                 && has_same_feeds(old, new)
                 && (!has_rivals || has_same_feeds(new, old))
                 && (!counts_peers

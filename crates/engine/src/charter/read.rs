@@ -15,7 +15,7 @@ use crate::text::{FileError, Item, Table};
 /// The most feeds of one member.
 const MAX_FEEDS: usize = 64;
 /// The most rival versions that one version takes the place of.
-const MAX_RESOLVED: usize = 16;
+pub(super) const MAX_RESOLVED: usize = 16;
 /// The longest text for people, in bytes.
 pub const MAX_TEXT_BYTES: usize = 256;
 /// The most statements or disputes of a day.

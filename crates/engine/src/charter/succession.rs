@@ -2,7 +2,7 @@
 
 use interlock_record::{Digest, FeedId, FeedNumber, MemberId};
 
-use super::{Charter, Status};
+use super::{Charter, SUPERSEDE_RULES, Status};
 
 /// Why a charter version may not follow another.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -27,6 +27,18 @@ pub enum NotASuccessor {
         /// The version before it.
         of: u32,
     },
+    /// It would take effect before an earlier version was written.
+    #[error("effective_from: expected a time not before issued_at of version {of}")]
+    Backdated {
+        /// That earlier version.
+        of: u32,
+    },
+    /// Another version was adopted after it was drafted.
+    #[error("another version has overtaken it: propose the change again")]
+    Overtaken,
+    /// It leaves a conflict between known versions open.
+    #[error("it does not resolve all conflicting versions: propose it again with --resolves")]
+    Unresolved,
     /// A number that only rises has fallen.
     #[error("{what}: expected at least {least}, got {got}")]
     Fell {
@@ -72,7 +84,7 @@ pub(super) fn check(previous: &Charter, next: &Charter) -> Result<(), NotASucces
     if next.previous != Some(previous.id()) {
         return Err(NotASuccessor::Previous { expected: previous.id() });
     }
-    if next.effective_from <= previous.effective_from {
+    if next.effective_from <= previous.effective_from && next.rules < SUPERSEDE_RULES {
         return Err(NotASuccessor::EffectiveEarlier { of: previous.version });
     }
     let rising = [

@@ -199,8 +199,10 @@ impl Recomputation<'_> {
     /// arrive.
     fn begin(&mut self) -> Result<(), LedgerError> {
         let charters = signed_charters(self.ledger, 0)?;
-        for (ticket, charter) in (0..).zip(charters) {
-            self.step(vec![Input::ApplyCharter { ticket, charter }])?;
+        // As if from a peer, because an operator's conflicting versions are refused.
+        let from = *self.replica.charters().member_ids().first().expect("a charter has members");
+        for charter in charters {
+            self.step(vec![Input::Charters { from, charters: vec![charter] }])?;
         }
         let consortium = self.replica.charters().consortium();
         for (_, value) in self.ledger.all(Column::Forks)? {

@@ -158,8 +158,9 @@ impl Discarded {
         let journal_start = store.range_from(Column::Journal, &[], 1)?.pop().map(|(key, _)| key);
         let (charters, now) =
             (with_stored(&Charters::first(node.first.clone()), store)?, node.clock.now());
-        let may_have_expired =
-            |time: Time| charters.chain().iter().any(|it| time.plus(it.limits.retention) <= now);
+        let may_have_expired = |time: Time| {
+            charters.scheduled().iter().any(|it| time.plus(it.limits.retention) <= now)
+        };
         let mut this = Self { note, ..Self::default() };
         let (mut shared, mut first) = (Vec::new(), Time::MAX);
         for (column, key, value) in ungroup(&step.changes)? {

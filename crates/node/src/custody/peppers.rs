@@ -97,7 +97,7 @@ impl Peppers {
 
     /// The epochs before `current` that the charter has used and whose peppers the node lacks.
     pub fn missing_before(&self, current: u32, charters: &Charters) -> Vec<u32> {
-        let used = charters.chain().iter().map(|charter| charter.pepper_epoch);
+        let used = charters.scheduled().iter().map(|charter| charter.pepper_epoch);
         let mut missing: Vec<u32> =
             used.filter(|epoch| *epoch < current && !self.0.contains_key(epoch)).collect();
         missing.dedup();

@@ -339,6 +339,8 @@ fn log_charter_change(charters: &Charters) {
             version = rivals.of + 1,
             "the charter forked: two versions have a quorum, none holds until one that names both is signed"
         );
+    } else if !charters.unresolved().is_empty() {
+        tracing::error!(version, "a conflicting charter version has displaced a signed one");
     }
 }
 

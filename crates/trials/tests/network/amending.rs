@@ -158,7 +158,7 @@ fn a_rival_of_what_everybody_holds_reaches_everybody() {
     network.run(secs(15));
     assert!((0..4).all(|number| newest(&network, number).version == 2));
     // Whoever it is brought to falls back below the others, who have to ask it all the same.
-    assert_eq!(network.amend(member(2), other), Ok(1));
+    network.inject(member(2), sent(&other));
     network.run(secs(15));
     for number in 0..4 {
         let charters = network.replica(member(number)).charters().clone();

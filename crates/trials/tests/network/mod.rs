@@ -15,6 +15,7 @@ mod both_final;
 mod careful;
 mod cases;
 mod changes;
+mod charter_conflicts;
 mod clock_jumps;
 mod clocks;
 mod cost;

@@ -51,7 +51,7 @@ async fn page(staff: Staff) -> Page {
     let since = |charter: &Charter| charter.effective_from.map(|at| staff.locale.time(at));
     let mut pending = Vec::new();
     let mut previous = current;
-    for charter in charters.chain().iter().filter(|it| it.version > current.version) {
+    for charter in charters.pending(staff.source.as_of) {
         let changes = table::changes(&tables(previous), &tables(charter));
         let title = msg!(
             ui_policy_pending,

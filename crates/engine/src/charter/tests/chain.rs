@@ -1,5 +1,7 @@
 //! Which version follows which, who must have signed it, and what becomes of two that do.
 
+mod conflicts;
+
 use std::fmt::Write as _;
 
 use interlock_record::{FeedId, FeedNumber, SigningKey, Span, hex};

@@ -57,7 +57,7 @@ impl ReadContext {
             return Ok(None);
         }
         let first = self.first_record.time(ledger, &charters)?;
-        let with_activities = charters.chain().iter().find(|it| it.rules >= 2);
+        let with_activities = charters.scheduled().iter().find(|it| it.rules >= 2);
         let coverage = Coverage {
             flags: first.max(at.minus(charters.limits_at(at).retention)),
             activities: with_activities

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{CHARTER_FORMAT, Charter, NEWEST_CHARTER_RULES};
+use interlock_engine::charter::{CHARTER_FORMAT, Charter, DEFAULT_CHARTER_RULES};
 use interlock_engine::policy::Policy;
 use interlock_record::{Digest, Pepper, Span};
 use serde::Serialize;
@@ -154,7 +154,7 @@ impl FirstCharter {
             format: CHARTER_FORMAT,
             name: self.name,
             version: FIRST_VERSION,
-            rules: NEWEST_CHARTER_RULES,
+            rules: DEFAULT_CHARTER_RULES,
             nonce: Digest(nonce),
             quorum: self.quorum,
             release_k: self.release_k,

@@ -1,6 +1,5 @@
 //! Applying charter versions that arrive from an operator or from peers.
 
-use std::cmp::Ordering;
 use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId, FeedNumber, MemberId, PublicKey, Signature, Span, Time};
@@ -15,7 +14,7 @@ use crate::replica::step::interface::{CharterClaim, Effect};
 use crate::replica::step::journal::JournalEvent;
 use crate::replica::step::work::Work;
 
-/// Back-off before the same peer is asked for its charters again.
+/// Back-off before the same peer is asked for its charters again, unless a version has arrived since.
 const FETCH_BACKOFF: Span = Span::from_secs(10);
 /// The same while this program cannot read the version that it lacks: it may be megabytes long.
 const UNREADABLE_BACKOFF: Span = Span::from_secs(60);
@@ -41,6 +40,11 @@ impl Feeds {
         self.gossip.may_fetch(from, now, backoff)
     }
 
+    /// Whether a peer has exactly this node's versions up to its own newest.
+    fn is_only_behind(&self, claim: CharterClaim) -> bool {
+        claim.known == self.charters.digest_up_to(claim.version)
+    }
+
     /// Compares a peer's charter claim with this node's versions, and fetches what may be missing
     /// here.
     pub(crate) fn compare_charters(
@@ -51,17 +55,12 @@ impl Feeds {
     ) {
         let own = CharterClaim::of(&self.charters);
         let Some(claim) = claim.filter(|claim| claim.known != own.known) else { return };
-        if !self.may_fetch(from, work.now) {
+        let is_retry = self.gossip.has_fetched(from) && self.unreadable_charter().is_none();
+        if self.is_only_behind(claim) || !self.may_fetch(from, work.now) {
             return;
         }
-        let version = match claim.version.cmp(&own.version) {
-            Ordering::Greater => own.version,
-            // The difference is a rival version, which may have any number.
-            Ordering::Equal => 1,
-            // The peer is behind and will fetch, or it has a rival version that took a later one
-            // back.
-            Ordering::Less => claim.version.saturating_add(1),
-        };
+        // Unless the peer is simply ahead, it has a branch that may begin at any number.
+        let version = if claim.version > own.version && !is_retry { own.version } else { 1 };
         work.effects.push(Effect::FetchCharters { from, version });
     }
 
@@ -100,7 +99,9 @@ impl Feeds {
         self.compare_charters(peer, Some(named), work);
         if named.known != own.known && named.version <= own.version {
             // With the same version in force, it may lack a rival of that one or of the next.
-            let version = own.version.min(named.version.saturating_add(1));
+            let next = own.version.min(named.version.saturating_add(1));
+            let branch = self.charters.last_branching().filter(|_| !self.is_only_behind(named));
+            let version = branch.map_or(next, |branch| branch.min(next));
             work.effects.push(Effect::OfferCharters { to: peer, version });
         }
     }
@@ -114,7 +115,7 @@ impl Feeds {
     ) -> Result<(), LedgerError> {
         self.gossip.note_alive(from, work.now);
         for charter in charters {
-            if let Err(error) = self.apply_charter(&charter, work)? {
+            if let Err(error) = self.accept_charter(&charter, work)? {
                 if matches!(error, BadCharter::Unreadable(_)) {
                     // This node is behind, not the peer at fault.
                     continue;
@@ -129,8 +130,26 @@ impl Feeds {
         Ok(())
     }
 
-    /// Applies a charter version; returns the version in force after that.
+    /// Applies a version from an operator, unless it conflicts with a known one; returns the version
+    /// in force after that.
     pub(crate) fn apply_charter(
+        &mut self,
+        signed: &SignedCharter,
+        work: &mut Work<'_>,
+    ) -> Result<Result<u32, BadCharter>, LedgerError> {
+        if let Ok(Some(after)) = self.charters.with("charter", signed) {
+            if let Some(unreadable) = self.unreadable_charter() {
+                return Ok(Err(unreadable.into()));
+            }
+            if let Err(conflict) = self.charters.may_advance_to(&after) {
+                return Ok(Err(conflict.into()));
+            }
+        }
+        self.accept_charter(signed, work)
+    }
+
+    /// Stores any validly signed version; returns the version in force after that.
+    fn accept_charter(
         &mut self,
         signed: &SignedCharter,
         work: &mut Work<'_>,
@@ -154,6 +173,7 @@ impl Feeds {
             self.erasures.update_all(&self.charters, work)?;
             self.retry_all_deferred(work)?;
         }
+        self.gossip.reset_fetch_backoff();
         // The claim tells peers that there is a new version.
         self.gossip.announce_by(work.now);
         work.effects.push(Effect::CharterChanged(self.charters.clone()));

@@ -38,6 +38,19 @@ impl Gossip {
         }
     }
 
+    /// Whether a peer has been asked for its charters since the last new version arrived.
+    pub(crate) fn has_fetched(&self, peer: MemberId) -> bool {
+        self.peers.get(&peer).is_some_and(|peer| peer.fetched_at.is_some())
+    }
+
+    /// Lets every peer be asked for its charters at once. Only a version that a quorum has signed
+    /// causes this, so no single peer can raise the rate of fetches.
+    pub(crate) fn reset_fetch_backoff(&mut self) {
+        for peer in self.peers.values_mut() {
+            peer.fetched_at = None;
+        }
+    }
+
     /// Notes which charters a peer has named; none: it has an older program, which names no digest.
     pub(crate) fn note_charters(&mut self, peer: MemberId, charters: Option<CharterClaim>) {
         if let Some(peer) = self.peers.get_mut(&peer) {

@@ -1,0 +1,81 @@
+//! Late siblings and superseding versions, under rules 3 and 4.
+
+use super::*;
+
+fn extended(charters: &Charters, secs: u32, edit: impl Fn(String) -> String) -> Charters {
+    taken(charters, &sign(next(charters, secs, edit), "abc"))
+}
+
+fn with_rules(rules: u32) -> impl Fn(String) -> String {
+    move |text| text.replace("rules = 1", &format!("rules = {rules}"))
+}
+
+fn resolving(ids: &[Digest]) -> impl Fn(String) -> String {
+    let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+    move |text| format!("resolves = {ids:?}\n{text}")
+}
+
+fn at(secs: i64) -> Time {
+    Time::from_micros(secs * 1_000_000).expect("in range")
+}
+
+#[test]
+fn a_late_sibling_discards_later_versions_only_before_rules_4() {
+    let base = charters();
+    let second = extended(&base, 10, same);
+    let plain = sign(next(&base, 11, same), "abc");
+    let ids = [second.newest().id(), Digest([9; 32])];
+    let replacing = sign(next(&base, 11, resolving(&ids)), "abc");
+    // The rules of version 3, the sibling of version 2, the version in force, and how many are unresolved.
+    for (rules, late, version, unresolved) in
+        [(3, &plain, 1, 3), (3, &replacing, 2, 2), (4, &plain, 3, 1), (4, &replacing, 3, 1)]
+    {
+        let third = sign(next(&second, 20, with_rules(rules)), "abc");
+        let before = taken(&second, &third);
+        let after = taken(&before, late);
+        assert_eq!(before.may_advance_to(&after), Err(NotASuccessor::Overtaken));
+        assert_eq!((after.newest().version, after.unresolved().len()), (version, unresolved));
+        let reordered = taken(&taken(&second, late), &third);
+        assert_eq!(reordered.newest().id(), after.newest().id());
+    }
+}
+
+#[test]
+fn in_a_fork_an_operator_can_apply_only_the_version_that_resolves_it() {
+    for rules in [3, 4] {
+        let base = extended(&charters(), 5, with_rules(rules));
+        let branch = extended(&base, 10, same);
+        let forked = taken(&branch, &sign(next(&base, 11, same), "abc"));
+        for parent in [&base, &branch] {
+            let after = taken(&forked, &sign(next(parent, 12, same), "abc"));
+            assert_eq!(forked.may_advance_to(&after), Err(NotASuccessor::Unresolved));
+        }
+        let after = extended(&forked, 13, resolving(&forked.next_resolves()));
+        assert_eq!((forked.may_advance_to(&after), after.unresolved().len()), (Ok(()), 0));
+    }
+}
+
+#[test]
+fn the_terms_of_a_superseded_version_never_apply() {
+    let issued_early = |text: String| text.replacen(&at(10).to_string(), &at(5).to_string(), 1);
+    let wrong = extended(&charters(), 10, |text| {
+        issued_early(text).replace("flags = 10,", "flags = 1,") + "issuer_cap = 77\n"
+    });
+    let correct = |text: String| {
+        with_rules(4)(text).replace("flags = 1,", "flags = 10,").replace("issuer_cap = 77\n", "")
+    };
+    let feed = FeedId { member: "a".parse().expect("an id"), number: FeedNumber(1) };
+    for from in [5, 10] {
+        let after = extended(&wrong, from, correct);
+        assert!(after.policies().all().all(|policy| policy.issuer_cap != 77));
+        assert_eq!((after.chain().len(), after.pending(at(4)).len()), (3, 1));
+        for secs in 0..12 {
+            assert_eq!(after.at(at(secs)).version, if secs < i64::from(from) { 1 } else { 3 });
+            assert_eq!(after.quota_at(feed, at(secs)).map(|it| it.0.flags), Some(10));
+        }
+    }
+    let backdated = refused(&wrong, &sign(next(&wrong, 4, correct), "abc"));
+    assert!(backdated.to_string().contains("issued_at of version 2"), "{backdated}");
+    let released = refused(&wrong, &sign(next(&wrong, 10, with_rules(3)), "abc"));
+    assert!(released.to_string().contains("later than that of version 2"), "{released}");
+}

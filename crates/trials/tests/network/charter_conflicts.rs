@@ -1,0 +1,136 @@
+//! Competing, late and superseding charter versions in a simulated network.
+
+use std::collections::BTreeMap;
+
+use interlock_engine::charter::{Charters, NEWEST_CHARTER_RULES, SignedCharter};
+use interlock_engine::replica::{Input, JournalEvent};
+use interlock_record::{Measure, Time};
+use interlock_trials::checks::{agree, journal};
+use interlock_trials::consortium::{Consortium, Shape, member};
+use interlock_trials::dice::Dice;
+use interlock_trials::network::{Faults, Memory, Network};
+
+use crate::network::world::{flag, secs};
+
+/// Four members, all at a version 2 with these rules.
+fn start(rules: u32, seed: u64) -> Network {
+    let mut network = Network::new(Consortium::new(&Shape::default()), Faults::NONE, seed);
+    network.run(secs(1));
+    amend(&mut network, 0, |text| text.replace("rules = 1", &format!("rules = {rules}")));
+    network
+}
+
+fn charters(network: &Network, at: u32) -> &Charters {
+    network.replica(member(at)).charters()
+}
+
+fn draft(
+    network: &Network,
+    at: u32,
+    from: Time,
+    edit: impl FnOnce(String) -> String,
+) -> SignedCharter {
+    Consortium::amendment(charters(network, at).newest(), from, edit, &[0, 1, 2].map(member))
+}
+
+/// Applies the next version at a member, and lets one second pass.
+fn amend(network: &mut Network, at: u32, edit: impl FnOnce(String) -> String) {
+    let signed = draft(network, at, network.now(), edit);
+    network.amend(member(at), signed).expect("it follows the version in force");
+    network.run(secs(1));
+}
+
+fn raise(network: &mut Network, at: u32) {
+    let clock = network.clock(member(at));
+    network.publish(member(at), vec![flag(1, clock)], None);
+    network.run(secs(1));
+}
+
+/// Lets the nodes converge; returns the number of versions for which each raises the alert.
+fn converge(network: &mut Network) -> usize {
+    network.run(secs(25));
+    let state = |at| {
+        let known = charters(network, at);
+        (known.known_digest(), known.newest().id(), known.unresolved().len())
+    };
+    assert_eq!([1, 2, 3].map(state), [state(0); 3]);
+    state(0).2
+}
+
+#[test]
+fn a_version_spreads_at_once_even_just_after_another() {
+    let mut network = start(3, 1);
+    for (version, at) in (3..).zip([0, 0, 1, 2, 0]) {
+        amend(&mut network, at, |text| text);
+        assert_eq!([0, 1, 2, 3].map(|it| charters(&network, it).newest().version), [version; 4]);
+    }
+}
+
+#[test]
+fn every_conflict_after_a_partition_and_a_restore_is_reported_and_can_be_resolved() {
+    for (seed, rules) in (0..16).zip([3, 4].into_iter().cycle()) {
+        println!("seed {seed}, rules {rules}");
+        let mut dice = Dice::new(seed);
+        let mut network = start(rules, seed);
+        let backup = network.ledger(member(3)).clone();
+        let stale = draft(&network, 3, network.now(), |text| text + "# stale\n");
+        network.partition(&BTreeMap::from([(member(2), 1), (member(3), 1)]));
+        for at in [0, 2] {
+            for _ in 0..=dice.below(3) {
+                amend(&mut network, at, |text| text);
+            }
+            raise(&mut network, at);
+        }
+        let refused = network.amend(member(3), stale.clone()).expect_err("it is overtaken");
+        assert!(refused.contains("overtaken"), "{refused}");
+        network.restore(member(3), backup, Memory::Kept);
+        if dice.permille(500) {
+            assert_eq!(network.amend(member(3), stale), Ok(3), "the node has forgotten the rival");
+        }
+        network.heal();
+
+        let mut rounds = 0;
+        while converge(&mut network) > 0 {
+            rounds += 1;
+            assert!(rounds <= 3, "no branch is longer than three versions");
+            let ids = charters(&network, 1).next_resolves();
+            let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+            amend(&mut network, 1, |text| format!("resolves = {ids:?}\n{text}"));
+        }
+        assert!(rounds > 0, "the conflict raised no alert");
+        agree(&network).expect("all nodes decide alike");
+    }
+}
+
+#[test]
+fn an_outdated_node_applies_no_rival_of_the_version_that_it_cannot_read() {
+    let mut network = start(3, 1);
+    let rules = format!("rules = {}", NEWEST_CHARTER_RULES + 1);
+    let newer = draft(&network, 0, network.now(), |text| text.replace("rules = 3", &rules));
+    network.inject(member(0), vec![Input::Charters { from: member(1), charters: vec![newer] }]);
+    let rival = draft(&network, 0, network.now(), |text| text);
+    let refused = network.amend(member(0), rival).expect_err("it would fork upgraded nodes");
+    assert!(refused.contains("upgrade the program"), "{refused}");
+}
+
+#[test]
+fn a_superseded_policy_locks_nobody() {
+    let (right, wrong) = ("points = 100\nissuers = 2", "points = 1\nissuers = 1");
+    for is_superseded in [false, true] {
+        let mut network = start(4, 1);
+        raise(&mut network, 0);
+        let from = network.now().plus(secs(5));
+        let edits = [(right, wrong), (wrong, right)];
+        for (old, new) in edits.into_iter().take(1 + usize::from(is_superseded)) {
+            let signed = draft(&network, 0, from, |text| text.replace(old, new));
+            network.amend(member(0), signed).expect("it follows the version in force");
+            network.run(secs(1));
+        }
+        assert_eq!(converge(&mut network), 0);
+        let is_locked = journal(network.ledger(member(3))).iter().any(
+            |entry| matches!(&entry.event, JournalEvent::Announced(it) if it.to == Measure::Lock),
+        );
+        assert_ne!(is_locked, is_superseded);
+        agree(&network).expect("all nodes decide alike");
+    }
+}

@@ -122,6 +122,39 @@ tests:
         eval_time: 11m
         exp_samples: [{ labels: '{alertname="InterlockLostCommits"}', value: 1 }]
 
+  - name: InterlockCharterConflict
+    interval: 1m
+    input_series:
+      - { series: 'interlock_charter_unresolved_versions{job="interlock", instance="acme"}', values: '0x10 2x10' }
+    alert_rule_test:
+      - { alertname: InterlockCharterConflict, eval_time: 10m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ labels: '{alertname="InterlockCharterConflict"}', value: 1 }]
+
+  - name: InterlockCharterConflict that was resolved between two scrapes
+    interval: 1m
+    input_series:
+      - { series: 'interlock_charter_displaced_versions{job="interlock", instance="acme"}', values: '0x10 2x70' }
+    alert_rule_test:
+      - { alertname: InterlockCharterConflict, eval_time: 75m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ labels: '{alertname="InterlockCharterConflict"}', value: 1 }]
+
+  - name: InterlockCharterPending
+    interval: 1m
+    input_series:
+      - { series: 'interlock_charter_pending_versions{job="interlock", instance="acme"}', values: '1x130' }
+    alert_rule_test:
+      - { alertname: InterlockCharterPending, eval_time: 60m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 125m
+        exp_samples: [{ labels: '{alertname="InterlockCharterPending"}', value: 1 }]
+
   - name: InterlockProgramOutdated
     interval: 1m
     input_series:

@@ -99,6 +99,29 @@ groups:
             The alert also fires when a charter version voids this member's records.
           runbook: docs/guides/troubleshooting.md#the-store-has-lost-commits
 
+      - alert: InterlockCharterConflict
+        # The second part reports, for an hour, a conflict that arrived together with its resolution.
+        expr: interlock_charter_unresolved_versions > 0 or delta(interlock_charter_displaced_versions[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Charter versions conflict on {{ $labels.instance }}"
+          description: >-
+            A version that a quorum has signed is not in force, so a removed member or a retired key may be back.
+            `interlock charter show` lists the versions and who signed them.
+          runbook: docs/reference/governance.md#conflicting-charter-versions
+
+      - alert: InterlockCharterPending
+        # A version with the default notice of one hour takes effect before anyone reads a warning.
+        expr: interlock_charter_pending_versions > 0
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "A charter version is scheduled on {{ $labels.instance }}"
+          description: >-
+            The policy, limits, quotas or pepper may change. `interlock node status` shows when. Review the version while
+            it can still be corrected, and then silence this alert until that date.
+          runbook: docs/guides/governance.md#correct-a-pending-version
+
       - alert: InterlockProgramOutdated
         expr: interlock_program_outdated == 1
         for: 5m

@@ -1079,7 +1079,7 @@ doctor_running = { $member }'s node is running version { $version }
 doctor_not_listening = the node is not listening on its address in the charter
 doctor_not_listening_why = the other members cannot reach this node
 doctor_charter_fork = two charter versions conflict
-doctor_charter_fork_why = neither takes effect until the members sign a version that references both
+doctor_charter_fork_why = a change that a quorum has signed is not in force, so a removed member may be back
 doctor_charter_fork_fix =
     { $command }
     { $see }

@@ -1059,7 +1059,7 @@ doctor_running = { $member } 的节点正在运行，程序版本 { $version }
 doctor_not_listening = 节点没有监听章程所列的地址
 doctor_not_listening_why = 其他机构无法连接本节点
 doctor_charter_fork = 章程有两个相互冲突的新版本
-doctor_charter_fork_why = 在各机构签署同时引用两者的新版本之前，两者都不生效
+doctor_charter_fork_why = 已获足够签名的变更未生效，已移除的机构可能重新获得成员资格
 doctor_charter_fork_fix =
     { $command }
     { $see }

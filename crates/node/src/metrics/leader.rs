@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
@@ -22,6 +23,7 @@ use crate::writer::Report;
 /// The values of one scrape of a single node, or of a cluster's leader.
 pub(super) struct LeaderScrape {
     pub report: Arc<Report>,
+    pub charters: Arc<Charters>,
     pub accounts: Vec<(MemberId, AccountView)>,
     pub refusals: Vec<(&'static str, u64)>,
     pub waiting: Vec<(MemberId, usize)>,
@@ -78,6 +80,7 @@ impl LeaderScrape {
         Ok(Self {
             unavailable_statements: writer.freshness().sync.unavailable_statements,
             accounts: members.map(|member| (member, links.admission.view(member))).collect(),
+            charters: handles.read.charters.now(),
             refusals: links.refusals(),
             waiting: links.waiting(),
             queued: writer.queued(),
@@ -93,6 +96,7 @@ impl LeaderScrape {
 
     pub(super) fn register(&self, to: &mut MetricsBuilder) {
         self.writer(to);
+        self.charter(to);
         self.people(to);
         self.arrears(to);
         self.peers(to);
@@ -151,6 +155,17 @@ impl LeaderScrape {
         let refusals =
             refusals.map(|(reason, count)| (vec![("reason", (*reason).to_owned())], *count));
         to.counters("refusals", "Rejected connections, calls and messages", refusals);
+    }
+
+    fn charter(&self, to: &mut MetricsBuilder) {
+        let charters = &self.charters;
+        let help = "Signed charter versions in a conflict that the members have not resolved";
+        to.gauge("charter_unresolved_versions", help, whole(charters.unresolved().len()));
+        let help = "Signed charter versions that a conflict has displaced, resolved or not";
+        let displaced = charters.known().count() - charters.chain().len();
+        to.gauge("charter_displaced_versions", help, whole(displaced));
+        let help = "Adopted charter versions that take effect in the future";
+        to.gauge("charter_pending_versions", help, whole(charters.pending(self.at).len()));
     }
 
     fn loss(&self, to: &mut MetricsBuilder) {

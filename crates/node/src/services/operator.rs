@@ -1,5 +1,6 @@
 //! The service for operators: the node's status, its peers, its journal, and the times of flags.
 
+mod charters;
 mod list_flag_times;
 mod watch_journal;
 
@@ -18,6 +19,7 @@ use tokio::time::timeout;
 use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
+use self::charters::{charter_rivals, charter_status};
 use super::write::AuditedChange;
 use super::{
     Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person, requests, responses,
@@ -86,10 +88,8 @@ impl Operator for OperatorService {
             late_records: report.counters.late_records,
             late_bursts: report.counters.late_bursts,
             late_feeds: report.late_feeds.iter().map(ToString::to_string).collect(),
-            charter_rivals: charters
-                .rivals()
-                .map(|rivals| rivals.ids.iter().map(|id| id.0.to_vec()).collect())
-                .unwrap_or_default(),
+            charter_rivals: charter_rivals(&charters),
+            charters: Some(charter_status(&charters, self.now())),
             stepped_clock: self.clock.stepped().is_some(),
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
             missing_old_peppers: self.peppers.missing_before(self.epoch(), &charters),

@@ -1,11 +1,18 @@
 //! `interlock node status`.
 
+use std::fmt;
+
 use clap::Args;
+use interlock_client::view::StatusView;
+use interlock_record::hex;
+use interlock_wire::v1;
+use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::Render;
+use crate::times::LocalTime;
+use crate::view::{Render, or_dash, short, time};
 
 /// Show a node's status.
 ///
@@ -23,7 +30,66 @@ pub(crate) struct Status {
 impl Status {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        output.result(&node.status().await?.shown())?;
+        let mut status = node.call(&v1::GetStatusRequest {}).await?;
+        let charters = status.charters.take().map(|it| CharterStatus {
+            unresolved: it.unresolved.iter().map(Version::of).collect(),
+            pending: it.pending.iter().map(Version::of).collect(),
+        });
+        output.result(&Report { status: status.into(), charters })?;
         Ok(Exit::Done)
+    }
+}
+
+#[derive(Debug, Serialize)]
+struct Report {
+    #[serde(flatten)]
+    status: StatusView,
+    /// None if the node is too old to report them.
+    charters: Option<CharterStatus>,
+}
+
+#[derive(Debug, Serialize)]
+struct CharterStatus {
+    unresolved: Vec<Version>,
+    pending: Vec<Version>,
+}
+
+#[derive(Debug, Serialize)]
+struct Version {
+    #[serde(rename = "version")]
+    number: u32,
+    hash: String,
+    effective_from: Option<LocalTime>,
+}
+
+impl Version {
+    fn of(wire: &v1::CharterVersion) -> Self {
+        Self {
+            number: wire.version,
+            hash: hex(&wire.hash),
+            effective_from: time(wire.effective_from),
+        }
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(charters) = &self.charters else { return self.status.render(f) };
+        // A fork has an alarm of its own.
+        if self.status.charter_rivals.is_empty() {
+            for Version { number, hash, .. } in &charters.unresolved {
+                writeln!(
+                    f,
+                    "CHARTER      a conflicting version has displaced version {number} ({}), which a quorum signed (charter propose --resolves)",
+                    short(hash)
+                )?;
+            }
+        }
+        self.status.render(f)?;
+        for Version { number, effective_from, .. } in &charters.pending {
+            let from = or_dash(effective_from.as_ref());
+            write!(f, "\npending      charter version {number} takes effect at {from}")?;
+        }
+        Ok(())
     }
 }

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+use interlock_engine::charter::{Charter, Charters};
 use interlock_engine::ledger::rows::{CountersRow, LossRow};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding, WithholdingSign,
 };
 use interlock_record::{MemberId, Span};
+use interlock_trials::consortium::{Consortium, Shape};
 use interlock_wire::v1::{ClusterNode, ReportingStatus, SilentMember};
 
 use super::*;
@@ -72,6 +74,7 @@ fn leader() -> LeaderScrape {
             clock: ClockStatus { ahead: Some(-1_500_000), ..ClockStatus::default() },
             clocks: vec![(member, ClockSample { ahead: 2_000, round_trip: Span::ZERO })],
         }),
+        charters: charters(),
         accounts: vec![(member, account)],
         refusals: vec![("BAD_SIGNATURE", 21)],
         waiting: vec![(member, 4)],
@@ -90,6 +93,10 @@ fn leader() -> LeaderScrape {
         reporting: Some(reporting()),
         at: now(),
     }
+}
+
+fn charters() -> Arc<Charters> {
+    Arc::new(Charters::first(Charter::clone(&Consortium::new(&Shape::default()).charter)))
 }
 
 fn reporting() -> ReportingStatus {

@@ -73,7 +73,8 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             finding.reported(&status.not_listening, status.not_listening_diagnostic.as_ref()),
         );
     }
-    if !status.charter_rivals.is_empty() {
+    let is_unresolved = status.charters.as_ref().is_some_and(|it| !it.unresolved.is_empty());
+    if is_unresolved || !status.charter_rivals.is_empty() {
         findings.push(Finding::wrong(
             "CHARTER_FORK",
             msg!(doctor_charter_fork),

@@ -1,0 +1,24 @@
+//! The charter's part of a node's status.
+
+use interlock_engine::charter::{Charter, Charters};
+use interlock_record::Time;
+use interlock_wire::{timestamp, v1};
+
+pub(super) fn charter_rivals(charters: &Charters) -> Vec<Vec<u8>> {
+    charters.rivals().into_iter().flat_map(|it| &it.ids).map(|id| id.0.to_vec()).collect()
+}
+
+pub(super) fn charter_status(charters: &Charters, now: Time) -> v1::CharterStatus {
+    v1::CharterStatus {
+        unresolved: charters.unresolved().into_iter().map(version).collect(),
+        pending: charters.pending(now).iter().map(AsRef::as_ref).map(version).collect(),
+    }
+}
+
+fn version(charter: &Charter) -> v1::CharterVersion {
+    v1::CharterVersion {
+        version: charter.version,
+        hash: charter.id().0.to_vec(),
+        effective_from: charter.effective_from.map(timestamp),
+    }
+}

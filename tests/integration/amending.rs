@@ -225,8 +225,9 @@ async fn rivals_take_everybody_back_and_the_version_that_names_both_forward() {
     assert_eq!(first.code, Some(0), "{first:?}");
     all_at(&everyone(&consortium), 2).await;
     let second = consortium.apply(bolt, &other, &["bolt", "cato", "dune"]);
-    assert_eq!((second.code, &second.json["newest"]), (Some(1), &serde_json::json!(1)));
-    assert_eq!(second.json["refused"], serde_json::Value::Null, "it is signed, and has a rival");
+    assert_eq!((second.code, &second.json["newest"]), (Some(1), &serde_json::json!(2)));
+    assert!(second.json["refused"].to_string().contains("overtaken"), "{second:?}");
+    consortium.offer(bolt, &other, &["bolt", "cato", "dune"]).await;
     all_at(&everyone(&consortium), 1).await;
     for node in &consortium.nodes {
         eventually(&format!("{} knows both", node.name), async || {

@@ -4,7 +4,12 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use interlock_engine::charter::file::SignatureEntry;
+use interlock_engine::charter::{CharterSignature, SignedCharter};
+use interlock_node::transport::Dial as _;
 use interlock_record::{FeedId, Time};
+use interlock_wire::peer::OfferChartersRequest;
+use interlock_wire::peer::charter_offers_client::CharterOffersClient;
 use serde_json::Value;
 
 use crate::consortium::{Consortium, run};
@@ -117,6 +122,22 @@ impl Consortium {
         let signatures: Vec<PathBuf> =
             signers.iter().map(|member| self.sign(document, member)).collect();
         apply_signed(at, document, &signatures)
+    }
+
+    /// Sends a signed document to a node as the last member's node would after a partition.
+    pub(crate) async fn offer(&self, to: &Node, document: &Path, signers: &[&str]) {
+        let read = |file: &Path| std::fs::read_to_string(file).expect("the program wrote it");
+        let signatures = signers.iter().map(|member| -> CharterSignature {
+            let text = read(&self.sign(document, member));
+            serde_json::from_str::<SignatureEntry>(&text).expect("a signature").into()
+        });
+        let version = SignedCharter { document: read(document), signatures: signatures.collect() };
+        let transport = self.transport(&self.traitor());
+        let dialled = transport.dial(&to.address, to.name.parse().expect("a member id")).await;
+        let dialled = dialled.expect("the sender is a member");
+        let offer = tokio_stream::once(OfferChartersRequest { charter: Some((&version).into()) });
+        let mut client = CharterOffersClient::new(dialled.channel);
+        client.offer_charters(offer).await.expect("a quorum has signed it");
     }
 
     /// Proposes, signs and applies a version at a node; from when it is in force.

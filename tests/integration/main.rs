@@ -16,6 +16,7 @@ mod breaker;
 mod calls;
 mod canaries;
 mod casework;
+mod charter_mistakes;
 mod clock_jumps;
 mod clocks;
 mod cluster;

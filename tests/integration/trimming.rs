@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::path::PathBuf;
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
+use interlock_engine::charter::DEFAULT_CHARTER_RULES;
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_record::{Span, SubjectTag, Time, unhex};
 use interlock_store::Store;
@@ -236,7 +236,7 @@ async fn an_erased_borrowers_tag_ends_up_in_no_file_but_the_audit_log() {
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn so_does_that_of_a_borrower_whom_a_released_program_has_erased() {
     let Some(released) = RELEASE_C1959F6.program() else { return };
-    let rules = format!("rules = {NEWEST_CHARTER_RULES}");
+    let rules = format!("rules = {DEFAULT_CHARTER_RULES}");
     let limits = "min_keep = \"1ms\"\nretention = \"1ms\"\nmax_clock_skew = ";
     let mut consortium = Consortium::found(&["acme", "bolt"])
         .rewrite_charter(|it| it.replace("max_clock_skew = ", limits).replace(&rules, "rules = 2"))

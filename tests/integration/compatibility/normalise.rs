@@ -20,6 +20,7 @@ const ID_DIGITS: [usize; 5] = [8, 12, 16, 32, 64];
 const VOLATILE: &[(&str, &str)] = &[
     ("text", "* CreateToken *"),
     ("version", "* GetStatus *"),
+    ("newestRules", "* GetStatus *"),
     ("disk", "* GetStatus *"),
     // An encoded audit entry, which contains ids. The decoded fields are beside it.
     ("entry", "*"),

@@ -7,7 +7,7 @@ use super::{MEMBERS, SIGNERS};
 use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{all_at, said, say, word};
+use crate::governed::{all_at, said, word};
 use crate::hostile::reason;
 use crate::node::program;
 use crate::released::releases::RELEASE_C1959F6;
@@ -118,7 +118,7 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
 }
 
 #[tokio::test]
-async fn a_conflicting_version_displaces_a_feed_only_on_request_and_its_node_learns_of_it() {
+async fn a_conflicting_version_from_a_peer_displaces_a_feed_and_its_node_learns_of_it() {
     let mut consortium = Consortium::start_governed(&MEMBERS, 3).await;
     let (fresh, key) = consortium.enrol("acme");
     let add = ["--add-feed", &format!("acme/2={key}")];
@@ -137,14 +137,10 @@ async fn a_conflicting_version_displaces_a_feed_only_on_request_and_its_node_lea
     decides(bolt, 1, Measure::Review).await;
 
     let refused = consortium.apply(bolt, &rival, &SIGNERS);
-    assert!(refused.code == Some(1) && refused.stderr.contains("acme/2 record"), "{refused:?}");
+    assert!(refused.json["refused"].to_string().contains("overtaken"), "{refused:?}");
     assert_eq!(bolt.status().await.charter_version, 2);
 
-    // As if the fork had begun at a node that the record had not reached.
-    let [one, two] = SIGNERS.map(|member| consortium.sign(&rival, member));
-    let apply =
-        ["charter", "apply", word(&rival), "--node", &bolt.api(), "--void-records", "--late"];
-    say(&[&apply[..], &["--signature", word(&one), "--signature", word(&two)]].concat());
+    consortium.offer(bolt, &rival, &SIGNERS).await;
     decides(bolt, 1, Measure::None).await;
     acme.degraded(&[DegradedReason::Removed]).await;
     assert_eq!(acme.status().await.loss.map(|it| it.voided_records), Some(1));

@@ -19,7 +19,7 @@ const MARKS: [&str; 2] = ["Xq7Zk2Vd9Lw4Tn6Yb1Hs", "Rj5Mc8Gp3Fu0Ea7Ko2Wi"];
 async fn start(members: &[&str]) -> Consortium {
     let consortium = Consortium::found(members).rewrite_charter(|text| {
         let text = text.replace("max_clock_skew = ", "min_keep = \"1ms\"\nmax_clock_skew = ");
-        let rules = format!("rules = {}", interlock_engine::charter::NEWEST_CHARTER_RULES);
+        let rules = format!("rules = {}", interlock_engine::charter::DEFAULT_CHARTER_RULES);
         text.replace(&rules, "rules = 1")
     });
     consortium.configure("seen_every = \"100ms\"\n").run(members.len()).await

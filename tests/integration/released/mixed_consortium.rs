@@ -148,7 +148,7 @@ impl MixedConsortium {
         for node in signers {
             let member = &node.node.name;
             let key = self.path("governance").join(member).join("governance.key");
-            let out = self.path(&format!("{member}.sig"));
+            let out = version.with_extension(format!("{member}.sig"));
             let sign = ["--member", member, "--key", word(&key), "--out", word(&out)];
             run(&node.program, &[&["charter", "sign", word(version)], &sign[..]].concat());
             apply.extend(["--signature".to_owned(), word(&out).to_owned()]);

@@ -3,6 +3,7 @@
 //!
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
 
+mod charter_conflicts;
 mod cluster_data;
 mod continuing;
 mod counter_data;

@@ -19,7 +19,12 @@ impl Client {
         after_sequence: u64,
     ) -> Result<VoidedPage, Error> {
         let member = feed.member.to_string();
-        let request = v1::ListVoidedRecordsRequest { member, feed: feed.number.0, after_sequence };
+        let request = v1::ListVoidedRecordsRequest {
+            member,
+            feed: feed.number.0,
+            after_sequence,
+            with_effect: false,
+        };
         let page = match self.call(&request).await {
             Err(Error::Refused { refusal, .. }) if refusal.code == Code::Unimplemented => {
                 self.records_up_to_head(&request).await?
@@ -45,6 +50,6 @@ impl Client {
         let mut later = (request.after_sequence..head.map_or(0, |it| it.sequence))
             .map(|before| v1::VoidedRecord { sequence: before + 1, ..Default::default() });
         let records = later.by_ref().take(MAX_VOIDED_RECORDS).collect();
-        Ok(v1::ListVoidedRecordsResponse { records, more: later.next().is_some() })
+        Ok(v1::ListVoidedRecordsResponse { records, more: later.next().is_some(), effect: None })
     }
 }

@@ -23,6 +23,7 @@ pub use evidence::index::{
 pub(crate) use evidence::index::{check_eligibility, disputes_counted_before};
 pub use evidence::known::{EvidenceReader, is_case, is_history_of};
 pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
+pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
 pub use member::loans::{CountedLoan, LoanReplay, ReplayError, StoredLoan};
 pub use member::outbox::counter_disputes;

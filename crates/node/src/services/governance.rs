@@ -109,7 +109,8 @@ impl Governance for GovernanceService {
         &self,
         call: Call<v1::ListVoidedRecordsRequest>,
     ) -> Reply<v1::ListVoidedRecordsResponse> {
-        let v1::ListVoidedRecordsRequest { member, feed, after_sequence } = call.into_inner();
+        let v1::ListVoidedRecordsRequest { member, feed, after_sequence, with_effect } =
+            call.into_inner();
         let mut violations = Violations::default();
         let member = violations.check("member", member.parse::<MemberId>());
         if feed == 0 {
@@ -118,13 +119,19 @@ impl Governance for GovernanceService {
         let member = violations.finish(member)?;
         let (feed, store) = (FeedId { member, number: FeedNumber(feed) }, self.store.clone());
         let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
+        let effect =
+            if with_effect { Some(self.voided_effect(feed, after_sequence).await?) } else { None };
         let more = records.len() == MAX_VOIDED_RECORDS;
         let records = records.into_iter().map(|it| v1::VoidedRecord {
             sequence: it.sequence,
             time: Some(timestamp(it.time)),
             statements: it.statements.into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
         });
-        Ok(Response::new(v1::ListVoidedRecordsResponse { records: records.collect(), more }))
+        Ok(Response::new(v1::ListVoidedRecordsResponse {
+            records: records.collect(),
+            more,
+            effect,
+        }))
     }
 
     type PreviewPolicyStream = ReceiverStream<Result<v1::PreviewPolicyResponse, Status>>;

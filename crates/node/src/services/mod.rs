@@ -37,6 +37,7 @@ mod requests;
 mod responses;
 mod review;
 mod stepping;
+mod voided_effect;
 pub(crate) mod warning;
 mod write;
 

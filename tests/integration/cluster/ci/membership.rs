@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
+use interlock_engine::charter::DEFAULT_CHARTER_RULES;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::Value;
 
@@ -81,7 +81,7 @@ async fn exchange(node: &Node, peer: &Node, subject: u8) {
 
 /// Two members whose charter has rules that a released program knows.
 pub(in crate::cluster) fn with_rules(rules: u32) -> Consortium {
-    let newest = format!("rules = {NEWEST_CHARTER_RULES}");
+    let newest = format!("rules = {DEFAULT_CHARTER_RULES}");
     Consortium::found(&["acme", "bolt"])
         .rewrite_charter(|text| text.replace(&newest, &format!("rules = {rules}")))
 }

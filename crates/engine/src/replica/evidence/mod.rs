@@ -4,4 +4,5 @@ pub(super) mod ending;
 pub(super) mod index;
 pub(super) mod known;
 pub(super) mod voided;
+pub(super) mod voided_effect;
 pub(super) mod wrongful;

@@ -4,7 +4,6 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_client::view::VoidedPage;
 use interlock_client::{Client, Error};
 use interlock_engine::charter::file::SignatureEntry;
 use interlock_engine::charter::{Charter, CharterSignature, SignedCharter, missing_groups};
@@ -17,7 +16,8 @@ use super::diff::changes;
 use super::late::Late;
 use super::newer_rules::{NewerRules, Outdated};
 use super::signers::Signers;
-use super::voided::{VoidCheck, Voiding};
+use super::voided::{VoidCheck, VoidReport, Voiding};
+use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
@@ -28,7 +28,6 @@ use crate::times::localised;
 use crate::view::Render as _;
 
 const WOULD_VOID: &str = "it would void acknowledged records";
-const CONFLICTS: &str = "it conflicts with a version in force, which would void acknowledged records. Propose the change again";
 
 /// Submit a signed charter version to a node, which forwards it to every member.
 ///
@@ -76,7 +75,7 @@ struct Applied {
     newer_rules: Option<NewerRules>,
     /// The acknowledged records that it voids, or would void.
     #[serde(skip_serializing_if = "Option::is_none")]
-    voided: Option<VoidedPage>,
+    voided: Option<VoidReport>,
     /// The version's document.
     #[serde(skip)]
     file: PathBuf,
@@ -110,24 +109,23 @@ impl Apply {
         }
         let id = charter.id();
         let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
-        // Nothing happens where it holds already, or where nodes refuse it.
-        let has_effect = !held_before && signed.iter().all(Signers::suffice);
-        let document =
-            SignedCharter { document: charter.text.clone(), signatures: signatures.clone() };
-        // A version that conflicts with one in force takes that one back.
+        warn_of_policy(&charter);
+        let document = SignedCharter { document: charter.text.clone(), signatures };
+        // None if the node knows the version already, or will say why it is invalid.
         let result = chain.charters.with("charter", &document).ok().flatten();
-        let result = result.as_ref().unwrap_or(&chain.charters);
-        let conflicts = result.newest().id() != id;
-        let VoidCheck { voided, is_refused } = if has_effect {
-            let change = [chain.charters.newest(), result.newest()].map(AsRef::as_ref);
-            self.confirm(&node, [previous, &charter], change, &signed).await?
+        // Nodes up to 0.3.0 do not check this themselves.
+        let advance = result.map(|result| chain.charters.may_advance_to(&result));
+        let VoidCheck { voided, is_refused } = if advance == Some(Ok(())) {
+            note_superseding(previous, &charter);
+            warn_of_discarded(&chain.charters, &charter)?;
+            self.confirm(&node, previous, &charter, &signed).await?
         } else {
             VoidCheck::default()
         };
-        let outcome = if is_refused {
-            Err(if conflicts { CONFLICTS } else { WOULD_VOID }.to_owned())
-        } else {
-            send(&node, &charter, &signatures).await?
+        let outcome = match advance {
+            Some(Err(conflict)) => Err(conflict.to_string()),
+            _ if is_refused => Err(WOULD_VOID.to_owned()),
+            _ => send(&node, &charter, &document.signatures).await?,
         };
         let after = Chain::fetch(&node).await?;
         // A version that is known and does not hold has a rival. One that is unknown has not arrived.
@@ -158,20 +156,19 @@ impl Apply {
         Ok(if holds { Exit::Done } else { Exit::No })
     }
 
-    /// Names the records that the version voids, and asks for consent. `before` and `after` are the
-    /// versions in force.
+    /// Names the records that the version voids, and asks for consent.
     async fn confirm(
         &self,
         node: &Client,
-        [previous, next]: [&Charter; 2],
-        [before, after]: [&Charter; 2],
+        previous: &Charter,
+        next: &Charter,
         signed: &[Signers; 2],
     ) -> anyhow::Result<VoidCheck> {
         let report = |check: &VoidCheck| {
             let text = format!("version {} would void {}", next.version, check.voided.shown());
             text.lines().for_each(say);
         };
-        let check = self.voiding.check(node, before, after).await?;
+        let check = self.voiding.check(node, previous, next).await?;
         if !check.voided.records.is_empty() {
             report(&check);
         }
@@ -180,7 +177,7 @@ impl Apply {
         }
         self.consent.ask(preview(previous, next, signed)?).await?;
         // More may have been written while the prompt was open.
-        let latest = self.voiding.check(node, before, after).await?;
+        let latest = self.voiding.check(node, previous, next).await?;
         if latest.voided != check.voided {
             report(&latest);
         }
@@ -282,7 +279,7 @@ impl fmt::Display for Applied {
             }
             None => write!(
                 f,
-                "CHARTER FORK: version {version} was taken in, but it has a rival: version {newest} holds until one that names both is signed (charter propose --resolves)"
+                "CHARTER FORK: version {version} is known, but a conflicting version has displaced it: version {newest} holds (interlock node status)"
             ),
         }
     }

@@ -9,6 +9,7 @@ use interlock_engine::charter::Charter;
 use serde::Serialize;
 use toml::Value;
 
+use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};
 use crate::chain::CharterFile;
 use crate::exit::Exit;
 use crate::output::{Output, printable};
@@ -52,7 +53,12 @@ struct Difference {
 impl Diff {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (old, new) = (CharterFile::read(&self.old)?, CharterFile::read(&self.new)?);
+        if let CharterFile::Chain(chain) = &old {
+            warn_of_discarded(&chain.charters, new.newest())?;
+        }
         let (old, new) = (old.newest(), new.newest());
+        warn_of_policy(new);
+        note_superseding(old, new);
         let changes = changes(old, new)?;
         output.result(&Difference { from: old.version, to: new.version, changes })?;
         Ok(Exit::Done)

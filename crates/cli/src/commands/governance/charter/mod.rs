@@ -18,6 +18,7 @@ mod show;
 mod sign;
 mod signers;
 mod voided;
+mod warnings;
 
 use clap::Subcommand;
 

@@ -16,6 +16,8 @@ use crate::view::or_dash;
 
 /// The first rules under which a device's identifier may count in small letters.
 const SMALL_LETTERS_FROM: u32 = 2;
+/// The first rules that a released counter cannot read.
+const COUNTER_UPGRADE_FROM: u32 = 4;
 
 /// Whether members may be left behind.
 #[derive(Debug, Clone, Copy, Args)]
@@ -125,6 +127,12 @@ impl fmt::Display for NewerRules {
         }
         for part in left_behind {
             writeln!(f, "rules {}: {part}", self.to)?;
+        }
+        if self.to >= COUNTER_UPGRADE_FROM {
+            writeln!(
+                f,
+                "standbys and the counter are not checked: if you run any, upgrade them first"
+            )?;
         }
         if (self.from + 1..=self.to).contains(&SMALL_LETTERS_FROM) {
             writeln!(

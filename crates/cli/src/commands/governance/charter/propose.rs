@@ -21,11 +21,14 @@ use super::newer_rules::{NewerRules, Outdated};
 use super::proposed::Proposed;
 use super::schedule;
 use super::signers::needed;
+use super::warnings::{
+    note_departure, note_superseding, warn_of_discarded, warn_of_interim_policies, warn_of_policy,
+};
 use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::commands::operator::JoinRequest;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::Output;
 use crate::secret::{read_secret, write_public};
@@ -59,9 +62,14 @@ pub(crate) struct Propose {
     common: CommonChanges,
     #[command(flatten)]
     outdated: Outdated,
-    /// Resolve a charter fork: this version supersedes all conflicting versions.
+    /// Resolve a charter conflict: discard all conflicting versions. Repeat those of their changes
+    /// that you want to keep.
     #[arg(long)]
     resolves: bool,
+    /// Correct a pending version: take effect at its date, or at an earlier --effective-from, so
+    /// that its policy and limits never apply. Requires rules 4.
+    #[arg(long)]
+    supersede: bool,
     /// Output file; must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -157,7 +165,12 @@ impl Propose {
         let previous = known.newest().clone();
         let mut next = NextDocument::after(&previous)?;
         let issued_at = now();
-        let effective_from = schedule::choose(self.effective_from, &previous, issued_at)?;
+        let effective_from = if self.supersede {
+            let rules = self.common.rules.unwrap_or(previous.rules);
+            schedule::superseding(self.effective_from, &known, rules, issued_at)?
+        } else {
+            schedule::choose(self.effective_from, &previous, issued_at)?
+        };
         next.set("issued_at", value(issued_at.to_string()));
         next.set("effective_from", value(effective_from.to_string()));
         if self.resolves {
@@ -184,13 +197,17 @@ impl Propose {
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         write_public(&self.out, &text)?;
+        warn_of_policy(&charter);
+        note_superseding(&previous, &charter);
+        warn_of_interim_policies(&known, &charter)?;
+        if let CharterFile::Chain(chain) = &known {
+            warn_of_discarded(&chain.charters, &charter)?;
+        }
         if self.effective_from.is_some() {
             schedule::warn_if_distant(&charter);
         }
         for member in self.members.remove.iter().chain(&self.members.suspend) {
-            say(&format!(
-                "note: the flags of {member} go on counting until they expire or are withdrawn. Have {member} recall them before you propose this, or appoint a --trustee"
-            ));
+            note_departure(*member);
         }
         output.result(&Proposed {
             file: self.out,
@@ -346,14 +363,14 @@ fn allowance_item(allowance: &FeedAllowance) -> Result<Item, Failure> {
     ]))
 }
 
-/// The hashes of all rivals that are known.
+/// The hashes of the versions that are in conflict.
 fn rivals(known: &CharterFile) -> Result<Item, Failure> {
     let rivals = match known {
-        CharterFile::Chain(chain) => chain.charters.rivals(),
+        CharterFile::Chain(chain) => Some(chain.charters.next_resolves()),
         CharterFile::Document(_) => None,
     };
-    let rivals = rivals.ok_or_else(|| {
+    let rivals = rivals.filter(|ids| !ids.is_empty()).ok_or_else(|| {
         Failure::bad_input("--resolves: no rivals are known there: nothing is to be resolved")
     })?;
-    Ok(value(rivals.ids.iter().map(ToString::to_string).collect::<Array>()))
+    Ok(value(rivals.iter().map(ToString::to_string).collect::<Array>()))
 }

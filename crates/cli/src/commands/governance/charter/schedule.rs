@@ -1,9 +1,9 @@
-//! When a version takes effect. That must be later than for the version before it, and a version
-//! cannot be cancelled, so one that is scheduled far ahead holds up those that follow.
+//! When a version takes effect: later than the version before it, unless it supersedes that one.
 
-use interlock_engine::charter::Charter;
+use interlock_engine::charter::{Charter, SUPERSEDE_RULES};
 use interlock_record::{Span, Time};
 
+use crate::chain::CharterFile;
 use crate::clock::now;
 use crate::exit::{Failure, say};
 use crate::times::{LocalTime, Moment};
@@ -12,11 +12,13 @@ use crate::times::{LocalTime, Moment};
 const NOTICE: Span = Span::from_secs(3_600);
 /// A version that takes effect later than this gets a warning.
 const DISTANT: Span = Span::from_days(2);
+/// How closely a version follows one that is still pending.
+const STEP: Span = Span::from_millis(1);
 const AT_ONCE: &str = "Changes of members, feeds and keys, such as --suspend and --retire, apply at once all the same";
 
 /// The earliest `effective_from` of the version after `previous`.
 pub(super) fn earliest_after(previous: &Charter) -> Time {
-    previous.effective_from.map_or(Time::MIN, |from| from.plus(Span::from_millis(1)))
+    previous.effective_from.map_or(Time::MIN, |from| from.plus(STEP))
 }
 
 /// The `effective_from` of a proposal, given `--effective-from`.
@@ -52,11 +54,52 @@ pub(super) fn choose(
     Ok(asked)
 }
 
+/// The known versions that take effect at some time, earliest first.
+pub(super) fn scheduled(known: &CharterFile) -> Vec<&Charter> {
+    match known {
+        CharterFile::Chain(chain) => chain.charters.scheduled().iter().map(AsRef::as_ref).collect(),
+        CharterFile::Document(charter) => vec![charter.as_ref()],
+    }
+}
+
+/// The `effective_from` of a proposal with `--supersede` and these rules.
+pub(super) fn superseding(
+    asked: Option<Moment>,
+    known: &CharterFile,
+    rules: u32,
+    issued_at: Time,
+) -> Result<Time, Failure> {
+    let version = known.newest().version;
+    let dates = scheduled(known).into_iter().rev().filter_map(|it| it.effective_from);
+    let mut pending = dates.filter(|from| *from > issued_at);
+    let Some(last) = pending.next() else {
+        return Err(Failure::bad_input(format!(
+            "--supersede: version {version} has already taken effect. Leave the option out"
+        )));
+    };
+    if rules < SUPERSEDE_RULES {
+        return Err(Failure::bad_input(format!(
+            "--supersede: the charter has rules {rules}. Add --rules {SUPERSEDE_RULES}"
+        )));
+    }
+    match asked.map(|asked| asked.from(issued_at)) {
+        // A version that merely queued behind another has inherited its terms, so both must go.
+        None => Ok(pending.fold(last, |from, it| if it.plus(STEP) >= from { it } else { from })),
+        Some(asked) if (issued_at..=last).contains(&asked) => Ok(asked),
+        Some(_) => Err(Failure::bad_input(format!(
+            "--effective-from: with --supersede, expected a time between now and version {version}'s effective_from, {}",
+            LocalTime(last)
+        ))),
+    }
+}
+
 /// Says what a version holds up, if it takes effect far ahead.
 pub(super) fn warn_if_distant(charter: &Charter) {
-    if let Some(from) = charter.effective_from.filter(|from| *from > now().plus(DISTANT)) {
+    if charter.rules < SUPERSEDE_RULES
+        && let Some(from) = charter.effective_from.filter(|from| *from > now().plus(DISTANT))
+    {
         say(&format!(
-            "warning: version {} takes effect at {}, and cannot be cancelled once it is applied. Until then, no later version can change the policy, limits, quotas or the pepper, not even a leaked one. {AT_ONCE}",
+            "warning: version {} takes effect at {}, and cannot be cancelled once it is applied, except with --supersede under rules {SUPERSEDE_RULES}. Until then, no later version can change the policy, limits, quotas or the pepper, not even a leaked one. {AT_ONCE}",
             charter.version,
             LocalTime(from)
         ));

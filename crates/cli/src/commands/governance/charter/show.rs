@@ -96,6 +96,8 @@ struct VersionRow {
     hash: String,
     effective_from: Option<LocalTime>,
     holds: bool,
+    /// Whether a later version keeps its policy and limits from ever applying.
+    superseded: bool,
     /// The groups of the version before that signed it.
     signed: BTreeSet<String>,
     /// Its own groups that signed it.
@@ -126,11 +128,14 @@ fn versions(chain: &Chain) -> Vec<VersionRow> {
     known.sort_by_key(|charter| (charter.version, charter.id()));
     let row = |charter: &&Charter| {
         let [signed, signed_own] = chain.signed_by(charter).unwrap_or_default();
+        let holds = chain.charters.chain().iter().any(|held| held.id() == charter.id());
         VersionRow {
             version: charter.version,
             hash: charter.id().to_string(),
             effective_from: charter.effective_from.map(LocalTime),
-            holds: chain.charters.chain().iter().any(|held| held.id() == charter.id()),
+            holds,
+            superseded: holds
+                && chain.charters.scheduled().iter().all(|it| it.id() != charter.id()),
             signed,
             signed_own,
         }
@@ -304,7 +309,11 @@ impl CharterView {
             table.row([
                 row.version.to_string(),
                 short(&row.hash),
-                or_dash(row.effective_from.as_ref()),
+                if row.superseded {
+                    "superseded".to_owned()
+                } else {
+                    or_dash(row.effective_from.as_ref())
+                },
                 if row.holds { "yes" } else { "no" }.to_owned(),
                 if row.version == 1 { "-".to_owned() } else { signed.join(", ") },
             ]);

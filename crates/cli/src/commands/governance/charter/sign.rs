@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use super::late::Late;
 use super::schedule::warn_if_distant;
+use super::warnings::warn_of_policy;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
@@ -79,6 +80,7 @@ impl Sign {
         }
         self.late.check(&charter)?;
         warn_if_distant(&charter);
+        warn_of_policy(&charter);
         let key = SigningKey::from_seed(*read_secret(&self.key)?);
         let (role, named) = if self.recovery {
             (Role::Recovery, named.recovery_key)

@@ -4,15 +4,18 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{VoidedPage, VoidedRecordView};
+use interlock_client::view::{Term, VoidedRecordView};
 use interlock_client::{Client, Error};
 use interlock_engine::charter::Charter;
+use interlock_record::{FeedId, Measure, hex};
+use interlock_wire::v1;
+use serde::Serialize;
 
 use super::edit::is_deliberate_end;
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, counted, printable};
+use crate::output::{Output, counted, people, printable};
 use crate::view::{Render, time_or_dash};
 
 /// The most records that a message lists.
@@ -23,8 +26,13 @@ const MAX_SHOWN: usize = 20;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock charter voided")]
+  interlock charter voided
+  interlock charter voided --repaid dune/1")]
 pub(crate) struct Voided {
+    /// List instead the ids of the flags and loans whose repayment in this feed is void, for
+    /// `flag withdraw --cause REPAID`.
+    #[arg(long, value_name = "MEMBER/FEED", value_parser = crate::term::feed)]
+    repaid: Option<FeedId>,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -37,8 +45,15 @@ impl Voided {
         let newest = chain.charters.newest();
         let named = chain.charters.known().flat_map(|charter| charter.feeds());
         let displaced: BTreeSet<_> = named.filter(|feed| newest.feed(*feed).is_none()).collect();
-        for (feed, last) in newest.retired_feeds().chain(displaced.into_iter().map(|it| (it, 0))) {
-            let mut next = Some(last);
+        let mut ends = newest.retired_feeds().chain(displaced.into_iter().map(|it| (it, 0)));
+        if let Some(feed) = self.repaid {
+            let (_, last) = ends.find(|it| it.0 == feed).ok_or_else(|| {
+                Failure::bad_input(format!("{feed} is not a retired feed at this node"))
+            })?;
+            return list_repaid(&node, feed, last, output).await;
+        }
+        for (feed, last) in ends {
+            let (mut next, before) = (Some(last), count);
             while let Some(after) = next {
                 let page = node.list_voided(feed, after).await?;
                 next = page.records.last().filter(|_| page.more).map(|it| it.sequence);
@@ -47,11 +62,114 @@ impl Voided {
                     count += 1;
                 }
             }
+            if count > before
+                && let Some(effect) = Effect::fetch(&node, feed, last).await
+            {
+                output.flush()?;
+                effect.to_string().lines().for_each(say);
+            }
         }
         if count == 0 {
             say("this node has no voided records");
         }
         Ok(Exit::Done)
+    }
+}
+
+async fn list_repaid(
+    node: &Client,
+    feed: FeedId,
+    last: u64,
+    output: &mut Output,
+) -> anyhow::Result<Exit> {
+    let effect = evaluate(node, feed, last).await?;
+    for id in effect.repaid_flags.iter().chain(&effect.repaid_loans) {
+        output.result(&hex(id))?;
+    }
+    if effect.partial {
+        say(
+            "warning: too many statements are void, so this list may be incomplete: report the repayments again from your own records",
+        );
+    }
+    Ok(Exit::Done)
+}
+
+async fn evaluate(node: &Client, feed: FeedId, last: u64) -> Result<v1::VoidedEffect, Failure> {
+    let request = v1::ListVoidedRecordsRequest {
+        member: feed.member.to_string(),
+        feed: feed.number.0,
+        after_sequence: last,
+        with_effect: true,
+    };
+    let effect = node.call(&request).await?.effect;
+    effect.ok_or_else(|| {
+        Failure::new(Exit::Refused, "this node is too old to evaluate voided records")
+    })
+}
+
+/// What borrowers lose when a feed's last records are void.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct Effect {
+    feed: String,
+    repaid_flags: usize,
+    repaid_loans: usize,
+    rises: Vec<Rise>,
+    /// Whether the numbers are only lower bounds.
+    partial: bool,
+}
+
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct Rise {
+    from: Term<Measure>,
+    to: Term<Measure>,
+    people: u64,
+}
+
+impl Effect {
+    /// Only warns if the node cannot tell, because that must not prevent the revocation of a stolen key.
+    async fn fetch(node: &Client, feed: FeedId, last: u64) -> Option<Self> {
+        let effect = match evaluate(node, feed, last).await {
+            Ok(effect) => effect,
+            Err(error) => {
+                say(&format!(
+                    "warning: cannot tell whose measures rise without the last records of {feed}: {error}"
+                ));
+                return None;
+            }
+        };
+        let rises = effect.rises.iter().map(|it| Rise {
+            from: Term::from_wire(it.from),
+            to: Term::from_wire(it.to),
+            people: it.people,
+        });
+        Some(Self {
+            feed: feed.to_string(),
+            repaid_flags: effect.repaid_flags.len(),
+            repaid_loans: effect.repaid_loans.len(),
+            rises: rises.collect(),
+            partial: effect.partial,
+        })
+    }
+}
+
+impl fmt::Display for Effect {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (feed, at_least) = (&self.feed, if self.partial { "at least " } else { "" });
+        let rising = people(self.rises.iter().map(|it| it.people).sum());
+        write!(f, "without these records of {feed}, the measure rises for {at_least}{rising}")?;
+        for rise in &self.rises {
+            write!(f, "\n  {} -> {}: {}", rise.from, rise.to, people(rise.people))?;
+        }
+        if self.repaid_flags + self.repaid_loans > 0 {
+            write!(
+                f,
+                "\nthe repayment of {at_least}{} and {} is lost\n\
+                 once the feed is retired, `interlock charter voided --repaid {feed}` lists them for the member or its trustee to withdraw",
+                counted(self.repaid_flags, "flag"),
+                counted(self.repaid_loans, "running loan"),
+            )?;
+        }
+        Ok(())
     }
 }
 
@@ -64,10 +182,19 @@ pub(super) struct Voiding {
     void_records: bool,
 }
 
+/// The records that a version voids, and their effect for each feed.
+#[derive(Debug, Default, PartialEq, Eq, Serialize)]
+pub(super) struct VoidReport {
+    pub records: Vec<VoidedRecordView>,
+    /// Whether there may be more records.
+    more: bool,
+    effects: Vec<Effect>,
+}
+
 /// What a version would void.
 #[derive(Debug, Default)]
 pub(super) struct VoidCheck {
-    pub voided: VoidedPage,
+    pub voided: VoidReport,
     /// Whether that includes records that nobody asked to void.
     pub is_refused: bool,
 }
@@ -85,7 +212,10 @@ impl Voiding {
                 self.void_records || (next.feed(feed).is_some() && is_deliberate_end(next, feed)?);
             match node.list_voided(feed, last).await {
                 Ok(page) => {
-                    check.is_refused |= !is_intended && !page.records.is_empty();
+                    if !page.records.is_empty() {
+                        check.is_refused |= !is_intended;
+                        check.voided.effects.extend(Effect::fetch(node, feed, last).await);
+                    }
                     check.voided.records.extend(page.records);
                     check.voided.more |= page.more;
                 }
@@ -104,14 +234,17 @@ impl Voiding {
     }
 }
 
-impl Render for VoidedPage {
+impl Render for VoidReport {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let at_least = if self.more { "at least " } else { "" };
         write!(f, "{at_least}{}:", counted(self.records.len(), "acknowledged record"))?;
         for record in self.records.iter().take(MAX_SHOWN) {
             write!(f, "\n  {}", record.shown())?;
         }
-        if self.records.len() > MAX_SHOWN { f.write_str("\n  ...") } else { Ok(()) }
+        if self.records.len() > MAX_SHOWN {
+            f.write_str("\n  ...")?;
+        }
+        self.effects.iter().try_for_each(|effect| write!(f, "\n{effect}"))
     }
 }
 

@@ -248,7 +248,7 @@ pub(crate) struct TagHistory<'a> {
 }
 
 impl<'a> TagHistory<'a> {
-    fn new(reader: EvidenceReader<'a>, tag: SubjectTag, known: SubjectEvidence) -> Self {
+    pub(super) fn new(reader: EvidenceReader<'a>, tag: SubjectTag, known: SubjectEvidence) -> Self {
         let at = known.statements.last().map_or(reader.now, |it| it.position.time.max(reader.now));
         Self { reader, tag, known, at, accounts: OnceCell::new(), digests: DigestCache::default() }
     }

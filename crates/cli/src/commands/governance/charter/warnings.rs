@@ -1,0 +1,101 @@
+//! Warnings for those who draft, sign or apply a version. They go to standard error.
+
+use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES};
+use interlock_engine::policy::warnings::{Warning, warnings};
+use interlock_record::{MemberId, Time};
+
+use super::diff::changes;
+use super::schedule::scheduled;
+use crate::chain::CharterFile;
+use crate::exit::say;
+use crate::times::LocalTime;
+use crate::view::short;
+
+/// The keys that differ between any two versions.
+const BOOKKEEPING: [&str; 5] = ["effective_from", "issued_at", "previous", "resolves", "version"];
+
+/// Prints what `policy check` says about the version's policy.
+pub(super) fn warn_of_policy(charter: &Charter) {
+    for warning in warnings(&charter.policy) {
+        // A charter fills in the peers itself, and checks the delay against its own clock skew.
+        if !matches!(warning, Warning::PeersIgnored | Warning::ShortNoticeDelay(_)) {
+            say(&format!("warning: the policy of version {}: {warning}", charter.version));
+        }
+    }
+}
+
+/// Says what becomes of the statements of a member that is removed or suspended.
+pub(super) fn note_departure(member: MemberId) {
+    say(&format!(
+        "note: the flags of {member} go on counting until they expire or are withdrawn. Have {member} recall them before you propose this, or appoint a --trustee"
+    ));
+    say(&format!(
+        "note: repayments that {member} reports from now on will be void. Once this version is applied, have {member} run `interlock charter voided`, because its last records may reach no other node"
+    ));
+}
+
+/// Says that `next` supersedes pending versions, which its changed keys do not show.
+pub(super) fn note_superseding(previous: &Charter, next: &Charter) {
+    if next.previous == Some(previous.id())
+        && let Some(from) = next.effective_from
+        && Some(from) <= previous.effective_from
+    {
+        say(&format!(
+            "note: version {} supersedes every version that would take effect at {} or later",
+            next.version,
+            LocalTime(from)
+        ));
+    }
+}
+
+/// Warns of each pending policy that would still apply before the new policy of `next`.
+pub(super) fn warn_of_interim_policies(known: &CharterFile, next: &Charter) -> anyhow::Result<()> {
+    if !policies_differ(known.newest(), next)? {
+        return Ok(());
+    }
+    let mut before: Option<&Charter> = None;
+    for charter in scheduled(known) {
+        let from = charter.effective_from;
+        if next.issued_at < from
+            && from < next.effective_from
+            && before.map_or(Ok(true), |before| policies_differ(before, charter))?
+            && policies_differ(charter, next)?
+        {
+            say(&format!(
+                "warning: the policy of version {} still takes effect first, at {}. However briefly it applies, exit_percent can keep the measures that it imposes. If it is wrong, propose with --supersede and that date, which needs rules {SUPERSEDE_RULES}",
+                charter.version,
+                LocalTime(from.unwrap_or(Time::MIN))
+            ));
+        }
+        before = Some(charter);
+    }
+    Ok(())
+}
+
+/// Lists what `next` lacks of each conflicting branch that it discards.
+pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) -> anyhow::Result<()> {
+    if next.resolves.is_empty() {
+        return Ok(());
+    }
+    let open = charters.unresolved();
+    for tip in open.iter().filter(|tip| open.iter().all(|it| it.previous != Some(tip.id()))) {
+        let mut lost = changes(tip, next)?;
+        lost.retain(|change| !BOOKKEEPING.contains(&change.key.as_str()));
+        if !lost.is_empty() {
+            say(&format!(
+                "warning: this discards version {} ({}), and differs from it:",
+                tip.version,
+                short(&tip.id().to_string())
+            ));
+        }
+        for change in lost {
+            say(&change.to_string());
+        }
+    }
+    Ok(())
+}
+
+/// Compares the documents, because a parsed policy also lists the members.
+fn policies_differ(one: &Charter, other: &Charter) -> anyhow::Result<bool> {
+    Ok(changes(one, other)?.iter().any(|change| change.key.starts_with("policy.")))
+}

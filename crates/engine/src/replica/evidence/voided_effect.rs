@@ -1,0 +1,151 @@
+//! What borrowers lose when the records after a feed's end are void. Evidence is evaluated with and
+//! without those records, so the answer does not depend on whether the feed has ended yet.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{
+    FeedId, Measure, Position, Statement, StatementId, SubjectTag, WithdrawCause,
+};
+
+use crate::evidence::assemble;
+use crate::ledger::rows::PositionedStatement;
+use crate::ledger::{LedgerError, evidence_of};
+use crate::replica::evidence::index::{
+    Ineligible, SearchLimits, SubjectEvidence, check_eligibility, recalled_subjects, subject_of,
+};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
+use crate::replica::step::heads::record_at;
+use crate::timeline::timeline;
+
+/// How many statements are searched, and about how many subjects are evaluated. Subjects that only
+/// have new flags are counted separately, so that they cannot crowd out repayments.
+const LIMITS: SearchLimits = SearchLimits { statements: 2_000_000, subjects: 30_000 };
+
+/// The effect of voiding a feed's last records, without what has been put right since.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct VoidedEffect {
+    /// The flags that count although those records report them as repaid.
+    pub repaid_flags: Vec<StatementId>,
+    /// The activities that run although those records close them as repaid.
+    pub repaid_loans: Vec<StatementId>,
+    /// How many subjects go from one announced measure to a more severe one.
+    pub rises: BTreeMap<(Measure, Measure), u64>,
+    /// Whether there were too many statements to examine them all.
+    pub is_partial: bool,
+}
+
+/// The effect of ending `feed` at the record `last`.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn voided_effect(
+    reader: EvidenceReader<'_>,
+    feed: FeedId,
+    last: u64,
+) -> Result<VoidedEffect, LedgerError> {
+    let reader = EvidenceReader { member: feed.member, ..reader };
+    let is_voided =
+        |at: Position| (at.member, at.feed) == (feed.member, feed.number) && at.sequence > last;
+    let (subjects, is_partial) = subjects_after(reader, feed, last)?;
+    let mut effect = VoidedEffect { is_partial, ..VoidedEffect::default() };
+    for tag in subjects {
+        let Some(rows) = evidence_of(reader.ledger, tag)? else { continue };
+        let (mut with, mut without) = (Vec::new(), Vec::new());
+        for (placed, why) in check_eligibility(reader.ledger, reader.charters, &rows.statements)? {
+            match why {
+                None | Some(Ineligible::FeedEnded) if is_voided(placed.position) => {
+                    with.push(placed)
+                }
+                None => {
+                    with.push(placed.clone());
+                    without.push(placed);
+                }
+                Some(_) => {}
+            }
+        }
+        effect.add(&history(reader, tag, with), &history(reader, tag, without));
+    }
+    Ok(effect)
+}
+
+impl VoidedEffect {
+    /// Compares one subject's evidence with and without the voided statements.
+    fn add(&mut self, with: &History<'_>, without: &History<'_>) {
+        let flags =
+            without.own_flags(|it| it.is_live() && is_repaid(it, with) && !is_repaid(it, without));
+        self.repaid_flags.extend(flags.iter().map(|it| it.placed.id));
+        for &id in &without.tags[0].known.ids.activities {
+            if with.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::Repaid)
+                && without.withdrawals(id).next().is_none()
+            {
+                self.repaid_loans.push(id);
+            }
+        }
+        let (setting, at) = (with.reader.setting(), with.tags[0].at);
+        let from = timeline(&setting, &with.tags[0].known.evidence).announced(at);
+        let to = timeline(&setting, &without.tags[0].known.evidence).announced(at);
+        if to > from {
+            *self.rises.entry((from, to)).or_default() += 1;
+        }
+    }
+}
+
+/// Whether a flag's case was reported as repaid, and has not been flagged again since.
+fn is_repaid(flag: &KnownFlag<'_>, history: &History<'_>) -> bool {
+    let (reason, case) = (flag.flag.reason, flag.flag.case_ref.as_deref());
+    history.repayment(reason, case).is_some_and(|repayment| {
+        let later = history.own_flags(|it| it.placed.position > repayment.position);
+        flag.placed.position < repayment.position
+            && !later.iter().any(|it| it.is_replaced_by(flag.flag) && it.is_live())
+    })
+}
+
+fn history(
+    reader: EvidenceReader<'_>,
+    tag: SubjectTag,
+    statements: Vec<PositionedStatement>,
+) -> History<'_> {
+    let (evidence, ids) = assemble(&statements);
+    let known = SubjectEvidence { statements, evidence, ids };
+    History { reader, tags: vec![TagHistory::new(reader, tag, known)] }
+}
+
+/// The subjects whose measures the records after `last` may lower, and whether some are left out.
+fn subjects_after(
+    reader: EvidenceReader<'_>,
+    feed: FeedId,
+    last: u64,
+) -> Result<(BTreeSet<SubjectTag>, bool), LedgerError> {
+    let EvidenceReader { ledger, charters, .. } = reader;
+    let (mut subjects, mut flagged) = (BTreeSet::new(), BTreeSet::new());
+    let (mut limits, mut sequence, mut is_partial) = (LIMITS, last.saturating_add(1), false);
+    while let Some(row) = record_at(ledger, feed, sequence)? {
+        if limits.are_reached() || subjects.len() >= LIMITS.subjects {
+            is_partial = true;
+            break;
+        }
+        let record = row.verified()?;
+        for (index, _, statement) in record.statements(charters.rules_at(record.header().time)) {
+            limits.statements = limits.statements.saturating_sub(1);
+            match statement {
+                Ok(Statement::Flag(_)) if flagged.len() >= LIMITS.subjects => is_partial = true,
+                // It may replace a more severe flag.
+                Ok(Statement::Flag(flag)) => _ = flagged.insert(flag.subject),
+                Ok(Statement::Recall(recall)) => {
+                    let placed = (&recall, record.position(index));
+                    let found = recalled_subjects(placed, &[], &mut limits, charters, ledger)?;
+                    is_partial |= found.next.is_some();
+                    subjects.extend(found.subjects);
+                }
+                Ok(Statement::Activity(_)) | Err(_) => {}
+                Ok(other) => subjects.extend(match other.target() {
+                    Some(id) => subject_of(ledger, id)?,
+                    None => other.subject(),
+                }),
+            }
+        }
+        sequence += 1;
+    }
+    subjects.append(&mut flagged);
+    Ok((subjects, is_partial))
+}

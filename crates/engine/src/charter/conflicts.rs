@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_record::Digest;
+use interlock_record::{Digest, FeedId};
 
 use super::read::MAX_RESOLVED;
 use super::{Charter, Charters, NotASuccessor};
@@ -40,7 +40,7 @@ impl Charters {
         let mut resolved: BTreeSet<Digest> = self.chain().iter().map(|it| it.id()).collect();
         for charter in self.chain() {
             let named = || charter.resolves.iter().filter_map(|id| self.known.get(id));
-            // A single sibling was no fork: it was in force, and has been replaced.
+            // Naming a single sibling replaces it without any fork, so it stays unresolved.
             if named().filter(|it| it.previous == charter.previous).count() != 1 {
                 resolved.extend(named().flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
             }
@@ -63,6 +63,14 @@ impl Charters {
             ids.push(newest);
         }
         ids
+    }
+
+    /// Up to which version the node of a retired or displaced feed may fetch; none for other feeds.
+    /// That must be enough to outgrow any displaced branch on which the feed is still active.
+    pub fn last_version_for(&self, feed: FeedId) -> Option<u32> {
+        let ended = self.retired_by(feed).or_else(|| self.displaced(feed))?;
+        let active = self.known().filter(|it| it.feed(feed).is_some_and(|it| it.last.is_none()));
+        Some(active.map(|it| it.version.saturating_add(1)).fold(ended.version, u32::max))
     }
 
     /// The highest number at which two known versions have the same predecessor.

@@ -34,7 +34,9 @@ pub enum NotASuccessor {
         of: u32,
     },
     /// Another version was adopted after it was drafted.
-    #[error("another version has overtaken it: propose the change again")]
+    #[error(
+        "another version has overtaken it: propose the change again or, if it resolves a fork, apply it at a node that shows the fork"
+    )]
     Overtaken,
     /// It leaves a conflict between known versions open.
     #[error("it does not resolve all conflicting versions: propose it again with --resolves")]

@@ -90,11 +90,7 @@ impl PeerService {
         let Some(caller) = request.extensions().get::<PeerIdentity>() else { return Ok(None) };
         let charters = self.context.charters.now();
         let displaced = charters.displaced(caller.feed());
-        // A displaced feed's node keeps its own branch until it sees one that is as long.
-        let naming = charters.known().filter(|it| it.feed(caller.feed()).is_some());
-        let branch_end = displaced.and(naming.map(|it| it.version).max());
-        let retired = charters.retired_by(caller.feed()).map(|it| it.version);
-        let Some(last) = retired.or(branch_end) else { return Ok(None) };
+        let Some(last) = charters.last_version_for(caller.feed()) else { return Ok(None) };
         let permit = self.context.retired_admission.admit_pull(caller.member());
         let permit = permit.map_err(|error| self.rejected(error))?;
         let reader = CharterReader::new(request.get_ref().from_version);

@@ -125,7 +125,11 @@ fn a_superseded_policy_locks_nobody() {
             let signed = draft(&network, 0, from, |text| text.replace(old, new));
             network.amend(member(0), signed).expect("it follows the version in force");
             network.run(secs(1));
+            // This member learns of the correction only after the date, and must revise its lock.
+            network.partition(&BTreeMap::from([(member(2), 1)]));
         }
+        network.run(secs(8));
+        network.heal();
         assert_eq!(converge(&mut network), 0);
         let is_locked = journal(network.ledger(member(3))).iter().any(
             |entry| matches!(&entry.event, JournalEvent::Announced(it) if it.to == Measure::Lock),

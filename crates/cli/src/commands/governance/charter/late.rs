@@ -27,7 +27,7 @@ impl Late {
         match from.filter(|from| *from < now && !self.late) {
             None => Ok(()),
             Some(from) => Err(Failure::bad_input(format!(
-                "effective_from {} has passed: nodes would revise what they have decided since. Propose the version again with a later time; or, if it must be this one, say --late",
+                "effective_from {} has passed: nodes would revise what they have decided since. Propose the version again with a later time; or, if it must be this one, say --late. A version from --supersede needs --late to undo the measures of the policy that it corrects",
                 LocalTime(from)
             ))),
         }

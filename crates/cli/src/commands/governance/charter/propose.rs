@@ -165,8 +165,8 @@ impl Propose {
         let previous = known.newest().clone();
         let mut next = NextDocument::after(&previous)?;
         let issued_at = now();
+        let rules = self.common.rules.unwrap_or_else(|| self.inherited_rules(&known));
         let effective_from = if self.supersede {
-            let rules = self.common.rules.unwrap_or(previous.rules);
             schedule::superseding(self.effective_from, &known, rules, issued_at)?
         } else {
             schedule::choose(self.effective_from, &previous, issued_at)?
@@ -175,6 +175,7 @@ impl Propose {
         next.set("effective_from", value(effective_from.to_string()));
         if self.resolves {
             next.set("resolves", rivals(&known)?);
+            next.set("rules", value(i64::from(rules)));
         }
         let ends = self.ends(&previous).await?;
         let requests = self.members.join.iter();
@@ -224,6 +225,18 @@ impl Propose {
             signers: needed(&previous, &charter),
         })?;
         Ok(Exit::Done)
+    }
+
+    /// A resolving version keeps the highest rules of those that it discards: lower ones could
+    /// reopen an earlier conflict, and would hide from outdated nodes that they are behind.
+    fn inherited_rules(&self, known: &CharterFile) -> u32 {
+        let rules = known.newest().rules;
+        match known {
+            CharterFile::Chain(chain) if self.resolves => {
+                chain.charters.unresolved().iter().map(|it| it.rules).fold(rules, u32::max)
+            }
+            _ => rules,
+        }
     }
 
     /// The last records that count of all feeds that end; those not given are asked of the node.

@@ -45,6 +45,11 @@ pub(super) fn note_superseding(previous: &Charter, next: &Charter) {
             next.version,
             LocalTime(from)
         ));
+        if Some(from) < previous.effective_from {
+            say(
+                "note: the pending changes that it keeps, including any new pepper, move to that time",
+            );
+        }
     }
 }
 

@@ -79,3 +79,30 @@ fn the_terms_of_a_superseded_version_never_apply() {
     let released = refused(&wrong, &sign(next(&wrong, 10, with_rules(3)), "abc"));
     assert!(released.to_string().contains("later than that of version 2"), "{released}");
 }
+
+#[test]
+fn under_rules_4_a_resolution_yields_to_a_longer_branch_whose_tip_it_does_not_name() {
+    let base = extended(&charters(), 5, with_rules(4));
+    let branch = extended(&base, 10, same);
+    let forked = taken(&branch, &sign(next(&base, 11, same), "abc"));
+    let resolved = extended(&forked, 12, resolving(&forked.next_resolves()));
+    let after = taken(&resolved, &sign(next(&branch, 13, same), "abc"));
+    assert_eq!((after.newest().version, after.unresolved().len()), (4, 2));
+}
+
+#[test]
+fn a_removal_survives_a_shorter_branch_and_the_removed_node_may_fetch_enough_to_see_that() {
+    let base = extended(&charters(), 5, with_rules(4));
+    let feed = FeedId { member: "d".parse().expect("an id"), number: FeedNumber(1) };
+    let removed = extended(&base, 10, |text| {
+        text.replace("id = \"d\"\n", "id = \"d\"\nstatus = \"removed\"\n")
+            .replace("[policy]", "last = { sequence = 0 }\n[policy]")
+    });
+    let stale = sign(next(&base, 11, same), "abc");
+    assert_eq!(removed.may_advance_to(&taken(&removed, &stale)), Err(NotASuccessor::Overtaken));
+    let longer = extended(&removed, 20, same);
+    let after = taken(&longer, &stale);
+    assert_eq!(after.newest().members[&feed.member].status, Status::Removed);
+    let last = [&base, &longer, &after].map(|it| it.last_version_for(feed));
+    assert_eq!(last, [None, Some(3), Some(4)]);
+}

@@ -2,13 +2,19 @@
 
 use interlock_record::StatementId;
 use interlock_wire::v1::{self, Measure, Severity};
+use serde_json::{Value, json};
 
 use crate::calls::{flag, raising, tag};
-use crate::consortium::Consortium;
+use crate::consortium::{Consortium, run};
 use crate::eventually;
-use crate::governed::{SEEN_SOON, all_at};
+use crate::governed::{SEEN_SOON, all_at, word};
+use crate::importing::{day, person};
 use crate::node::Node;
 use crate::succession::{all_decide, decides};
+
+const POLICY: &str = include_str!("../../clients/test-policy.toml");
+const OVERDUE: &str = "OVERDUE --days-overdue 65 --applied-measure LOCK";
+const SIGNERS: [&str; 2] = ["acme", "bolt"];
 
 #[tokio::test]
 async fn a_trustee_takes_back_what_a_member_that_is_gone_has_said() {
@@ -67,6 +73,162 @@ async fn withdraw(desk: &Node, flag: StatementId) {
         };
         let withdrawn = desk.platform().await.withdraw(request).await;
         withdrawn.map(|_| ()).map_err(|status| format!("{status:?}"))
+    })
+    .await;
+}
+
+/// A consortium in which acme and cato have locked the first three people.
+async fn with_locked_borrowers() -> Consortium {
+    let consortium =
+        Consortium::found_governed_with(&["acme", "bolt", "cato"], POLICY, |_| String::new());
+    let consortium = consortium.run(3).await;
+    for who in 1..=3 {
+        report(&consortium.nodes[0], who, 9, OVERDUE);
+        report(
+            &consortium.nodes[2],
+            who,
+            9,
+            &format!("{OVERDUE} --record-activity --granted-at 90d"),
+        );
+    }
+    consortium.agreed().await;
+    consortium
+}
+
+/// Reports the person's loan as of some days ago.
+fn report(node: &Node, who: usize, ago: i64, status: &str) -> Value {
+    let (id, as_of) = (person(who), day(ago));
+    node.ask(&format!("loan report L-{who} --id-number {id} --as-of {as_of} --status {status}"))
+        .json
+}
+
+async fn announces(node: &Node, who: usize, measure: &str) {
+    eventually(&format!("{} announces {measure} for person {who}", node.name), async || {
+        let found = node.ask(&format!("lookup --id-number {}", person(who))).json;
+        let is_expected = found["decisions"][0]["consortium"]["announced"] == measure;
+        is_expected.then_some(()).ok_or_else(|| found.to_string())
+    })
+    .await;
+}
+
+async fn start_trustee(consortium: &Consortium, desk: &mut Node) {
+    all_at(&[&consortium.nodes[0], &consortium.nodes[1]], 2).await;
+    std::fs::copy(consortium.export(&consortium.nodes[0]), desk.path("charter.toml"))
+        .expect("the file is writable");
+    desk.configure("cato", "feed = 2\n");
+    desk.start();
+    desk.answers().await;
+    desk.signs().await;
+    announces(desk, 3, "LOCK").await;
+}
+
+#[tokio::test]
+async fn a_trustees_repayments_become_withdrawals() {
+    let mut consortium = with_locked_borrowers().await;
+    let second_loan =
+        format!("loan report M-2 --id-number {} --as-of 9d --status {OVERDUE}", person(2));
+    consortium.nodes[2].ask(&second_loan).success();
+    consortium.agreed().await;
+    consortium.nodes[2].terminate().await;
+    let ((mut desk, key), acme) = (consortium.enrol("cato"), &consortium.nodes[0]);
+    let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
+    let removal = ["--remove", "cato", "--trustee", &trustee, "--address", &address];
+    consortium.amend(acme, &removal, &SIGNERS);
+    start_trustee(&consortium, &mut desk).await;
+    desk.caught_up().await;
+
+    assert_eq!(report(&desk, 1, 3, OVERDUE)["why_diagnostic"]["code"], "LOAN_NOT_REPAYMENT");
+    for status in ["SETTLED --dry-run", "SETTLED"] {
+        let outcome = report(&desk, 1, 2, status);
+        let statements = outcome["statements"].as_array().expect("a list");
+        let causes: Vec<_> = statements.iter().map(|it| &it["cause"]).collect();
+        assert_eq!(
+            json!([outcome["result"], outcome["before"], outcome["after"], causes]),
+            json!(["APPLIED", "LOCK", "REVIEW", ["REPAID", "REPAID"]]),
+            "{outcome}"
+        );
+    }
+    assert_eq!(report(&desk, 1, 2, "SETTLED")["result"], "UNCHANGED");
+
+    let cure = |options: &str| desk.ask(&format!("flag cure --id-number {} {options}", person(2)));
+    cure("--kind IDENTITY_VERIFIED").fails_with("a trustee only withdraws");
+    cure("--kind REPAID --case-ref L-9").fails_with("covers no live flag");
+    for is_retry in [false, true] {
+        let cured = cure("--kind REPAID --idempotency-key both-loans").success();
+        let outcome = &cured["outcomes"][0];
+        assert_eq!(
+            json!([cured["repeated_request"], outcome["after"], outcome["why"]]),
+            json!([is_retry, "REVIEW", null])
+        );
+    }
+
+    let list = desk.path("repaid.csv");
+    std::fs::write(&list, format!("loan,id_number,status\nL-3,{},CURRENT\n", person(3)))
+        .expect("the file is writable");
+    let imported = desk.online(&["loan", "import", word(&list), "--as-of", &day(2)]).success();
+    assert_eq!(json!([imported["repayments"], imported["measures"]["fall"]]), json!([1, 1]));
+    desk.ask(&format!("imports undo {} --dry-run", imported["import"]))
+        .fails_with("cannot be undone");
+    for who in 1..=3 {
+        announces(acme, who, "REVIEW").await;
+    }
+}
+
+#[tokio::test]
+async fn repayments_that_a_removal_voids_are_shown_and_can_be_restored() {
+    let mut consortium = with_locked_borrowers().await;
+    let (mut desk, key) = consortium.enrol("cato");
+    let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
+    let removal = ["--remove", "cato", "--trustee", &trustee, "--address", &address];
+    let (draft, _) = consortium.propose(&consortium.nodes[0], &removal);
+    // The second borrower falls behind again, so that their flag must stay.
+    for (who, ago, status) in [(1, 5, "SETTLED"), (2, 5, "CURRENT"), (2, 2, OVERDUE)] {
+        assert_eq!(report(&consortium.nodes[2], who, ago, status)["result"], "APPLIED");
+    }
+    consortium.agreed().await;
+    // The third borrower's repayment reaches no other node.
+    for node in &mut consortium.nodes[..2] {
+        node.terminate().await;
+    }
+    assert_eq!(report(&consortium.nodes[2], 3, 2, "CURRENT")["result"], "APPLIED");
+    consortium.nodes[2].terminate().await;
+    let mut consortium = consortium.run(2).await;
+
+    let acme = &consortium.nodes[0];
+    let refused = consortium.apply(acme, &draft, &SIGNERS);
+    let effect = json!({
+        "feed": "cato/1",
+        "repaid_flags": 1,
+        "repaid_loans": 1,
+        "rises": [{ "from": "REVIEW", "to": "LOCK", "people": 1 }],
+        "partial": false,
+    });
+    assert_eq!(refused.json["voided"]["effects"][0], effect, "{refused:?}");
+    refused.fails_with("the repayment of 1 flag and 1 running loan is lost");
+    let [one, two] = SIGNERS.map(|member| consortium.sign(&draft, member));
+    let apply = ["charter", "apply", word(&draft), "--void-records", "--late"];
+    acme.online(&[&apply[..], &["--signature", word(&one), "--signature", word(&two)]].concat())
+        .success();
+    announces(acme, 1, "LOCK").await;
+
+    start_trustee(&consortium, &mut desk).await;
+    consortium.nodes[2].start();
+    let [acme, _, cato] = &consortium.nodes[..] else { unreachable!("three nodes") };
+    cato.answers().await;
+    all_at(&[cato], 2).await;
+    let repaid =
+        |node: &Node| run(&["charter", "voided", "--repaid", "cato/1", "--node", &node.api()]);
+    let all = repaid(cato);
+    assert_eq!((repaid(acme).lines().count(), all.lines().count()), (2, 3));
+    for id in all.lines() {
+        desk.online(&["flag", "withdraw", "--cause", "REPAID", id]).success();
+    }
+    for (who, measure) in [(1, "REVIEW"), (2, "LOCK"), (3, "REVIEW")] {
+        announces(acme, who, measure).await;
+    }
+    eventually("no repayment is left void", async || {
+        let left = repaid(acme);
+        if left.trim().is_empty() { Ok(()) } else { Err(left) }
     })
     .await;
 }

@@ -70,6 +70,7 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     rig.wait_days(1);
 
     report(cato, 1, "CURRENT");
+    report(cato, 3, "CURRENT");
     let (mut desk, key) = rig.consortium.enrol("desk");
     std::fs::copy(acme.path("pepper.key"), desk.path("pepper.key")).expect("the file exists");
     let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
@@ -92,6 +93,9 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
         .fails_with("NOT_ENTITLED");
     about(&desk, 1, "activity close --case-ref L-1");
     assert_eq!(counts(acme, 1).await.1, 0);
+    desk.signs().await;
+    report(&desk, 3, "SETTLED");
+    assert_eq!(counts(acme, 3).await.1, 0, "a trustee's report closes the loan too");
 }
 
 async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing) {

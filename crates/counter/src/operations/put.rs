@@ -61,6 +61,11 @@ impl Call {
                 (entry.dispute, entry.earlier_disputes, entry.closed_at) = Default::default();
                 close(entry, WithdrawCause::Error, now);
             }),
+            Some(Action::Loan(loan @ Loan { draft: Some(draft), .. }))
+                if is_trustee && loan.end() == WithdrawCause::Repaid =>
+            {
+                self.change(&draft.ids, rows, |it| close(it, WithdrawCause::Repaid, now));
+            }
             _ if is_trustee => {}
             Some(Action::Dispute(ground)) => {
                 for (subject, mut entry) in self.find(id, rows).map(owned).collect::<Vec<_>>() {

@@ -186,10 +186,6 @@ impl LoansService {
             );
             return Err(refusal(ErrorReason::NeedsRules, message));
         }
-        if charters.feed(self.feed).is_some_and(|feed| feed.trustee.is_some()) {
-            let message = "a trustee only withdraws, recalls and resolves";
-            return Err(refusal(ErrorReason::NotEntitled, message));
-        }
         Ok(())
     }
 }

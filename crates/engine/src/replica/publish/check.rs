@@ -11,6 +11,7 @@ use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{TargetKind, subject_evidence, target};
 use crate::replica::evidence::voided::is_request_voided;
+use crate::replica::publish::trustee::as_repayment;
 use crate::replica::publish::{Publisher, SaltedStatement};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::clock::MAX_SET_BACK;
@@ -111,7 +112,11 @@ fn check_meaning(
 ) -> Result<Result<(), PublishRefused>, LedgerError> {
     let not_entitled = |why| Ok(Err(PublishRefused::NotEntitled { index, why }));
     if !feeds.charters.may_issue(feeds.own, statement) {
-        return not_entitled("a trustee only withdraws, recalls and resolves");
+        return not_entitled(if as_repayment(statement).is_some() {
+            "a trustee reports a repayment by withdrawing the flags that it covers, and this one covers no live flag"
+        } else {
+            "a trustee only withdraws, recalls and resolves"
+        });
     }
     let (needs, has) = (statement.since_rules(), feeds.charters.rules_at(work.now));
     if needs > has {

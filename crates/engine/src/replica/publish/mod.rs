@@ -46,6 +46,7 @@ mod signed_record;
 mod signing_gate;
 mod simulated;
 mod skip;
+mod trustee;
 
 pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
@@ -194,6 +195,7 @@ impl Publisher {
             if pack.affects(&tags) || !pack.activities.is_disjoint(&activities) {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
+            trustee::replace_repayments(&mut drafts, reader(feeds, work))?;
             routing::route(&mut drafts, reader(feeds, work))?;
             match self.check(&drafts, request.as_ref(), feeds, work)? {
                 Ok(CheckedRequest::Sign(statements)) => {

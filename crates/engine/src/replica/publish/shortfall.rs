@@ -119,6 +119,10 @@ impl EvidenceReader<'_> {
         cure: &Cure,
         tags: &[SubjectTag],
     ) -> Result<Option<WriteWarning>, LedgerError> {
+        // A trustee's repayment has withdrawn its flags by now, and is refused if there are none.
+        if self.is_trustee() {
+            return Ok(None);
+        }
         if !self.policy().cures.contains_key(&cure.kind) {
             return Ok(Some(WriteWarning::NoCureRule));
         }

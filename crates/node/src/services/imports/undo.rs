@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::ImportRow;
-use interlock_engine::local::Actor;
+use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{LoanBatch, LoansReported, UndoPage, Write, WriteMode};
 use interlock_record::Statement;
 use interlock_wire::v1;
 use tokio::time::Instant;
 use tonic::Status;
 
+use crate::services::responses::act_refused;
 use crate::services::{WriteContext, random_seed, read_store};
 
 /// How long a preview counts items. Counting people takes about as long, and clients wait 10 s.
@@ -45,6 +46,11 @@ pub(super) async fn preview(
     let measures_hidden = measures_hidden || import.is_at_counter;
     let preview =
         node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota).await?;
+    if import.can_undo()
+        && let Err(refused @ ActionError::Import(..)) = &preview.result
+    {
+        return Err(act_refused(refused, node.now()));
+    }
     let mut effect = node.effect(&preview.effect, measures_hidden);
     let (items, partial) = (items + at_counter, place.is_some() || !is_complete);
     if import.is_at_counter {

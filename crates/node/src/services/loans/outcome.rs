@@ -260,6 +260,10 @@ pub(in crate::services) fn describe(
             Code::LoanNothingCorrected.into(),
             "this correction matches no stored report, and is stored as the loan's first: check the loan number".into(),
         ),
+        LoanCaveat::NotARepayment => (
+            Code::LoanNotRepayment.into(),
+            "a trustee reports only repayments, as SETTLED or CURRENT".into(),
+        ),
         LoanCaveat::BeforeRestore => (
             Code::LoanBeforeRestore.into(),
             "not flagged: the report dates from before this node lost data, and its flag may have been corrected or erased since; if the arrears are true, send it as a correction or with today's as_of".into(),

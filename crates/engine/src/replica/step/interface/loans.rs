@@ -238,6 +238,8 @@ pub enum LoanCaveat {
     NothingCorrected(Option<Time>),
     /// The report may have been sent before the store was lost, so it raises no new flag.
     BeforeRestore,
+    /// A trustee has reported something other than a repayment.
+    NotARepayment,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.
     FlagLeft(Time),
     /// An undo leaves the repayment or sale that was signed at this time, which belongs to no stored report.

@@ -7,7 +7,7 @@ use interlock_record::Reason;
 use super::{Merged, MergedLoan};
 use crate::local::LocalSettings;
 use crate::replica::evidence::known::EvidenceReader;
-use crate::replica::step::interface::{LoanOutcome, LoanReport, LoanResult};
+use crate::replica::step::interface::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 
 impl MergedLoan {
     /// Merges the reports with these indexes, and returns the accepted ones. The others get a caveat in `outcomes`.
@@ -21,6 +21,14 @@ impl MergedLoan {
         let simulated = settings.simulates(Reason::Overdue);
         let mut accepted: Vec<(usize, Merged)> = Vec::new();
         for &index in indexes {
+            if reader.is_trustee() {
+                if !reports[index].state.status().is_paid() {
+                    outcomes[index].caveat = Some(LoanCaveat::NotARepayment);
+                    continue;
+                }
+                // A trustee cannot record activity.
+                reports[index].to_mut().state.granted_at = None;
+            }
             let mut merged = match self.merge_checked(&mut reports[index], &settings.loans, reader)
             {
                 Ok(merged) => merged,

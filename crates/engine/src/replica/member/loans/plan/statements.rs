@@ -44,6 +44,10 @@ impl Planner<'_> {
         if let Some(scope) = &mut self.undo {
             respect_claims(number, loan, history, scope, &mut derived)?;
         }
+        if self.reader.is_trustee() {
+            derived.statements = history.trustee_withdrawals(&derived.statements);
+            derived.history.clear();
+        }
         let simulated = self.split_simulated(&mut derived);
         loan.withhold_resent(&trusted, history, &mut derived);
         // A repeat only adds the flags that have waited, or that further documents and the history still lack.

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::calls::{flag, raising, tag};
 use crate::consortium::{Consortium, run};
 use crate::eventually;
-use crate::governed::{SEEN_SOON, all_at, word};
+use crate::governed::{SEEN_SOON, alike, all_at, word};
 use crate::importing::{day, person};
 use crate::node::Node;
 use crate::succession::{all_decide, decides};
@@ -111,15 +111,11 @@ async fn announces(node: &Node, who: usize, measure: &str) {
     .await;
 }
 
-async fn start_trustee(consortium: &Consortium, desk: &mut Node) {
+async fn install_trustee(consortium: &Consortium, desk: &Node) {
     all_at(&[&consortium.nodes[0], &consortium.nodes[1]], 2).await;
     std::fs::copy(consortium.export(&consortium.nodes[0]), desk.path("charter.toml"))
         .expect("the file is writable");
     desk.configure("cato", "feed = 2\n");
-    desk.start();
-    desk.answers().await;
-    desk.signs().await;
-    announces(desk, 3, "LOCK").await;
 }
 
 #[tokio::test]
@@ -130,12 +126,23 @@ async fn a_trustees_repayments_become_withdrawals() {
     consortium.nodes[2].ask(&second_loan).success();
     consortium.agreed().await;
     consortium.nodes[2].terminate().await;
+    alike(&[&consortium.nodes[0], &consortium.nodes[1]]).await;
     let ((mut desk, key), acme) = (consortium.enrol("cato"), &consortium.nodes[0]);
     let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
     let removal = ["--remove", "cato", "--trustee", &trustee, "--address", &address];
     consortium.amend(acme, &removal, &SIGNERS);
-    start_trustee(&consortium, &mut desk).await;
-    desk.caught_up().await;
+    install_trustee(&consortium, &desk).await;
+    for node in &mut consortium.nodes[..2] {
+        node.terminate().await;
+    }
+    desk.start();
+    desk.answers().await;
+    let early = format!("loan report L-1 --id-number {} --as-of 1d --status SETTLED", person(1));
+    desk.ask(&early).fails_with("once it has received cato/1");
+    let consortium = consortium.run(2).await;
+    let acme = &consortium.nodes[0];
+    desk.signs().await;
+    alike(&[acme, &desk]).await;
 
     assert_eq!(report(&desk, 1, 3, OVERDUE)["why_diagnostic"]["code"], "LOAN_NOT_REPAYMENT");
     for status in ["SETTLED --dry-run", "SETTLED"] {
@@ -211,7 +218,11 @@ async fn repayments_that_a_removal_voids_are_shown_and_can_be_restored() {
         .success();
     announces(acme, 1, "LOCK").await;
 
-    start_trustee(&consortium, &mut desk).await;
+    install_trustee(&consortium, &desk).await;
+    desk.start();
+    desk.answers().await;
+    desk.signs().await;
+    announces(&desk, 3, "LOCK").await;
     consortium.nodes[2].start();
     let [acme, _, cato] = &consortium.nodes[..] else { unreachable!("three nodes") };
     cato.answers().await;

@@ -54,7 +54,7 @@ pub fn voided_effect(
         for (placed, why) in check_eligibility(reader.ledger, reader.charters, &rows.statements)? {
             match why {
                 None | Some(Ineligible::FeedEnded) if is_voided(placed.position) => {
-                    with.push(placed)
+                    with.push(placed);
                 }
                 None => {
                     with.push(placed.clone());

@@ -7,7 +7,8 @@ use interlock_record::{Cure, CureKind, Statement, WithdrawCause};
 use crate::ledger::LedgerError;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::{with_copies, withdrawal};
-use crate::replica::step::interface::{SaltedDraft, Seed};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::{PublishRefused, SaltedDraft, Seed};
 
 impl EvidenceReader<'_> {
     /// Whether a trustee signs for this member. The charter then allows it no ordinary feed.
@@ -15,6 +16,19 @@ impl EvidenceReader<'_> {
         self.charters.newest().members.get(&self.member).is_some_and(|member| {
             member.feeds.values().any(|feed| feed.trustee.is_some() && feed.last.is_none())
         })
+    }
+}
+
+impl Feeds {
+    /// The refusal for a trustee that lacks some of its member's records, which may flag a repaid loan.
+    pub(crate) fn trustee_refusal(&self) -> Option<PublishRefused> {
+        self.charters.feed(self.own)?.trustee?;
+        let (feed, last) = self.charters.newest().retired_feeds().find(|(feed, last)| {
+            feed.member == self.own.member && self.heads.sequence(*feed) < *last
+        })?;
+        Some(PublishRefused::NotSigning(format!(
+            "a trustee takes loan reports once it has received {feed} up to record {last}"
+        )))
     }
 }
 

@@ -90,6 +90,7 @@ async fn list_repaid(
         say(
             "warning: too many statements are void, so this list may be incomplete: report the repayments again from your own records",
         );
+        return Ok(Exit::No);
     }
     Ok(Exit::Done)
 }

@@ -124,6 +124,9 @@ pub(crate) fn report_loans(
     settings: &LocalSettings,
     work: &mut Work<'_>,
 ) -> Result<Result<LoansReported, PublishRefused>, LedgerError> {
+    if let Some(refused) = feeds.trustee_refusal() {
+        return Ok(Err(refused));
+    }
     // Even a report that derives nothing needs all of this feed's records: one may flag the loan.
     if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
         return Ok(Err(refused));

@@ -54,7 +54,9 @@ impl Planner<'_> {
         let only_copies = !self.batch.signs_waiting
             && derived.was_flagged
             && derived.statements.iter().all(is_flag);
-        if !(is_changed || only_copies || derived.statements.is_empty() || is_waiting) {
+        // Nobody can have flagged a trustee's loan since, but a flag may have arrived late.
+        let may_sign = is_changed || only_copies || self.reader.is_trustee();
+        if !(may_sign || derived.statements.is_empty() || is_waiting) {
             derived.statements.clear();
             derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
         }

@@ -71,6 +71,7 @@ mod peppers;
 mod playing;
 mod previews;
 mod process;
+mod production;
 mod program;
 mod proving;
 mod readiness;

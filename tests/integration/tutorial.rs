@@ -49,6 +49,7 @@ pages! { check,
     nightly_reports: "guides/nightly-reports";
     pepper: "guides/pepper";
     policy: "guides/policy";
+    production: "guides/production";
     reports: "guides/reports";
     running: "running";
     sandbox: "guides/sandbox";

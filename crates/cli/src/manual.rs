@@ -27,6 +27,7 @@ sections! {
     OUTBOUND_ONLY = "running.md", "Nodes that cannot be dialled";
     NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
     CONFIGURATION = "reference/configuration.md", "Node settings";
+    PRODUCTION = "guides/production.md", "Set up a production node";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "guides/upgrade.md", "Upgrade a node";
     NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";

@@ -31,7 +31,7 @@ use jiff::tz::TimeZone;
 use serde::Deserialize;
 
 use crate::custody::passphrase::{PassphraseConfig, PassphraseSource};
-pub use crate::storage::lookup_log::LookupsConfig;
+pub use crate::storage::lookup_log::{LookupsConfig, RequiredField};
 use crate::system::clock::ClockConfig;
 
 pub use address::required_host_and_port;

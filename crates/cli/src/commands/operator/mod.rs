@@ -13,6 +13,7 @@ mod keygen;
 mod membership;
 pub(super) mod node;
 mod peers;
+mod production;
 mod restore;
 mod rotate;
 mod signer;

@@ -18,8 +18,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
 use tonic::Status;
 
-pub use config::LookupsConfig;
-pub(crate) use config::RequiredField;
+pub use config::{LookupsConfig, RequiredField};
 pub(crate) use files::LogLine;
 pub(crate) use read::{LogQuery, LogReader};
 

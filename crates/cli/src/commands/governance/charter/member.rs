@@ -26,7 +26,7 @@ pub(in crate::commands) struct MemberLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub governance_key: Option<PublicKey>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    recovery_key: Option<PublicKey>,
+    pub recovery_key: Option<PublicKey>,
     feed: [FeedLine; 1],
 }
 

@@ -16,6 +16,7 @@ mod machine;
 mod peers;
 mod people;
 mod ports;
+mod production;
 mod running;
 mod site;
 mod users;
@@ -56,6 +57,9 @@ pub(crate) struct Doctor {
     /// Language of the findings. Default: from LANG.
     #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
+    /// Also report each production setting or key that the node lacks as a problem.
+    #[arg(long)]
+    production: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -68,7 +72,10 @@ struct Summary {
 
 impl Doctor {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (findings, readiness) = examine(&self.config).await?;
+        let (mut findings, readiness) = examine(&self.config).await?;
+        if self.production {
+            production::check(&self.config, &mut findings).await?;
+        }
         print(&findings, readiness, self.lang, output)
     }
 }

@@ -44,6 +44,14 @@ impl Configuration {
         self.0.insert(0, format!("{key} = {}", value.trim()));
     }
 
+    /// Uncomments a table's header, so that its keys can be set.
+    pub(super) fn enable(&mut self, table: &str) {
+        let header = format!("#[{table}]");
+        if let Some(line) = self.0.iter_mut().find(|line| line.starts_with(&header)) {
+            *line = line[1..].replacen("] ", "]  ", 1);
+        }
+    }
+
     pub(super) fn set_path(&mut self, table: &str, key: &str, path: &Path) {
         self.set(table, key, path.display().to_string());
     }

@@ -92,7 +92,10 @@ impl Join {
                 files.config().display()
             )));
         }
-        let Some(charter) = &self.charter else { return Ok(files) };
+        let Some(charter) = &self.charter else {
+            self.member.check_existing(&files)?;
+            return Ok(files);
+        };
         Err(Failure::usage(format!(
             "{} is there already and has the charter: leave {} out to go on",
             files.config().display(),

@@ -1,11 +1,13 @@
 //! A new member: who it is, and the directory of its node, with keys and a configuration.
 
 use std::io;
+use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use interlock_engine::charter::{BORROWER_CONTACT_RULES, Charter};
 use interlock_import::loans::hourly_quota;
+use interlock_node::Config;
 use interlock_record::{Country, MemberId, PublicKey, SigningKey};
 use interlock_tables::MAX_ROWS;
 
@@ -16,8 +18,12 @@ use super::owner::Owner;
 use super::questions::answer;
 use super::values;
 use crate::commands::governance::charter::{MemberLine, QuotaLine};
-use crate::exit::Failure;
+use crate::commands::operator::production::{
+    BRAKE_CUSTOMERS, METRICS, NodeValues, SETTINGS, missing,
+};
+use crate::exit::{Failure, say};
 use crate::file::read_text;
+use crate::manual;
 use crate::secret::{Secret, new_secret, write_public, write_secret};
 
 /// Where the service's API is, and where every command looks for it.
@@ -60,6 +66,19 @@ pub(super) struct MemberArgs {
     /// generate a key in the directory `governance`.
     #[arg(long, value_name = "FILE")]
     governance_key: Option<PathBuf>,
+    /// A public recovery key, generated elsewhere in the same way. It can replace a lost governance key.
+    #[arg(long, value_name = "FILE")]
+    recovery_key: Option<PathBuf>,
+    /// Write the production settings. Needs --governance-key, --recovery-key, --borrower-contact,
+    /// --country and --time-zone.
+    #[arg(long)]
+    production: bool,
+    /// With --production: the time zone of dates shown to borrowers, such as Asia/Shanghai.
+    #[arg(long, value_name = "ZONE", requires = "production", value_parser = values::time_zone)]
+    time_zone: Option<String>,
+    /// With --production: the loopback address for metrics. Default: 127.0.0.1:9100.
+    #[arg(long, value_name = "IP:PORT", requires = "production", value_parser = values::loopback)]
+    metrics_listen: Option<SocketAddr>,
     /// The directory to create for the node. Default: the member's id.
     #[arg(long, value_name = "DIR", conflicts_with = "service")]
     pub(super) dir: Option<PathBuf>,
@@ -78,6 +97,7 @@ pub(super) struct NewMember {
     /// The contact for borrowers, if the charter's rules are too old to hold it.
     local_contact: Option<String>,
     pub country: Option<Country>,
+    production: Option<NodeValues>,
     keys: Vec<NewKey>,
     owner: Option<Owner>,
 }
@@ -101,11 +121,12 @@ impl MemberArgs {
     /// Asks for what is missing, checks everything, and makes keys. `charter` is that of the consortium, if there
     /// is one.
     pub(super) fn prepare(self, charter: Option<&Charter>) -> anyhow::Result<NewMember> {
+        self.check_production()?;
         let given = self.files().filter(|_| self.service || self.dir.is_some());
         let is_service = given.as_ref().is_some_and(|files| files.is_service);
         let owner = if is_service { Owner::of_service()? } else { None };
         given.as_ref().map_or(Ok(()), is_free)?;
-        let governance_key = self.governance_key.as_deref().map(public_key).transpose()?;
+        let (governance_key, recovery_key) = self.public_keys()?;
         let files_of = |id: MemberId| {
             given.clone().unwrap_or_else(|| NodeFiles::of(PathBuf::from(id.as_str())))
         };
@@ -133,6 +154,7 @@ impl MemberArgs {
         let mut keys = vec![feed];
         let governance = if governance_key.is_some() { None } else { Some(files.governance()) };
         line.governance_key = governance_key;
+        line.recovery_key = recovery_key;
         if let Some(directory) = governance.clone() {
             let key = NewKey { directory, name: "governance", seed: new_secret()? };
             line.governance_key = Some(key.public());
@@ -147,7 +169,77 @@ impl MemberArgs {
         }
         let flags = self.quota.flags.max(self.monthly_list.map_or(0, hourly_quota));
         line.set_quota(QuotaLine { flags, ..self.quota });
-        Ok(NewMember { line, files, governance, local_contact, country: self.country, keys, owner })
+        let (country, metrics) = (self.country, self.metrics_listen.unwrap_or(METRICS));
+        let state = files.relative(&files.state);
+        let chosen = country.zip(self.time_zone).filter(|_| self.production);
+        let production =
+            chosen.map(|(country, time_zone)| NodeValues { state, country, time_zone, metrics });
+        Ok(NewMember { line, files, governance, local_contact, country, production, keys, owner })
+    }
+
+    /// Checks that `--production` has the values for which there is no safe default.
+    pub(super) fn check_production(&self) -> Result<(), Failure> {
+        if !self.production {
+            return Ok(());
+        }
+        let absent = [
+            self.governance_key.is_none().then_some("--governance-key FILE"),
+            self.recovery_key.is_none().then_some("--recovery-key FILE"),
+            self.borrower_contact.is_none().then_some("--borrower-contact TEXT"),
+            self.country.is_none().then_some("--country CODE"),
+            self.time_zone.is_none().then_some("--time-zone ZONE"),
+        ];
+        let absent = absent.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        if !absent.is_empty() {
+            let guide = manual::PRODUCTION;
+            return Err(Failure::usage(format!("--production also needs {absent}: see {guide}")));
+        }
+        // Prometheus' node exporter has the same default port.
+        let metrics = self.metrics_listen.unwrap_or(METRICS);
+        if TcpListener::bind(metrics).is_err_and(|it| it.kind() == io::ErrorKind::AddrInUse) {
+            return Err(Failure::usage(format!(
+                "{metrics} is in use: choose another address for metrics with --metrics-listen"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Refuses production options that an existing node would silently ignore.
+    pub(super) fn check_existing(&self, files: &NodeFiles) -> Result<(), Failure> {
+        let lacks_settings =
+            || Config::load(&files.config()).is_ok_and(|it| !missing(&it).is_empty());
+        let ignored = [
+            (self.production && lacks_settings()).then_some("--production"),
+            self.recovery_key.is_some().then_some("--recovery-key"),
+            self.time_zone.is_some().then_some("--time-zone"),
+            self.metrics_listen.is_some().then_some("--metrics-listen"),
+        ];
+        let Some(option) = ignored.into_iter().flatten().next() else { return Ok(()) };
+        Err(Failure::usage(format!(
+            "{option} applies only to a new node, so leave it out. To see what this node lacks, run: {} --production",
+            files.doctor_command()
+        )))
+    }
+
+    /// Reads the governance key and the recovery key.
+    fn public_keys(&self) -> anyhow::Result<(Option<PublicKey>, Option<PublicKey>)> {
+        let (governance, recovery) = (self.governance_key.as_deref(), self.recovery_key.as_deref());
+        // Half of all private keys also parse as public ones, and the charter would publish them.
+        // Released versions accept any file name for --governance-key alone.
+        let mut named = recovery.into_iter().chain(governance.filter(|_| recovery.is_some()));
+        if let Some(file) = named.find(|file| file.extension().is_some_and(|it| it == "key")) {
+            let file = file.display();
+            let why =
+                format!("{file}: expected a public key (.pub), got a private key's file name");
+            return Err(Failure::bad_input(why).into());
+        }
+        let governance = governance.map(public_key).transpose()?;
+        let recovery = recovery.map(public_key).transpose()?;
+        if recovery.is_some() && recovery == governance {
+            let why = "--recovery-key: expected a second key, got the governance key";
+            return Err(Failure::bad_input(why).into());
+        }
+        Ok((governance, recovery))
     }
 }
 
@@ -185,7 +277,14 @@ impl NewMember {
                 Some(kind) => self.files.explain(kind, &format!("{error:#}")).into(),
                 None => error,
             }
-        })
+        })?;
+        if let Some(NodeValues { metrics, .. }) = &self.production {
+            say(&format!("wrote the production settings, with metrics on {metrics}"));
+            say(&format!(
+                "adjust [brake] to your portfolio: it engages after {BRAKE_CUSTOMERS} customers an hour"
+            ));
+        }
+        Ok(())
     }
 
     fn configuration(&self) -> String {
@@ -216,6 +315,12 @@ impl NewMember {
             // Only the service's user can use its socket: others call the address, with a token.
             text.set("api", "listen", API_ADDRESS);
             text.set_path("api", "tokens", &files.state.join("tokens.toml"));
+        }
+        if let Some(values) = &self.production {
+            for setting in SETTINGS {
+                text.enable(setting.table);
+                text.set(setting.table, setting.key, (setting.value)(values));
+            }
         }
         text.text()
     }

@@ -1,11 +1,12 @@
 //! What somebody types about a new member, checked as the members will check it.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use crate::manual;
 pub(super) use interlock_engine::charter::check_text as text;
 use interlock_engine::charter::{Charter, MAX_TEXT_BYTES};
 use interlock_record::MemberId;
+use jiff::tz::TimeZone;
 
 /// An address to which the other members connect.
 pub(super) fn address(text: &str) -> Result<String, String> {
@@ -32,6 +33,20 @@ pub(super) fn address(text: &str) -> Result<String, String> {
         return Err(expected());
     }
     Ok(text.to_owned())
+}
+
+/// An address for metrics, which have no access control.
+pub(super) fn loopback(text: &str) -> Result<SocketAddr, &'static str> {
+    let address = text.parse::<SocketAddr>().ok();
+    address
+        .filter(|it| it.ip().is_loopback() && it.port() > 0)
+        .ok_or("expected a loopback address such as 127.0.0.1:9101")
+}
+
+/// The name of a time zone.
+pub(super) fn time_zone(text: &str) -> Result<String, &'static str> {
+    let name = TimeZone::get(text).ok().and_then(|zone| zone.iana_name().map(str::to_owned));
+    name.ok_or("expected the name of a time zone, such as Asia/Shanghai")
 }
 
 /// The id of a member that none of the charter has.

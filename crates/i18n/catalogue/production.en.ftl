@@ -1,0 +1,35 @@
+## Doctor: the checks of --production
+
+production_complete = { $config } has every production setting
+production_missing = { $setting } is not set for production
+production_set = set { $line } at the top of { $config }, and restart the node
+production_set_in_table = set { $line } under [{ $table }] in { $config }, and restart the node
+production_keys = the charter has this member's governance and recovery keys
+production_no_governance_key = the charter has no governance key for this member
+production_no_recovery_key = the charter has no recovery key for this member
+production_no_key_why = if too many members cannot sign or replace a lost key, the charter can never change
+production_no_key_fix =
+    run `interlock key generate --governance DIR` on another machine, and propose the key that it prints:
+    { $command }
+production_charter_unchecked = the recovery key and the contact for borrowers were not checked
+production_charter_unchecked_why = they are in the current charter, which could not be read from the node
+production_charter_unchecked_fix = run this command again as the node's user, while the node is running
+
+production_risk_country = identity numbers and phones that name no country are assumed to be Chinese
+production_risk_time_zone = dates in notices, and the matching of corrections, depend on this machine's time zone
+production_risk_core_dumps = a core dump contains keys and identifiers
+production_risk_tokens = anyone who reaches the API can make every call, under any name
+production_risk_lender_names = every reviewer can export a proof that names other lenders
+production_risk_strict_input = a borrower's identifier in a reference is stored in clear text
+production_risk_journal = the journal keeps traces of erased borrowers permanently
+production_risk_idempotency_keys = idempotency keys accumulate without limit
+production_risk_strict_loans = a loan report that contradicts earlier ones is accepted
+production_risk_renew_every = every report of unchanged arrears signs a flag and uses up quota
+production_risk_require_map = an import may guess what a list's columns mean, and flag the wrong people
+production_risk_simulated = the node enforces no measure and sends no flag
+production_risk_require_notice = a borrower can be flagged without a record that they were notified
+production_risk_four_eyes = one employee can impose or lift a lock at every lender. Before you set this, mark every token with `interlock token mark`
+production_risk_brake = one wrong list or policy can cut off all of your customers at once
+production_risk_keep_lookups = logged look-ups are personal data, and are never deleted
+production_risk_consent = a borrower can be looked up without a purpose or their consent
+production_risk_metrics = without metrics, no alert can fire

@@ -95,7 +95,8 @@ groups:
           summary: "The store of {{ $labels.instance }} has lost commits"
           description: >-
             `data/` has less than the node had written: it was damaged, replaced by an older copy, or its disk is not
-            mounted. What this member's people decided since then may be lost. `interlock node status` shows how much is missing.
+            mounted. Customers, loans, manual actions, approvals, audit entries and the look-up log may be lost.
+            `interlock node status` has the full list.
             The alert also fires when a charter version voids this member's records.
           runbook: docs/guides/troubleshooting.md#the-store-has-lost-commits
 

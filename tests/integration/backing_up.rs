@@ -96,6 +96,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
     let mut consortium = Consortium::start(&["acme"], 1).await;
     let acme = &mut consortium.nodes[0];
     let file = back_up(acme, "one.backup");
+    assert_eq!(reports_admit_loss(acme), [false; 3]);
     for is_new_machine in [false, true] {
         acme.kill();
         std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
@@ -116,6 +117,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
 
         let status = run(&["status", "--node", &acme.api()]);
         assert!(status.contains("missing: customers, manual actions, audit log"), "{status}");
+        assert!(status.contains("approvals, imports, lookup log"), "{status}");
         let doctor = program().args(["doctor", "--config"]).arg(acme.path("node.toml")).output();
         let doctor = String::from_utf8(doctor.expect("the program starts").stdout).expect("UTF-8");
         assert!(doctor.contains("lost data committed between"), "{doctor}");
@@ -130,7 +132,28 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
         .await;
         run(&["store", "acknowledge", "--reason", "entered again", "--node", &acme.api()]);
         assert_eq!(acme.status().await.loss, None);
+        assert_eq!(reports_admit_loss(acme), [true, true, false]);
     }
+    // Without a backup, earlier months are lost too.
+    acme.kill();
+    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+    acme.start();
+    acme.answers().await;
+    run(&["store", "acknowledge", "--reason", "no backup", "--node", &acme.api()]);
+    assert_eq!(reports_admit_loss(acme), [true; 3]);
+}
+
+/// `data_lost` in the reports on a person, on this month and on an earlier month.
+fn reports_admit_loss(node: &Node) -> [bool; 3] {
+    let api = node.api();
+    let report = |words: &[&str]| -> serde_json::Value {
+        let words = [&["report"][..], words, &["-o", "json", "--node", api.as_str()]].concat();
+        serde_json::from_str(&run(&words)).expect("one line of JSON")
+    };
+    let person = report(&["person", "--id-number", "999999199001010016"]);
+    let month = jiff::Zoned::now().strftime("%Y-%m").to_string();
+    [person, report(&["month", month.as_str()]), report(&["month", "2020-01"])]
+        .map(|it| it["data_lost"] == true)
 }
 
 #[tokio::test(flavor = "multi_thread")]

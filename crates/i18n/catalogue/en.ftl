@@ -670,7 +670,7 @@ report_none = None.
 report_made_at = { $time } (all times are in { $zone })
 # $warning is the entry `degraded`.
 report_warning = Warning: { $warning }.
-report_data_lost = This node has lost recent data, for example through a restore from backup. Customers, loans, manual actions and history may be missing.
+report_data_lost = This node has lost data, for example through a restore from backup. Customers, loans, manual actions, audit entries, look-ups and other history may be missing.
 report_simulated = This node is in simulated mode and enforces no measures.
 
 ## Reports: labels and column titles
@@ -1100,7 +1100,7 @@ doctor_voided_records_fix =
     { $command }
 doctor_lost_commits = the store has lost committed data
 doctor_lost_commits_between = the store has lost data committed between { $since } and { $until }
-doctor_lost_commits_why = customers, overrides and other manual actions, audit entries and loan states may be missing, so measures may be wrong
+doctor_lost_commits_why = customers, overrides and other manual actions, approvals, imports and loan states may be missing, so measures may be wrong. The audit log, the look-up log and the journal may have gaps
 doctor_restored_fix =
     a backup was restored. Import the customers, repeat that period's manual actions and loan reports, then run:
     { $command }

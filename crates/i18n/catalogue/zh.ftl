@@ -650,7 +650,7 @@ report_none = 无记录。
 report_made_at = { $time }（本报告时区：{ $zone }）
 # $warning is the entry `degraded`.
 report_warning = 注意：{ $warning }。
-report_data_lost = 本节点丢失过近期数据（例如曾从备份恢复），客户、借款、人工处理和历史记录可能不全。
+report_data_lost = 本节点丢失过数据（例如曾从备份恢复），客户、借款、人工处理、审计记录、查询记录和其他历史记录可能不全。
 report_simulated = 本节点处于试运行，不执行任何措施。
 
 ## Reports: labels and column titles
@@ -1080,7 +1080,7 @@ doctor_voided_records_fix =
     { $command }
 doctor_lost_commits = 存储丢失了已落盘的数据
 doctor_lost_commits_between = 存储丢失了 { $since } 至 { $until } 期间已落盘的数据
-doctor_lost_commits_why = 客户名单、人工操作、审计记录和贷款状态可能缺失，措施可能因此有误
+doctor_lost_commits_why = 客户名单、人工操作、审批、导入记录和贷款状态可能缺失，措施可能因此有误。审计日志、查询日志和节点日志也可能不全
 doctor_restored_fix =
     本节点从备份恢复。请重新导入客户，重做该期间的人工操作并重新上报贷款，然后执行：
     { $command }

@@ -22,7 +22,7 @@ pub struct Source {
     pub as_of: Time,
     /// Degraded if the node was so at the start or at the end.
     pub readiness: ReadinessView,
-    /// Whether the node has lost data, as after a restore.
+    /// Whether the node has lost data, as after a restore. Exports ignore an acknowledged loss.
     pub data_lost: bool,
     /// Whether the node is in simulated mode.
     pub simulated: bool,
@@ -84,6 +84,7 @@ impl<M: Part> Parts<M> {
         let mut part = required(self.messages.next().await?, "last message")?;
         let source;
         (source, self.is_complete) = part.frame();
+        self.source.data_lost |= source.as_ref().is_some_and(|later| later.data_lost);
         if let Some(later) = source.filter(|_| self.source.readiness.ready) {
             self.source.readiness = Source::try_from(later)?.readiness;
         }

@@ -23,7 +23,7 @@ impl ReadinessArgs {
     pub(crate) fn check_source(&self, source: &Source) -> Result<(), Failure> {
         if source.data_lost {
             say(
-                "warning: the node has lost recent data, so rows may be missing: see `interlock node status`",
+                "warning: the node has lost data, so rows may be missing: see `interlock node status`, or LOSS_ACKNOWLEDGED in `interlock audit`",
             );
         }
         self.check_verdict(Some(&source.readiness))

@@ -176,7 +176,7 @@ impl LossRow {
     }
 }
 
-const LOCAL_DATA: [&str; 9] = [
+const LOCAL_DATA: [&str; 12] = [
     "CUSTOMERS",
     "MANUAL_ACTIONS",
     "AUDIT_LOG",
@@ -186,6 +186,9 @@ const LOCAL_DATA: [&str; 9] = [
     "IDEMPOTENCY_KEYS",
     "JOURNAL",
     "UNSENT_RECORDS",
+    "APPROVALS",
+    "IMPORTS",
+    "LOOKUP_LOG",
 ];
 
 /// Which of this node's own records came back from other members, after its ledger had lost them.

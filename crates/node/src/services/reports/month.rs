@@ -66,6 +66,28 @@ struct Tally {
     changes: Changes,
     customer_changes: Changes,
     actions: BTreeMap<String, u64>,
+    has_loss: bool,
+    /// Whether the journal has nothing from before the month, so the store may have replaced a lost one.
+    is_new_store: bool,
+}
+
+impl Tally {
+    /// Looks for a loss that may affect the month, in the entries from its start until now.
+    fn note_losses(&mut self, entries: &[JournalEntry]) {
+        for entry in entries {
+            match entry.event {
+                JournalEvent::Restored { made_at, .. } => {
+                    self.has_loss |= made_at < self.period.to;
+                    self.is_new_store = false;
+                }
+                JournalEvent::CommitsLost { committed_at, .. } => {
+                    let at = committed_at.unwrap_or(entry.recorded_at);
+                    self.has_loss |= self.is_new_store || self.period.contains(at);
+                }
+                _ => {}
+            }
+        }
+    }
 }
 
 pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
@@ -76,6 +98,7 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
         since < Some(period.to) && closed_at.is_none_or(|at| period.from <= at)
     });
     scanner.send(chunked(disputes, |part: &mut Part| &mut part.disputes)).await?;
+    let first = last_before(context, period.from).await? + 1;
     let tally = Tally {
         period,
         flags: BTreeMap::new(),
@@ -83,16 +106,18 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
         changes: Changes::new(),
         customer_changes: Changes::new(),
         actions: BTreeMap::new(),
+        has_loss: false,
+        is_new_store: first == 1,
     };
     let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
     let tally = scanner.rows(scan, tally, read_evidence).await?;
     // Read to the end: after the clock was set back, later entries can belong to the month.
-    let first = last_before(context, period.from).await? + 1;
     let end = *context.writer.watch_journal().borrow() + 1;
     let tally = scanner.journal(first..end, tally, read_entries).await?;
     // Retention may have reached the month meanwhile.
     check_retained(floor(context).await?, period.from)?;
-    Ok(Part { totals: Some(tally.into()), ..Part::default() })
+    let source = tally.has_loss.then(|| context.source_after_loss());
+    Ok(Part { source, totals: Some(tally.into()), ..Part::default() })
 }
 
 fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
@@ -128,6 +153,7 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
 
 fn read_entries(context: &ReadContext, tally: &mut Tally, entries: &[JournalEntry]) -> Found<Part> {
     let period = tally.period;
+    tally.note_losses(entries);
     for entry in entries.iter().filter(|entry| period.contains(entry.recorded_at)) {
         match &entry.event {
             JournalEvent::Local(LocalEvent::Applied { subject, from, to, .. }) if from != to => {

@@ -69,9 +69,10 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     let search = scanner.journal(1..end, search, read_changes).await?;
     let changes_after = floor(&scanner.context).await?.complete_after.map(timestamp);
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
-    let search = scanner.rows(audit, search, read_actions).await?;
+    let (search, has_loss) = scanner.rows(audit, (search, false), read_actions).await?;
     let lookup_coverage = send_lookups(&scanner, search.tags).await?;
-    Ok(Part { lookup_coverage, changes_after, ..Part::default() })
+    let source = has_loss.then(|| scanner.context.source_after_loss());
+    Ok(Part { source, lookup_coverage, changes_after, ..Part::default() })
 }
 
 fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
@@ -125,9 +126,19 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
-fn read_actions(_: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
-    let actions = rows.iter().filter_map(|(key, value)| search.action(audit_entry(key, value)));
-    Ok(chunked(actions.collect(), |part: &mut Part| &mut part.actions))
+fn read_actions(
+    _: &ReadContext,
+    (search, has_loss): &mut (Search, bool),
+    rows: &[Row],
+) -> Found<Part> {
+    let mut actions = Vec::new();
+    for (key, value) in rows {
+        let entry = audit_entry(key, value);
+        // Unlike the journal, the audit log is never trimmed.
+        *has_loss |= entry.act == "LOSS_ACKNOWLEDGED";
+        actions.extend(search.action(entry));
+    }
+    Ok(chunked(actions, |part: &mut Part| &mut part.actions))
 }
 
 async fn send_lookups(

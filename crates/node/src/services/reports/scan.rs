@@ -70,7 +70,8 @@ where
             scanner().send([first]).await?;
             let mut last = task(scanner()).await?;
             let (source, is_last) = last.frame();
-            (*source, *is_last) = (Some(context.report_source()), true);
+            source.get_or_insert_with(|| context.report_source());
+            *is_last = true;
             scanner().send([last]).await
         };
         tokio::select! {
@@ -170,6 +171,11 @@ impl<M: Part> Scanner<M> {
 }
 
 impl ReadContext {
+    /// The source of a report that a loss may affect, even if the loss has been acknowledged.
+    pub(super) fn source_after_loss(&self) -> v1::ReportSource {
+        v1::ReportSource { data_lost: true, ..self.report_source() }
+    }
+
     pub(in crate::services) fn report_source(&self) -> v1::ReportSource {
         let (now, freshness) = self.freshness();
         v1::ReportSource {

@@ -19,6 +19,7 @@ use crate::view::{Render, lost_data};
 /// this node is lost permanently: the customer list, manual actions and their audit entries, the
 /// case numbers and notices of this member's flags, simulated flags, and journal entries. Import
 /// the customers again (`interlock customers import`), and repeat manual actions and loan reports.
+/// Requests for approval, their answers, the history of imports and the look-up log may be lost too.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -39,7 +40,11 @@ const ONLY_HERE: &str = "  the list of customers: `interlock customers import` b
   flags and other statements that no peer had received: send them again
   loan states: send the loan reports again
   case numbers and notices of this member's flags
-  simulated flags, and journal entries";
+  simulated flags, and journal entries
+  requests for approval, and their answers: check `interlock review approvals`
+  the history of imports, and idempotency keys
+  audit entries, whose numbers are used again: keep your exported copies
+  the look-up log, all of it if its directory was lost: backups omit it";
 
 #[derive(Debug, Serialize)]
 struct Acknowledged {

@@ -117,7 +117,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
 
         let status = run(&["status", "--node", &acme.api()]);
         assert!(status.contains("missing: customers, manual actions, audit log"), "{status}");
-        assert!(status.contains("approvals, imports, lookup log"), "{status}");
+        assert!(status.contains("approvals, imports, look-up log"), "{status}");
         let doctor = program().args(["doctor", "--config"]).arg(acme.path("node.toml")).output();
         let doctor = String::from_utf8(doctor.expect("the program starts").stdout).expect("UTF-8");
         assert!(doctor.contains("lost data committed between"), "{doctor}");
@@ -144,7 +144,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
 }
 
 /// `data_lost` in the reports on a person, on this month and on an earlier month.
-fn reports_admit_loss(node: &Node) -> [bool; 3] {
+pub(crate) fn reports_admit_loss(node: &Node) -> [bool; 3] {
     let api = node.api();
     let report = |words: &[&str]| -> serde_json::Value {
         let words = [&["report"][..], words, &["-o", "json", "--node", api.as_str()]].concat();

@@ -4,6 +4,7 @@ use interlock_wire::v1::{DegradedReason, Measure, RaiseFlagsRequest, Severity};
 use serde_json::json;
 
 use super::{MEMBERS, SIGNERS};
+use crate::backing_up::reports_admit_loss;
 use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
 use crate::eventually;
@@ -60,6 +61,8 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     acme.answers().await;
     acme.signs().await;
     assert_eq!(acme.status().await.loss, Some(loss));
+    said(&["store", "acknowledge", "--why", "sending again", "--node", &acme.api()]);
+    assert_eq!(reports_admit_loss(acme), [false; 3], "the store has lost nothing");
     acme.platform().await.raise_flags(request).await.expect("the operation succeeds");
     decides(&consortium.nodes[1], 1, Measure::Review).await;
 }

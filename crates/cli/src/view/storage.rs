@@ -38,7 +38,7 @@ pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
             "list them with `interlock charter voided`, and send the genuine ones again".to_owned(),
         );
     }
-    let kinds = loss.kinds.join(", ").to_lowercase().replace('_', " ");
+    let kinds = loss.kinds.join(", ").to_lowercase().replace('_', " ").replace("lookup", "look-up");
     let since = loss.since.filter(|_| !loss.restored).map(|at| format!(" since {}", LocalTime(at)));
     (!kinds.is_empty()).then(|| format!("may be missing{}: {kinds}", since.unwrap_or_default()))
 }

@@ -20,6 +20,7 @@ use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
 use self::charters::{charter_rivals, charter_status};
+use super::reports::STORE_INTACT;
 use super::write::AuditedChange;
 use super::{
     Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person, requests, responses,
@@ -162,7 +163,9 @@ impl Operator for OperatorService {
             refusal(ErrorReason::NoLoss, why)
         })?;
         tracing::warn!(reason, "an operator acknowledged that the store has lost commits");
-        let entry = origin.entry("LOSS_ACKNOWLEDGED", reason.replace(char::is_control, " "));
+        let extent = if lost.is_store_intact { STORE_INTACT } else { "" };
+        let entry =
+            origin.entry("LOSS_ACKNOWLEDGED", reason.replace(char::is_control, " ") + extent);
         self.write
             .submit(&origin, AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))))
             .await?;

@@ -4,6 +4,7 @@
 mod audit_search;
 mod export;
 mod history;
+mod losses;
 mod month;
 mod person;
 mod scan;
@@ -19,6 +20,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
 use self::audit_search::AuditSearch;
+pub(super) use self::losses::STORE_INTACT;
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};

@@ -19,6 +19,7 @@ use super::super::journal_stream::{check_retained, floor, last_before};
 use super::super::responses::measure_number;
 use super::super::{ReadContext, SubjectScan};
 use super::Period;
+use super::losses::PeriodLosses;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
 
 type Part = v1::ReportMonthResponse;
@@ -66,28 +67,7 @@ struct Tally {
     changes: Changes,
     customer_changes: Changes,
     actions: BTreeMap<String, u64>,
-    has_loss: bool,
-    /// Whether the journal has nothing from before the month, so the store may have replaced a lost one.
-    is_new_store: bool,
-}
-
-impl Tally {
-    /// Looks for a loss that may affect the month, in the entries from its start until now.
-    fn note_losses(&mut self, entries: &[JournalEntry]) {
-        for entry in entries {
-            match entry.event {
-                JournalEvent::Restored { made_at, .. } => {
-                    self.has_loss |= made_at < self.period.to;
-                    self.is_new_store = false;
-                }
-                JournalEvent::CommitsLost { committed_at, .. } => {
-                    let at = committed_at.unwrap_or(entry.recorded_at);
-                    self.has_loss |= self.is_new_store || self.period.contains(at);
-                }
-                _ => {}
-            }
-        }
-    }
+    losses: PeriodLosses,
 }
 
 pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
@@ -106,8 +86,7 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
         changes: Changes::new(),
         customer_changes: Changes::new(),
         actions: BTreeMap::new(),
-        has_loss: false,
-        is_new_store: first == 1,
+        losses: PeriodLosses::new(period, first),
     };
     let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
     let tally = scanner.rows(scan, tally, read_evidence).await?;
@@ -116,7 +95,7 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     let tally = scanner.journal(first..end, tally, read_entries).await?;
     // Retention may have reached the month meanwhile.
     check_retained(floor(context).await?, period.from)?;
-    let source = tally.has_loss.then(|| context.source_after_loss());
+    let source = tally.losses.is_affected.then(|| context.source_after_loss());
     Ok(Part { source, totals: Some(tally.into()), ..Part::default() })
 }
 
@@ -153,7 +132,9 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
 
 fn read_entries(context: &ReadContext, tally: &mut Tally, entries: &[JournalEntry]) -> Found<Part> {
     let period = tally.period;
-    tally.note_losses(entries);
+    for entry in entries {
+        tally.losses.note(entry.recorded_at, &entry.event);
+    }
     for entry in entries.iter().filter(|entry| period.contains(entry.recorded_at)) {
         match &entry.event {
             JournalEvent::Local(LocalEvent::Applied { subject, from, to, .. }) if from != to => {

@@ -24,6 +24,7 @@ use super::super::journal_stream::floor;
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
+use super::losses::acknowledges_loss;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
 use crate::counter::CounterKey;
 
@@ -134,8 +135,7 @@ fn read_actions(
     let mut actions = Vec::new();
     for (key, value) in rows {
         let entry = audit_entry(key, value);
-        // Unlike the journal, the audit log is never trimmed.
-        *has_loss |= entry.act == "LOSS_ACKNOWLEDGED";
+        *has_loss |= acknowledges_loss(&entry);
         actions.extend(search.action(entry));
     }
     Ok(chunked(actions, |part: &mut Part| &mut part.actions))

@@ -6,13 +6,14 @@ use interlock_i18n::msg;
 use interlock_node::Config;
 use jiff::tz::TimeZone;
 
-use super::finding::{Finding, State};
+use super::finding::{Finding, State, see};
 use super::site::Site;
 use super::users::Users;
 use crate::chain::Chain;
 use crate::commands::operator::membership::node_of;
 use crate::commands::operator::production::{METRICS, NodeValues, missing};
 use crate::file::directory_of;
+use crate::manual;
 use crate::output::quoted;
 
 /// The ordinary checks whose warnings are problems in production.
@@ -48,6 +49,9 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let (config, settings) = (quoted(site.path), missing(site.config));
     if settings.is_empty() {
         findings.push(Finding::good("PRODUCTION_SETTING", msg!(production_complete, config)));
+    } else {
+        let (what, why) = (msg!(production_prepare), msg!(production_prepare_why));
+        findings.push(Finding::note("PRODUCTION_ADVICE", what, why, see(manual::PRODUCTION)));
     }
     // The service can write only beside its store.
     let state = directory_of(&site.config.data);

@@ -225,13 +225,16 @@ impl MemberArgs {
     fn public_keys(&self) -> anyhow::Result<(Option<PublicKey>, Option<PublicKey>)> {
         let (governance, recovery) = (self.governance_key.as_deref(), self.recovery_key.as_deref());
         // Half of all private keys also parse as public ones, and the charter would publish them.
-        // Released versions accept any file name for --governance-key alone.
-        let mut named = recovery.into_iter().chain(governance.filter(|_| recovery.is_some()));
+        let mut named = recovery.into_iter().chain(governance);
         if let Some(file) = named.find(|file| file.extension().is_some_and(|it| it == "key")) {
             let file = file.display();
             let why =
                 format!("{file}: expected a public key (.pub), got a private key's file name");
-            return Err(Failure::bad_input(why).into());
+            if recovery.is_some() {
+                return Err(Failure::bad_input(why).into());
+            }
+            // Released versions accept any file name for --governance-key alone.
+            say(&format!("warning: {why}. Every member will see its content"));
         }
         let governance = governance.map(public_key).transpose()?;
         let recovery = recovery.map(public_key).transpose()?;
@@ -340,4 +343,32 @@ fn public_key(file: &Path) -> anyhow::Result<PublicKey> {
     let text = read_text(file)?;
     let wrong = |error| Failure::bad_input(format!("{}:1: {error}", file.display()));
     text.trim().parse().map_err(wrong).map_err(Into::into)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_production_service_writes_only_to_its_state_directory() {
+        let (files, country) = (NodeFiles::service(), Country::default());
+        let (state, time_zone) = (files.relative(&files.state), "UTC".to_owned());
+        let (id, key) = ("acme".parse().expect("a valid id"), SigningKey::from_seed([1; 32]));
+        let member = NewMember {
+            line: MemberLine::new(id, "acme.example:7100".to_owned(), key.public()),
+            files,
+            governance: None,
+            local_contact: None,
+            country: Some(country),
+            production: Some(NodeValues { state, country, time_zone, metrics: METRICS }),
+            keys: Vec::new(),
+            owner: None,
+        };
+        let config: Config = toml::from_str(&member.configuration()).expect("it is valid");
+        assert!(missing(&config).is_empty());
+        assert_eq!(config.api.listen, API_ADDRESS.parse().ok());
+        for path in [config.api.tokens, config.lookups.map(|it| it.log)] {
+            assert!(path.is_some_and(|it| it.starts_with(crate::service::STATE)));
+        }
+    }
 }

@@ -36,8 +36,8 @@ groups:
         annotations:
           summary: "Interlock on {{ $labels.instance }} does not sign"
           description: >-
-            This member can raise and withdraw no flags: its writes fail with NOT_SIGNING. `interlock node status` shows the
-            reason in the line `signing`.
+            This member can raise and withdraw no flags: its writes fail with NOT_SIGNING or SIGNER_FAILED.
+            `interlock node status` shows the reason in the line `signing`.
           runbook: docs/guides/troubleshooting.md#the-node-does-not-sign
 
       - alert: InterlockClockWrong

@@ -192,6 +192,7 @@ async fn a_command_can_be_the_signer_and_never_signs_two_for_one_place() {
     let status = refused(acme).await;
     assert_eq!(reason(&status), "SIGNER_FAILED");
     assert!(status.message().contains("ALREADY_SIGNED"), "{status:?}");
+    assert!(acme.status().await.not_signing.contains("ALREADY_SIGNED"));
 }
 
 /// Stands between a node and its signer: passes questions and answers through, but keeps the answers

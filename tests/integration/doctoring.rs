@@ -136,10 +136,9 @@ async fn a_service_manager_is_told_whether_to_start_the_node_again() {
     assert!(text(&ended.stderr).contains("last-signed: Permission denied"), "{ended:?}");
 
     acme.set_mode("last-signed", 0o600);
-    acme.edit("node.toml", "feed_key = \"feed.key\"\n", "");
-    acme.edit("node.toml", "[api]", "[signer]\nsocket = \"signer.sock\"\n[api]");
+    let _taken = TcpListener::bind(&acme.address).expect("the node has released its port");
     let ended = acme.refused().await;
-    assert_eq!(ended.code, Some(8), "the signer may be there soon: {ended:?}");
+    assert_eq!(ended.code, Some(8), "the port may be free soon: {ended:?}");
 }
 
 #[tokio::test]

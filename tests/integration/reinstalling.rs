@@ -116,4 +116,5 @@ async fn an_empty_founder_that_unknown_members_dial_is_behind_and_does_not_sign(
     acme.degraded(&[DegradedReason::Behind]).await;
     let raised = acme.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await;
     assert!(raised.expect_err("it could fork the feed").message().contains("charter export"));
+    assert!(acme.status().await.not_signing.contains("charter export"));
 }

@@ -79,9 +79,9 @@ const MISTAKES: &[Mutant] = &[
         node.edit("node.toml", "feed_key = \"feed.key\"\n", "");
         node.edit("node.toml", "[api]", "[signer]\n[api]");
     }),
-    ("a signer that is not there", &["the signer at", "nobody.sock"], |_, node| {
+    ("a signer that is no program", &["the signer /no/program"], |_, node| {
         node.edit("node.toml", "feed_key = \"feed.key\"\n", "");
-        node.edit("node.toml", "[api]", "[signer]\nsocket = \"nobody.sock\"\n[api]");
+        node.edit("node.toml", "[api]", "[signer]\ncommand = [\"/no/program\"]\n[api]");
     }),
     ("two passphrases", &["passphrase: expected file or env"], |_, node| {
         node.edit("node.toml", "[api]", "[passphrase]\nfile = \"x\"\nenv = \"Y\"\n[api]");

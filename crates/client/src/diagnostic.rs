@@ -59,6 +59,8 @@ fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::FeedForked => {
             msg!(node_feed_forked, feed = arg("feed")?, sequence = arg("sequence")?)
         }
+        Code::SignerFailed => msg!(node_signer_failed, error = arg("error")?),
+        Code::CharterFileOutdated => msg!(node_charter_file_outdated),
         Code::KeyInUse => msg!(node_key_in_use, sequence = arg("sequence")?),
         Code::OwnRecordReplaced => msg!(node_own_record_replaced, sequence = arg("sequence")?),
         Code::OwnRecordsMissing => {

@@ -29,6 +29,9 @@ pub(super) enum Keyholder {
     Signer(SignerAddress),
 }
 
+/// A feed's signer, and the same one as an external signer if it is one.
+type FeedSigner = (Arc<dyn Signer>, Option<Arc<ExternalSigner>>);
+
 impl Config {
     /// Where the key is.
     pub(super) fn keyholder(&self) -> anyhow::Result<Keyholder> {
@@ -56,17 +59,16 @@ impl Config {
     }
 
     /// What signs with the feed's key, which is sure to be the charter's.
-    pub(super) fn signer_of(
-        &self,
-        feed: FeedId,
-        named: PublicKey,
-    ) -> anyhow::Result<Arc<dyn Signer>> {
+    pub(super) fn signer_of(&self, feed: FeedId, named: PublicKey) -> anyhow::Result<FeedSigner> {
         let path = match self.keyholder()? {
             Keyholder::Signer(way) => {
                 let path = self.asked_for();
                 let asked = PendingRequestFile::open(&path)
                     .with_context(|| format!("cannot open {}", path.display()))?;
-                return Ok(Arc::new(ExternalSigner::connect(way, named)?.saving_requests(asked)));
+                let external =
+                    Arc::new(ExternalSigner::connect_if_up(way, named)?.saving_requests(asked));
+                let signer: Arc<dyn Signer> = external.clone();
+                return Ok((signer, Some(external)));
             }
             Keyholder::File(path) => path,
         };
@@ -81,7 +83,8 @@ impl Config {
         }
         let key = self.open_key(&path, key)?;
         ensure!(key.public() == named, other());
-        Ok(Arc::new(key))
+        let signer: Arc<dyn Signer> = Arc::new(key);
+        Ok((signer, None))
     }
 
     pub(super) fn open_key(&self, path: &Path, key: KeyFile) -> anyhow::Result<SigningKey> {

@@ -14,6 +14,7 @@ use super::{BrakeConfig, Config, PepperFiles};
 use crate::config::sandbox::Sandbox;
 use crate::counter::CounterKey;
 use crate::custody::SecretAccess;
+use crate::custody::external::ExternalSigner;
 use crate::custody::peppers::{MissingPepper, Peppers};
 use crate::system::clock::Clock;
 
@@ -30,6 +31,8 @@ pub struct LoadedConfig {
     pub feed: FeedId,
     /// What signs with the feed's key.
     pub signer: Arc<dyn Signer>,
+    /// The same signer, if it is outside the node and must be monitored.
+    pub external_signer: Option<Arc<ExternalSigner>>,
     /// The consortium's peppers.
     pub peppers: Peppers,
     /// The lenders' counter key, if there is a `[counter]`.
@@ -52,7 +55,7 @@ impl Config {
     pub fn materials(self) -> anyhow::Result<LoadedConfig> {
         let (first, later, charters) = self.charters()?;
         let (feed, key) = self.named_in(&charters)?;
-        let signer = self.signer_of(feed, key)?;
+        let (signer, external_signer) = self.signer_of(feed, key)?;
         let peppers = self.peppers(&charters)?;
         let placeholders = self.placeholders()?;
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose()?;
@@ -74,6 +77,7 @@ impl Config {
             later,
             feed,
             signer,
+            external_signer,
             peppers,
             counter_key,
             placeholders,

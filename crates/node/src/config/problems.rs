@@ -14,7 +14,6 @@ use crate::custody::external::SignerAddress;
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
 use crate::listeners;
-use crate::system::private_socket;
 
 /// What a node needs for its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -118,11 +117,8 @@ impl Config {
     fn check_keyholder(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
         let path = match self.keyholder()? {
             Keyholder::File(path) => path,
-            Keyholder::Signer(SignerAddress::Socket(socket)) => {
-                let is_there = private_socket::is_socket(&socket).context("signer.socket")?;
-                ensure!(is_there, "signer.socket: nobody listens at {}", socket.display());
-                return Ok(());
-            }
+            // A node starts while its signer is down.
+            Keyholder::Signer(SignerAddress::Socket(_)) => return Ok(()),
             Keyholder::Signer(SignerAddress::Command(words)) => {
                 let program = words.first().map_or("", String::as_str);
                 return find_program(program).map(drop).context("signer.command");

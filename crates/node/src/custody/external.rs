@@ -1,5 +1,5 @@
 //! The client of an external signer: a command that reads requests on its standard input, or a
-//! process that listens at a Unix socket. The caller verifies every signature.
+//! process that listens at a Unix socket.
 
 use std::fmt;
 use std::io::{self, BufReader, Read, Write};
@@ -9,19 +9,20 @@ use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use interlock_record::{Domain, PendingRequest, PublicKey, Signature, Signer, SigningFailed};
 use interlock_wire::signer::{SignerRequest, SignerResponse, read_line};
 
 use super::pending_request::PendingRequestFile;
+use super::signer_health::{SignerHealth, cause_of};
 use crate::runtime::service_manager;
 
 /// How long a signer may take to respond; then the request is sent once more. The writer is blocked
 /// meanwhile.
 pub const SIGNER_TIMEOUT: Duration = Duration::from_secs(2);
-/// Back-off for a signer that did not respond. Requests fail at once meanwhile.
+/// Back-off for a signer that was asked and did not respond. Requests fail at once meanwhile.
 pub const SIGNER_BACK_OFF: Duration = Duration::from_secs(1);
 
 /// Where a signer is.
@@ -51,6 +52,7 @@ pub struct ExternalSigner {
     client: SignerClient,
     key: PublicKey,
     pending: Option<PendingRequestFile>,
+    health: SignerHealth,
 }
 
 /// What asks a signer.
@@ -79,12 +81,23 @@ impl ExternalSigner {
     /// # Errors
     /// When it cannot be reached, or has another key.
     pub fn connect(way: SignerAddress, key: PublicKey) -> Result<Self, SigningFailed> {
-        let this = Self::connect_unnamed(way)?;
-        if this.key == key {
-            return Ok(this);
+        let this = Self::new(way, key);
+        this.check_key(&mut this.client.lock())?;
+        Ok(this)
+    }
+
+    /// As [`Self::connect`], but accepts a signer that is down, so that a node can start without it.
+    ///
+    /// # Errors
+    /// When it has another key, or its command cannot be run.
+    pub(crate) fn connect_if_up(way: SignerAddress, key: PublicKey) -> Result<Self, SigningFailed> {
+        let this = Self::new(way, key);
+        let checked = this.check_key(&mut this.client.lock());
+        match (checked, &this.client.way) {
+            (Ok(()) | Err(SigningFailed::Unanswered(_)), _)
+            | (Err(SigningFailed::Unavailable(_)), SignerAddress::Socket(_)) => Ok(this),
+            (Err(error), _) => Err(error),
         }
-        let (way, has) = (&this.client.way, this.key);
-        Err(SigningFailed::Refused(format!("{way} has key {has}, the charter names {key}")))
     }
 
     /// Connects to a signer whose key no charter names yet.
@@ -93,9 +106,8 @@ impl ExternalSigner {
     /// When it cannot be reached, or its key is none.
     pub fn connect_unnamed(way: SignerAddress) -> Result<Self, SigningFailed> {
         let client = SignerClient { way, state: Mutex::default() };
-        let key = PublicKey::from_bytes(&client.ask(&SignerRequest::Public)?)
-            .map_err(|error| SigningFailed::Refused(format!("{}: its key: {error}", client.way)))?;
-        Ok(Self { client, key, pending: None })
+        let key = client.public_key(&mut client.lock())?;
+        Ok(Self { client, key, pending: None, health: SignerHealth::default() })
     }
 
     /// Saves each request in this file until its record is on disk.
@@ -103,18 +115,85 @@ impl ExternalSigner {
     pub fn saving_requests(self, file: PendingRequestFile) -> Self {
         Self { pending: Some(file), ..self }
     }
+
+    /// Why the signer cannot be used, according to the latest requests. Never waits for the signer.
+    pub(crate) fn problem(&self) -> Option<String> {
+        self.health.problem()
+    }
+
+    pub(super) fn has_outage(&self) -> bool {
+        self.health.has_outage()
+    }
+
+    /// Asks the signer for its key, and notes an outage unless it names the right one.
+    pub(super) fn probe(&self) {
+        let mut state = self.client.lock();
+        if let Err(error) = self.check_key(&mut state) {
+            self.health.note_outage(&error);
+        }
+    }
+
+    fn new(way: SignerAddress, key: PublicKey) -> Self {
+        let client = SignerClient { way, state: Mutex::default() };
+        Self { client, key, pending: None, health: SignerHealth::default() }
+    }
+
+    fn check_key(&self, state: &mut SignerState) -> Result<(), SigningFailed> {
+        let (way, key, has) = (&self.client.way, self.key, self.client.public_key(state)?);
+        if has == key {
+            return Ok(());
+        }
+        // The next request must reach the signer that replaces this one.
+        state.connection = None;
+        Err(SigningFailed::Refused(format!("{way} has key {has}, the charter names {key}")))
+    }
+
+    fn request_signature(
+        &self,
+        state: &mut SignerState,
+        domain: Domain,
+        payload: &[u8],
+    ) -> Result<Signature, SigningFailed> {
+        if self.has_outage() {
+            // Another signer may be listening now. That must not count as a refusal, after which
+            // the replica would abandon a record that the right signer may have signed.
+            self.check_key(state).map_err(|error| SigningFailed::Unavailable(cause_of(&error)))?;
+        }
+        let request = SignerRequest::Sign { domain, payload: payload.to_vec() };
+        let signature =
+            Signature::from_slice(&self.client.ask(state, &request)?).ok_or_else(|| {
+                let way = &self.client.way;
+                SigningFailed::Unanswered(format!("{way}: expected a signature of 64 bytes"))
+            })?;
+        match self.key.verify(domain, payload, &signature) {
+            Ok(()) => Ok(signature),
+            Err(_) => Err(SigningFailed::WrongSignature { expected: Box::new(self.key) }),
+        }
+    }
 }
 
 impl SignerClient {
-    fn ask(&self, question: &SignerRequest) -> Result<Vec<u8>, SigningFailed> {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+    fn lock(&self) -> MutexGuard<'_, SignerState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn public_key(&self, state: &mut SignerState) -> Result<PublicKey, SigningFailed> {
+        PublicKey::from_bytes(&self.ask(state, &SignerRequest::Public)?)
+            .map_err(|error| SigningFailed::Refused(format!("{}: its key: {error}", self.way)))
+    }
+
+    fn ask(
+        &self,
+        state: &mut SignerState,
+        question: &SignerRequest,
+    ) -> Result<Vec<u8>, SigningFailed> {
         if let Some((until, why)) = &state.back_off
             && Instant::now() < *until
         {
             return Err(SigningFailed::Unavailable(why.clone()));
         }
         state.back_off = None;
-        match self.exchange(&mut state, &question.to_string()) {
+        match self.exchange(state, &question.to_string()) {
             Ok(line) => match SignerResponse::parse(&line) {
                 Ok(SignerResponse::Ok(bytes)) => Ok(bytes),
                 Ok(SignerResponse::Refused { code, text }) => {
@@ -133,7 +212,7 @@ impl SignerClient {
             Err(NoAnswer { sent, error }) => {
                 let why = format!("{}: {error}", self.way);
                 state.connection = None;
-                state.back_off = Some((Instant::now() + SIGNER_BACK_OFF, why.clone()));
+                state.back_off = sent.then(|| (Instant::now() + SIGNER_BACK_OFF, why.clone()));
                 let failed =
                     if sent { SigningFailed::Unanswered } else { SigningFailed::Unavailable };
                 Err(failed(why))
@@ -168,11 +247,21 @@ impl Signer for ExternalSigner {
     }
 
     fn sign(&self, domain: Domain, payload: &[u8]) -> Result<Signature, SigningFailed> {
-        let signed = self.client.ask(&SignerRequest::Sign { domain, payload: payload.to_vec() })?;
-        Signature::from_slice(&signed).ok_or_else(|| {
-            let way = &self.client.way;
-            SigningFailed::Unanswered(format!("{way}: expected a signature of 64 bytes"))
-        })
+        let mut state = self.client.lock();
+        let signed = self.request_signature(&mut state, domain, payload);
+        let is_record = domain == Domain::Record;
+        match &signed {
+            Ok(_) if is_record => self.health.note_signed_record(),
+            Ok(_) => self.health.note_signed_transport_key(),
+            // The connection stays open only if the signer has responded.
+            Err(error @ (SigningFailed::Refused(_) | SigningFailed::Unanswered(_)))
+                if is_record && state.connection.is_some() =>
+            {
+                self.health.note_rejected_record(error);
+            }
+            Err(error) => self.health.note_outage(error),
+        }
+        signed
     }
 
     fn pending_request(&self) -> Option<&dyn PendingRequest> {

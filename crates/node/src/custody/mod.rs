@@ -12,6 +12,8 @@ pub mod pending_request;
 pub mod peppers;
 pub mod salts;
 pub mod serve;
+mod signer_health;
+mod signer_monitor;
 mod transport_keys;
 pub mod unconfirmed;
 
@@ -23,6 +25,7 @@ use std::path::Path;
 use anyhow::bail;
 use interlock_files::sync_parent;
 
+pub(crate) use signer_monitor::monitor_signer;
 pub use transport_keys::TransportKeys;
 
 /// Makes the directory of a file, for its owner only, if there is none.

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_record::{ConsortiumId, FeedId, Signer, Span, Time};
+use interlock_record::{ConsortiumId, FeedId, Signer, SigningFailed, Span, Time};
 
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
@@ -51,6 +51,21 @@ impl TransportKeys {
             not_after: at.plus(TRANSPORT_KEY_LIFE),
         };
         TransportIdentity::generate(binding, &*self.signer)
+    }
+
+    /// The credentials of a starting node, which are empty if its signer is down.
+    pub(crate) fn first_credentials(&self) -> Result<Credentials, IdentityError> {
+        match self.fresh() {
+            Err(IdentityError::Signer(
+                SigningFailed::Unavailable(_) | SigningFailed::Unanswered(_),
+            )) => {
+                tracing::warn!(
+                    "starting without a transport key: the node cannot connect to other members or the counter until its signer answers"
+                );
+                Ok(Credentials::default())
+            }
+            identity => identity.map(Credentials::new),
+        }
     }
 
     /// Renews the transport key on schedule and after clock jumps, until the node shuts down.
@@ -114,7 +129,7 @@ impl TransportKeys {
 mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
 
-    use interlock_record::{Domain, FeedNumber, PublicKey, Signature, SigningFailed, SigningKey};
+    use interlock_record::{Domain, FeedNumber, PublicKey, Signature, SigningKey};
 
     use super::*;
 
@@ -186,7 +201,7 @@ mod tests {
             clock: Clock::system(),
         };
         let credentials = Arc::new(Credentials::new(keys.fresh().expect("it signs")));
-        let shown = || credentials.current().certificate_der().to_vec();
+        let shown = || credentials.current().expect("it has a key").certificate_der().to_vec();
         let first = shown();
         let (trigger, shutdown) = Shutdown::channel();
         let renewing = tokio::spawn(keys.renew_forever(credentials.clone(), shutdown));

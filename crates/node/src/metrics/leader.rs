@@ -24,6 +24,7 @@ use crate::writer::Report;
 pub(super) struct LeaderScrape {
     pub report: Arc<Report>,
     pub charters: Arc<Charters>,
+    pub can_sign: bool,
     pub accounts: Vec<(MemberId, AccountView)>,
     pub refusals: Vec<(&'static str, u64)>,
     pub waiting: Vec<(MemberId, usize)>,
@@ -82,6 +83,7 @@ impl LeaderScrape {
             accounts: members.map(|member| (member, links.admission.view(member))).collect(),
             charters: handles.read.charters.now(),
             refusals: links.refusals(),
+            can_sign: handles.read.signing_problem(&report, links).is_none(),
             waiting: links.waiting(),
             queued: writer.queued(),
             expected_wait: writer.expected_wait(),
@@ -120,7 +122,7 @@ impl LeaderScrape {
         to.counter("late_bursts", "Bursts of late flags", counters.late_bursts);
         let alarms = whole(self.report.late_feeds.len());
         to.gauge("late_alarms", "Feeds with an active alarm for late flags", alarms);
-        let not_signing = u64::from(self.report.not_signing.is_some());
+        let not_signing = u64::from(!self.can_sign);
         to.gauge("not_signing", "1 while the node cannot sign", not_signing);
         let clock = self.report.clock;
         let wrong = u64::from(clock.state.is_wrong());

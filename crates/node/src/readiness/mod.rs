@@ -7,6 +7,7 @@ pub(crate) mod cluster;
 mod content;
 pub mod disk_space;
 pub(crate) mod probes;
+mod signing;
 mod sync;
 
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use tokio::sync::watch;
 use tonic::Status;
 
 use self::cluster::{ClusterNode, Health};
+pub(crate) use self::signing::SigningProblem;
 pub use self::sync::SyncStatus;
 pub(crate) use self::sync::{Observation, SyncTracker};
 use crate::custody::peppers::Peppers;
@@ -204,7 +206,5 @@ pub(crate) fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), 
     if !suspects_old_charter(&writer.freshness(), links) {
         return Ok(());
     }
-    let why = "the store is empty, and feeds that the charter file does not name are connecting: \
-               install a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new";
-    Err(refusal(ErrorReason::NotSigning, why))
+    Err(refusal(ErrorReason::NotSigning, SigningProblem::OldCharter))
 }

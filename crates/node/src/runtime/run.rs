@@ -10,13 +10,14 @@ use tokio::task::JoinSet;
 
 use crate::config::LoadedConfig;
 use crate::counter::{Counter, keep_in_step};
+use crate::custody::monitor_signer;
 use crate::metrics::{self, WriterMeters};
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
 use crate::storage::destroyer::{PurgeHandle, Scope};
 use crate::storage::lookup_log::LookupLog;
 use crate::system::shutdown::{Shutdown, ShutdownTrigger};
-use crate::transport::{Credentials, Network};
+use crate::transport::Network;
 use crate::writer::WriterHandle;
 use crate::writer::commit::StoreDisk;
 use crate::{cluster, listeners};
@@ -52,7 +53,7 @@ pub async fn run(
     let config = &node.config;
     let (_key_lock, mut last_signed) = node.lock()?;
     let (store, mut last_commit, content_keys) = node.open_stores()?;
-    let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
+    let credentials = Arc::new(node.transport_keys().first_credentials()?);
     Counter::connect(&node, &network, &credentials);
     let (start, unconfirmed) = start_of(first_signature, &mut last_signed, &store, node.feed)?;
     let replica = node.open_replica(start, &store, last_commit.last_run())?;
@@ -83,6 +84,10 @@ pub async fn run(
     };
     let parts = (Some(destructions), unconfirmed, meters);
     let writer_ended = writing.spawn(&node, &context.1, disk, parts, &mut peers)?;
+    if let Some(signer) = node.external_signer.clone() {
+        let keys = node.transport_keys();
+        peers.spawn(monitor_signer(signer, keys, credentials.clone(), shutdown.clone()));
+    }
     peers.spawn(node.transport_keys().keep_valid(credentials, shutdown));
     peers.spawn(keep_in_step(handles.clone()));
     peers.spawn(earlier_backup.find(&handles));

@@ -15,6 +15,9 @@ use sd_notify::NotifyState;
 use tokio::time::Instant;
 
 use crate::cluster::Cluster;
+use crate::custody::external::ExternalSigner;
+use crate::peers::Links;
+use crate::readiness::SigningProblem;
 use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskState, DiskWatch};
 use crate::runtime::handles::NodeHandles;
@@ -34,7 +37,9 @@ const KEEP_ALIVES: u32 = 4;
 
 /// Tells the service manager that the node is ready, and then how it does, until it has ended.
 pub fn report(handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> {
-    report_on(handles.writer.clone(), handles.disk.clone(), handles.cluster.clone())
+    // This task outlives the node, and must not keep its store open.
+    let NodeHandles { read, writer, links, disk, cluster, .. } = handles.clone();
+    report_on(writer, links, read.external_signer.clone(), disk, cluster)
 }
 
 /// Tells the service manager that a process other than a node is ready.
@@ -68,7 +73,13 @@ enum Message {
     Stopping,
 }
 
-async fn report_on(writer: WriterHandle, disk: DiskWatch, cluster: Option<Arc<Cluster>>) {
+async fn report_on(
+    writer: WriterHandle,
+    links: Arc<Links>,
+    signer: Option<Arc<ExternalSigner>>,
+    disk: DiskWatch,
+    cluster: Option<Arc<Cluster>>,
+) {
     if std::env::var_os(SOCKET).is_none() {
         return;
     }
@@ -79,9 +90,15 @@ async fn report_on(writer: WriterHandle, disk: DiskWatch, cluster: Option<Arc<Cl
     let mut messages = vec![Message::Ready];
     while let Some(report) = writer.latest_report() {
         let status = match cluster.as_ref().map(|cluster| (cluster.leading(), cluster.status())) {
-            None => status_of(&report, disk.now().state),
+            None => {
+                let problem =
+                    SigningProblem::find(signer.as_deref(), &report, &writer.freshness(), &links);
+                status_of(&report, problem, disk.now().state)
+            }
             Some((Some(term), _)) => {
-                format!("leader; {}", status_of(&term.writer.last_report(), disk.now().state))
+                let report = term.writer.last_report();
+                let problem = term.read.signing_problem(&report, &term.links);
+                format!("leader; {}", status_of(&report, problem, disk.now().state))
             }
             Some((None, status)) if status.leader.is_empty() => "standby; no leader".to_owned(),
             Some((None, status)) => format!("standby; {:?} leads", status.leader),
@@ -103,8 +120,8 @@ async fn report_on(writer: WriterHandle, disk: DiskWatch, cluster: Option<Arc<Cl
 }
 
 /// What the node does, in a line for `systemctl status`.
-fn status_of(report: &Report, disk: DiskState) -> String {
-    let mut parts = vec![match &report.not_signing {
+fn status_of(report: &Report, problem: Option<SigningProblem>, disk: DiskState) -> String {
+    let mut parts = vec![match problem {
         None => "signs".to_owned(),
         Some(why) => format!("does not sign: {why}"),
     }];

@@ -21,6 +21,7 @@ use crate::config::sandbox::Sandbox;
 use crate::config::{ClusterConfig, Config, LoadedConfig};
 use crate::counter::{Counter, keep_connected};
 use crate::custody::TransportKeys;
+use crate::custody::external::ExternalSigner;
 use crate::custody::file_lock::KeyLock;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
@@ -59,6 +60,7 @@ pub(crate) struct Node {
     pub later: Vec<SignedCharter>,
     pub feed: FeedId,
     pub signer: Arc<dyn Signer>,
+    pub external_signer: Option<Arc<ExternalSigner>>,
     pub peppers: Arc<Peppers>,
     pub counter: Option<Arc<Counter>>,
     placeholders: Arc<Placeholders>,
@@ -80,6 +82,7 @@ impl From<LoadedConfig> for Node {
             later,
             feed,
             signer,
+            external_signer: materials.external_signer,
             peppers,
             counter,
             placeholders,
@@ -174,6 +177,7 @@ impl Node {
             ),
             cluster: in_cluster,
             configured_counter: self.counter.clone(),
+            external_signer: self.external_signer.clone(),
             me: feed.member,
             feed: *feed,
             charters: side.charters,

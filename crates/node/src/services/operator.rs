@@ -63,7 +63,8 @@ impl Operator for OperatorService {
         Caller::require()?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let charters = self.charters.now();
-        let (not_signing, not_signing_diagnostic) = sentence_and_code(report.not_signing.as_ref());
+        let (not_signing, not_signing_diagnostic) =
+            sentence_and_code(self.signing_problem(&report, &self.links).as_ref());
         let (not_listening, not_listening_diagnostic) =
             sentence_and_code(self.links.not_listening().as_ref());
         let own = v1::GetStatusResponse {

@@ -19,14 +19,16 @@ use super::responses::OwnViews;
 use super::{decode_row, responses};
 use crate::config::sandbox::Sandbox;
 use crate::counter::Counter;
+use crate::custody::external::ExternalSigner;
 use crate::custody::peppers::Peppers;
-use crate::readiness::Readiness;
+use crate::peers::Links;
 use crate::readiness::cluster::ClusterNode;
+use crate::readiness::{Readiness, SigningProblem};
 use crate::storage::lookup_log::LookupLog;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
-use crate::writer::{Freshness, WriterView};
+use crate::writer::{Freshness, Report, WriterView};
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
 const MAX_UNBRAKED: Span = Span::from_secs(1);
@@ -56,6 +58,8 @@ pub(crate) struct ReadState {
     pub cluster: Option<Arc<dyn ClusterNode>>,
     /// What `[counter]` names. [`ReadContext::counter`] says whether it is used.
     pub configured_counter: Option<Arc<Counter>>,
+    /// What `[signer]` names, for its health.
+    pub external_signer: Option<Arc<ExternalSigner>>,
     /// The log of look-ups.
     pub lookup_log: LookupLog,
     /// The writer's state.
@@ -153,6 +157,12 @@ impl ReadContext {
         }
         let brief = responses::brief_freshness(&fresh, verdict.into());
         (now, fresh, brief)
+    }
+
+    /// Why the node cannot sign, if it cannot.
+    pub(crate) fn signing_problem(&self, report: &Report, links: &Links) -> Option<SigningProblem> {
+        let signer = self.external_signer.as_deref();
+        SigningProblem::find(signer, report, &self.writer.freshness(), links)
     }
 
     /// The epoch of the pepper with which tags are made now.

@@ -70,6 +70,7 @@ impl StoppedNode {
             WriterSide { writer: writer.clone(), links: Arc::default(), charters: watched.clone() };
         let read = ReadState {
             configured_counter: None,
+            external_signer: None,
             readiness: Readiness::new(feed, side, &disk, &peppers, &clock, None),
             cluster: None,
             me: feed.member,

@@ -39,6 +39,9 @@ pub enum DialError {
     /// The charter's address is not one.
     #[error("expected an address like node.example:7400 or [2001:db8::1]:7400, got {0:?}")]
     BadAddress(String),
+    /// The node has started while its signer was down.
+    #[error("this node has no transport key until its signer answers")]
+    NoTransportKey,
     /// No TCP connection.
     #[error("cannot connect to {address}: {source}")]
     Unreachable {
@@ -63,6 +66,7 @@ impl DialError {
     pub const fn code(&self) -> &'static str {
         match self {
             Self::BadAddress(_) => "BAD_ADDRESS",
+            Self::NoTransportKey => "NO_TRANSPORT_KEY",
             Self::Unreachable { .. } => "UNREACHABLE",
             Self::Handshake(err) => err.code(),
             Self::Http2(_) => "BAD_HTTP2",
@@ -99,6 +103,8 @@ pub trait Dial: Send + Sync {
 #[tonic::async_trait]
 impl<N: Network> Dial for Transport<N> {
     async fn dial(&self, address: &str, member: MemberId) -> Result<Dialled, DialError> {
+        // Failing instead would lengthen the caller's back-off, and so delay its recovery.
+        self.credentials.available().await;
         let (stream, peer) = self.connect(address, member, ALPN).await?;
         Dialled::over(stream, peer).await
     }
@@ -145,6 +151,9 @@ impl<N: Network> Transport<N> {
         let uri: Uri = format!("http://{address}").parse().map_err(|_| bad_address())?;
         if uri.port_u16().is_none() || uri.authority().is_none_or(|it| it.as_str() != address) {
             return Err(bad_address());
+        }
+        if self.credentials.current().is_none() {
+            return Err(DialError::NoTransportKey);
         }
 
         let stream = timeout(CONNECT_TIMEOUT, self.network.connect(address))

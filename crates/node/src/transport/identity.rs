@@ -2,7 +2,7 @@
 //! runs.
 
 use std::fmt;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use interlock_record::{Signer, SigningFailed};
 use rcgen::{KeyPair, PKCS_ED25519, PublicKeyData as _};
@@ -11,6 +11,7 @@ use rustls::crypto::ring::sign::any_eddsa_type;
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
+use tokio::sync::watch;
 
 use super::binding::{Binding, SignedBinding, transport_key_digest};
 use super::certificate::{self, Label};
@@ -87,38 +88,45 @@ impl fmt::Debug for TransportIdentity {
     }
 }
 
-/// The identity that a node shows in its next handshake, as server or as client.
-#[derive(Debug)]
+/// The identity that a node shows in its next handshake, as server or as client. The default has
+/// none yet, and fails every handshake.
+#[derive(Debug, Default)]
 pub struct Credentials {
-    current: RwLock<TransportIdentity>,
+    current: watch::Sender<Option<TransportIdentity>>,
 }
 
 impl Credentials {
     /// Shows `identity` from the start.
-    pub const fn new(identity: TransportIdentity) -> Self {
-        Self { current: RwLock::new(identity) }
+    pub fn new(identity: TransportIdentity) -> Self {
+        Self { current: watch::Sender::new(Some(identity)) }
     }
 
     /// Shows `identity` from the next handshake on; connections that stand are left alone.
     pub fn renew(&self, identity: TransportIdentity) {
-        *self.current.write().unwrap_or_else(PoisonError::into_inner) = identity;
+        self.current.send_replace(Some(identity));
     }
 
     /// The identity that is shown now.
-    pub fn current(&self) -> TransportIdentity {
-        self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn current(&self) -> Option<TransportIdentity> {
+        self.current.borrow().clone()
+    }
+
+    /// Waits until there is an identity.
+    pub(super) async fn available(&self) {
+        let mut current = self.current.subscribe();
+        let _ = current.wait_for(Option::is_some).await;
     }
 }
 
 impl ResolvesServerCert for Credentials {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        Some(self.current().certified)
+        self.current().map(|identity| identity.certified)
     }
 }
 
 impl ResolvesClientCert for Credentials {
     fn resolve(&self, _: &[&[u8]], _: &[rustls::SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        Some(self.current().certified)
+        self.current().map(|identity| identity.certified)
     }
 
     fn has_certs(&self) -> bool {

@@ -175,7 +175,7 @@ impl TestServer {
         let dialled = self.dial("acme", bolt.clone()).await.expect("bolt gets in");
         check(&dialled.channel).await.expect("bolt is served");
         let caller = soon(self.callers.recv()).await.expect("the server runs");
-        assert_eq!(caller.binding, bolt.current().binding());
+        assert_eq!(caller.binding, bolt.current().expect("it has a key").binding());
         assert!(self.refused.try_recv().is_err());
     }
 }

@@ -117,6 +117,7 @@ impl Member {
         let config: Config = toml::from_str(&config).expect("a configuration");
         LoadedConfig {
             counter_key: None,
+            external_signer: None,
             config,
             first: self.consortium.charter.as_ref().clone(),
             later: Vec::new(),

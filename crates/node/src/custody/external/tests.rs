@@ -136,8 +136,7 @@ fn a_silent_signer_is_asked_twice_and_then_left_alone() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let path = dir.path().join("socket");
     let _listener = UnixListener::bind(&path).expect("it is ours");
-    let client = SignerClient { way: SignerAddress::Socket(path), state: Mutex::default() };
-    let signer = ExternalSigner { client, key: key().public(), pending: None };
+    let signer = ExternalSigner::new(SignerAddress::Socket(path), key().public());
     let start = Instant::now();
     let failed = sign(&signer).expect_err("nobody answers");
     assert!(failed.may_have_signed(), "{failed:?}");
@@ -177,7 +176,41 @@ fn a_command_is_started_once_and_again_when_it_has_ended() {
     let starts = || std::fs::read_to_string(dir.path().join("starts")).map_or(0, |it| it.len());
     assert_eq!(starts(), 1);
     for asked in 2..=6_usize {
-        assert_eq!(signer.client.ask(&SignerRequest::Public), Ok(public.as_bytes().to_vec()));
+        signer.probe();
+        assert_eq!(signer.problem(), None);
         assert_eq!(starts(), asked.div_ceil(2), "after {asked} questions");
     }
+}
+
+#[test]
+fn a_rejected_record_is_reported_until_a_record_is_signed() {
+    for rejection in ["refused FORK it does not follow\n", "failed DISK_FAILED no space\n"] {
+        let header = interlock_record::hex(b"header");
+        let (_dir, way, served) = serving(move |line| {
+            Some(if line.ends_with(&header) { rejection.to_owned() } else { well(line) })
+        });
+        let signer = ExternalSigner::connect(way.clone(), key().public()).expect("its key");
+        sign(&signer).expect_err("it rejects this record");
+        signer.probe();
+        signer.sign(Domain::Transport, b"binding").expect("it signs transport keys");
+        assert!(signer.problem().is_some_and(|why| why.contains("rejected the last record")));
+        signer.sign(Domain::Record, b"another").expect("it signs other records");
+        assert_eq!(signer.problem(), None);
+        drop(signer);
+        end(&way, served);
+    }
+}
+
+#[test]
+fn a_signer_that_returns_with_another_key_gets_no_record() {
+    let (_dir, way, served) = serving(|line| {
+        assert!(line.ends_with("public"), "{line}");
+        Some(well(line))
+    });
+    let signer = ExternalSigner::new(way.clone(), SigningKey::from_seed([7; 32]).public());
+    signer.probe();
+    assert!(matches!(sign(&signer), Err(SigningFailed::Unavailable(_))));
+    assert!(signer.problem().is_some_and(|why| why.contains("the charter names")));
+    drop(signer);
+    end(&way, served);
 }

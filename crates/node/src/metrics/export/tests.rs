@@ -78,6 +78,7 @@ fn leader() -> LeaderScrape {
         accounts: vec![(member, account)],
         refusals: vec![("BAD_SIGNATURE", 21)],
         waiting: vec![(member, 4)],
+        can_sign: true,
         queued: 1,
         expected_wait: std::time::Duration::from_millis(1_500),
         refused_writes: 7,

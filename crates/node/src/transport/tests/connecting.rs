@@ -20,7 +20,8 @@ async fn two_members_learn_who_the_other_is() {
     let caller = soon(server.callers.recv()).await.expect("the server runs");
 
     let expected = |credentials: &Credentials| {
-        verify_certificate(credentials.current().certificate_der(), server.roster.as_ref(), noon())
+        let identity = credentials.current().expect("it has a key");
+        verify_certificate(identity.certificate_der(), server.roster.as_ref(), noon())
     };
     assert_eq!(Ok(dialled.peer), expected(&acme));
     assert_eq!(Ok(caller), expected(&bolt));

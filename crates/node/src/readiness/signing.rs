@@ -1,0 +1,50 @@
+//! Whether the node can sign. Status, metrics and the service manager all take it from here.
+
+use interlock_engine::replica::NotSigning;
+use interlock_wire::Diagnose;
+use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
+
+use super::suspects_old_charter;
+use crate::custody::external::ExternalSigner;
+use crate::peers::Links;
+use crate::writer::{Freshness, Report};
+
+/// Why the node cannot sign.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SigningProblem {
+    #[error("cannot use the external signer: {0}")]
+    Signer(String),
+    #[error(transparent)]
+    Replica(NotSigning),
+    #[error(
+        "the store is empty, and feeds that the charter file does not name are connecting: install \
+         a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new"
+    )]
+    OldCharter,
+}
+
+impl SigningProblem {
+    /// The signer comes first: without it, the node cannot reach the peers that the replica awaits.
+    pub(crate) fn find(
+        signer: Option<&ExternalSigner>,
+        report: &Report,
+        fresh: &Freshness,
+        links: &Links,
+    ) -> Option<Self> {
+        signer
+            .and_then(ExternalSigner::problem)
+            .map(Self::Signer)
+            .or_else(|| report.not_signing.clone().map(Self::Replica))
+            .or_else(|| suspects_old_charter(fresh, links).then_some(Self::OldCharter))
+    }
+}
+
+impl Diagnose for SigningProblem {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Signer(error) => Code::SignerFailed.with("error", error),
+            Self::Replica(why) => why.diagnostic(),
+            Self::OldCharter => Code::CharterFileOutdated.into(),
+        }
+    }
+}

@@ -44,6 +44,7 @@ mod feeds;
 mod flooding;
 mod golden;
 mod governed;
+mod health;
 mod hostile;
 mod importing;
 mod independence;

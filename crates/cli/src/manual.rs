@@ -35,6 +35,8 @@ sections! {
     COMMON_CHANGES = "guides/governance.md", "Common changes";
     LOST_FEED_KEY = "guides/feed-key.md", "If the key is lost or stolen";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
+    API_TLS = "reference/api.md", "TLS";
+    SSO_OUTAGE = "guides/sso.md", "When the provider is unavailable";
     SIGNER = "guides/signer.md", "Set it up";
     CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";
     CLUSTER_DATABASE = "guides/postgresql.md", "Replication";

@@ -928,6 +928,7 @@ node_shutting_down = the node is shutting down
 # Scripts may match the states, labels and summaries.
 doctor_state_good = ok
 doctor_state_note = note
+doctor_state_skipped = skip
 doctor_state_warning = LOOK
 doctor_state_wrong = WRONG
 doctor_label_detail = said:{ " " }
@@ -935,6 +936,7 @@ doctor_label_translation = meaning:{ " " }
 doctor_label_why = why:{ " " }
 doctor_label_fix = do:{ " " }
 doctor_summary_healthy = all is well
+doctor_summary_skipped = no problems found, { $skipped } not checked
 doctor_summary = { $wrong } wrong, { $warnings } to look at
 # A reference to the manual: $see in the entries below.
 doctor_see = see "{ $heading }" in { $file }
@@ -967,8 +969,12 @@ doctor_feed_key_missing_fix =
     { $see }
 doctor_feed_key_unusable = the feed key cannot be used
 doctor_feed_key_unusable_fix = restore the right key, or correct `feed_key`, `feed` or `[passphrase]` in { $config }
-doctor_signer_unreachable = the signer cannot be reached
-doctor_signer_unreachable_fix = start the signer, or correct `[signer]` in { $config }: { $see }
+doctor_signer_unusable = the signer cannot be used
+doctor_signer_unusable_fix = start the signer, or correct `[signer]` in { $config }: { $see }
+doctor_signer_answers = the signer answers with the charter's public key
+doctor_signer_not_started = the signer was not checked: only the node starts its command
+doctor_signer_other_version = the signer was not checked: the node runs another version, which may not monitor it
+doctor_passphrase_skipped = the feed key was not decrypted: its passphrase is not available to this command
 doctor_pepper_missing = the consortium's pepper is missing
 doctor_pepper_unusable = the consortium's pepper cannot be used
 doctor_certificate_unusable = the API certificate cannot be used
@@ -1008,6 +1014,18 @@ doctor_certificate_expired = { $file } expired at { $time }
 doctor_certificate_expired_why = backends on other machines cannot connect
 doctor_certificate_expiring = { $file } expires at { $time }
 doctor_certificate_expiring_why = backends on other machines will be unable to connect
+doctor_certificate_valid = { $file } is a valid server certificate for { $hosts }
+doctor_certificate_trust = not checked: whether backends trust the certificate's issuer and connect by one of its names
+doctor_certificate_refused = Interlock's client refuses the certificate { $file }
+doctor_certificate_refused_why = the CLI, the console and the forwarder cannot connect over TLS
+doctor_certificate_refused_fix = issue a server certificate with a subjectAltName and CA:FALSE: { $see }
+doctor_sso_up = loaded the keys of the identity provider { $issuer }
+doctor_sso_sign_in = signing in was not checked: try it in the console
+doctor_sso_keys_file = the identity provider { $issuer } was not checked: the node reads its keys from sso.keys_file
+doctor_sso_down = cannot load the keys of the identity provider { $issuer }
+doctor_sso_down_why = staff cannot sign in unless the node already has the current keys
+doctor_sso_down_fix = check the provider, the network and `[sso]`: { $see }
+doctor_tokens_skipped = the tokens were not checked: the node did not list them for this user
 doctor_token_expired = the token { $name } expired at { $time }
 doctor_token_expired_why = callers that still use it are rejected. If there are none, run only the first command
 doctor_token_person = single sign-on is set up, and staff also have tokens: { $tokens }
@@ -1022,7 +1040,8 @@ doctor_disk_space_why = with a full disk, the node accepts no new flags and no r
 doctor_disk_space_fix =
     { $command } | sort -h | tail
     shows what uses the most space: delete or move it
-doctor_disk_speed = a write takes { $ms } ms to reach the disk
+doctor_disk_space_skipped = the free space for { $directory } could not be read
+doctor_disk_speed = a write in { $directory } takes { $ms } ms to reach the disk
 doctor_disk_speed_why = every flag waits for a disk write
 doctor_disk_speed_fix = use a local SSD, not a network disk
 doctor_disk_write = cannot write to { $directory }
@@ -1042,6 +1061,8 @@ doctor_clock_not_compared = the clock cannot be compared yet: no other member is
 doctor_clock_unconfirmed = the clock has been unconfirmed since { $since }, after a jump or downtime
 doctor_clock_unconfirmed_why = expired data is kept, and signing waits if there are other groups
 doctor_clock_unconfirmed_fix = correct the clock. If it is right, wait for another group (a lone member: one day), or run: { $command }
+doctor_clock_skipped = the clock's synchronisation was not checked: timedatectl gives no answer
+doctor_clock_standby = this machine's clock was not compared with other members: only the leader's is
 doctor_clock_suspect = this machine's clock may be wrong
 doctor_clock_drift_why = the node will stop signing if the offset grows
 doctor_clock_synchronised = the clock is synchronised
@@ -1155,6 +1176,7 @@ doctor_counter_single_fix = list every instance in counter.addresses, unless thi
 doctor_counter_simulated = a node in simulated mode does not call the counter
 doctor_counter_simulated_fix = remove local.simulated when the trial is over
 doctor_counter_up = the counter is available
+doctor_counter_others = only the instance in use was checked, not the other addresses in [counter]
 doctor_counter_down = the node cannot use the counter (unsent writes: { $unsent })
 doctor_counter_down_why = application checks fail, or have no counts
 doctor_counter_policy = a counter needs rules = 3 and policy version 3
@@ -1180,6 +1202,8 @@ doctor_no_borrower_contact_fix =
             { $propose }
        *[no] set borrower_contact in { $config } and restart the node (in a cluster, every node)
     }
+doctor_arrears_skipped = unreported arrears were not checked: the node runs an older version
+doctor_backup_skipped = backups were not checked: searching the journal took too long
 doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
 doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk
@@ -1190,7 +1214,7 @@ doctor_database_up = PostgreSQL is available
 doctor_database_down = the node cannot use PostgreSQL
 doctor_database_down_why = its look-ups are degraded, and its writes fail
 doctor_database_down_fix = check the server, and [cluster] in { $config }. A running node reconnects by itself
-doctor_synchronous = PostgreSQL has a synchronous standby
+doctor_synchronous = PostgreSQL is configured for synchronous replication
 doctor_not_synchronous = PostgreSQL has no synchronous standby
 doctor_not_synchronous_why = its failover can lose commits, which stops the cluster until you recover it
 doctor_no_cluster = the database contains no cluster

@@ -908,6 +908,7 @@ node_shutting_down = 节点正在关闭
 # Scripts may match the states, labels and summaries.
 doctor_state_good = 正常
 doctor_state_note = 提示
+doctor_state_skipped = 未检
 doctor_state_warning = 留意
 doctor_state_wrong = 错误
 doctor_label_detail = 原文：
@@ -915,6 +916,7 @@ doctor_label_translation = 说明：
 doctor_label_why = 影响：
 doctor_label_fix = 处理：
 doctor_summary_healthy = 一切正常
+doctor_summary_skipped = 未发现问题，{ $skipped } 项未检查
 doctor_summary = { $wrong } 项错误，{ $warnings } 项需要留意
 # A reference to the manual: $see in the entries below.
 doctor_see = 参见 { $file } 的“{ $heading }”一节
@@ -947,8 +949,12 @@ doctor_feed_key_missing_fix =
     { $see }
 doctor_feed_key_unusable = 签名密钥无法使用
 doctor_feed_key_unusable_fix = 换回正确的密钥，或更正 { $config } 中的 feed_key、feed 或 [passphrase]
-doctor_signer_unreachable = 无法连接签名程序
-doctor_signer_unreachable_fix = 启动签名程序，或更正 { $config } 中的 [signer]：{ $see }
+doctor_signer_unusable = 签名程序无法使用
+doctor_signer_unusable_fix = 启动签名程序，或更正 { $config } 中的 [signer]：{ $see }
+doctor_signer_answers = 签名程序有响应，其公钥与章程一致
+doctor_signer_not_started = 未检查签名程序：其命令仅由节点启动
+doctor_signer_other_version = 未检查签名程序：节点运行的是其他版本，可能不监测签名程序
+doctor_passphrase_skipped = 未解密签名密钥：本命令无法获取其口令
 doctor_pepper_missing = 缺少联盟密钥（pepper）
 doctor_pepper_unusable = 联盟密钥（pepper）无法使用
 doctor_certificate_unusable = API 证书无法使用
@@ -988,6 +994,18 @@ doctor_certificate_expired = 证书 { $file } 已于 { $time } 失效
 doctor_certificate_expired_why = 其他机器上的后端无法连接
 doctor_certificate_expiring = 证书 { $file } 将于 { $time } 失效
 doctor_certificate_expiring_why = 届时其他机器上的后端将无法连接
+doctor_certificate_valid = { $file } 是适用于 { $hosts } 的有效服务器证书
+doctor_certificate_trust = 未检查后端是否信任该证书的签发机构，以及是否使用证书中的名称连接
+doctor_certificate_refused = Interlock 客户端拒绝证书 { $file }
+doctor_certificate_refused_why = 命令行、控制台和转发程序无法通过 TLS 连接
+doctor_certificate_refused_fix = 请签发带有 subjectAltName 和 CA:FALSE 的服务器证书：{ $see }
+doctor_sso_up = 已获取身份提供方 { $issuer } 的公钥
+doctor_sso_sign_in = 未检查登录：请在控制台中尝试
+doctor_sso_keys_file = 未检查身份提供方 { $issuer }：节点从 sso.keys_file 读取其公钥
+doctor_sso_down = 无法获取身份提供方 { $issuer } 的公钥
+doctor_sso_down_why = 除非节点已持有当前公钥，否则员工无法登录
+doctor_sso_down_fix = 请检查身份提供方、网络和 [sso]：{ $see }
+doctor_tokens_skipped = 未检查令牌：节点未向当前用户列出令牌
 doctor_token_expired = 令牌 { $name } 已于 { $time } 失效
 doctor_token_expired_why = 仍在使用它的调用方会被拒绝；如已无人使用，只需执行第一条命令
 doctor_token_person = 已启用单点登录，但员工仍持有令牌：{ $tokens }
@@ -1002,7 +1020,8 @@ doctor_disk_space_why = 磁盘写满后，节点不再接受新的标记和其�
 doctor_disk_space_fix =
     { $command } | sort -h | tail
     可查看占用空间最多的目录：请删除或移走
-doctor_disk_speed = 写入落盘需要 { $ms } 毫秒
+doctor_disk_space_skipped = 无法读取 { $directory } 的可用空间
+doctor_disk_speed = 在 { $directory } 中写入落盘需要 { $ms } 毫秒
 doctor_disk_speed_why = 每个标记都要等待落盘
 doctor_disk_speed_fix = 使用本地固态硬盘，不要用网络磁盘
 doctor_disk_write = 无法写入 { $directory }
@@ -1022,6 +1041,8 @@ doctor_clock_not_compared = 尚无其他机构连接，无法比对时钟
 doctor_clock_unconfirmed = 因时钟跳变或停机，{ $since } 之后的时间尚未得到确认
 doctor_clock_unconfirmed_why = 过期数据暂不销毁；如有其他独立机构，签署也将暂停
 doctor_clock_unconfirmed_fix = 请校准时钟。如时钟无误，可等待其他独立机构确认（仅有一家机构时等待一天），或执行：{ $command }
+doctor_clock_skipped = 未检查时钟同步：timedatectl 没有返回结果
+doctor_clock_standby = 未与其他机构比对本机时钟：仅比对主节点的时钟
 doctor_clock_suspect = 本机时钟可能有误
 doctor_clock_drift_why = 如果偏差继续增大，节点将停止签署记录
 doctor_clock_synchronised = 时钟已同步
@@ -1127,6 +1148,7 @@ doctor_counter_single_fix = 除非该地址是负载均衡器，否则请在 cou
 doctor_counter_simulated = 模拟模式下的节点不会调用计数服务
 doctor_counter_simulated_fix = 试运行结束后，请删除 local.simulated
 doctor_counter_up = 计数服务可用
+doctor_counter_others = 仅检查了正在使用的实例，未检查 [counter] 中的其他地址
 doctor_counter_down = 节点无法使用计数服务（待发送的写入：{ $unsent }）
 doctor_counter_down_why = 申请核查会失败，或不含计数
 doctor_counter_policy = 计数服务需要 rules = 3 和第 3 版策略
@@ -1152,6 +1174,8 @@ doctor_no_borrower_contact_fix =
             { $propose }
        *[no] 在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）
     }
+doctor_arrears_skipped = 未检查未再报送的逾期：节点运行的是旧版本
+doctor_backup_skipped = 未检查备份：搜索日志耗时过长
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上

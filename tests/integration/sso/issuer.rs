@@ -24,7 +24,7 @@ impl Issuer {
         Self { key_id, key }
     }
 
-    pub(super) fn key_set(&self) -> String {
+    pub(crate) fn key_set(&self) -> String {
         let (x, y) = self.key.public_key().as_ref()[1..].split_at(32);
         let key = json!({"kty": "EC", "crv": "P-256", "use": "sig", "kid": self.key_id, "x": encode(x), "y": encode(y)});
         json!({"keys": [{"kty": "oct", "k": "AA"}, key]}).to_string()

@@ -49,6 +49,13 @@ fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result
     Ok(())
 }
 
+fn write_clock(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
+    let Some(clock) = &status.clock else { return Ok(()) };
+    let is_standby = status.cluster.as_ref().is_some_and(|cluster| !cluster.is_leader);
+    let whose = if is_standby { " (reported by the leader)" } else { "" };
+    writeln!(f, "clock        {}{whose}", clock.shown())
+}
+
 fn fmt_missing(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if status.missing_statements > 0 {
         let source = match status.unavailable_statements {
@@ -106,9 +113,7 @@ impl Render for StatusView {
             time_or_dash(self.started_at)
         )?;
         write_signing(f, self)?;
-        if let Some(clock) = &self.clock {
-            writeln!(f, "clock        {}", clock.shown())?;
-        }
+        write_clock(f, self)?;
         writeln!(
             f,
             "records      {} accepted, {} held by the breaker, {} known",

@@ -75,7 +75,7 @@ impl ProviderKeys {
         }
     }
 
-    async fn reload(&self) -> anyhow::Result<()> {
+    pub(super) async fn reload(&self) -> anyhow::Result<()> {
         let keys = match &self.source {
             Source::File(file) => {
                 let file = file.clone();

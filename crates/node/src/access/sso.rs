@@ -41,6 +41,11 @@ impl Sso {
         Ok(Arc::new(Self { keys: ProviderKeys::new(config)?, config: config.clone() }))
     }
 
+    /// Loads the provider's keys once.
+    pub(crate) async fn load_keys(&self) -> anyhow::Result<()> {
+        self.keys.reload().await
+    }
+
     /// Keeps the provider's keys current until the node shuts down.
     pub(crate) async fn reload_keys(self: Arc<Self>, shutdown: Shutdown) {
         tokio::select! {

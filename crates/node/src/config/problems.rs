@@ -1,4 +1,4 @@
-//! What would keep a node from starting, as far as that can be known without a start.
+//! What would keep a node from starting or working, as far as that can be known without a start.
 
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::PermissionsExt as _;
@@ -10,7 +10,7 @@ use interlock_engine::charter::Charters;
 use super::keyholder::Keyholder;
 use super::{BrakeConfig, Config, MISSING_COUNTER};
 use crate::access::{Access, Sso};
-use crate::custody::external::SignerAddress;
+use crate::custody::external::{ExternalSigner, SignerAddress};
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
 use crate::listeners;
@@ -114,6 +114,36 @@ impl Config {
         Ok(charters.addresses(self.member).into_iter().map(str::to_owned).collect())
     }
 
+    /// Asks the signer at `signer.socket` whether it has the charter's key. `None` if there is no
+    /// such setting, or if the charter is among the [problems](Self::problems).
+    pub fn probe_signer(&self) -> Option<anyhow::Result<()>> {
+        let socket = SignerAddress::Socket(self.signer.as_ref()?.socket.clone()?);
+        let (_, key) = self.named_in(&self.charters().ok()?.2).ok()?;
+        Some(ExternalSigner::connect(socket, key).map(drop).map_err(anyhow::Error::from))
+    }
+
+    /// Loads the identity provider's keys as the node does. `None` if there is no `[sso]`, or if
+    /// that table is among the [problems](Self::problems).
+    pub async fn probe_identity_provider(&self) -> Option<anyhow::Result<()>> {
+        let sso = Sso::new(self.sso.as_ref()?).ok()?;
+        Some(sso.load_keys().await)
+    }
+
+    /// Whether [`Self::problems`] cannot decrypt the feed key, and so checks only its public half.
+    pub fn lacks_passphrase(&self) -> bool {
+        let key = self.feed_key.as_ref().map(|path| KeyFile::read_with(path, self.secret_access()));
+        matches!((key, self.has_passphrase()), (Some(Ok(KeyFile::Encrypted(_))), Ok(false)))
+    }
+
+    /// The passphrase may be available only where the node runs, or known only to its operator.
+    fn has_passphrase(&self) -> anyhow::Result<bool> {
+        Ok(match PassphraseSource::try_from(self.passphrase.clone())? {
+            PassphraseSource::File(_) => true,
+            PassphraseSource::Environment(name) => std::env::var_os(name).is_some(),
+            PassphraseSource::Terminal => false,
+        })
+    }
+
     fn check_keyholder(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
         let path = match self.keyholder()? {
             Keyholder::File(path) => path,
@@ -125,12 +155,7 @@ impl Config {
             }
         };
         let key = KeyFile::read_with(&path, self.secret_access())?;
-        // The passphrase may be there only where the node runs, or only in its operator's head.
-        let is_at_hand = match PassphraseSource::try_from(self.passphrase.clone())? {
-            PassphraseSource::File(_) => true,
-            PassphraseSource::Environment(name) => std::env::var_os(name).is_some(),
-            PassphraseSource::Terminal => false,
-        };
+        let is_at_hand = self.has_passphrase()?;
         let public = match &key {
             KeyFile::Encrypted(key) if !is_at_hand => key.public(),
             _ => self.open_key(&path, key)?.public(),

@@ -1,6 +1,7 @@
 //! The node's listeners: for the platform's API, for other members' nodes, and for Prometheus.
 
 mod api;
+mod client_trust;
 mod connections;
 mod counted_calls;
 mod encrypted;
@@ -11,6 +12,7 @@ mod server;
 mod siblings;
 mod silent_stream;
 
+pub use client_trust::certificate_hosts;
 pub use encrypted::certificate_end;
 pub(crate) use encrypted::check_certificate;
 pub(crate) use siblings::open as open_siblings;

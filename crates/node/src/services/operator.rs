@@ -281,7 +281,13 @@ impl OperatorService {
             let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
             return v1::GetStatusResponse { not_signing, brake: None, cluster, ..own };
         };
+        // Each node checks applications over its own connection to the counter.
+        let counter = leaders.counter.clone().map(|theirs| match own.counter.clone() {
+            Some(ours) if theirs.problem.is_empty() && !ours.problem.is_empty() => ours,
+            _ => theirs,
+        });
         v1::GetStatusResponse {
+            counter,
             version: own.version,
             started_at: own.started_at,
             readiness: own.readiness,

@@ -39,8 +39,10 @@ pub(super) fn check_compared(
     });
     let drifts = clock.ahead_micros.is_some_and(|ahead| ahead.unsigned_abs() >= DRIFTS_FROM);
     if !is_wrong && !drifts && clock.problem.is_empty() {
-        let alone = || msg!(doctor_clock_not_compared);
-        findings.push(Finding::good("CLOCK", offset.unwrap_or_else(alone)));
+        findings.push(match offset {
+            Some(offset) => Finding::good("CLOCK", offset),
+            None => Finding::skipped("CLOCK", msg!(doctor_clock_not_compared)),
+        });
         return false;
     }
     let differs = || msg!(doctor_clock_suspect);
@@ -58,8 +60,9 @@ pub(super) fn check_compared(
 /// Asks systemd whether the clock is synchronised, where there is one and no node that compares it.
 pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
     let words = ["show", "--property", "NTPSynchronized", "--value"];
-    let Ok(answer) = std::process::Command::new("timedatectl").args(words).output() else { return };
-    match answer.stdout.trim_ascii() {
+    let output = std::process::Command::new("timedatectl").args(words).output();
+    let answer = output.map(|it| it.stdout).unwrap_or_default();
+    match answer.trim_ascii() {
         b"yes" => findings.push(Finding::good("CLOCK", msg!(doctor_clock_synchronised))),
         b"no" => findings.push(Finding::wrong(
             "CLOCK",
@@ -67,7 +70,7 @@ pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
             why(),
             fix(users),
         )),
-        _ => {}
+        _ => findings.push(Finding::skipped("CLOCK", msg!(doctor_clock_skipped))),
     }
 }
 
@@ -96,6 +99,8 @@ mod tests {
             assert_eq!(findings.len(), 1, "{clock:?}");
             (is_wrong, findings[0].text(Language::English), findings[0].text(Language::Chinese))
         };
+        let (_, text, _) = found(v1::ClockState::Good, None, "");
+        assert!(text.starts_with("skip "), "{text}");
         let (is_wrong, text, _) = found(v1::ClockState::Good, Some(3_000), "");
         assert!(!is_wrong && text.starts_with("ok "), "{text}");
         let (is_wrong, text, zh) = found(v1::ClockState::Good, Some(-700_000), "");

@@ -61,6 +61,9 @@ pub(super) async fn check_running(
     findings.push(Finding::note("ACTIVITY", what, why, msg!(doctor_counter_private_fix)));
     if counter.problem.is_empty() {
         findings.push(Finding::good("COUNTER", msg!(doctor_counter_up)));
+        if site.config.counter.as_ref().is_some_and(|it| it.addresses.len() > 1) {
+            findings.push(Finding::skipped("COUNTER_INSTANCES", msg!(doctor_counter_others)));
+        }
         findings.push(groups(counter.groups));
         if let Some(mut finding) = budget(&status.member, counter.used, counter.budget) {
             if counter.used >= counter.budget {

@@ -13,6 +13,7 @@ use interlock_node::custody::SecretAccess;
 use interlock_node::custody::peppers::MissingPepper;
 
 use super::finding::{Finding, see};
+use super::signer;
 use super::site::{Site, paths};
 use super::users::{ROOT, Users, as_user};
 use crate::chain::CharterFile;
@@ -153,6 +154,9 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         let name = source(site.path);
         findings.push(Finding::good("CONFIGURATION", msg!(doctor_config_valid, config = name)));
     }
+    if site.config.lacks_passphrase() {
+        findings.push(Finding::skipped("PASSPHRASE", msg!(doctor_passphrase_skipped)));
+    }
 }
 
 /// The files whose mode allows more than `access`.
@@ -214,11 +218,7 @@ fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
             msg!(doctor_feed_key_unusable),
             msg!(doctor_feed_key_unusable_fix, config = name),
         ),
-        Requirement::Signer => (
-            "SIGNER",
-            msg!(doctor_signer_unreachable),
-            msg!(doctor_signer_unreachable_fix, config = name, see = see(manual::SIGNER)),
-        ),
+        Requirement::Signer => ("SIGNER", msg!(doctor_signer_unusable), signer::fix(site)),
         Requirement::Pepper => (
             "PEPPER",
             if is_missing { msg!(doctor_pepper_missing) } else { msg!(doctor_pepper_unusable) },

@@ -38,6 +38,8 @@ pub(in crate::commands::operator) struct Finding {
     /// A stable name, for scripts.
     pub check: &'static str,
     pub state: State,
+    /// Whether the check could not be run.
+    pub is_skipped: bool,
     what: Message,
     /// What the node, the system or a library says of it.
     detail: Option<String>,
@@ -57,6 +59,8 @@ pub(super) struct FindingView {
     detail: Option<String>,
     why: Option<String>,
     fix: Option<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    skipped: bool,
 }
 
 impl Finding {
@@ -64,12 +68,18 @@ impl Finding {
         Self {
             check,
             state: State::Good,
+            is_skipped: false,
             what,
             detail: None,
             translation: None,
             why: None,
             fix: None,
         }
+    }
+
+    /// Something that was not checked. The exit code ignores it.
+    pub(super) fn skipped(check: &'static str, what: Message) -> Self {
+        Self { is_skipped: true, ..Self::good(check, what) }
     }
 
     /// Advice, which the summary and the exit code ignore.
@@ -100,6 +110,7 @@ impl Finding {
         FindingView {
             check: self.check,
             state: self.state,
+            skipped: self.is_skipped,
             what: self.what.text(language),
             detail: self.detail.clone(),
             why: self.why.as_ref().map(|message| message.text(language)),
@@ -111,6 +122,7 @@ impl Finding {
     pub(in crate::commands::operator) fn text(&self, language: Language) -> String {
         let FindingView { state, what, detail, why, fix, .. } = self.view(language);
         let state = match state {
+            State::Good if self.is_skipped => msg!(doctor_state_skipped),
             State::Good if fix.is_some() => msg!(doctor_state_note),
             State::Good => msg!(doctor_state_good),
             State::Warning => msg!(doctor_state_warning),

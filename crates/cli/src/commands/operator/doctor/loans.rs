@@ -30,7 +30,10 @@ pub(super) async fn check(
 ) -> anyhow::Result<()> {
     let reporting = match fetch(node).await {
         // The running node is older than this program.
-        Err(error) if error.code() == Some(Code::Unimplemented) => return Ok(()),
+        Err(error) if error.code() == Some(Code::Unimplemented) => {
+            findings.push(Finding::skipped("STALE_LOANS", msg!(doctor_arrears_skipped)));
+            return Ok(());
+        }
         result => result?,
     };
     match &reporting {

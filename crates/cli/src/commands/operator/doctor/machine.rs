@@ -23,13 +23,15 @@ const SLOW_SYNC: Duration = Duration::from_millis(10);
 
 /// Checks the disk.
 pub(super) fn check_disk(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let existing = |path: &Path| path.ancestors().find(|path| path.is_dir()).map(Path::to_owned);
-    let mut is_full = false;
-    if let Some(directory) = existing(&site.config.data) {
-        is_full = check_room(site, &directory, findings);
-    }
-    if let Some(directory) = site.config.last_signed.parent().and_then(existing) {
-        check_speed(site, &directory, is_full, findings);
+    // The ancestors of a relative path do not include the current directory.
+    let existing = |path: &Path| {
+        path.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new(".")).to_owned()
+    };
+    let (data, last_signed) = (existing(&site.config.data), existing(&site.config.last_signed));
+    let is_full = check_room(site, &data, findings);
+    check_speed(site, &last_signed, is_full, findings);
+    if mount_point(&data) != mount_point(&last_signed) {
+        check_speed(site, &data, is_full, findings);
     }
 }
 
@@ -58,7 +60,11 @@ fn mount_point(directory: &Path) -> PathBuf {
 
 /// Returns whether the disk is full.
 fn check_room(site: &Site<'_>, directory: &Path, findings: &mut Vec<Finding>) -> bool {
-    let Ok(space) = DiskSpace::read(directory, DiskState::Enough) else { return false };
+    let Ok(space) = DiskSpace::read(directory, DiskState::Enough) else {
+        let what = msg!(doctor_disk_space_skipped, directory = quoted(directory));
+        findings.push(Finding::skipped("DISK_ROOM", what));
+        return false;
+    };
     let (free, total, name) = (size(space.free), size(space.total), quoted(directory));
     let what = msg!(doctor_disk_space, free, total, directory = name);
     if space.state == DiskState::Enough {
@@ -105,7 +111,7 @@ fn check_speed(site: &Site<'_>, directory: &Path, is_full: bool, findings: &mut 
         }
     };
     let ms = format!("{:.1}", time.as_secs_f64() * 1_000.0);
-    let what = msg!(doctor_disk_speed, ms);
+    let what = msg!(doctor_disk_speed, ms, directory = quoted(directory));
     findings.push(if time <= SLOW_SYNC {
         Finding::good("DISK_SPEED", what)
     } else {

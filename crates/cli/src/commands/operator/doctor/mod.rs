@@ -1,6 +1,7 @@
 //! `interlock node doctor`: what is wrong with a node, why it matters, and what to do.
 
 mod access;
+mod callers;
 mod clock;
 mod cluster;
 mod contact;
@@ -18,6 +19,7 @@ mod people;
 mod ports;
 mod production;
 mod running;
+mod signer;
 mod site;
 mod users;
 
@@ -66,6 +68,7 @@ pub(crate) struct Doctor {
 struct Summary {
     wrong: usize,
     warnings: usize,
+    skipped: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
     readiness: Option<ReadinessView>,
 }
@@ -96,8 +99,9 @@ fn print(
         }
     }
     let count = |state| findings.iter().filter(|finding| finding.state == state).count();
+    let skipped = findings.iter().filter(|finding| finding.is_skipped).count();
     let summary =
-        Summary { wrong: count(State::Wrong), warnings: count(State::Warning), readiness };
+        Summary { wrong: count(State::Wrong), warnings: count(State::Warning), skipped, readiness };
     if output.is_json() {
         output.json(&summary)?;
     } else {
@@ -125,12 +129,14 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     files::check(&site, old_epochs, &mut findings);
     files::check_other_keys(&site, &mut findings);
     expiry::check_certificate(&site, &mut findings);
+    callers::check(&site, &mut findings).await;
     lookups::check(&site, &mut findings);
     counter::check_settings(&site, &mut findings);
     findings.extend(country::changed(&site).or_else(|| country::unset(&site)));
     machine::check_disk(&site, &mut findings);
     cluster::check_discarded(&site, &mut findings);
     let Some((node, status)) = node.zip(status) else {
+        findings.extend(signer::check_stopped(&site));
         machine::check_open_files(&site, &mut findings);
         clock::check_synchronised(&site.users, &mut findings);
         ports::check(&site, &mut findings);
@@ -158,6 +164,8 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     if let Ok(listed) = node.call(&v1::ListTokensRequest {}).await {
         expiry::check_tokens(&site, &listed.tokens, &mut findings);
         people::check(&site, &listed.tokens, &mut findings);
+    } else if !status.api_is_open {
+        findings.push(Finding::skipped("TOKEN", msg!(doctor_tokens_skipped)));
     }
     counter::check_running(&node, &site, &status, &mut findings).await?;
     contact::check(&node, &site, &mut findings).await?;
@@ -197,6 +205,11 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
     findings.retain(|finding| finding.state == State::Wrong);
     if findings.is_empty() {
         output.line(format!("{name} is in order, and so are the files that it names"))?;
+        if config.signer.is_some() {
+            say("interlock: the signer was not checked: see `interlock node doctor`");
+        } else if config.lacks_passphrase() {
+            say("interlock: the feed key's passphrase was not checked");
+        }
         return Ok(Exit::Done);
     }
     for finding in &findings {
@@ -208,8 +221,9 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
 
 impl Summary {
     fn text(&self, language: Language) -> String {
-        let Self { wrong, warnings, readiness } = self;
+        let Self { wrong, warnings, skipped, readiness } = self;
         let summary = match wrong + warnings {
+            0 if *skipped > 0 => msg!(doctor_summary_skipped, skipped),
             0 => msg!(doctor_summary_healthy),
             _ => msg!(doctor_summary, wrong, warnings),
         };

@@ -8,6 +8,7 @@ use interlock_wire::v1;
 
 use super::clock;
 use super::finding::{Finding, State, see};
+use super::signer;
 use super::site::Site;
 use crate::clock::now;
 use crate::manual;
@@ -48,6 +49,12 @@ pub(super) fn running(status: &v1::GetStatusResponse) -> Finding {
 pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
     let clock = status.clock.clone().unwrap_or_default();
     let is_clock_wrong = clock::check_compared(&clock, &site.users, findings);
+    // A standby reports the leader's clock, which says nothing about this machine's.
+    if status.cluster.as_ref().is_some_and(|cluster| !cluster.is_leader)
+        && let Some(finding) = findings.last_mut().filter(|it| it.state == State::Good)
+    {
+        *finding = Finding::skipped("CLOCK", msg!(doctor_clock_standby));
+    }
     let is_outvoted = matches!(
         clock.problem_diagnostic.as_ref().map(v1::Diagnostic::code),
         Some(v1::DiagnosticCode::ClockSkewed | v1::DiagnosticCode::ClockBehindRecords)
@@ -109,7 +116,7 @@ fn check_signing(
     findings: &mut Vec<Finding>,
 ) {
     if status.not_signing.is_empty() {
-        findings.push(Finding::good("SIGNING", msg!(doctor_signing)));
+        findings.push(signer::signing(site, status));
         return;
     }
     // One clock is one fault.
@@ -125,6 +132,7 @@ fn check_signing(
     }
     let show = site.ask("node peers");
     let fix = match status.not_signing_diagnostic.as_ref().map(v1::Diagnostic::code) {
+        Some(v1::DiagnosticCode::SignerFailed) => signer::fix(site),
         Some(v1::DiagnosticCode::FeedRetired) => see(manual::LOST_FEED_KEY),
         _ => msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING)),
     };
@@ -230,7 +238,11 @@ pub(super) async fn check_backup(node: &Client, site: &Site<'_>, findings: &mut 
         };
         Some((first, entry(node, backups, true).await))
     };
-    let Ok(Some((first, last))) = tokio::time::timeout(SEARCH_LIMIT, search).await else { return };
+    let Ok(found) = tokio::time::timeout(SEARCH_LIMIT, search).await else {
+        findings.push(Finding::skipped("BACKUP", msg!(doctor_backup_skipped)));
+        return;
+    };
+    let Some((first, last)) = found else { return };
     if let Some(at) = last {
         findings.push(Finding::good("BACKUP", msg!(doctor_last_backup, time = at)));
     } else if first.0 < since {

@@ -4,7 +4,7 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
 
 use interlock_test_support::ports::HOST;
-use interlock_wire::v1::{DiagnosticCode, Measure, Severity};
+use interlock_wire::v1::{DegradedReason, DiagnosticCode, Measure, Severity};
 use rcgen::{
     BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, KeyPair, date_time_ymd,
 };
@@ -81,10 +81,12 @@ async fn a_node_starts_without_its_signer_and_connects_when_it_returns() {
     acme.answers().await;
     reports_signer(acme, "signer.sock").await;
     assert_eq!(acme.decision(tag(1)).await.announced(), Measure::Review);
-    assert!(!acme.status().await.readiness.expect("a verdict").ready, "it hears no peer");
+    let verdict = acme.status().await.readiness.expect("a verdict");
+    assert!(verdict.reasons().any(|it| it == DegradedReason::Isolated), "{verdict:?}");
 
     let _signer = start_signer(&consortium, acme).await;
     acme.signs().await;
+    acme.ready().await;
     acme.raise(flag(tag(2), Severity::High)).await;
     consortium.agreed().await;
 }

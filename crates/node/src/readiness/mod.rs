@@ -10,7 +10,7 @@ pub(crate) mod probes;
 mod signing;
 mod sync;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use interlock_engine::replica::ClockState;
@@ -29,6 +29,7 @@ use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
+use crate::transport::Credentials;
 use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{Freshness, WriterHandle, WriterSide};
 
@@ -90,6 +91,8 @@ pub(crate) struct Readiness {
     links: Arc<Links>,
     clock: Clock,
     cluster: Option<Arc<dyn ClusterNode>>,
+    /// Set if the node may lack a transport key.
+    credentials: OnceLock<Arc<Credentials>>,
     /// The verdict as of its last change.
     pub published: watch::Sender<Verdict>,
 }
@@ -106,7 +109,24 @@ impl Readiness {
         let WriterSide { writer, links, charters } = side;
         let (disk, peppers, clock) = (disk.clone(), peppers.clone(), clock.clone());
         let published = watch::Sender::default();
-        Arc::new(Self { feed, writer, charters, peppers, disk, links, clock, cluster, published })
+        Arc::new(Self {
+            feed,
+            writer,
+            charters,
+            peppers,
+            disk,
+            links,
+            clock,
+            cluster,
+            credentials: OnceLock::new(),
+            published,
+        })
+    }
+
+    /// Counts the node as isolated while these are empty. Silence alone does not count if there is
+    /// only one peer, which may be down, but this fault is certainly the node's own.
+    pub(crate) fn require_credentials(&self, credentials: &Arc<Credentials>) {
+        self.credentials.get_or_init(|| credentials.clone());
     }
 
     /// The state that the verdict is on.
@@ -148,9 +168,11 @@ impl Readiness {
                 .is_some_and(|it| Duration::from_micros(it.unsigned_abs()) > sync::MAX_LAG)
             && charters.newest().groups().len() > 2;
         let is_mistimed = has_jumped || is_disputed || (fresh.has_future_record && !is_removed);
+        let cannot_connect = !fresh.unheard.is_empty()
+            && self.credentials.get().is_some_and(|it| it.current().is_none());
         let checks = [
             (DegradedReason::Behind, is_behind || is_stalled),
-            (DegradedReason::Isolated, fresh.sync.is_isolated && !is_removed),
+            (DegradedReason::Isolated, (fresh.sync.is_isolated || cannot_connect) && !is_removed),
             (DegradedReason::Clock, fresh.clock.state.is_wrong() || is_mistimed),
             (DegradedReason::Disk, self.disk.is_full()),
             (DegradedReason::MissingPepper, lacks_pepper),

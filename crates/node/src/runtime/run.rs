@@ -65,6 +65,7 @@ pub async fn run(
     let (mut listeners, mut peers) = (JoinSet::new(), JoinSet::new());
     let stores = (store.clone(), content_keys, last_commit.salts());
     let handles = node.handles(stores, side, None, &shutdown, &mut peers)?;
+    handles.read.readiness.require_credentials(&credentials);
 
     let meters = WriterMeters::default();
     let context = node.peer_context(&network, &credentials, &handles);

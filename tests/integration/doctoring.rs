@@ -257,6 +257,9 @@ const MISTAKES: &[Mistake] = &[
         node.edit("node.toml", "feed_key = \"feed.key\"\n", "");
         node.edit("node.toml", "[api]", "[signer]\ncommand = [\"interlock-hsm\"]\n[api]");
     }),
+    ("a signer's socket that is a file", "signer.socket: expected a socket", |_, node| {
+        crate::custody::hand_over(node, "socket = \"held.key\"");
+    }),
     ("a brake for nobody", "brake.customers: expected 1 to", |_, node| {
         node.edit("node.toml", "[api]", "[brake]\ncustomers = 0\n[api]");
     }),

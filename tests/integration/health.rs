@@ -10,7 +10,7 @@ use rcgen::{
 };
 use serde_json::Value;
 
-use crate::calls::{flag, tag};
+use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
 use crate::custody::{hand_over, start_signer};
 use crate::doctoring::{doctor_output, found};
@@ -108,6 +108,10 @@ async fn a_signer_with_another_key_is_refused_before_and_after_the_start() {
     acme.answers().await;
     let _signer = start_signer(&consortium, acme).await;
     reports_signer(acme, "the charter names").await;
+    let raised = acme.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await;
+    assert_eq!(raised.expect_err("it cannot sign").code(), tonic::Code::Unavailable);
+    assert!(consortium.nodes[0].terminate().await.success());
+    assert!(!consortium.nodes[0].log().contains("broken off"), "no task waits for the signer");
 }
 
 fn self_signed(change: impl FnOnce(&mut CertificateParams)) -> (String, String) {

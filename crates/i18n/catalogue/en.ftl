@@ -936,7 +936,7 @@ doctor_label_translation = meaning:{ " " }
 doctor_label_why = why:{ " " }
 doctor_label_fix = do:{ " " }
 doctor_summary_healthy = all is well
-doctor_summary_skipped = no problems found, { $skipped } not checked
+doctor_summary_skipped = { $skipped } not checked
 doctor_summary = { $wrong } wrong, { $warnings } to look at
 # A reference to the manual: $see in the entries below.
 doctor_see = see "{ $heading }" in { $file }
@@ -973,7 +973,7 @@ doctor_signer_unusable = the signer cannot be used
 doctor_signer_unusable_fix = start the signer, or correct `[signer]` in { $config }: { $see }
 doctor_signer_answers = the signer answers with the charter's public key
 doctor_signer_not_started = the signer was not checked: only the node starts its command
-doctor_signer_other_version = the signer was not checked: the node runs another version, which may not monitor it
+doctor_signer_old_node = the signer was not checked: the node runs an older version, which does not monitor it
 doctor_passphrase_skipped = the feed key was not decrypted: its passphrase is not available to this command
 doctor_pepper_missing = the consortium's pepper is missing
 doctor_pepper_unusable = the consortium's pepper cannot be used

@@ -916,7 +916,7 @@ doctor_label_translation = 说明：
 doctor_label_why = 影响：
 doctor_label_fix = 处理：
 doctor_summary_healthy = 一切正常
-doctor_summary_skipped = 未发现问题，{ $skipped } 项未检查
+doctor_summary_skipped = { $skipped } 项未检查
 doctor_summary = { $wrong } 项错误，{ $warnings } 项需要留意
 # A reference to the manual: $see in the entries below.
 doctor_see = 参见 { $file } 的“{ $heading }”一节
@@ -953,7 +953,7 @@ doctor_signer_unusable = 签名程序无法使用
 doctor_signer_unusable_fix = 启动签名程序，或更正 { $config } 中的 [signer]：{ $see }
 doctor_signer_answers = 签名程序有响应，其公钥与章程一致
 doctor_signer_not_started = 未检查签名程序：其命令仅由节点启动
-doctor_signer_other_version = 未检查签名程序：节点运行的是其他版本，可能不监测签名程序
+doctor_signer_old_node = 未检查签名程序：节点运行的是旧版本，不监测签名程序
 doctor_passphrase_skipped = 未解密签名密钥：本命令无法获取其口令
 doctor_pepper_missing = 缺少联盟密钥（pepper）
 doctor_pepper_unusable = 联盟密钥（pepper）无法使用

@@ -1,5 +1,6 @@
 //! What signs with the feed's key: the node itself, or a signer outside of it.
 
+use std::os::unix::fs::FileTypeExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -62,6 +63,9 @@ impl Config {
     pub(super) fn signer_of(&self, feed: FeedId, named: PublicKey) -> anyhow::Result<FeedSigner> {
         let path = match self.keyholder()? {
             Keyholder::Signer(way) => {
+                if let SignerAddress::Socket(socket) = &way {
+                    check_socket(socket)?;
+                }
                 let path = self.asked_for();
                 let asked = PendingRequestFile::open(&path)
                     .with_context(|| format!("cannot open {}", path.display()))?;
@@ -111,4 +115,11 @@ impl Config {
             Keyholder::Signer(way) => Arc::new(ExternalSigner::connect_unnamed(way)?),
         })
     }
+}
+
+/// Refuses a path at which no signer can ever listen. A missing socket is only an outage.
+pub(super) fn check_socket(path: &Path) -> anyhow::Result<()> {
+    let is_other = std::fs::metadata(path).is_ok_and(|found| !found.file_type().is_socket());
+    ensure!(!is_other, "signer.socket: expected a socket or nothing at {}", path.display());
+    Ok(())
 }

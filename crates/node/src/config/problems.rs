@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail, ensure};
 use interlock_engine::charter::Charters;
 
-use super::keyholder::Keyholder;
+use super::keyholder::{Keyholder, check_socket};
 use super::{BrakeConfig, Config, MISSING_COUNTER};
 use crate::access::{Access, Sso};
 use crate::custody::external::{ExternalSigner, SignerAddress};
@@ -115,9 +115,11 @@ impl Config {
     }
 
     /// Asks the signer at `signer.socket` whether it has the charter's key. `None` if there is no
-    /// such setting, or if the charter is among the [problems](Self::problems).
+    /// such setting, or if it or the charter is among the [problems](Self::problems).
     pub fn probe_signer(&self) -> Option<anyhow::Result<()>> {
-        let socket = SignerAddress::Socket(self.signer.as_ref()?.socket.clone()?);
+        let path = self.signer.as_ref()?.socket.clone()?;
+        check_socket(&path).ok()?;
+        let socket = SignerAddress::Socket(path);
         let (_, key) = self.named_in(&self.charters().ok()?.2).ok()?;
         Some(ExternalSigner::connect(socket, key).map(drop).map_err(anyhow::Error::from))
     }
@@ -147,8 +149,7 @@ impl Config {
     fn check_keyholder(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
         let path = match self.keyholder()? {
             Keyholder::File(path) => path,
-            // A node starts while its signer is down.
-            Keyholder::Signer(SignerAddress::Socket(_)) => return Ok(()),
+            Keyholder::Signer(SignerAddress::Socket(socket)) => return check_socket(&socket),
             Keyholder::Signer(SignerAddress::Command(words)) => {
                 let program = words.first().map_or("", String::as_str);
                 return find_program(program).map(drop).context("signer.command");

@@ -3,15 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::time::sleep;
+
 use super::TransportKeys;
 use super::external::ExternalSigner;
 use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::transport::Credentials;
 
-const POLL_EVERY: Duration = Duration::from_secs(1);
-/// During an outage the pause doubles up to this, because each attempt may start a process.
-const MAX_POLL_INTERVAL: Duration = Duration::from_secs(8);
+const POLL_EVERY: Duration = Duration::from_secs(5);
+/// The first pause in an outage. It doubles up to [`POLL_EVERY`].
+const FIRST_RETRY: Duration = Duration::from_millis(500);
 
 /// Runs until the node shuts down.
 pub(crate) async fn monitor_signer(
@@ -21,22 +23,22 @@ pub(crate) async fn monitor_signer(
     shutdown: Shutdown,
 ) {
     let polling = async {
-        let mut pause = POLL_EVERY;
+        let mut retry = FIRST_RETRY;
         loop {
-            tokio::time::sleep(pause).await;
-            let (signer, keys, credentials) = (signer.clone(), keys.clone(), credentials.clone());
-            let polled = run_blocking(move || {
-                if !signer.has_outage() && credentials.current().is_some() {
-                    signer.probe();
-                    return Ok(());
-                }
+            if signer.has_outage() || credentials.current().is_none() {
+                sleep(retry).await;
+                retry = (retry * 2).min(POLL_EVERY);
                 // Only a signature shows that the outage is over, and this one cannot fork the feed.
-                keys.fresh().map(|identity| credentials.renew(identity)).map_err(drop)
-            });
-            pause = match polled.await {
-                Ok(Ok(())) => POLL_EVERY,
-                _ => (pause * 2).min(MAX_POLL_INTERVAL),
-            };
+                let keys = keys.clone();
+                if let Ok(Ok(identity)) = run_blocking(move || keys.fresh()).await {
+                    credentials.renew(identity);
+                }
+            } else {
+                sleep(POLL_EVERY).await;
+                retry = FIRST_RETRY;
+                let signer = signer.clone();
+                let _ = run_blocking(move || signer.probe()).await;
+            }
         }
     };
     tokio::select! {

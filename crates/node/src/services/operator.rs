@@ -283,7 +283,9 @@ impl OperatorService {
         };
         // Each node checks applications over its own connection to the counter.
         let counter = leaders.counter.clone().map(|theirs| match own.counter.clone() {
-            Some(ours) if theirs.problem.is_empty() && !ours.problem.is_empty() => ours,
+            Some(ours) if theirs.problem.is_empty() => {
+                v1::CounterStatus { problem: ours.problem, ..theirs }
+            }
             _ => theirs,
         });
         v1::GetStatusResponse {

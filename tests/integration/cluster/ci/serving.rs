@@ -6,7 +6,7 @@ use tonic::Code;
 use crate::calls::{flag, subject, tag};
 use crate::cluster::fixture::Cluster;
 use crate::consortium::Consortium;
-use crate::doctoring::{doctor, found};
+use crate::doctoring::{doctor, doctor_output, found};
 use crate::eventually;
 use crate::flooding::metric;
 use crate::json::at_socket;
@@ -102,6 +102,7 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
         })
         .await;
         found(&findings, "CLUSTER_SYNCHRONOUS");
+        assert_eq!(doctor_output(node).1.contains("only the leader's is"), !leads, "whose clock");
     }
     let status = cluster.nodes[second].online(&["cluster", "step-down"]).success();
     assert!(status["leader"].is_string() && status["leader"] != *name, "{status}");

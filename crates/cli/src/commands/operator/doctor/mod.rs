@@ -223,13 +223,17 @@ impl Summary {
     fn text(&self, language: Language) -> String {
         let Self { wrong, warnings, skipped, readiness } = self;
         let summary = match wrong + warnings {
-            0 if *skipped > 0 => msg!(doctor_summary_skipped, skipped),
             0 => msg!(doctor_summary_healthy),
             _ => msg!(doctor_summary, wrong, warnings),
         };
         let degraded = readiness.as_ref().filter(|_| *wrong > 0).and_then(ReadinessView::warning);
-        let lines: Vec<_> =
-            degraded.into_iter().chain([summary]).map(|it| it.text(language)).collect();
+        let unchecked = (*skipped > 0).then(|| msg!(doctor_summary_skipped, skipped));
+        let lines: Vec<_> = unchecked
+            .into_iter()
+            .chain(degraded)
+            .chain([summary])
+            .map(|it| it.text(language))
+            .collect();
         lines.join("\n")
     }
 }

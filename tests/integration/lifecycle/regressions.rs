@@ -381,6 +381,21 @@ mod ci {
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn covered_arrears_get_their_own_flag_when_a_repayment_was_a_sale() {
+        let loan = Loan(Acme, Bob, 1);
+        check(&[
+            UseReports(Acme),
+            RenewEvery(Acme),
+            Report(loan, Overdue(1)),
+            Report(loan, Overdue(1)),
+            Report(loan, Current),
+            Correct(loan, To(Sold)),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
     async fn a_remedy_survives_a_restart_and_a_restore() {
         check(&[
             Register(Acme, Ann, Ordinary),

@@ -138,6 +138,10 @@ impl Account {
             && now < previous.as_of + policy::FLAG_LIFE
             && self.flag_of(previous).is_none_or(|it| it.counts_at(now) && self.past.contains(&it))
         {
+            // A flag that has to be signed again has the date of its own report.
+            if self.flag != self.flag_of(previous) {
+                self.covered.remove(&previous.as_of);
+            }
             self.update_flag(previous);
         }
         true

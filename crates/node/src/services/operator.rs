@@ -170,6 +170,8 @@ impl Operator for OperatorService {
         self.write
             .submit(&origin, AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))))
             .await?;
+        // Exports read the last snapshot, which still shows the alarm until it is refreshed.
+        drop(self.writer.report().await);
         Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(self.loss(&lost)) }))
     }
 

@@ -40,7 +40,7 @@ impl PeriodLosses {
         }
         match *event {
             JournalEvent::Restored { made_at, .. } if made_at < period.to => {
-                self.is_affected = true
+                self.is_affected = true;
             }
             JournalEvent::Restored { .. } => self.is_in_backup = true,
             JournalEvent::CommitsLost { entries, records, committed_at } if !self.is_in_backup => {

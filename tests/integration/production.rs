@@ -60,6 +60,8 @@ fn bad_production_options_create_nothing() {
         expect_exit(at, &valid.replace(right, wrong), code, message);
         assert!(!at.join("acme").exists(), "{wrong}");
     }
+    let peers = valid.split(' ').skip_while(|it| *it != "--address").nth(1).expect("it has one");
+    expect_exit(at, &valid.replace(&free, peers), 2, "is in use");
     expect_exit(at, &valid, 0, "wrote the production settings");
     assert!(!at.join("acme/governance").exists());
     assert_eq!(findings(at, "--production", "PRODUCTION_SETTING")[0]["state"], "GOOD");

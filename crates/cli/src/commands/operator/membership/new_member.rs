@@ -196,7 +196,11 @@ impl MemberArgs {
         }
         // Prometheus' node exporter has the same default port.
         let metrics = self.metrics_listen.unwrap_or(METRICS);
-        if TcpListener::bind(metrics).is_err_and(|it| it.kind() == io::ErrorKind::AddrInUse) {
+        let own = [self.address.as_deref(), self.service.then_some(API_ADDRESS)];
+        let is_own = own.into_iter().flatten().any(|it| it.parse::<SocketAddr>() == Ok(metrics));
+        if is_own
+            || TcpListener::bind(metrics).is_err_and(|it| it.kind() == io::ErrorKind::AddrInUse)
+        {
             return Err(Failure::usage(format!(
                 "{metrics} is in use: choose another address for metrics with --metrics-listen"
             )));
@@ -286,6 +290,8 @@ impl NewMember {
             say(&format!(
                 "adjust [brake] to your portfolio: it engages after {BRAKE_CUSTOMERS} customers an hour"
             ));
+            let doctor = self.files.doctor_command();
+            say(&format!("once the node runs, create tokens, and check it: {doctor} --production"));
         }
         Ok(())
     }

@@ -262,7 +262,7 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::NotARepayment => (
             Code::LoanNotRepayment.into(),
-            "a trustee reports only repayments, as SETTLED or CURRENT".into(),
+            "a trustee reports only repayments, as SETTLED or CURRENT: if a flag is a mistake, withdraw it with the cause ERROR".into(),
         ),
         LoanCaveat::BeforeRestore => (
             Code::LoanBeforeRestore.into(),

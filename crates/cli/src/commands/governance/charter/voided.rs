@@ -156,7 +156,10 @@ impl Effect {
 impl fmt::Display for Effect {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (feed, at_least) = (&self.feed, if self.partial { "at least " } else { "" });
-        let rising = people(self.rises.iter().map(|it| it.people).sum());
+        let rising = match self.rises.iter().map(|it| it.people).sum::<u64>() {
+            0 if !self.partial => "nobody".to_owned(),
+            count => people(count),
+        };
         write!(f, "without these records of {feed}, the measure rises for {at_least}{rising}")?;
         for rise in &self.rises {
             write!(f, "\n  {} -> {}: {}", rise.from, rise.to, people(rise.people))?;
@@ -165,7 +168,7 @@ impl fmt::Display for Effect {
             write!(
                 f,
                 "\nthe repayment of {at_least}{} and {} is lost\n\
-                 once the feed is retired, `interlock charter voided --repaid {feed}` lists them for the member or its trustee to withdraw",
+                 to restore voided repayments, the member or its trustee withdraws what `interlock charter voided --repaid {feed}` lists",
                 counted(self.repaid_flags, "flag"),
                 counted(self.repaid_loans, "running loan"),
             )?;

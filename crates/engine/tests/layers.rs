@@ -21,6 +21,7 @@ const LAYERS: &[&str] = &[
     "evidence::voided",
     "evidence::index",
     "evidence::known",
+    "evidence::voided_effect",
     "evidence::ending",
     "evidence::wrongful",
     "replication::loss",

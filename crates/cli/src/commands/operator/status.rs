@@ -88,7 +88,7 @@ impl fmt::Display for Report {
         self.status.render(f)?;
         for Version { number, effective_from, .. } in &charters.pending {
             let from = or_dash(effective_from.as_ref());
-            write!(f, "\npending      charter version {number} takes effect at {from}")?;
+            write!(f, "\npending      policy and limits of charter version {number}, from {from}")?;
         }
         Ok(())
     }

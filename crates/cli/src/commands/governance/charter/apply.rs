@@ -17,7 +17,7 @@ use super::late::Late;
 use super::newer_rules::{NewerRules, Outdated};
 use super::signers::Signers;
 use super::voided::{VoidCheck, VoidReport, Voiding};
-use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};
+use super::warnings::{note_superseding, warn_if_cut_off, warn_of_discarded, warn_of_policy};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
@@ -168,6 +168,7 @@ impl Apply {
             let text = format!("version {} would void {}", next.version, check.voided.shown());
             text.lines().for_each(say);
         };
+        warn_if_cut_off(node).await;
         let check = self.voiding.check(node, previous, next).await?;
         if !check.voided.records.is_empty() {
             report(&check);
@@ -279,7 +280,7 @@ impl fmt::Display for Applied {
             }
             None => write!(
                 f,
-                "CHARTER FORK: version {version} is known, but a conflicting version has displaced it: version {newest} holds (interlock node status)"
+                "a conflicting version has displaced version {version}, and version {newest} holds. Propose the change again, with --resolves if `interlock node status` shows the conflict"
             ),
         }
     }

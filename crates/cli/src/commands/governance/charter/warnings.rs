@@ -1,5 +1,6 @@
 //! Warnings for those who draft, sign or apply a version. They go to standard error.
 
+use interlock_client::Client;
 use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES};
 use interlock_engine::policy::warnings::{Warning, warnings};
 use interlock_record::{MemberId, Time};
@@ -80,15 +81,20 @@ pub(super) fn warn_of_interim_policies(known: &CharterFile, next: &Charter) -> a
 /// Lists what `next` lacks of each conflicting branch that it discards.
 pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) -> anyhow::Result<()> {
     if next.resolves.is_empty() {
+        if charters.rivals().is_some() {
+            say("warning: the charter has forked, so nodes refuse any version without --resolves");
+        }
         return Ok(());
     }
     let open = charters.unresolved();
     for tip in open.iter().filter(|tip| open.iter().all(|it| it.previous != Some(tip.id()))) {
+        let made = changes(branch_point(charters, tip), tip)?;
         let mut lost = changes(tip, next)?;
+        lost.retain(|change| made.iter().any(|it| it.key == change.key));
         lost.retain(|change| !BOOKKEEPING.contains(&change.key.as_str()));
         if !lost.is_empty() {
             say(&format!(
-                "warning: this discards version {} ({}), and differs from it:",
+                "warning: this discards version {} ({}), and undoes these of its changes:",
                 tip.version,
                 short(&tip.id().to_string())
             ));
@@ -98,6 +104,26 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) -> anyhow::
         }
     }
     Ok(())
+}
+
+/// The newest version in force from which `tip` descends.
+fn branch_point<'a>(charters: &'a Charters, tip: &'a Charter) -> &'a Charter {
+    let mut charter = tip;
+    while charters.chain().iter().all(|it| it.id() != charter.id()) {
+        let previous = charters.known().find(|it| Some(it.id()) == charter.previous);
+        charter = previous.expect("every known version descends from the first").as_ref();
+    }
+    charter
+}
+
+/// Warns if the node has not heard enough peers to know the newest version. A token that may not
+/// read the status gets no warning.
+pub(super) async fn warn_if_cut_off(node: &Client) {
+    if node.status().await.is_ok_and(|status| !status.awaited_members.is_empty()) {
+        say(
+            "warning: this node has waited for other members since its start. If they have adopted another version, this one will conflict with it",
+        );
+    }
 }
 
 /// Compares the documents, because a parsed policy also lists the members.

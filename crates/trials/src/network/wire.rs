@@ -95,9 +95,14 @@ impl Arrival {
     /// Whether a node steps at once for it. Heads that tell it nothing new wait for whatever comes next.
     pub(super) fn wakes(&self, node: &Replica) -> bool {
         let Self::Pushed { frame, .. } = self else { return true };
-        let Frame::Frontier { heads, extent: FrontierCompleteness::Changes, .. } = &**frame else {
+        let Frame::Frontier { heads, charters, extent: FrontierCompleteness::Changes, .. } =
+            &**frame
+        else {
             return true;
         };
+        if charters.known != node.charters().known_digest() {
+            return true;
+        }
         heads.iter().any(|claim| {
             let own = node.heads().get(&claim.feed);
             own.is_none_or(|own| {

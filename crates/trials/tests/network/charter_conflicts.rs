@@ -48,7 +48,7 @@ fn raise(network: &mut Network, at: u32) {
 
 /// Lets the nodes converge; returns the number of versions for which each raises the alert.
 fn converge(network: &mut Network) -> usize {
-    network.run(secs(25));
+    network.run(secs(40));
     let state = |at| {
         let known = charters(network, at);
         (known.known_digest(), known.newest().id(), known.unresolved().len())

@@ -250,8 +250,14 @@ impl Mapping {
 
     /// What a confirmed map leaves in doubt without stopping the import.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let added = self.new_captions();
-        let added = added.map(|it| format!("{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&it.sample), in_quotes(&it.key)));
+        let notes = self.captions.all.iter().filter(|it| {
+            (self.kind, it.position) == (Kind::Loans, Position::Note)
+                && !it.wording.is_empty()
+                && self.map.term(TermKind::Caption, &it.wording).is_none()
+        });
+        let notes = notes.map(|it| (mask_caption(&it.text), it.wording.clone()));
+        let added = self.new_captions().map(|it| (it.sample, it.key)).chain(notes);
+        let added = added.map(|(sample, key)| format!("{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&sample), in_quotes(&key)));
         let repeated = self.columns().filter(|it| it.read_as().is_some()).filter_map(|it| {
             let anchored = it
                 .place

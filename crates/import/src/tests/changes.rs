@@ -200,6 +200,13 @@ fn an_added_title_is_asked_about_but_stops_no_script() {
 }
 
 #[test]
+fn an_unknown_note_below_the_table_is_named() {
+    let map = confirmed(&list("Daftar", "5000"), Kind::Loans, &Map::default(), &["amount_unit=1"]);
+    let input = loans(&list("Daftar", "5000\nSemua kredit hapus buku"), &map).expect("it is read");
+    assert!(input.warnings.iter().any(|it| it.contains("hapus buku")), "{:?}", input.warnings);
+}
+
+#[test]
 fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
     let file = |name: &str| {
         let mut workbook = rust_xlsxwriter::Workbook::new();

@@ -171,12 +171,12 @@ async fn outside_china_a_draft_has_the_local_time_zone() {
     let consortium = consortium.run(1).await;
     let acme = &consortium.nodes[0];
     fs::write(acme.path("list.csv"), "loan,id_number,dpd\nA,28471936,95\n").expect("writable");
-    let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
-    terminal
-        .current_dir(acme.path(""))
-        .env("INTERLOCK_NODE", acme.api())
-        .env("TZ", "Africa/Nairobi");
-    assert_shows(&typing(terminal, "n\n"), 6, &["time zone UTC+03:00"]);
+    // UTC says nothing about where a server's lender is, so the screen asks.
+    for (zone, keys) in [("Africa/Nairobi", "n\n"), ("UTC", "\n+03:00\nn\n")] {
+        let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
+        terminal.current_dir(acme.path("")).env("INTERLOCK_NODE", acme.api()).env("TZ", zone);
+        assert_shows(&typing(terminal, keys), 6, &["time zone UTC+03:00"]);
+    }
 }
 
 #[tokio::test]

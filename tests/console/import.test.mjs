@@ -255,6 +255,18 @@ test("many unknown columns are ignored together", async (t) => {
   assert.match(await text(page), /Columns that are not read[^]*qf[^]*Loan U-1 is current/);
 });
 
+test("outside China, the console of a node on UTC asks for the list's time zone", async (t) => {
+  const [kenyan] = await startConsortium({ config: 'country = "KE"\ntime_zone = "UTC"' });
+  const page = await signIn(t, await kenyan.startConsole(), await kenyan.createToken("li"), { language: "en" });
+  await upload(page, "LOANS", "loan,id_number,dpd\nK-1,99000002,95\n");
+  assert.ok(await page.locator("#zone:invalid").isVisible());
+  await page.locator("#zone").fill("+03:00");
+  await planLoans(page);
+  await press(page, "Confirm the map");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
+  assert.match(readFileSync(await download.path(), "utf8"), /time_zone = "\+03:00"/);
+});
+
 test("a past list is loaded as history, under the date that the person confirms", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   const list = table("数据日期：2020-01-31\r\nloan,id_number,days_overdue", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);

@@ -59,7 +59,7 @@ class Member {
     const lines = [
       `member = "${id}"`,
       'charter = "../charter.toml"\npepper = "../pepper.key"\nfeed_key = "feed.key"\ndata = "data"',
-      'time_zone = "Asia/Shanghai"',
+      /^time_zone/m.test(config) ? "" : 'time_zone = "Asia/Shanghai"',
       config,
       `[api]\nsocket = "api.sock"\ntokens = "tokens.toml"\nlisten = "${new URL(this.address).host}"`,
     ];

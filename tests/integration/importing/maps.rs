@@ -165,6 +165,14 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
 }
 
 #[tokio::test]
+async fn the_screen_shows_a_symbol_without_its_amount() {
+    let consortium = with_quota("500/1h").await;
+    let table = "loan,id_number,dpd,overdue_amount\nA,#1,95,Rp 8500\n";
+    let exit = typed(&consortium.nodes[0], &list(2, ""), table, "n");
+    assert_shows(&exit, 6, &["Rp 8500", " rp "]);
+}
+
+#[tokio::test]
 async fn outside_china_a_draft_has_the_local_time_zone() {
     let consortium = Consortium::found_with(&["acme"], POLICY);
     consortium.nodes[0].edit("node.toml", "member =", "country = 'KE'\nmember =");

@@ -3,7 +3,8 @@
 use std::sync::LazyLock;
 
 use interlock_record::{
-    Country, IdType, NEWEST_RULES, Placeholders, may_be_foreign_mobile, normalise, normalise_in,
+    Country, IdType, NEWEST_RULES, Placeholders, has_card_check_digit, may_be_foreign_mobile,
+    normalise, normalise_in,
 };
 use interlock_tables::{IdentifierCell, Row, clean, plain_number};
 
@@ -63,7 +64,11 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
             // Loan numbers pass a check digit now and then, but are not punctuated like these.
             let is_evidence = match country {
                 // No province has the code 20, with which numbers made from a date begin.
-                Country::INDONESIA => !text.starts_with("20"),
+                // Chinese bank cards begin with 62, as one province does.
+                Country::INDONESIA => {
+                    !(text.starts_with("20")
+                        || (text.starts_with("62") && has_card_check_digit(&text)))
+                }
                 Country::INDIA => text.contains(' '),
                 Country::BRAZIL => text.contains('.') && text.contains('-'),
                 _ => false,

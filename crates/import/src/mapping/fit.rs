@@ -164,7 +164,8 @@ impl Mapping {
         };
         let new: Vec<_> = self.columns().filter(|it| it.is_unread() && !is_drafted(it)).collect();
         let gone = if is_confirmed { self.gone() } else { self.lost_key().into_iter().collect() };
-        if is_confirmed || !(gone.is_empty() || new.is_empty()) {
+        // A new column without digits, such as a name, is not the renamed loan number.
+        if is_confirmed || (!gone.is_empty() && new.iter().any(|it| it.has_digits)) {
             for (title, name) in gone {
                 changes.add(
                     line,

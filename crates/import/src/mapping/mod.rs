@@ -107,13 +107,14 @@ impl Mapping {
     }
 
     /// Whether an assigned role has one unknown value, and no other that could be the borrower's. A list is about
-    /// borrowers, so that value is theirs.
+    /// borrowers, so that value is theirs. Beside types of customer, such as 农户, it is another type.
     pub(crate) fn has_one_unknown_role(&self) -> bool {
         let roles =
             self.columns().filter(|it| it.field() == Some(Field::Role) && !it.accepts_any_role);
-        let mut codes = roles
-            .flat_map(|column| column.used_codes().map(move |it| (column, it)))
-            .filter(|it| !matches!(it.1.reading.role, Some(Role::Other | Role::Company)));
+        let mut codes =
+            roles.flat_map(|column| column.used_codes().map(move |it| (column, it))).filter(|it| {
+                !matches!(it.1.reading.role, Some(Role::Other | Role::Company | Role::Unstated))
+            });
         let Some((column, first)) = codes.next() else { return false };
         !self.map.is_confirmed()
             && !self.is_refused_rows()
@@ -167,6 +168,7 @@ impl Mapping {
         let mut has_new_code = false;
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
+            column.has_digits = column.has_digits || raw.bytes().any(|it| it.is_ascii_digit());
             if let Some(code) = column.value.code {
                 let code = &mut column.seen[code];
                 (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));

@@ -212,6 +212,8 @@ fn a_chinese_landline_is_refused_only_beside_an_unread_foreign_number() {
         ("9901011203250001,", "read as a landline in China"),
         ("L-1,2026011203250001", "read as a landline in China"),
         ("L-1,9901011203250001", "seems to be from IDN"),
+        ("L-1,6299991203250011", "read as a landline in China"),
+        ("L-1,6299991203250010", "seems to be from IDN"),
     ] {
         let found = read("loan,other,phone,days_overdue", &format!("{cells},0851-99000001,95"));
         assert!(found.contains(expected), "{cells}: {found}");

@@ -215,10 +215,11 @@ fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
     let draft = written("Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,Team One\n", "");
     let read = |text| reports(source(text), &parsed(&draft));
     assert_eq!(read("Contract,id_number,dpd,Queue\nK,ID,9,x\n"), "K Overdue 9");
+    assert_eq!(read("Contract,id_number,dpd,Town\nK,ID,9,Bogor\n"), "K Overdue 9");
     assert_eq!(read("借据号,id_number,status\nA,ID,sold\n"), "A Sold 0");
     assert_eq!(read("Loan No,id_number,dpd,Queue\nA,ID,0,written off\n"), "refused 2");
     assert!(
-        read("Folio,Contract,id_number,dpd\nA,K,ID,0\n").contains("\"Loan No\" (loan) is missing")
+        read("Folio,Contract,id_number,dpd\nA1,K,ID,0\n").contains("\"Loan No\" (loan) is missing")
     );
 
     let edited = parsed(&draft.replace("Queue = \"ignore\"", "Queue = \"sold\""));
@@ -228,7 +229,7 @@ fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
 #[test]
 fn drafting_again_replaces_old_guesses_except_a_lost_loan_number() {
     let draft = written("Loan No,Contract,id_number,dpd,Sisa\nA,K,ID,9,700\n", "");
-    let next = "Folio,Contract,id_number,status,Sisa\nA,K,ID,repaid,700\n";
+    let next = "Folio,Contract,id_number,status,Sisa\nA1,K,ID,repaid,700\n";
     let again = written(next, &draft);
     assert!(!again.contains("dpd") && !again.contains("Sisa = \"ignore\""), "{again}");
     assert!(reports(source(next), &parsed(&again)).contains("\"Loan No\" (loan) is missing"));
@@ -257,6 +258,8 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
             "9,农户\nB,ID,9,个体户",
             "A Overdue 9, B Overdue 9",
         ),
+        ("columns.'类别' = 'role'", "", "类别", "9,农户\nB,ID,9,OTHER", "A Overdue 9, B Overdue 9"),
+        ("columns.Who = 'role'", "", "Who", "9,借款人\nB,ID,9,G", "A Overdue 9, refused 4"),
         ("columns.'本人' = 'role'", "", "本人", "9,是", "A Overdue 9"),
         ("columns.Who = 'role'", "", "Who", "9,Holder\nB,ID,9,Guarantor", "A Overdue 9"),
         ("columns.Who = 'role'", "", "Who", "9,H\nB,ID,9,G", "refused 3, refused 4"),

@@ -48,6 +48,8 @@ pub(crate) struct Column {
     pub hints: Hints,
     /// Whether a row of data has anything in it.
     pub is_filled: bool,
+    /// Whether one has a digit in it.
+    pub(super) has_digits: bool,
     /// The current row's cell.
     pub value: Value,
     /// The checks that its title implies, and those that its values may.
@@ -146,6 +148,7 @@ impl Column {
             is_confirmed,
             seen: Vec::new(),
             is_filled: false,
+            has_digits: false,
             value: Value::default(),
             remembered: HashMap::new(),
         }

@@ -483,6 +483,7 @@ ui_import_contradiction = “{ $one }” and “{ $other }” contradict each ot
 ui_import_cause =
     { $cause ->
         [NEW_CAPTION] A caption is not in the map, so it has no effect.
+        [TOO_MANY_HEADINGS] The table has too many headings and notes. Remove them, or split the file.
         [NO_ZONE] The map has no time zone, so dates are in China time.
         [NEGATIVE_DAYS] No count of days is above zero. Check that a negative one still means not due yet.
         [BY_POSITION] A column is recognised only by its position. Check that the columns have not moved.

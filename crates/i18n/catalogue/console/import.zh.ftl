@@ -455,6 +455,7 @@ ui_import_contradiction = “{ $one }”与“{ $other }”相互矛盾。请更
 ui_import_cause =
     { $cause ->
         [NEW_CAPTION] 有一个标题不在映射中，因此不起作用。
+        [TOO_MANY_HEADINGS] 表中的小标题和备注行过多，请删除这些行或拆分文件。
         [NO_ZONE] 映射未指定时区，日期按北京时间读取。
         [NEGATIVE_DAYS] 逾期天数均不大于零，请核对负数是否仍表示尚未到期。
         [BY_POSITION] 有一列仅按位置识别，请确认各列的位置没有变动。

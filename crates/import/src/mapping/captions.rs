@@ -13,6 +13,9 @@ use crate::status::DAY;
 use crate::vocabulary::caption::{subject, unit_note};
 use crate::vocabulary::list_date::{self, OtherDate, SLACK, dates_in, has_label, other_date};
 
+/// How many different captions, headings and notes are compared with a map.
+pub(super) const MAX_CAPTIONS: usize = 1_000;
+
 /// The captions and notes so far.
 #[derive(Debug, Default)]
 pub(crate) struct Captions {
@@ -26,6 +29,8 @@ pub(crate) struct Captions {
     pub dates: Vec<CaptionDate>,
     /// Each different wording of each sheet.
     pub all: Vec<Caption>,
+    /// The line of the first heading or note beyond [`MAX_CAPTIONS`].
+    pub(super) overflow: Option<u64>,
 }
 
 /// A caption, a note, a heading or a sheet's name.
@@ -124,8 +129,8 @@ impl Captions {
         (sheet, line): (Option<&str>, u64),
         map: &Map,
     ) {
-        const MAX_CAPTIONS: usize = 1_000;
-        if self.all.len() == MAX_CAPTIONS {
+        let is_limited = matches!(position, Position::Heading | Position::Note);
+        if is_limited && self.overflow.is_some() {
             return;
         }
         let mut wording = map.wording(text);
@@ -140,6 +145,10 @@ impl Captions {
             (&it.wording, it.position, it.sheet.as_deref()) == (&wording, position, sheet)
         };
         if position == Position::AboveHeader || !self.all.iter().any(is_same) {
+            if is_limited && self.all.len() >= MAX_CAPTIONS {
+                self.overflow = Some(line);
+                return;
+            }
             let (text, sheet) = (text.to_owned(), sheet.map(str::to_owned));
             let above = self
                 .all

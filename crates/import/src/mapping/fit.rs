@@ -4,7 +4,7 @@ use std::fmt;
 
 use interlock_tables::{Mistakes, Usage, folded, is_placeholder, mask_identifiers};
 
-use super::captions::Position;
+use super::captions::{MAX_CAPTIONS, Position};
 use super::{Column, Mapping, mask_caption};
 use crate::code::{Role, look_up};
 use crate::field::{Field, field_of};
@@ -156,6 +156,14 @@ impl Mapping {
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
         let (is_confirmed, mut changes) = (self.map.is_confirmed(), Mistakes::new(file));
+        if let Some(line) =
+            self.captions.overflow.filter(|_| is_confirmed && self.kind != Kind::Customers)
+        {
+            let cause = format!(
+                "expected at most {MAX_CAPTIONS} different headings and notes: remove them, or split the file"
+            );
+            return Err(Error::at(file, line, cause));
+        }
         let is_drafted = |it: &Column| {
             self.map
                 .guessed

@@ -2,16 +2,13 @@
 
 use interlock_tables::{Outcome, Row, Skip, clean, is_placeholder};
 
-use super::captions::{Position, text_of};
+use super::captions::{MAX_CAPTIONS, Position, text_of};
 use super::{Column, Mapping, mask_caption};
 use crate::code::look_up;
 use crate::field::Field;
 use crate::map::NEUTRAL;
 use crate::vocabulary::caption::subject;
 use crate::{Kind, TermKind};
-
-/// How many labels in a row can head a section.
-const MAX_LABELS: usize = 20;
 
 impl Mapping {
     /// What a row is under a confirmed map.
@@ -21,15 +18,22 @@ impl Mapping {
             _ => self.label(row, &outcome),
         };
         let Some(skip) = skip else { return outcome };
-        if self.labels.len() < MAX_LABELS {
-            self.labels.push((row.sheet.map(str::to_owned), row.line, text_of(row), skip));
+        let text = text_of(row);
+        let is_repeated =
+            self.labels.last().is_some_and(|it| it.0.as_deref() == row.sheet && it.2 == text);
+        if text.contains(char::is_alphabetic) && !is_repeated {
+            if self.labels.len() < MAX_CAPTIONS {
+                self.labels.push((row.sheet.map(str::to_owned), row.line, text, skip));
+            } else {
+                self.captions.overflow.get_or_insert(row.line);
+            }
         }
         Outcome::Skipped(skip)
     }
 
     /// A label above a row of data is a heading. Returns whether this row begins a section.
     pub(super) fn take_headings(&mut self, row: &Row<'_>) -> bool {
-        self.labels.retain(|it| it.0.as_deref() == row.sheet && it.2.contains(char::is_alphabetic));
+        self.labels.retain(|it| it.0.as_deref() == row.sheet);
         if self.labels.is_empty() {
             return false;
         }

@@ -247,3 +247,20 @@ fn a_dash_after_a_currency_does_not_make_a_debt_a_credit() {
         }
     }
 }
+
+#[test]
+fn no_number_of_notes_hides_a_new_heading() {
+    let map = confirmed(&list("", "8500"), Kind::Loans, &Map::default(), &[]);
+    let read = |rows: &str| {
+        reports(source(&list("", &format!("8500\n{rows}Hapus buku,,,\nB,ID,0,"))), &map)
+    };
+    let found = read(&",,,0\n".repeat(2_000));
+    assert!(found.contains("[captions] lacks \"hapus buku\""), "{found}");
+
+    for after in ["", "C,ID,9,8500\n"] {
+        let notes: Vec<_> =
+            ('\u{5000}'..).take(1_100).map(|it| format!("Cabang {it},,,\n{after}")).collect();
+        let found = read(&notes.concat());
+        assert!(found.contains("at most 1000 different headings"), "{found}");
+    }
+}

@@ -88,6 +88,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("CAPTION_DATE", &["differs from the date given for this import"]),
     ("DOUBTED", &["the map reads this column as the borrower's"]),
     ("SIMILAR_SHEET", &["the same list for another date"]),
+    ("TOO_MANY_HEADINGS", &["different headings and notes"]),
     ("TOO_MANY_ROWS", &[" rows: split the file"]),
     ("TOO_LARGE", &[": split the file", "as CSV, or split it"]),
     ("OTHER_FORMAT", &["expected CSV, XLSX or XLS", "got a zip archive"]),
@@ -315,7 +316,7 @@ mod tests {
     use interlock_client::{IdType, Language, Measure};
     use interlock_import::loans::{LoanList, Options};
     use interlock_import::{Map, Source};
-    use interlock_record::{NEWEST_RULES, normalise};
+    use interlock_record::{Country, NEWEST_RULES, normalise};
 
     use super::*;
 
@@ -330,6 +331,10 @@ mod tests {
     }
 
     fn read(text: String) -> Result<LoanList, Error> {
+        read_with(Source::bytes("t", text.into()), &Map::default())
+    }
+
+    fn read_with(source: Source, map: &Map) -> Result<LoanList, Error> {
         let options = Options {
             as_of: "2026-11-30T00:00:00Z".parse().expect("a time"),
             applied_measure: Some(Measure::Freeze),
@@ -339,7 +344,7 @@ mod tests {
             trust_as_of: false,
             rule_version: String::new(),
         };
-        LoanList::read(Source::bytes("t", text.into()), &Map::default(), options, &|_| ())
+        LoanList::read(source, map, options, &|_| ())
     }
 
     #[test]
@@ -394,6 +399,18 @@ mod tests {
                 Cause::of(list.input.rows.remarks()[0].cause).message().text(Language::Chinese);
             assert!(text.starts_with(expected), "{text}");
         }
+    }
+
+    #[test]
+    fn warnings_about_a_confirmed_map_are_in_chinese() {
+        let map = "version = 2\nconfirmed = true\ncolumns = { a = 'loan', b = 'id_number', c = 'days_overdue, signed' }";
+        let map = Map::parse("map.toml", map).expect("a map");
+        let source =
+            Source::bytes("t", b"a,b,c\nL,99000002,-5\n".to_vec()).in_country(Country::KENYA);
+        let warnings = read_with(source, &map).expect("a table").input.warnings;
+        let text: String =
+            warnings.iter().map(|it| Cause::of(it).message().text(Language::Chinese)).collect();
+        assert!(text.contains("映射未指定时区") && text.contains("逾期天数均不大于零"), "{text}");
     }
 
     #[test]

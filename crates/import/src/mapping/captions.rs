@@ -42,7 +42,7 @@ pub(crate) struct Caption {
     pub wording: String,
     /// The key of the map's caption that it stands for, although it differs.
     pub similar: Option<String>,
-    pub position: Position,
+    pub position: CaptionPosition,
     pub sheet: Option<String>,
     pub line: u64,
     /// What the vocabulary takes all of its rows for.
@@ -50,7 +50,7 @@ pub(crate) struct Caption {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Position {
+pub(crate) enum CaptionPosition {
     SheetName,
     AboveHeader,
     Heading,
@@ -84,17 +84,17 @@ impl Captions {
         const MAX_SAMPLES: usize = 3;
         let filled = || row.cells().filter(|cell| !cell.trim().is_empty());
         let position = match outcome {
-            Outcome::Skipped(Skip::AboveHeader) => Position::AboveHeader,
-            Outcome::Skipped(Skip::Note) => Position::Note,
+            Outcome::Skipped(Skip::AboveHeader) => CaptionPosition::AboveHeader,
+            Outcome::Skipped(Skip::Note) => CaptionPosition::Note,
             // A footer without a usual label passes for data.
             Outcome::Data | Outcome::Refused(_)
                 if filled().nth(1).is_none() && row.cells().any(|it| !it.is_ascii()) =>
             {
-                Position::Note
+                CaptionPosition::Note
             }
             _ => return false,
         };
-        let (text, is_above) = (text_of(row), position == Position::AboveHeader);
+        let (text, is_above) = (text_of(row), position == CaptionPosition::AboveHeader);
         let subject = filled().next().filter(|_| is_above).and_then(subject);
         self.record(&text, subject, position, (row.sheet, row.line), map);
         self.add_unit(row.cells().filter(|_| !map.is_confirmed()));
@@ -117,7 +117,7 @@ impl Captions {
     }
 
     pub(super) fn add_sheet(&mut self, name: &str, map: &Map) {
-        self.record(name, subject(name), Position::SheetName, (Some(name), 1), map);
+        self.record(name, subject(name), CaptionPosition::SheetName, (Some(name), 1), map);
         self.add_unit((!map.is_confirmed()).then_some(name));
     }
 
@@ -125,16 +125,16 @@ impl Captions {
         &mut self,
         text: &str,
         subject: Option<Field>,
-        position: Position,
+        position: CaptionPosition,
         (sheet, line): (Option<&str>, u64),
         map: &Map,
     ) {
-        let is_limited = matches!(position, Position::Heading | Position::Note);
+        let is_limited = matches!(position, CaptionPosition::Heading | CaptionPosition::Note);
         if is_limited && self.overflow.is_some() {
             return;
         }
         let mut wording = map.wording(text);
-        if position == Position::SheetName
+        if position == CaptionPosition::SheetName
             && subject.is_none()
             && unit_note(text).is_none()
             && map.term(TermKind::Caption, &wording).is_none()
@@ -144,7 +144,7 @@ impl Captions {
         let is_same = |it: &Caption| {
             (&it.wording, it.position, it.sheet.as_deref()) == (&wording, position, sheet)
         };
-        if position == Position::AboveHeader || !self.all.iter().any(is_same) {
+        if position == CaptionPosition::AboveHeader || !self.all.iter().any(is_same) {
             if is_limited && self.all.len() >= MAX_CAPTIONS {
                 self.overflow = Some(line);
                 return;
@@ -153,9 +153,12 @@ impl Captions {
             let above = self
                 .all
                 .iter()
-                .filter(|it| it.position == Position::AboveHeader && it.sheet == sheet);
+                .filter(|it| it.position == CaptionPosition::AboveHeader && it.sheet == sheet);
             let similar = map
-                .similar_caption(&text, above.count() + usize::from(position == Position::Note))
+                .similar_caption(
+                    &text,
+                    above.count() + usize::from(position == CaptionPosition::Note),
+                )
                 .cloned();
             self.all.push(Caption { text, wording, similar, position, sheet, line, subject });
         }

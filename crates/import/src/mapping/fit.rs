@@ -4,7 +4,7 @@ use std::fmt;
 
 use interlock_tables::{Mistakes, Usage, folded, is_placeholder, mask_identifiers};
 
-use super::captions::{MAX_CAPTIONS, Position};
+use super::captions::{CaptionPosition, MAX_CAPTIONS};
 use super::{Column, Mapping, mask_caption};
 use crate::code::{Role, look_up};
 use crate::field::{Field, field_of};
@@ -142,7 +142,7 @@ impl Mapping {
             && !self.map.has_plain_amounts()
             && self.has_sums_without_unit();
         let has_same_unit = self.map.amount_digits.is_some()
-            && !self.has_other_magnitude(Position::Note)
+            && !self.has_other_magnitude(CaptionPosition::Note)
             && self.lost_captions().count() < self.map.expected_captions().count();
         self.lost_captions().next().filter(|_| matters && !has_same_unit)
     }
@@ -260,7 +260,7 @@ impl Mapping {
     /// What a confirmed map leaves in doubt without stopping the import.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let notes = self.captions.all.iter().filter(|it| {
-            (self.kind, it.position) == (Kind::Loans, Position::Note)
+            (self.kind, it.position) == (Kind::Loans, CaptionPosition::Note)
                 && !it.wording.is_empty()
                 && self.map.term(TermKind::Caption, &it.wording).is_none()
         });

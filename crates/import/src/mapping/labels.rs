@@ -2,7 +2,7 @@
 
 use interlock_tables::{Outcome, Row, Skip, clean, is_placeholder};
 
-use super::captions::{MAX_CAPTIONS, Position, text_of};
+use super::captions::{CaptionPosition, MAX_CAPTIONS, text_of};
 use super::{Column, Mapping, mask_caption};
 use crate::code::look_up;
 use crate::field::Field;
@@ -42,7 +42,7 @@ impl Mapping {
             self.captions.record(
                 &text,
                 subject(&text),
-                Position::Heading,
+                CaptionPosition::Heading,
                 (row.sheet, line),
                 &self.map,
             );

@@ -14,10 +14,10 @@ use std::collections::BTreeMap;
 use interlock_tables::{Place, Row, Skip, Table, Usage, clean, match_titles};
 
 pub(crate) use self::captions::mask_caption;
-use self::captions::{Captions, Position};
+use self::captions::{CaptionPosition, Captions};
 use self::cell::Label;
 pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
-use self::column::Context;
+use self::column::ColumnContext;
 pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
@@ -258,9 +258,10 @@ impl Mapping {
                     .map(|it| (it, "the heading", text, remark)),
             );
         }
-        for (position, title) in
-            [(Position::AboveHeader, "the caption"), (Position::SheetName, "the sheet")]
-        {
+        for (position, title) in [
+            (CaptionPosition::AboveHeader, "the caption"),
+            (CaptionPosition::SheetName, "the sheet"),
+        ] {
             let own = self
                 .captions
                 .all
@@ -319,7 +320,10 @@ fn columns(places: &[Place], kind: Kind, map: &Map) -> Vec<Column> {
     let (codes, units) = (entries(places, &map.codes), entries(places, &map.units));
     let column = |(index, place): (usize, &Place)| {
         let (codes, unit) = (codes[index], units[index].copied());
-        Column::new(place.clone(), &Context { kind, map, titles: &titles, index, codes, unit })
+        Column::new(
+            place.clone(),
+            &ColumnContext { kind, map, titles: &titles, index, codes, unit },
+        )
     };
     places.iter().enumerate().map(column).collect()
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_tables::written_dates;
 
-use super::captions::{Caption, Position};
+use super::captions::{Caption, CaptionPosition};
 use super::{Cell, Mapping, mask_caption};
 use crate::code::Fact;
 use crate::field::{Field, Qualifier};
@@ -25,7 +25,7 @@ pub(super) const SUBJECTS: [(Field, &str); 3] = [
 
 /// A term in a file.
 #[derive(Debug, Clone)]
-pub(crate) struct Term {
+pub(crate) struct FileTerm {
     pub kind: TermKind,
     pub key: String,
     /// Its first cell or caption, with identifiers masked.
@@ -39,7 +39,7 @@ pub(crate) struct Term {
 /// What the dates and numbers of the rows so far have shown.
 #[derive(Debug, Default)]
 pub(crate) struct CellTerms {
-    found: BTreeMap<(TermKind, String), Term>,
+    found: BTreeMap<(TermKind, String), FileTerm>,
     /// For the overdue amount and the balance: whether one was without a symbol, and one with.
     forms: [[bool; 2]; 2],
     /// Whether a signed count of days was above zero, and one below.
@@ -73,7 +73,7 @@ impl CellTerms {
             let key = (TermKind::Symbol, symbol.key);
             if !self.found.contains_key(&key) {
                 let guess = (symbol.is_currency && !field.is_days()).then_some(SAME_UNIT);
-                self.insert(Term {
+                self.insert(FileTerm {
                     kind: key.0,
                     key: key.1,
                     sample: mask_caption(cell.text),
@@ -85,7 +85,7 @@ impl CellTerms {
         }
     }
 
-    fn insert(&mut self, term: Term) {
+    fn insert(&mut self, term: FileTerm) {
         if self.found.len() < MAX_TERMS {
             self.found.entry((term.kind, term.key.clone())).or_insert(term);
         }
@@ -94,7 +94,7 @@ impl CellTerms {
 
 impl Mapping {
     /// The terms that belong in the file's map.
-    pub(crate) fn terms(&self) -> Vec<Term> {
+    pub(crate) fn terms(&self) -> Vec<FileTerm> {
         let mut terms: Vec<_> = self.cell_terms.found.values().cloned().collect();
         // One sign on all amounts is the currency to which `amount_unit` refers.
         let is_uniform = terms.iter().filter(|it| it.guess.is_some()).count() == 1
@@ -102,8 +102,9 @@ impl Mapping {
         let is_first = self.map.terms_of(TermKind::Symbol).next().is_none();
         for term in &mut terms {
             term.guess.take_if(|_| !is_uniform);
-            term.is_needed =
-                term.guess.is_none() || !is_first || self.has_other_magnitude(Position::Note);
+            term.is_needed = term.guess.is_none()
+                || !is_first
+                || self.has_other_magnitude(CaptionPosition::Note);
         }
         let (notation, has_lost) = (self.map.notation(), self.lost_captions().next().is_some());
         for caption in self.captions.all.iter().filter(|_| self.kind != Kind::Customers) {
@@ -114,10 +115,10 @@ impl Mapping {
             if found.iter().all(|it| notation.months.contains_key(&it.key)) {
                 let replaces = has_lost
                     && caption.similar.is_none()
-                    && caption.position != Position::SheetName;
+                    && caption.position != CaptionPosition::SheetName;
                 terms.extend(
                     self.caption_term(caption)
-                        .map(|it| Term { is_needed: it.is_needed || replaces, ..it }),
+                        .map(|it| FileTerm { is_needed: it.is_needed || replaces, ..it }),
                 );
             }
             terms.extend(found);
@@ -128,7 +129,7 @@ impl Mapping {
     }
 
     /// The captions and names of sheets that a confirmed map lacks.
-    pub(crate) fn new_captions(&self) -> impl Iterator<Item = Term> {
+    pub(crate) fn new_captions(&self) -> impl Iterator<Item = FileTerm> {
         self.terms().into_iter().filter(|it| {
             self.map.is_confirmed()
                 && it.kind == TermKind::Caption
@@ -137,7 +138,7 @@ impl Mapping {
     }
 
     /// Those that take the place of one in the map. A file also gains a title or a sheet's name by being saved differently.
-    pub(crate) fn reworded_captions(&self) -> impl Iterator<Item = Term> {
+    pub(crate) fn reworded_captions(&self) -> impl Iterator<Item = FileTerm> {
         self.new_captions().filter(|new| {
             self.map.terms_of(TermKind::Caption).any(|(key, _)| {
                 key.starts_with(SHEET) == new.key.starts_with(SHEET)
@@ -159,13 +160,13 @@ impl Mapping {
     }
 
     fn is_above_loans(&self, caption: &Caption) -> bool {
-        self.kind == Kind::Loans && caption.position == Position::AboveHeader
+        self.kind == Kind::Loans && caption.position == CaptionPosition::AboveHeader
     }
 
     /// Notes may name people, so a map gets only those that may matter.
-    fn caption_term(&self, caption: &Caption) -> Option<Term> {
+    fn caption_term(&self, caption: &Caption) -> Option<FileTerm> {
         let Caption { text, wording, position, line, .. } = caption;
-        let remark = (*position == Position::Heading).then(|| values::of_remark(text));
+        let remark = (*position == CaptionPosition::Heading).then(|| values::of_remark(text));
         let says = |fact, subject| remark.filter(|it| it.says(fact)).and(Some(subject));
         let subject = caption
             .subject
@@ -175,15 +176,17 @@ impl Mapping {
             |note: String| hints::multiple(&note).map(Unit::Times) != self.map.amount_unit();
         let may_give_unit = self.has_sums_without_unit()
             && (unit_note(text).is_some_and(is_other_unit) || self.has_other_magnitude(*position));
-        let is_needed = subject.is_some() || may_give_unit || *position == Position::Heading;
+        let is_needed = subject.is_some() || may_give_unit || *position == CaptionPosition::Heading;
         let names_borrower = || self.columns().any(|it| is_borrowers(&it.place.title));
         let subject = subject.filter(|it| *it != Field::OthersList || !names_borrower());
         let differs_in_month =
             self.map.is_confirmed() && self.map.similar_caption(text, 0).is_some();
         let is_listed = is_needed
-            || (self.kind == Kind::Loans && *position != Position::Note && !differs_in_month)
+            || (self.kind == Kind::Loans
+                && *position != CaptionPosition::Note
+                && !differs_in_month)
             || self.map.term(TermKind::Caption, wording).is_some();
-        (is_listed && !wording.is_empty()).then(|| Term {
+        (is_listed && !wording.is_empty()).then(|| FileTerm {
             kind: TermKind::Caption,
             key: wording.clone(),
             sample: mask_caption(text),
@@ -196,14 +199,14 @@ impl Mapping {
     }
 
     /// Whether the size of the overdue amounts suggests that a text in this position gives another unit.
-    pub(super) fn has_other_magnitude(&self, position: Position) -> bool {
+    pub(super) fn has_other_magnitude(&self, position: CaptionPosition) -> bool {
         /// A list without any such amount may well be in thousands or more.
         const USUAL_DIGITS: u8 = 4;
         match (self.cell_terms.amount_digits, self.map.amount_digits) {
-            _ if !self.is_read || position == Position::SheetName => false,
+            _ if !self.is_read || position == CaptionPosition::SheetName => false,
             (Some(digits), Some(usual)) => digits.abs_diff(usual) > 1,
             (Some(digits), None) => {
-                position == Position::AboveHeader
+                position == CaptionPosition::AboveHeader
                     && self.map.has_plain_amounts()
                     && digits < USUAL_DIGITS
             }
@@ -213,10 +216,10 @@ impl Mapping {
 }
 
 /// The months in a text that only a map can explain.
-fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = Term> {
+fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = FileTerm> {
     written_dates(text).into_iter().filter_map(move |date| {
         let (kind, key) = (TermKind::Month, TermKind::Month.key(date.month));
-        (notation.months.contains_key(&key) || notation.month(&date).is_none()).then(|| Term {
+        (notation.months.contains_key(&key) || notation.month(&date).is_none()).then(|| FileTerm {
             kind,
             key,
             sample: text[date.range].to_owned(),

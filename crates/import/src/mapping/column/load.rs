@@ -3,7 +3,7 @@
 use interlock_record::find_identifier;
 use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment};
 
-use super::{Column, FileCode, Value};
+use super::{Column, CurrentCell, FileCode};
 use crate::Status;
 use crate::code::{BLANK, CellReading, Meaning, REFUSE, look_up, look_up_phrases};
 use crate::field::{Field, Qualifier};
@@ -36,12 +36,12 @@ impl Column {
             Ok(_) if matches!(self.field(), Some(Field::Status | Field::Role)) => {
                 self.value_of(BLANK.to_owned())
             }
-            Ok(_) => Value::default(),
-            Err(cause) => Value { damage: Some(cause), ..Value::default() },
+            Ok(_) => CurrentCell::default(),
+            Err(cause) => CurrentCell { damage: Some(cause), ..CurrentCell::default() },
         };
     }
 
-    fn value_of(&mut self, text: String) -> Value {
+    fn value_of(&mut self, text: String) -> CurrentCell {
         let (reading, code) = self.resolve(&text);
         // Until a map says otherwise, a code such as `-` is an empty cell.
         let says_nothing = !self.choices.is_empty()
@@ -50,15 +50,15 @@ impl Column {
             && (!code.is_some_and(|it| self.seen[it].is_in_map)
                 || reading.meaning == self.default_meaning(&text));
         if says_nothing {
-            Value { code, ..Value::default() }
+            CurrentCell { code, ..CurrentCell::default() }
         } else {
-            Value { text, reading, damage: None, code }
+            CurrentCell { text, reading, damage: None, code }
         }
     }
 
     /// The current cell, once for each field that it has.
     pub(crate) fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
-        let Value { text, reading, .. } = &self.value;
+        let CurrentCell { text, reading, .. } = &self.value;
         let of_value =
             reading.field.and_then(|field| self.possible.iter().find(|it| it.field == field));
         let labels = self.label.iter().chain(&self.implied).chain(of_value);

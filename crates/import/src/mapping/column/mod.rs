@@ -51,7 +51,7 @@ pub(crate) struct Column {
     /// Whether one has a digit in it.
     pub(super) has_digits: bool,
     /// The current row's cell.
-    pub value: Value,
+    pub value: CurrentCell,
     /// The checks that its title implies, and those that its values may.
     implied: Vec<Label>,
     possible: Vec<Label>,
@@ -73,7 +73,7 @@ pub(crate) struct FileCode {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Value {
+pub(crate) struct CurrentCell {
     pub text: String,
     pub reading: CellReading,
     pub(super) damage: Option<String>,
@@ -82,7 +82,7 @@ pub(crate) struct Value {
 }
 
 /// A column's surroundings, and the parts of the map that are about it.
-pub(super) struct Context<'a> {
+pub(super) struct ColumnContext<'a> {
     pub kind: Kind,
     pub map: &'a Map,
     pub titles: &'a [&'a str],
@@ -92,8 +92,8 @@ pub(super) struct Context<'a> {
 }
 
 impl Column {
-    pub(super) fn new(place: Place, context: &Context<'_>) -> Self {
-        let Context { kind, map, titles, index, .. } = *context;
+    pub(super) fn new(place: Place, context: &ColumnContext<'_>) -> Self {
+        let ColumnContext { kind, map, titles, index, .. } = *context;
         let (is_confirmed, hints) = (map.is_confirmed(), Hints::new(titles, index));
         // With a confirmed map, the vocabulary gets no title.
         let title = if is_confirmed { "" } else { titles[index] };
@@ -149,7 +149,7 @@ impl Column {
             seen: Vec::new(),
             is_filled: false,
             has_digits: false,
-            value: Value::default(),
+            value: CurrentCell::default(),
             remembered: HashMap::new(),
         }
     }

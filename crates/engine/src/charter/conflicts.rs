@@ -8,9 +8,9 @@ use std::sync::Arc;
 use interlock_record::{Digest, FeedId};
 
 use super::read::MAX_RESOLVED;
-use super::{Charter, Charters, NotASuccessor};
+use super::{Charter, Charters, NotASuccessor, Status};
 
-/// The first rules under which the longest branch stays in force.
+/// The first rules under which the longest branch stays in force, and the chain never forks.
 const LONGEST_BRANCH_RULES: u32 = 4;
 
 type Known = BTreeMap<Digest, Arc<Charter>>;
@@ -23,7 +23,10 @@ impl Charters {
     /// [`NotASuccessor::Overtaken`] or [`NotASuccessor::Unresolved`].
     pub fn may_advance_to(&self, after: &Self) -> Result<(), NotASuccessor> {
         let newest = after.newest();
-        if newest.previous == Some(self.newest().id()) && !self.known.contains_key(&newest.id()) {
+        if newest.previous == Some(self.newest().id())
+            && !self.known.contains_key(&newest.id())
+            && self.rivals().is_none_or(|rivals| rivals.ids.is_subset(&newest.resolves))
+        {
             Ok(())
         } else if self.unresolved().is_empty() {
             Err(NotASuccessor::Overtaken)
@@ -38,16 +41,25 @@ impl Charters {
     /// number. Until then, records that were signed under that number are deferred.
     pub fn unresolved(&self) -> Vec<&Charter> {
         let mut resolved: BTreeSet<Digest> = self.chain().iter().map(|it| it.id()).collect();
-        for charter in self.chain() {
+        let mut resolved_branches: BTreeSet<Digest> = BTreeSet::new();
+        for (previous, charter) in self.chain().iter().zip(&self.chain()[1..]) {
             let named = || charter.resolves.iter().filter_map(|id| self.known.get(id));
-            // Naming a single sibling replaces it without any fork, so it stays unresolved.
-            if named().filter(|it| it.previous == charter.previous).count() != 1 {
+            let siblings = named().filter(|it| it.previous == charter.previous).count();
+            let ends_fork = siblings > 1 && previous.rules < LONGEST_BRANCH_RULES;
+            if ends_fork && siblings == charter.resolves.len() {
+                // Releases up to 0.3.0 name only the rivals, and mean their descendants too.
+                resolved_branches.extend(charter.resolves.iter().copied());
+            } else if ends_fork || siblings == 0 {
+                // A sibling that was replaced without any fork stays unresolved.
                 resolved.extend(named().flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
             }
         }
         let newest = self.newest().version;
-        let open = self.known().filter(|it| it.version > newest || !resolved.contains(&it.id()));
-        open.map(AsRef::as_ref).collect()
+        self.known()
+            .filter(|it| it.version > newest || !resolved.contains(&it.id()))
+            .filter(|it| !ancestry(&self.known, it).any(|it| resolved_branches.contains(&it.id())))
+            .map(AsRef::as_ref)
+            .collect()
     }
 
     /// What the next version should name in `resolves`; empty if there is no conflict.
@@ -57,12 +69,22 @@ impl Charters {
         let mut open = self.unresolved();
         // If not all fit, the rivals and the tips of their branches are enough.
         open.sort_by_key(|it| (it.previous != Some(newest), parents.contains(&it.id())));
-        let mut ids: Vec<Digest> = open.into_iter().take(MAX_RESOLVED).map(Charter::id).collect();
-        if ids.len() == 1 {
-            // The format requires two hashes, and naming the predecessor has no effect.
+        let mut ids: Vec<Digest> = open.into_iter().map(Charter::id).collect();
+        if !ids.is_empty() {
+            // The format requires two hashes. Naming the predecessor also tells `unresolved` that
+            // the signers have seen only the named versions, and not their descendants.
+            ids.truncate(MAX_RESOLVED - 1);
             ids.push(newest);
         }
         ids
+    }
+
+    /// The newest version in force from which a known version descends, or that version if it is in force.
+    pub fn branch_point<'a>(&'a self, tip: &'a Charter) -> &'a Charter {
+        let known = self.known.get(&tip.id());
+        let mut ancestors = known.into_iter().flat_map(|it| ancestry(&self.known, it));
+        let found = ancestors.find(|it| self.chain().iter().any(|held| held.id() == it.id()));
+        found.map_or(tip, AsRef::as_ref)
     }
 
     /// Up to which version the node of a retired or displaced feed may fetch; none for other feeds.
@@ -98,36 +120,30 @@ pub(super) fn successor<'a>(
     if rivals.len() < 2 {
         return Ok(rivals.pop());
     }
-    let ids: BTreeSet<Digest> = rivals.iter().map(|it| it.id()).collect();
-    let tips = highest_tips(known, parent);
-    // The tips' rules count, not the parent's, so that raising the rules protects earlier versions too.
-    if tips.iter().any(|tip| tip.rules >= LONGEST_BRANCH_RULES) {
-        let longest: BTreeSet<Digest> =
-            tips.into_iter().flat_map(|tip| ancestry(known, tip)).map(|it| it.id()).collect();
-        rivals.retain(|it| longest.contains(&it.id()));
-    } else {
-        rivals.retain(|it| ids.iter().all(|id| *id == it.id() || it.resolves.contains(id)));
+    if let Some(tip) = winning_tip(known) {
+        return Ok(ancestry(known, tip).find(|it| it.previous == Some(parent.id())));
     }
+    let ids: BTreeSet<Digest> = rivals.iter().map(|it| it.id()).collect();
+    rivals.retain(|it| ids.iter().all(|id| *id == it.id() || it.resolves.contains(id)));
     if rivals.len() == 1 { Ok(rivals.pop()) } else { Err(ids) }
 }
 
-/// Of the descendants of `parent` that no other one follows or resolves, those with the highest number.
-fn highest_tips<'a>(known: &'a Known, parent: &Charter) -> Vec<&'a Arc<Charter>> {
-    let mut by_version: Vec<&Arc<Charter>> = known.values().collect();
-    by_version.sort_by_key(|it| it.version);
-    let mut descendants = BTreeSet::from([parent.id()]);
-    let mut named: BTreeSet<Digest> = BTreeSet::new();
-    let mut tips: Vec<&Arc<Charter>> = Vec::new();
-    for charter in by_version {
-        if let Some(previous) = charter.previous.filter(|id| descendants.contains(id)) {
-            descendants.insert(charter.id());
-            named.insert(previous);
-            named.extend(&charter.resolves);
-            tips.push(charter);
-        }
+/// The end of the chain under rules 4; none while the older rules decide.
+///
+/// The order is total, because a fork would undo the removals of both branches.
+fn winning_tip(known: &Known) -> Option<&Arc<Charter>> {
+    // Nodes that cannot read a version follow a sibling that resolves it, so all nodes must.
+    let mut replaced: BTreeSet<Digest> = BTreeSet::new();
+    for charter in known.values() {
+        let named = charter.resolves.iter().filter_map(|id| known.get(id));
+        let newer = named.filter(|it| it.previous == charter.previous && it.rules > charter.rules);
+        replaced.extend(newer.map(|it| it.id()));
     }
-    tips.retain(|it| !named.contains(&it.id()));
-    let highest = tips.last().map(|it| it.version);
-    tips.retain(|it| Some(it.version) == highest);
-    tips
+    known
+        .values()
+        .filter(|it| it.rules >= LONGEST_BRANCH_RULES && !replaced.contains(&it.id()))
+        .max_by_key(|it| {
+            let inactive = it.members.values().filter(|member| member.status != Status::Active);
+            (it.version, inactive.count(), it.retired_feeds().count(), it.issued_at, it.id())
+        })
 }

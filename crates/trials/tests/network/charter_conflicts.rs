@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use interlock_engine::charter::{Charters, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_engine::replica::{Input, JournalEvent};
-use interlock_record::{Measure, Time};
+use interlock_record::{Digest, Measure, Time};
 use interlock_trials::checks::{agree, journal};
-use interlock_trials::consortium::{Consortium, Shape, member};
+use interlock_trials::consortium::{Consortium, Shape, feed_key, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Memory, Network};
 
@@ -38,6 +38,22 @@ fn amend(network: &mut Network, at: u32, edit: impl FnOnce(String) -> String) {
     let signed = draft(network, at, network.now(), edit);
     network.amend(member(at), signed).expect("it follows the version in force");
     network.run(secs(1));
+}
+
+fn resolve(network: &mut Network, at: u32) {
+    let ids = charters(network, at).next_resolves();
+    amend(network, at, |text| resolving(&ids, &text));
+}
+
+fn resolving(ids: &[Digest], text: &str) -> String {
+    let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+    format!("resolves = {ids:?}\n{text}")
+}
+
+fn has_locked(network: &Network, at: u32) -> bool {
+    journal(network.ledger(member(at)))
+        .iter()
+        .any(|entry| matches!(&entry.event, JournalEvent::Announced(it) if it.to == Measure::Lock))
 }
 
 fn raise(network: &mut Network, at: u32) {
@@ -93,12 +109,32 @@ fn every_conflict_after_a_partition_and_a_restore_is_reported_and_can_be_resolve
         while converge(&mut network) > 0 {
             rounds += 1;
             assert!(rounds <= 3, "no branch is longer than three versions");
-            let ids = charters(&network, 1).next_resolves();
-            let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
-            amend(&mut network, 1, |text| format!("resolves = {ids:?}\n{text}"));
+            resolve(&mut network, 1);
         }
         assert!(rounds > 0, "the conflict raised no alert");
         agree(&network).expect("all nodes decide alike");
+    }
+}
+
+#[test]
+fn under_rules_4_a_member_removed_during_a_partition_cannot_complete_a_lock() {
+    for rules in [3, 4] {
+        let mut network = start(rules, 1);
+        network.partition(&BTreeMap::from([(member(2), 1), (member(3), 1)]));
+        let key = format!("key = \"{}\"\n", feed_key(3, 1).public());
+        amend(&mut network, 0, |text| {
+            text.replace("id = \"m3\"\n", "id = \"m3\"\nstatus = \"removed\"\n")
+                .replace(&key, &format!("{key}last = {{ sequence = 0 }}\n"))
+        });
+        amend(&mut network, 2, |text| text);
+        network.heal();
+        assert!(converge(&mut network) > 0, "the conflict raised no alert");
+        raise(&mut network, 0);
+        raise(&mut network, 3);
+        network.run(secs(3));
+        assert_eq!(has_locked(&network, 1), rules == 3, "rules {rules}");
+        resolve(&mut network, 1);
+        assert_eq!(converge(&mut network), 0);
     }
 }
 
@@ -131,10 +167,7 @@ fn a_superseded_policy_locks_nobody() {
         network.run(secs(8));
         network.heal();
         assert_eq!(converge(&mut network), 0);
-        let is_locked = journal(network.ledger(member(3))).iter().any(
-            |entry| matches!(&entry.event, JournalEvent::Announced(it) if it.to == Measure::Lock),
-        );
-        assert_ne!(is_locked, is_superseded);
+        assert_ne!(has_locked(&network, 3), is_superseded);
         agree(&network).expect("all nodes decide alike");
     }
 }

@@ -15,6 +15,23 @@ fn resolving(ids: &[Digest]) -> impl Fn(String) -> String {
     move |text| format!("resolves = {ids:?}\n{text}")
 }
 
+/// Ends a member's first feed.
+fn retiring(id: u8) -> impl Fn(String) -> String {
+    let key = format!("\nkey = \"{}\"\n", signer(id - b'a' + 1).public());
+    move |text| text.replace(&key, &format!("{key}last = {{ sequence = 0 }}\n"))
+}
+
+fn removing_d(text: String) -> String {
+    retiring(b'd')(text).replace("id = \"d\"\n", "id = \"d\"\nstatus = \"removed\"\n")
+}
+
+fn replacing_key_of_c(text: String) -> String {
+    let next = "[[member]]\nid = \"d\"";
+    let key = signer(OTHER).public();
+    retiring(b'c')(text)
+        .replace(next, &format!("[[member.feed]]\nnumber = 2\nkey = \"{key}\"\n{next}"))
+}
+
 fn at(secs: i64) -> Time {
     Time::from_micros(secs * 1_000_000).expect("in range")
 }
@@ -42,17 +59,73 @@ fn a_late_sibling_discards_later_versions_only_before_rules_4() {
 
 #[test]
 fn in_a_fork_an_operator_can_apply_only_the_version_that_resolves_it() {
+    let base = charters();
+    let branch = extended(&base, 10, same);
+    let forked = taken(&branch, &sign(next(&base, 11, same), "abc"));
     for rules in [3, 4] {
-        let base = extended(&charters(), 5, with_rules(rules));
-        let branch = extended(&base, 10, same);
-        let forked = taken(&branch, &sign(next(&base, 11, same), "abc"));
         for parent in [&base, &branch] {
-            let after = taken(&forked, &sign(next(parent, 12, same), "abc"));
+            let after = taken(&forked, &sign(next(parent, 12, with_rules(rules)), "abc"));
             assert_eq!(forked.may_advance_to(&after), Err(NotASuccessor::Unresolved));
         }
-        let after = extended(&forked, 13, resolving(&forked.next_resolves()));
+        let ids = forked.next_resolves();
+        let after = extended(&forked, 13, |text| resolving(&ids)(with_rules(rules)(text)));
         assert_eq!((forked.may_advance_to(&after), after.unresolved().len()), (Ok(()), 0));
     }
+}
+
+#[test]
+fn under_rules_4_a_sibling_of_the_newest_version_does_not_undo_its_removal() {
+    let base = extended(&charters(), 5, with_rules(4));
+    let sibling = |secs, edit: &dyn Fn(String) -> String| sign(next(&base, secs, edit), "abc");
+    let (removal, plain) = (sibling(10, &removing_d), sibling(11, &same));
+    let rotation = sibling(10, &replacing_key_of_c);
+    let ids = [&removal, &plain].map(|it| id_of(&it.document));
+    // The first of each list stays in force.
+    for mut versions in [
+        vec![removal.clone(), plain.clone()],
+        vec![removal.clone(), sibling(12, &resolving(&ids))],
+        vec![removal.clone(), plain.clone(), sibling(12, &resolving(&ids))],
+        vec![removal.clone(), sibling(11, &replacing_key_of_c)],
+        vec![removal.clone(), sibling(9, &removing_d)],
+        vec![rotation, plain.clone()],
+        vec![sibling(12, &|text| resolving(&ids)(removing_d(text))), removal, plain],
+    ] {
+        let winner = id_of(&versions[0].document);
+        for _ in 0..versions.len() {
+            versions.rotate_left(1);
+            let known = base.clone().with_all("c.toml", &versions).expect("a quorum has signed");
+            let open = known.unresolved();
+            assert_eq!((known.newest().id(), open.len()), (winner, versions.len() - 1));
+            assert_eq!(known.branch_point(open[0]).id(), base.newest().id());
+            let after = extended(&known, 20, resolving(&known.next_resolves()));
+            assert_eq!((known.may_advance_to(&after), after.unresolved().len()), (Ok(()), 0));
+        }
+    }
+}
+
+#[test]
+fn only_a_sibling_with_older_rules_replaces_the_version_that_raises_them() {
+    let base = charters();
+    let raised = extended(&base, 10, |text| with_rules(4)(removing_d(text)));
+    assert_eq!(taken(&raised, &sign(next(&base, 11, same), "abc")).newest().rules, 4);
+    let ids = [raised.newest().id(), base.newest().id()];
+    for (rules, is_replaced) in [(3, true), (4, false)] {
+        let sibling = next(&base, 11, |text| resolving(&ids)(with_rules(rules)(text)));
+        let after = taken(&raised, &sign(sibling, "abc"));
+        assert_eq!((after.newest().id() != ids[0], after.unresolved().len()), (is_replaced, 1));
+    }
+}
+
+#[test]
+fn a_fork_that_release_0_3_resolved_stays_resolved_with_its_longer_branch() {
+    let base = charters();
+    let long = [10, 11, 12].into_iter().fold(base.clone(), |it, secs| extended(&it, secs, same));
+    let forked = taken(&long, &sign(next(&base, 13, same), "abc"));
+    let rivals: Vec<Digest> = forked.rivals().expect("a fork").ids.iter().copied().collect();
+    let resolved = extended(&forked, 14, resolving(&rivals));
+    assert_eq!((resolved.newest().version, resolved.unresolved().len()), (2, 0));
+    let raised = extended(&resolved, 15, with_rules(4));
+    assert_eq!((resolved.may_advance_to(&raised), raised.unresolved().len()), (Ok(()), 0));
 }
 
 #[test]
@@ -81,23 +154,22 @@ fn the_terms_of_a_superseded_version_never_apply() {
 }
 
 #[test]
-fn under_rules_4_a_resolution_yields_to_a_longer_branch_whose_tip_it_does_not_name() {
-    let base = extended(&charters(), 5, with_rules(4));
+fn a_late_successor_of_a_resolved_version_is_reported_and_takes_over_only_with_rules_4() {
+    let base = charters();
     let branch = extended(&base, 10, same);
     let forked = taken(&branch, &sign(next(&base, 11, same), "abc"));
     let resolved = extended(&forked, 12, resolving(&forked.next_resolves()));
-    let after = taken(&resolved, &sign(next(&branch, 13, same), "abc"));
-    assert_eq!((after.newest().version, after.unresolved().len()), (4, 2));
+    for (rules, version, unresolved) in [(3, 2, 1), (4, 3, 2)] {
+        let after = taken(&resolved, &sign(next(&branch, 13, with_rules(rules)), "abc"));
+        assert_eq!((after.newest().version, after.unresolved().len()), (version, unresolved));
+    }
 }
 
 #[test]
 fn a_removal_survives_a_shorter_branch_and_the_removed_node_may_fetch_enough_to_see_that() {
     let base = extended(&charters(), 5, with_rules(4));
     let feed = FeedId { member: "d".parse().expect("an id"), number: FeedNumber(1) };
-    let removed = extended(&base, 10, |text| {
-        text.replace("id = \"d\"\n", "id = \"d\"\nstatus = \"removed\"\n")
-            .replace("[policy]", "last = { sequence = 0 }\n[policy]")
-    });
+    let removed = extended(&base, 10, removing_d);
     let stale = sign(next(&base, 11, same), "abc");
     assert_eq!(removed.may_advance_to(&taken(&removed, &stale)), Err(NotASuccessor::Overtaken));
     let longer = extended(&removed, 20, same);

@@ -45,6 +45,7 @@ async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Rel
     // The released program cannot sign rules 4.
     consortium.nodes[0].upgrade(&today).await;
     let [acme, bolt, coil, dune] = &consortium.nodes;
+    let rival = draft(&consortium, "rival.toml", &[]);
     let change = ["--supersede", "--rules", "4", "--allow-outdated"];
     let mut superseding = draft(&consortium, "superseding.toml", &change);
     superseding.push("--allow-outdated".to_owned());
@@ -54,6 +55,19 @@ async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Rel
     eventually("the released node asks for an upgrade", async || {
         let status = bolt.node.status().await;
         status.unreadable_charter.map(drop).ok_or_else(|| bolt.node.log())
+    })
+    .await;
+
+    // The outdated node adopts a rival, and then a version that resolves both.
+    bolt.run(&rival);
+    let hash = |node: &VersionedNode| node.run(&["charter", "show"])["hash"].to_string();
+    let text = std::fs::read_to_string(consortium.path("rival.toml")).expect("the draft exists");
+    let file = consortium.path("resolving-both.toml");
+    std::fs::write(&file, format!("resolves = [{}, {}]\n{text}", hash(coil), hash(bolt)))
+        .expect("the directory is writable");
+    bolt.run_with(&today, &consortium.signed(&file, [acme, coil, dune]));
+    eventually("old and new nodes follow the resolution", async || {
+        (hash(coil) == hash(bolt)).then_some(()).ok_or_else(|| coil.node.log())
     })
     .await;
 }

@@ -150,6 +150,27 @@ fn an_outdated_node_applies_no_rival_of_the_version_that_it_cannot_read() {
 }
 
 #[test]
+fn an_outdated_node_applies_a_resolution() {
+    for (rivals, names_unreadable) in [(0, true), (1, true), (2, true), (2, false)] {
+        let mut network = start(3, 1);
+        let (base, now) = (charters(&network, 0).newest().clone(), network.now());
+        let rules = format!("rules = {}", NEWEST_CHARTER_RULES + 1);
+        let mut sent = vec![draft(&network, 0, now, |text| text.replace("rules = 3", &rules))];
+        sent.extend(
+            (0..rivals).map(|it| draft(&network, 0, now, |text| format!("{text}# {it}\n"))),
+        );
+        network.inject(member(0), vec![Input::Charters { from: member(1), charters: sent }]);
+        let unreadable = network.replica(member(0)).unreadable_charter().expect("it has arrived");
+        let mut ids: Vec<Digest> = charters(&network, 0).known().map(|it| it.id()).collect();
+        ids.extend(names_unreadable.then_some(unreadable.id));
+        let signers = [0, 1, 2].map(member);
+        let signed = Consortium::amendment(&base, now, |text| resolving(&ids, &text), &signers);
+        assert_eq!(network.amend(member(0), signed), Ok(3), "{rivals} rivals");
+        assert_eq!(network.replica(member(0)).unreadable_charter().is_none(), names_unreadable);
+    }
+}
+
+#[test]
 fn a_superseded_policy_locks_nobody() {
     let (right, wrong) = ("points = 100\nissuers = 2", "points = 1\nissuers = 1");
     for is_superseded in [false, true] {

@@ -130,6 +130,21 @@ impl Feeds {
         Ok(())
     }
 
+    /// As [`Charters::may_advance_to`], but beside an unreadable version only a resolution passes.
+    fn check_conflicts(&self, after: &Charters) -> Result<(), BadCharter> {
+        if let Some(unreadable) = self.unreadable_charter() {
+            let is_named = after.newest().resolves.contains(&unreadable.id);
+            if is_named && after.newest().version == unreadable.version {
+                // It may replace a readable rival too, in a fork that the chain does not show.
+                return Ok(());
+            }
+            if !is_named && self.charters.rivals().is_none() {
+                return Err(unreadable.into());
+            }
+        }
+        Ok(self.charters.may_advance_to(after)?)
+    }
+
     /// Applies a version from an operator, unless it conflicts with a known one; returns the version
     /// in force after that.
     pub(crate) fn apply_charter(
@@ -137,13 +152,10 @@ impl Feeds {
         signed: &SignedCharter,
         work: &mut Work<'_>,
     ) -> Result<Result<u32, BadCharter>, LedgerError> {
-        if let Ok(Some(after)) = self.charters.with("charter", signed) {
-            if let Some(unreadable) = self.unreadable_charter() {
-                return Ok(Err(unreadable.into()));
-            }
-            if let Err(conflict) = self.charters.may_advance_to(&after) {
-                return Ok(Err(conflict.into()));
-            }
+        if let Ok(Some(after)) = self.charters.with("charter", signed)
+            && let Err(conflict) = self.check_conflicts(&after)
+        {
+            return Ok(Err(conflict));
         }
         self.accept_charter(signed, work)
     }

@@ -10,13 +10,13 @@ use interlock_engine::charter::Charter;
 use interlock_record::{ConsortiumId, MemberId};
 use serde::Serialize;
 
-use crate::exit::Failure;
+use crate::exit::{Failure, say};
 use crate::times::LocalTime;
 use crate::view::or_dash;
 
 /// The first rules under which a device's identifier may count in small letters.
 const SMALL_LETTERS_FROM: u32 = 2;
-/// The first rules that a released counter cannot read.
+/// The first rules that a released counter or standby cannot read.
 const COUNTER_UPGRADE_FROM: u32 = 4;
 
 /// Whether members may be left behind.
@@ -41,6 +41,9 @@ pub(super) struct NewerRules {
     unheard: Vec<MemberId>,
     /// Why no node could be asked; none: one has answered.
     not_asked: Option<String>,
+    /// What else reads the charter and may be too old, but is not asked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    not_checked: Vec<&'static str>,
 }
 
 impl NewerRules {
@@ -73,7 +76,11 @@ impl NewerRules {
             outdated: BTreeMap::new(),
             unheard: Vec::new(),
             not_asked,
+            not_checked: Vec::new(),
         };
+        if next.rules >= COUNTER_UPGRADE_FROM {
+            this.not_checked.extend(["cluster standbys", "the counter"]);
+        }
         for member in next.members.keys().filter(|member| next.has_active_feed(**member)) {
             match known.get(member.as_str()) {
                 Some(newest) if *newest >= next.rules => {}
@@ -86,6 +93,12 @@ impl NewerRules {
 
     /// Refuses to leave members behind, unless that is meant.
     pub(super) fn check(&self, outdated: Outdated) -> Result<(), Failure> {
+        if !self.not_checked.is_empty() {
+            say(&format!(
+                "warning: {} are not checked. Have their operators upgrade them before this version is applied, or they cannot read the charter",
+                self.not_checked.join(" and ")
+            ));
+        }
         if outdated.allow_outdated || (self.outdated.is_empty() && self.unheard.is_empty()) {
             return Ok(());
         }
@@ -123,16 +136,15 @@ impl fmt::Display for NewerRules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let left_behind = self.left_behind();
         if left_behind.is_empty() {
-            writeln!(f, "rules {}: every member's program knows them", self.to)?;
+            let checked = if self.not_checked.is_empty() {
+                "every member's program"
+            } else {
+                "one node of each member"
+            };
+            writeln!(f, "rules {}: {checked} knows them", self.to)?;
         }
         for part in left_behind {
             writeln!(f, "rules {}: {part}", self.to)?;
-        }
-        if self.to >= COUNTER_UPGRADE_FROM {
-            writeln!(
-                f,
-                "standbys and the counter are not checked: if you run any, upgrade them first"
-            )?;
         }
         if (self.from + 1..=self.to).contains(&SMALL_LETTERS_FROM) {
             writeln!(

@@ -1,6 +1,8 @@
 //! Another pepper takes force on nodes that run: who has it goes on and sees a person's flags of both
 //! epochs, who has not is told, and whoever has only the old one finds nobody any more.
 
+mod fetching;
+
 use std::collections::BTreeSet;
 
 use interlock_node::system::clock::now;
@@ -172,7 +174,8 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
     let ended = dune.refused().await;
     let says = "expected the pepper of epoch 2, which charter version 2 names";
     assert!(ended.stderr.contains(says), "{ended:?}");
-    hand_out(&consortium, &consortium.nodes[3]);
+    assert!(ended.stderr.contains("key fetch-pepper"), "{ended:?}");
+    assert_eq!(fetching::fetch(dune, &[]).code, Some(0));
     consortium.nodes[3].start();
     let dune = &consortium.nodes[3];
     dune.answers().await;
@@ -214,6 +217,10 @@ async fn who_was_removed_finds_nobody_who_is_flagged_under_the_next_pepper() {
     assert_eq!(enumerate(&old, &since), [0_u8; 0]);
     // A member has the new one, and tries as ever. Whoever passes it on gives all of it away.
     assert_eq!(enumerate(&pepper(&consortium, "pepper-2.key"), &since), [7, 11, 23]);
+
+    all_at(&[dune], 2).await;
+    let refused = fetching::fetch(dune, &[]);
+    assert!(refused.code == Some(1) && refused.stderr.contains("ended this feed"), "{refused:?}");
 
     // Nor does dune's node start on the version without that pepper.
     let dune = &mut consortium.nodes[3];

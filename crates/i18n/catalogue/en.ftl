@@ -987,7 +987,7 @@ doctor_join_unfinished_fix =
     { $command }
     resumes joining the consortium and shows the next step
 doctor_charter_members_fix = { $fix }. The charter lists { $members }
-doctor_pepper_fix = restore it from a backup, or ask another member for the file (mode 600)
+doctor_pepper_fix = restore it from a backup, or run interlock key fetch-pepper
 doctor_key_exposed_why = anyone who has read a key can use it
 doctor_governance_key = the governance key is on this machine: { $files }
 doctor_governance_key_why = anyone who compromises the node could sign charters for this member
@@ -1136,6 +1136,9 @@ doctor_charter_unreadable = this release cannot read charter version { $version 
 doctor_charter_unreadable_why = the node receives no new records
 doctor_next_pepper_missing = the pepper for epoch { $epoch } is missing
 doctor_next_pepper_missing_why = identifiers cannot be looked up once it takes effect
+doctor_fetch_pepper_fix =
+    { $command }
+    then restart the node; { $see }
 doctor_old_pepper_missing = the pepper for the earlier epoch { $epoch } is missing
 doctor_old_pepper_missing_why = look-ups and cures miss all flags under that pepper
 doctor_customers_outdated = customers registered without the newest pepper: { $count }

@@ -967,7 +967,7 @@ doctor_join_unfinished_fix =
     { $command }
     可继续加入联盟，并会提示下一步
 doctor_charter_members_fix = { $fix }。章程中的机构：{ $members }
-doctor_pepper_fix = 请恢复备份，或向其他机构索取该文件（权限 600）
+doctor_pepper_fix = 请恢复备份，或运行 interlock key fetch-pepper
 doctor_key_exposed_why = 读过密钥的人都可以使用它
 doctor_governance_key = 治理密钥在本机上：{ $files }
 doctor_governance_key_why = 攻入节点的人可以用它代表本机构签署章程
@@ -1116,6 +1116,9 @@ doctor_charter_unreadable = 程序无法读取章程第 { $version } 版
 doctor_charter_unreadable_why = 节点收不到新记录
 doctor_next_pepper_missing = 缺少第 { $epoch } 期密钥（pepper）
 doctor_next_pepper_missing_why = 新密钥生效后，将无法查询证件号码
+doctor_fetch_pepper_fix =
+    { $command }
+    然后重启节点；{ $see }
 doctor_old_pepper_missing = 缺少此前第 { $epoch } 期的密钥（pepper）
 doctor_old_pepper_missing_why = 查询和还款报送将遗漏该期的全部标记
 doctor_customers_outdated = 有 { $count } 位客户登记时未使用最新密钥（pepper）

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use interlock_client::view::{BrakeView, CounterStatusView, CustomersView, StatusView};
+use interlock_node::custody::peppers::FETCH_ADVICE;
 
 use super::{Render, short, time_or_dash};
 use crate::output::{counted, people, printable, tallied};
@@ -92,14 +93,13 @@ impl Render for StatusView {
         if let Some(epoch) = self.missing_pepper {
             writeln!(
                 f,
-                "pepper       MISSING: that of epoch {epoch}; identifiers get no tag here once version {} is in force",
-                self.charter_version
+                "pepper       MISSING: that of epoch {epoch}; identifiers get no tag here once that epoch begins: {FETCH_ADVICE}"
             )?;
         }
         for epoch in &self.missing_old_peppers {
             writeln!(
                 f,
-                "pepper       MISSING: that of the earlier epoch {epoch}; look-ups and cures miss all flags under it"
+                "pepper       MISSING: that of the earlier epoch {epoch}; look-ups and cures miss all flags under it: {FETCH_ADVICE}"
             )?;
         }
         if let Some(why) = &self.not_listening {

@@ -214,7 +214,7 @@ fn open(
             charters = charters.with("charter", signed)?.unwrap_or(charters);
         }
     }
-    node.config.check_peppers_at_start(&node.peppers, &charters)?;
+    node.config.check_peppers_at_start(&node.peppers, &charters, node.clock.now())?;
     let (charters, watched) = watch::channel(Arc::new(charters));
     // Until a leader is heard, the store is as of this node's last commit.
     let at = last_commit.last_run().unwrap_or_else(|| node.clock.now());

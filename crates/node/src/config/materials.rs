@@ -1,13 +1,13 @@
 //! Reads and checks what the configuration names.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_engine::charter::{Charter, Charters, SignedCharter};
 use interlock_engine::local::LocalSettings;
-use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Signer, unhex};
+use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Signer, Time, unhex};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use super::{BrakeConfig, Config, PepperFiles};
@@ -68,9 +68,7 @@ impl Config {
             loans: self.loans.settings(self.time_zone()?),
             ..self.local.settings()?
         };
-        let clock = self.clock.as_ref();
-        let clock =
-            clock.map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))?;
+        let clock = self.clock_for(&charters)?;
         Ok(LoadedConfig {
             config: self,
             first,
@@ -85,6 +83,10 @@ impl Config {
             clock,
             sandbox: Sandbox::default(),
         })
+    }
+
+    fn clock_for(&self, charters: &Charters) -> anyhow::Result<Clock> {
+        self.clock.as_ref().map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))
     }
 
     pub(super) fn counter_key(&self) -> anyhow::Result<Option<CounterKey>> {
@@ -116,6 +118,16 @@ impl Config {
             }
         }
         Ok((first, later, charters))
+    }
+
+    /// The versions in the charter file and in the store. The node may be running.
+    ///
+    /// # Errors
+    /// When either cannot be read, or a version does not verify.
+    pub fn known_charters(&self) -> anyhow::Result<Charters> {
+        let (.., charters) = self.charters()?;
+        let stored = interlock_store::stored_charters(&self.data)?;
+        Ok(charters.with_all(&self.data.display().to_string(), &stored)?)
     }
 
     /// The node's feed, with the key that the charter names for it.
@@ -151,7 +163,9 @@ impl Config {
     pub(super) fn check_peppers(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
         let first_epoch = charters.map_or(1, |charters| charters.chain()[0].pepper_epoch);
         let peppers = Peppers::new(self.read_peppers(first_epoch, charters)?);
-        charters.map_or(Ok(()), |charters| peppers.check(charters))
+        // An invalid clock is reported with the settings.
+        let known = charters.and_then(|it| Some((it, self.clock_for(it).ok()?.now())));
+        known.map_or(Ok(()), |(charters, now)| peppers.check(charters, now))
     }
 
     /// Checks the peppers against the stored charters. The version that retires a node may name a
@@ -160,11 +174,12 @@ impl Config {
         &self,
         peppers: &Peppers,
         stored: &Charters,
+        now: Time,
     ) -> anyhow::Result<()> {
         let (feed, _) = self.named_in(stored)?;
-        match peppers.check(stored) {
+        match peppers.check(stored, now) {
             Err(error) if error.is::<MissingPepper>() && stored.retired_by(feed).is_some() => {
-                peppers.check(&self.charters()?.2)
+                peppers.check(&self.charters()?.2, now)
             }
             checked => checked,
         }
@@ -177,7 +192,7 @@ impl Config {
     ) -> anyhow::Result<BTreeMap<u32, Pepper>> {
         let read = |epoch: u32, path: &Path| {
             let pepper = Pepper::from_bytes(*secret(path, self.secret_access())?);
-            let mut chain = charters.into_iter().flat_map(Charters::chain);
+            let mut chain = charters.into_iter().flat_map(Charters::scheduled);
             let named = chain.find(|charter| charter.pepper_epoch == epoch);
             ensure!(
                 named.is_none_or(|charter| charter.pepper_check == pepper.check()),
@@ -186,15 +201,24 @@ impl Config {
             );
             Ok::<_, anyhow::Error>(pepper)
         };
+        let files = self.pepper_files(first_epoch)?;
+        files.into_iter().map(|(epoch, file)| Ok((epoch, read(epoch, &file)?))).collect()
+    }
+
+    /// The configured pepper files by epoch, given the epoch of the first charter.
+    ///
+    /// # Errors
+    /// When an epoch is not a number.
+    pub fn pepper_files(&self, first_epoch: u32) -> anyhow::Result<BTreeMap<u32, PathBuf>> {
         match &self.pepper {
-            PepperFiles::One(file) => Ok(BTreeMap::from([(first_epoch, read(first_epoch, file)?)])),
+            PepperFiles::One(file) => Ok(BTreeMap::from([(first_epoch, file.clone())])),
             PepperFiles::Epochs(files) => files
                 .iter()
                 .map(|(epoch, file)| {
                     let epoch = epoch.parse().with_context(|| {
                         format!("pepper: expected the number of an epoch, got {epoch:?}")
                     })?;
-                    Ok((epoch, read(epoch, file)?))
+                    Ok((epoch, file.clone()))
                 })
                 .collect(),
         }

@@ -5,19 +5,25 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::ensure;
-use interlock_engine::charter::Charters;
-use interlock_record::{Pepper, Time};
+use interlock_engine::charter::{Charter, Charters};
+use interlock_record::{Digest, Pepper, Time};
 
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
 
-/// The peppers that this node holds, by epoch.
+/// What an operator does about a missing or wrong pepper.
+pub const FETCH_ADVICE: &str = "run `interlock key fetch-pepper`, and restart the node";
+
+/// The peppers that this node holds, by epoch, each with its check value.
 #[derive(Debug)]
-pub struct Peppers(BTreeMap<u32, Pepper>);
+pub struct Peppers(BTreeMap<u32, (Pepper, Digest)>);
 
 /// The pepper that the newest known charter version names is not configured.
 #[derive(Debug, thiserror::Error)]
-#[error("expected the pepper of epoch {epoch}, which charter version {version} names")]
+#[error(
+    "expected the pepper of epoch {epoch}, which charter version {version} names: {}",
+    FETCH_ADVICE
+)]
 pub struct MissingPepper {
     /// The pepper's epoch.
     pub epoch: u32,
@@ -26,36 +32,45 @@ pub struct MissingPepper {
 
 impl Peppers {
     /// Peppers by epoch.
-    pub const fn new(peppers: BTreeMap<u32, Pepper>) -> Self {
-        Self(peppers)
+    pub fn new(peppers: BTreeMap<u32, Pepper>) -> Self {
+        let checked = peppers.into_iter().map(|(epoch, pepper)| {
+            let check = pepper.check();
+            (epoch, (pepper, check))
+        });
+        Self(checked.collect())
     }
 
-    /// Checks the peppers against every charter version that names their epoch.
+    /// Checks the peppers against every scheduled charter version that names their epoch.
     ///
     /// # Errors
-    /// When one is not the charter's, or the newest version's is missing.
-    pub fn check(&self, charters: &Charters) -> anyhow::Result<()> {
-        for charter in charters.chain() {
-            let Some(pepper) = self.0.get(&charter.pepper_epoch) else { continue };
+    /// When one is not the charter's, or the node has neither the current nor the newest one.
+    pub fn check(&self, charters: &Charters, now: Time) -> anyhow::Result<()> {
+        for charter in charters.scheduled() {
             ensure!(
-                pepper.check() == charter.pepper_check,
-                "the pepper of epoch {} is not the one that charter version {} names",
+                self.has(charter) || self.of(charter.pepper_epoch).is_none(),
+                "the pepper of epoch {} is not the one that charter version {} names: {FETCH_ADVICE}",
                 charter.pepper_epoch,
                 charter.version
             );
         }
         let version = charters.newest().version;
-        self.missing(charters).map_or(Ok(()), |epoch| Err(MissingPepper { epoch, version }.into()))
+        let missing = self.missing(charters).filter(|_| !self.has(charters.at(now)));
+        missing.map_or(Ok(()), |epoch| Err(MissingPepper { epoch, version }.into()))
+    }
+
+    /// Whether the node has a version's pepper. The epoch alone does not tell, because the version
+    /// may name another pepper than the one that was installed for it.
+    pub fn has(&self, charter: &Charter) -> bool {
+        self.0.get(&charter.pepper_epoch).is_some_and(|(_, check)| *check == charter.pepper_check)
     }
 
     /// The epoch of the newest version's pepper, if the node does not have it.
     pub fn missing(&self, charters: &Charters) -> Option<u32> {
-        let epoch = charters.newest().pepper_epoch;
-        (!self.0.contains_key(&epoch)).then_some(epoch)
+        let newest = charters.newest();
+        (!self.has(newest)).then_some(newest.pepper_epoch)
     }
 
-    /// Logs an error whenever a charter version arrives whose pepper is missing, until the node
-    /// shuts down.
+    /// Logs an error at the start and whenever a charter version arrives, if its pepper is missing.
     pub(crate) async fn warn_of_missing(
         self: Arc<Self>,
         mut charters: CharterWatch,
@@ -63,31 +78,32 @@ impl Peppers {
     ) {
         let mut logged = None;
         loop {
+            let known = charters.now();
+            let missing = self.missing(&known);
+            if let Some(epoch) = missing.filter(|epoch| logged != Some(*epoch)) {
+                let first = known.scheduled().iter().find(|it| it.pepper_epoch == epoch);
+                tracing::error!(
+                    epoch,
+                    effective_from = %first.and_then(|it| it.effective_from).unwrap_or(Time::MIN),
+                    "a charter version names a pepper that is not on this node: {FETCH_ADVICE} (in a cluster, every node), or identifiers get no tag here once that version is in force"
+                );
+            }
+            logged = missing;
             tokio::select! {
                 () = charters.changed() => {}
                 () = shutdown.begun() => return,
             }
-            let known = charters.now();
-            let missing = self.missing(&known);
-            if let Some(epoch) = missing.filter(|epoch| logged != Some(*epoch)) {
-                tracing::error!(
-                    epoch,
-                    effective_from = %known.newest().effective_from.unwrap_or(Time::MIN),
-                    "a charter version names a pepper that is not on this node: add it to the configuration and restart the node (in a cluster, every node), or identifiers get no tag here once that version is in force"
-                );
-            }
-            logged = missing;
         }
     }
 
     /// The pepper of an epoch, if the node has it.
     pub fn of(&self, epoch: u32) -> Option<&Pepper> {
-        self.0.get(&epoch)
+        self.0.get(&epoch).map(|(pepper, _)| pepper)
     }
 
     /// All of them, by epoch.
     pub fn all(&self) -> impl Iterator<Item = (u32, &Pepper)> {
-        self.0.iter().map(|(epoch, pepper)| (*epoch, pepper))
+        self.0.iter().map(|(epoch, (pepper, _))| (*epoch, pepper))
     }
 
     /// The newest epoch of which the node has the pepper; 0: it has none.
@@ -97,9 +113,9 @@ impl Peppers {
 
     /// The epochs before `current` that the charter has used and whose peppers the node lacks.
     pub fn missing_before(&self, current: u32, charters: &Charters) -> Vec<u32> {
-        let used = charters.scheduled().iter().map(|charter| charter.pepper_epoch);
+        let used = charters.scheduled().iter().filter(|it| it.pepper_epoch < current);
         let mut missing: Vec<u32> =
-            used.filter(|epoch| *epoch < current && !self.0.contains_key(epoch)).collect();
+            used.filter(|it| !self.has(it)).map(|it| it.pepper_epoch).collect();
         missing.dedup();
         missing
     }

@@ -1,5 +1,6 @@
 //! Joining a consortium: a new member asks the others, over the connection that nodes use, for the charter versions that
-//! it lacks and for the peppers. They answer once a version that names it holds.
+//! it lacks and for the peppers. They answer once a version that names it holds. A member fetches a new pepper the
+//! same way.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -53,7 +54,8 @@ impl Roster for KnownMembers {
     }
 }
 
-/// Asks the members that `known` names, one after the other, until one has answered.
+/// Asks the members that `known` names, one after the other, until a response `is_enough`.
+/// Returns the responses in order, and the members that gave none.
 ///
 /// # Errors
 /// When the key does not sign.
@@ -62,7 +64,8 @@ pub async fn ask_members(
     feed: FeedId,
     signer: Arc<dyn Signer>,
     network: impl Network,
-) -> Result<Result<JoinResponse, Vec<NoAnswer>>, IdentityError> {
+    mut is_enough: impl FnMut(&JoinResponse) -> bool,
+) -> Result<(Vec<JoinResponse>, Vec<NoAnswer>), IdentityError> {
     let (clock, consortium) = (Clock::system(), known.consortium());
     let keys = TransportKeys { consortium, feed, signer, clock: clock.clone() };
     let credentials = Arc::new(Credentials::new(keys.fresh()?));
@@ -71,11 +74,17 @@ pub async fn ask_members(
         members.map(|(member, it)| (member, it.address.clone())).collect();
     let roster = Arc::new(KnownMembers(known));
     let transport = Transport { network, credentials, roster, clock };
-    let mut failed = Vec::new();
+    let (mut responses, mut failed) = (Vec::new(), Vec::new());
     for (member, address) in members {
         match transport.dial(&address, member).await {
             Ok(dialled) => match welcome(&dialled, member, consortium).await {
-                Ok(welcome) => return Ok(Ok(welcome)),
+                Ok(response) => {
+                    let is_last = is_enough(&response);
+                    responses.push(response);
+                    if is_last {
+                        break;
+                    }
+                }
                 Err(status) => failed.push(NoAnswer {
                     member,
                     is_refusal: false,
@@ -89,7 +98,7 @@ pub async fn ask_members(
             }),
         }
     }
-    Ok(Err(failed))
+    Ok((responses, failed))
 }
 
 async fn welcome(

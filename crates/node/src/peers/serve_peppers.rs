@@ -1,4 +1,4 @@
-//! The consortium's peppers for a member that has just joined. Whoever can ask is a member: the connection proves it,
+//! The consortium's peppers for a member that lacks them. Whoever can ask is a member: the connection proves it,
 //! and encrypts the answer for the holder of that member's key.
 
 use std::sync::Arc;

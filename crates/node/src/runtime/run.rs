@@ -58,7 +58,7 @@ pub async fn run(
     let (start, unconfirmed) = start_of(first_signature, &mut last_signed, &store, node.feed)?;
     let replica = node.open_replica(start, &store, last_commit.last_run())?;
     last_commit.follow(&store)?;
-    config.check_peppers_at_start(&node.peppers, replica.charters())?;
+    config.check_peppers_at_start(&node.peppers, replica.charters(), node.clock.now())?;
     let (writing, side) = Writing::new(replica, &node.clock);
     let destructions = PurgeHandle::new(Scope::of(has_unqueued_destruction(&store)?));
     let (shutdown_trigger, shutdown) = Shutdown::channel();

@@ -21,6 +21,7 @@ pub(crate) enum KeyCommand {
     Encrypt(Encrypt),
     Decrypt(Decrypt),
     Rotate(Box<super::rotate::Rotate>),
+    FetchPepper(super::fetch_pepper::FetchPepper),
     Signer(super::signer::Signer),
 }
 
@@ -105,6 +106,7 @@ impl KeyCommand {
         let made = match self {
             Self::Rotate(command) => return block_on(command.run(output)),
             Self::Generate(command) => return command.run(output),
+            Self::FetchPepper(command) => return command.run(output),
             Self::Signer(command) => return command.run(output),
             Self::Show(Show { file }) => {
                 let read = KeyFile::read(&file);

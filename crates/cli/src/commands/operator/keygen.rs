@@ -27,7 +27,8 @@ const GOVERNANCE: &str = "governance";
 /// on a machine that is not a node, and again with another directory for the recovery key.
 ///
 /// --pepper FILE writes 32 random bytes in the same format and prints their hash for the charter.
-/// Send the file to every member over a secure channel.
+/// Founders exchange the first pepper over a secure channel. Members get later ones with
+/// `interlock key fetch-pepper`.
 ///
 /// Existing files are never overwritten: a lost feed key cannot be regenerated.
 #[derive(Debug, Args)]

@@ -17,7 +17,7 @@ use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
-use crate::custody::peppers::Peppers;
+use crate::custody::peppers::{FETCH_ADVICE, Peppers};
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,8 +62,10 @@ impl ReadContext {
         let charters = self.charters.now();
         let in_force = charters.at(now);
         let (epoch, rules) = (in_force.pepper_epoch, in_force.rules);
-        if self.peppers.of(epoch).is_none() && !names.raw.is_empty() {
-            let message = format!("the pepper of epoch {epoch}, in force now, is not on this node");
+        if !self.peppers.has(in_force) && !names.raw.is_empty() {
+            let message = format!(
+                "the pepper of epoch {epoch}, in force now, is not on this node: {FETCH_ADVICE}"
+            );
             return Err(refusal(ErrorReason::NoPepper, message));
         }
         let mut phones = names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::Phone);

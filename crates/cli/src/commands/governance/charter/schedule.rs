@@ -93,6 +93,29 @@ pub(super) fn superseding(
     }
 }
 
+/// Refuses an attempt to cancel a pending pepper, and says what a draft means for the pepper.
+pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
+    let (previous, epoch) = (known.newest(), next.pepper_epoch);
+    let is_superseding = next.effective_from <= previous.effective_from;
+    let mut earlier = scheduled(known);
+    earlier.retain(|it| it.effective_from < next.effective_from);
+    if epoch > previous.pepper_epoch {
+        if is_superseding && earlier.iter().any(|it| it.pepper_check == next.pepper_check) {
+            return Err(Failure::bad_input(
+                "--pepper: an earlier epoch has this pepper, and a rotation cannot be cancelled. Generate a new pepper to replace the pending one",
+            ));
+        }
+        say(&format!(
+            "note: keep the pepper as pepper.{epoch} beside your node's configuration. Once this version is applied, you and then every other member run `interlock key fetch-pepper` and restart, before it takes effect"
+        ));
+    } else if is_superseding && earlier.last().is_some_and(|it| it.pepper_epoch < epoch) {
+        say(&format!(
+            "warning: the pepper of epoch {epoch} still takes effect, because a rotation cannot be cancelled. To replace that pepper, add --pepper"
+        ));
+    }
+    Ok(())
+}
+
 /// Says what a version holds up, if it takes effect far ahead.
 pub(super) fn warn_if_distant(charter: &Charter) {
     if charter.rules < SUPERSEDE_RULES

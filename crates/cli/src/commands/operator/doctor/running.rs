@@ -12,6 +12,7 @@ use super::signer;
 use super::site::Site;
 use crate::clock::now;
 use crate::manual;
+use crate::output::quoted;
 use crate::times::LocalTime;
 use crate::view::{time, timestamp};
 
@@ -141,12 +142,17 @@ fn check_signing(
     findings.push(finding.reported(&status.not_signing, status.not_signing_diagnostic.as_ref()));
 }
 
-fn old_pepper_missing(epoch: u32) -> Finding {
+fn fetch_pepper(site: &Site<'_>) -> Message {
+    let command = site.interlock(&format!("key fetch-pepper --config {}", quoted(site.path)));
+    msg!(doctor_fetch_pepper_fix, command, see = see(manual::NEW_PEPPER))
+}
+
+fn old_pepper_missing(site: &Site<'_>, epoch: u32) -> Finding {
     Finding::wrong(
         "PEPPER",
         msg!(doctor_old_pepper_missing, epoch),
         msg!(doctor_old_pepper_missing_why),
-        see(manual::NEW_PEPPER),
+        fetch_pepper(site),
     )
 }
 
@@ -194,10 +200,11 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             "PEPPER",
             msg!(doctor_next_pepper_missing, epoch = status.missing_pepper),
             msg!(doctor_next_pepper_missing_why),
-            see(manual::NEW_PEPPER),
+            fetch_pepper(site),
         ));
     }
-    findings.extend(status.missing_old_peppers.iter().copied().map(old_pepper_missing));
+    findings
+        .extend(status.missing_old_peppers.iter().map(|epoch| old_pepper_missing(site, *epoch)));
     if let Some(count @ 1..) = status.customers.as_ref().map(|it| it.without_newest_tag) {
         findings.push(Finding::warning(
             "CUSTOMERS",

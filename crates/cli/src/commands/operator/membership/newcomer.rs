@@ -5,7 +5,7 @@ use std::sync::Arc;
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::custody::key_file::KeyFile;
-use interlock_node::peers::joining::{NoAnswer, ask_members};
+use interlock_node::peers::joining::{JoinResponse, NoAnswer, ask_members};
 use interlock_node::transport::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer, SigningKey};
 
@@ -71,21 +71,24 @@ impl<'a> Newcomer<'a> {
             return Ok(Err(format!("{} has gone: run this again", pepper.display())));
         };
         let public = signer.public();
-        let answer = ask_members(self.known.charters.clone(), self.feed, signer, Tcp).await?;
-        let welcome = match answer {
-            Ok(welcome) => welcome,
-            Err(failed) => return Ok(Err(self.not_yet(&member, &failed))),
+        // During a rotation, some members lack the newest pepper.
+        let is_enough = |it: &JoinResponse| {
+            pepper.exists()
+                || matches!(self.chain_in(it).and_then(|chain| secrets(it, &chain)), Ok(Some(_)))
         };
-        let from = welcome.from.to_string();
-        let mut signed = vec![self.known.signed[0].clone()];
-        signed.extend(welcome.charters.iter().cloned());
-        let chain = Chain::verify(&from, signed)?;
+        let (mut responses, failed) =
+            ask_members(self.known.charters.clone(), self.feed, signer, Tcp, is_enough).await?;
+        let Some(welcome) = responses.pop() else { return Ok(Err(self.not_yet(&member, &failed))) };
+        let (from, chain) = (welcome.from, self.chain_in(&welcome)?);
         if chain.charters.feed(self.feed).is_none_or(|named| named.key != public) {
             return Ok(Err(format!("{from} does not know yet that {member} is a member")));
         }
         // Somebody may have put it there: older programs do not give it.
         if !pepper.exists() {
             let Some(peppers) = secrets(&welcome, &chain)? else {
+                if welcome.peppers.is_some() {
+                    return Ok(Err("no member that answers has the newest pepper yet".to_owned()));
+                }
                 return Ok(Err(format!(
                     "the program of {from} is too old to give the pepper: ask a member for the file, put it at {} with mode 600, and run this again",
                     pepper.display()
@@ -102,6 +105,13 @@ impl<'a> Newcomer<'a> {
             }
             step => step,
         }))
+    }
+
+    /// Verifies the versions that a member has sent.
+    fn chain_in(&self, response: &JoinResponse) -> anyhow::Result<Chain> {
+        let mut signed = vec![self.known.signed[0].clone()];
+        signed.extend(response.charters.iter().cloned());
+        Chain::verify(response.from.as_str(), signed)
     }
 
     /// How the node of a member does, if it runs.

@@ -1,16 +1,16 @@
 //! What the other members have sent to a new one, on its way into the files of its node.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use interlock_node::peers::joining::JoinResponse;
 use zeroize::Zeroizing;
 
-use super::configuration::Configuration;
 use super::files::NodeFiles;
 use crate::chain::Chain;
+use crate::commands::operator::config_edit::set_peppers;
 use crate::exit::{Exit, Failure};
-use crate::file::read_text;
-use crate::secret::{Secret, write_public, write_secret};
+use crate::secret::{Secret, write_secret};
 
 /// The peppers that a member has sent, each checked against the charter; none: it sent none.
 pub(super) fn secrets(
@@ -45,19 +45,15 @@ pub(super) fn keep_peppers(
     if let [(1, pepper)] = peppers {
         return replace(files, one, |path| write_secret(path, pepper));
     }
-    let mut names = toml_edit::InlineTable::new();
+    let mut paths = BTreeMap::new();
     for (epoch, pepper) in peppers {
-        let name = format!("pepper.{epoch}");
-        let path = files.directory.join(&name);
+        let path = files.directory.join(format!("pepper.{epoch}"));
         if !path.exists() {
             replace(files, &path, |path| write_secret(path, pepper))?;
         }
-        names.insert(epoch.to_string(), name.into());
+        paths.insert(*epoch, path);
     }
-    let config = files.config();
-    let mut text = Configuration::of(&read_text(&config)?);
-    text.set("", "pepper", names);
-    replace(files, &config, |path| write_public(path, &text.text()))
+    set_peppers(&files.config(), &paths)
 }
 
 /// Puts a newly written file in the place of another, if there is one. It belongs to whoever has the node's configuration.
@@ -80,7 +76,9 @@ mod tests {
     use interlock_node::Config;
     use interlock_node::config::PepperFiles;
 
+    use super::super::configuration::Configuration;
     use super::*;
+    use crate::secret::write_public;
 
     #[test]
     fn of_several_peppers_each_gets_a_file_that_the_configuration_names() {

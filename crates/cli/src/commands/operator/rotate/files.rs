@@ -2,7 +2,6 @@
 //! wherever the command is interrupted.
 
 use std::fs;
-use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -10,13 +9,13 @@ use interlock_node::Config;
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_node::custody::passphrase::PassphraseSource;
 use interlock_record::{FeedId, PublicKey, SigningKey};
-use nix::unistd::geteuid;
 use serde::{Deserialize, Serialize};
-use toml_edit::{DocumentMut, Item, Value};
+use toml_edit::DocumentMut;
 
 use crate::chain::{Chain, CharterFile, write_charters};
+use crate::commands::operator::config_edit::{relative_to, replace, set};
 use crate::exit::Failure;
-use crate::file::{directory_of, read_text};
+use crate::file::read_text;
 use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
 
 /// The rotation in progress.
@@ -160,38 +159,11 @@ impl Files {
         self.relative(&self.config.charter)
     }
 
-    /// A path as the configuration spells it.
     fn relative(&self, path: &Path) -> String {
-        path.strip_prefix(directory_of(&self.path)).unwrap_or(path).display().to_string()
+        relative_to(&self.path, path)
     }
 }
 
 fn bad_input(error: &anyhow::Error) -> Failure {
     Failure::bad_input(format!("{error:#}"))
-}
-
-/// Sets a top-level key and keeps its comments.
-fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>) {
-    let mut value = value.into();
-    if let Some(old) = document.get(key).and_then(Item::as_value) {
-        *value.decor_mut() = old.decor().clone();
-    }
-    document[key] = Item::Value(value);
-}
-
-/// Creates or replaces `path`, with the mode of `like` and, when run as root, its owner.
-fn replace(
-    path: &Path,
-    like: &Path,
-    write: impl FnOnce(&Path) -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
-    let replaced = interlock_files::replace_with(path, |new| {
-        write(new)?;
-        let like = like.metadata()?;
-        if geteuid().is_root() {
-            chown(new, Some(like.uid()), Some(like.gid()))?;
-        }
-        anyhow::Ok(fs::set_permissions(new, like.permissions())?)
-    });
-    replaced.with_context(|| format!("cannot replace {}", path.display()))
 }

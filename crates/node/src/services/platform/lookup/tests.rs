@@ -18,7 +18,8 @@ use crate::services::tests::StoppedNode;
 fn node(mode: Mode, peppers: u8) -> (tempfile::TempDir, ReadContext) {
     let directory = tempfile::tempdir().expect("a directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
-    let peppers = (1..=peppers).map(|epoch| (epoch.into(), Pepper::from_bytes([epoch; 32])));
+    // The charter names the first one.
+    let peppers = (1..=peppers).map(|epoch| (epoch.into(), Pepper::from_bytes([7 * epoch; 32])));
     let state = ReadState {
         peppers: Peppers::new(peppers.collect()).into(),
         settings: LocalSettings { mode, ..LocalSettings::default() }.into(),

@@ -1,0 +1,55 @@
+//! Changes an existing node's configuration, and the files beside it.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::os::unix::fs::{MetadataExt as _, chown};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use nix::unistd::geteuid;
+use toml_edit::{DocumentMut, InlineTable, Item, Value};
+
+use crate::file::{directory_of, read_text};
+use crate::secret::write_public;
+
+/// A path as the configuration file `config` spells it.
+pub(super) fn relative_to(config: &Path, path: &Path) -> String {
+    path.strip_prefix(directory_of(config)).unwrap_or(path).display().to_string()
+}
+
+/// Sets `pepper` in a configuration file to these files, by epoch.
+pub(super) fn set_peppers(config: &Path, files: &BTreeMap<u32, PathBuf>) -> anyhow::Result<()> {
+    let mut names = InlineTable::new();
+    for (epoch, file) in files {
+        names.insert(epoch.to_string(), relative_to(config, file).into());
+    }
+    let mut document: DocumentMut = read_text(config)?.parse()?;
+    set(&mut document, "pepper", names);
+    replace(config, config, |new| write_public(new, &document.to_string()))
+}
+
+/// Sets a top-level key and keeps its comments.
+pub(super) fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>) {
+    let mut value = value.into();
+    if let Some(old) = document.get(key).and_then(Item::as_value) {
+        *value.decor_mut() = old.decor().clone();
+    }
+    document[key] = Item::Value(value);
+}
+
+/// Creates or replaces `path`, with the mode of `like` and, when run as root, its owner.
+pub(super) fn replace(
+    path: &Path,
+    like: &Path,
+    write: impl FnOnce(&Path) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let replaced = interlock_files::replace_with(path, |new| {
+        write(new)?;
+        let like = like.metadata()?;
+        if geteuid().is_root() {
+            chown(new, Some(like.uid()), Some(like.gid()))?;
+        }
+        anyhow::Ok(fs::set_permissions(new, like.permissions())?)
+    });
+    replaced.with_context(|| format!("cannot replace {}", path.display()))
+}

@@ -24,6 +24,7 @@ mod colluding;
 mod compact_rows;
 mod compatibility;
 mod connecting;
+mod console_session;
 mod consortium;
 mod containers;
 mod counter;

@@ -1,16 +1,21 @@
 //! A member that is gone: what it said stays, and a trustee takes it back for it.
 
 use interlock_record::StatementId;
+use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::{Value, json};
 
+use crate::approvals::{by, owner};
 use crate::calls::{flag, raising, tag};
+use crate::console_session::ConsoleSession;
 use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::governed::{SEEN_SOON, alike, all_at, word};
 use crate::importing::{day, person};
 use crate::node::Node;
+use crate::process::reserve_address;
 use crate::succession::{all_decide, decides};
+use crate::tokens::create;
 
 const POLICY: &str = include_str!("../../clients/test-policy.toml");
 const OVERDUE: &str = "OVERDUE --days-overdue 65 --applied-measure LOCK";
@@ -111,6 +116,16 @@ async fn announces(node: &Node, who: usize, measure: &str) {
     .await;
 }
 
+/// Removes cato, and configures its trustee's node.
+async fn appoint_trustee(consortium: &Consortium) -> Node {
+    let (desk, key) = consortium.enrol("cato");
+    let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
+    let removal = ["--remove", "cato", "--trustee", &trustee, "--address", &address];
+    consortium.amend(&consortium.nodes[0], &removal, &SIGNERS);
+    install_trustee(consortium, &desk).await;
+    desk
+}
+
 async fn install_trustee(consortium: &Consortium, desk: &Node) {
     all_at(&[&consortium.nodes[0], &consortium.nodes[1]], 2).await;
     std::fs::copy(consortium.export(&consortium.nodes[0]), desk.path("charter.toml"))
@@ -127,11 +142,7 @@ async fn a_trustees_repayments_become_withdrawals() {
     consortium.agreed().await;
     consortium.nodes[2].terminate().await;
     alike(&[&consortium.nodes[0], &consortium.nodes[1]]).await;
-    let ((mut desk, key), acme) = (consortium.enrol("cato"), &consortium.nodes[0]);
-    let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
-    let removal = ["--remove", "cato", "--trustee", &trustee, "--address", &address];
-    consortium.amend(acme, &removal, &SIGNERS);
-    install_trustee(&consortium, &desk).await;
+    let mut desk = appoint_trustee(&consortium).await;
     for node in &mut consortium.nodes[..2] {
         node.terminate().await;
     }
@@ -155,7 +166,14 @@ async fn a_trustees_repayments_become_withdrawals() {
             "{outcome}"
         );
     }
-    assert_eq!(report(&desk, 1, 2, "SETTLED")["result"], "UNCHANGED");
+    let repeat = report(&desk, 1, 2, "SETTLED");
+    assert_eq!(json!([repeat["result"], repeat["why_diagnostic"]]), json!(["UNCHANGED", null]));
+    for loan in ["L-22", "L-3 --dry-run"] {
+        let words =
+            format!("loan report {loan} --id-number {} --as-of 1d --status SETTLED", person(2));
+        let outcome = desk.ask(&words).json;
+        assert_eq!(outcome["why_diagnostic"]["code"], "LOAN_REPAYMENT_UNMATCHED", "{outcome}");
+    }
 
     let cure = |options: &str| desk.ask(&format!("flag cure --id-number {} {options}", person(2)));
     cure("--kind IDENTITY_VERIFIED").fails_with("a trustee only withdraws");
@@ -169,16 +187,108 @@ async fn a_trustees_repayments_become_withdrawals() {
         );
     }
 
-    let list = desk.path("repaid.csv");
-    std::fs::write(&list, format!("loan,id_number,status\nL-3,{},CURRENT\n", person(3)))
-        .expect("the file is writable");
-    let imported = desk.online(&["loan", "import", word(&list), "--as-of", &day(2)]).success();
-    assert_eq!(json!([imported["repayments"], imported["measures"]["fall"]]), json!([1, 1]));
-    desk.ask(&format!("imports undo {} --dry-run", imported["import"]))
-        .fails_with("cannot be undone");
-    for who in 1..=3 {
+    for who in 1..=2 {
         announces(acme, who, "REVIEW").await;
     }
+}
+
+/// Removes cato, and starts its trustee's node with `settings` in place of the line `[api]`.
+async fn with_trustee(settings: &str) -> (Consortium, Node) {
+    let mut consortium = with_locked_borrowers().await;
+    consortium.nodes[2].terminate().await;
+    alike(&[&consortium.nodes[0], &consortium.nodes[1]]).await;
+    let mut desk = appoint_trustee(&consortium).await;
+    desk.edit("node.toml", "[api]", settings);
+    desk.start();
+    desk.answers().await;
+    desk.signs().await;
+    alike(&[&consortium.nodes[0], &desk]).await;
+    (consortium, desk)
+}
+
+#[tokio::test]
+async fn a_trustees_list_may_be_incomplete_and_has_no_undo() {
+    let (consortium, desk) = with_trustee("[api]").await;
+    let list = desk.path("repaid.csv");
+    let rows =
+        format!("loan,id_number,status\nL-3,{},CURRENT\nL-22,{},CURRENT\n", person(3), person(2));
+    std::fs::write(&list, rows).expect("the file is writable");
+    let output = desk.online(&["loan", "import", word(&list), "--as-of", &day(2)]);
+    let printed = format!("{output:?}");
+    assert!(printed.contains("has none with this loan number"), "{printed}");
+    assert!(!printed.contains("after a restore"), "{printed}");
+    let imported = output.success();
+    assert_eq!(json!([imported["repayments"], imported["measures"]["fall"]]), json!([1, 1]));
+    announces(&consortium.nodes[0], 3, "REVIEW").await;
+
+    let listed = owner(&desk).call(&v1::ListImportsRequest::default()).await;
+    assert!(!listed.expect("the node answers").imports[0].can_undo);
+    for options in ["--dry-run", "--why mistake --yes"] {
+        desk.ask(&format!("imports undo {} {options}", imported["import"]))
+            .fails_with("cannot be undone");
+    }
+}
+
+#[tokio::test]
+async fn a_trustees_staff_preview_repayments_and_need_a_second_person() {
+    let listen = reserve_address();
+    let settings = format!(
+        "local.strict_four_eyes = true\n[api]\ntokens = 'tokens.toml'\nlisten = '{listen}'"
+    );
+    let (consortium, desk) = with_trustee(&settings).await;
+    let [li, wang] = ["li", "wang"]
+        .map(|name| create(&desk, name, &["--role", "lookup,flag,review", "--person", name]));
+    let [requester, approver] =
+        [&li, &wang].map(|token| owner(&desk).with_token(token).expect("a valid token"));
+
+    let cure = v1::RaiseCureRequest {
+        borrower: Some(by(v1::IdType::IdNumber, &person(2))),
+        kind: v1::CureKind::Repaid.into(),
+        ..Default::default()
+    };
+    let request = v1::PreviewActionRequest {
+        action: Some(Action::RaiseCure(cure.clone())),
+        ..Default::default()
+    };
+    let preview = requester.call(&request).await.expect("a preview");
+    assert!(preview.needs_approval);
+    let announced = [preview.before, preview.after].map(|it| Some(it?.consortium?.announced()));
+    assert_eq!(announced, [Some(Measure::Lock), Some(Measure::Review)]);
+    assert!(requester.call(&cure).await.expect_err("it waits").pending_approval().is_some());
+    settle_first_loan(&ConsoleSession::start(&consortium, &format!("http://{listen}"), &li).await);
+
+    let pending = desk.ask("review approvals").success();
+    for (index, who) in [2, 1].into_iter().enumerate() {
+        announces(&desk, who, "LOCK").await;
+        let approval = v1::ApproveRequest {
+            id: pending["approvals"][index]["id"].as_u64().expect("a pending request"),
+            by: "desk".to_owned(),
+            why: "checked".to_owned(),
+            ..Default::default()
+        };
+        approver.call(&approval).await.expect("a second person may approve");
+        announces(&consortium.nodes[0], who, "REVIEW").await;
+    }
+}
+
+/// Makes two mistakes in the console's form, and then submits the repayment of L-1.
+fn settle_first_loan(console: &ConsoleSession) {
+    let found = console.post("/borrower", &format!("q={}&purpose=ENQUIRY", person(1)));
+    let (path, date) = (format!("{}/loan", found.headers["location"]), day(2));
+    let submit = |form: &str| console.post(&path, &format!("as_of={date}&{form}"));
+    for (form, warning) in [
+        ("loan=L-1&status=SOLD", "a trustee can only report"),
+        ("loan=L-11&status=SETTLED", "has none with this loan number"),
+    ] {
+        let page = submit(form).body;
+        assert!(page.contains(warning), "{page}");
+    }
+    let page = submit("loan=L-1&status=SETTLED").body;
+    assert!(page.contains("is withdrawn.") && !page.contains("not reported this loan"), "{page}");
+    let (_, rest) = page.split_once("name=\"previewed\" value=\"").expect("a preview");
+    let (previewed, _) = rest.split_once('"').expect("a quoted value");
+    let sent = submit(&format!("loan=L-1&status=SETTLED&previewed={previewed}&send=1&why=repaid"));
+    assert_eq!(sent.status, 303, "{sent:?}");
 }
 
 #[tokio::test]

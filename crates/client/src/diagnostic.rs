@@ -25,6 +25,8 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::BorrowerUnverified => msg!(node_borrower_unverified),
         Code::NothingCorrected => msg!(node_nothing_corrected),
         Code::DisputeMoot => msg!(node_dispute_moot),
+        Code::LoanNotRepayment => msg!(node_loan_not_repayment),
+        Code::LoanRepaymentUnmatched => msg!(node_loan_repayment_unmatched),
         Code::MeasureInterrupted => msg!(node_measure_interrupted),
         Code::FlagNotRestored => msg!(node_flag_not_restored),
         Code::ImportRemovesCustomer => msg!(node_import_removes_customer),

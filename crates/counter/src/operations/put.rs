@@ -43,8 +43,7 @@ impl Call {
     }
 
     pub(super) fn update(&self, update: &Update, rows: &mut Transaction) {
-        let is_trustee =
-            rows.consortium.charters.feed(self.feed).is_some_and(|it| it.trustee.is_some());
+        let is_trustee = rows.consortium.charters.is_trustee_feed(self.feed);
         let (id, now) = (from_ref(&update.id), rows.now);
         match &update.action {
             Some(Action::Close(cause)) => {

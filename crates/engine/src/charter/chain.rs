@@ -312,11 +312,15 @@ impl Charters {
         &self.members
     }
 
+    /// Whether a trustee signs this feed for a former member.
+    pub fn is_trustee_feed(&self, feed: FeedId) -> bool {
+        self.feed(feed).is_some_and(|feed| feed.trustee.is_some())
+    }
+
     /// Whether a feed may make this kind of statement: a trustee's feed may only withdraw, recall
     /// and resolve.
     pub fn may_issue(&self, feed: FeedId, statement: &Statement) -> bool {
-        let trustee = self.feed(feed).is_some_and(|feed| feed.trustee.is_some());
-        !trustee
+        !self.is_trustee_feed(feed)
             || matches!(
                 statement,
                 Statement::Withdraw(_) | Statement::Recall(_) | Statement::Resolve(_)

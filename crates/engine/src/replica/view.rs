@@ -239,7 +239,7 @@ impl Replica {
             return Vec::new();
         }
         // A trustee's feed may not make `Seen` statements.
-        let trustee = feeds.charters.feed(feeds.own).is_some_and(|feed| feed.trustee.is_some());
+        let trustee = feeds.charters.is_trustee_feed(feeds.own);
         if trustee || self.publisher.not_signing(feeds, now).is_some() {
             return Vec::new();
         }

@@ -32,6 +32,10 @@ impl StandingFlags {
         };
         let (mut pages, mut flags) = (node.pages(request), BTreeMap::new());
         while let Some(page) = pages.next().await? {
+            // A trustee lists only repayments, so it neither renews a flag nor leaves one out.
+            if page.is_trustee {
+                break;
+            }
             for flag in page.flags {
                 if flag.reason() == v1::Reason::Overdue
                     && flag.standing() != v1::Standing::Echo

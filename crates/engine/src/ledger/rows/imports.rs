@@ -158,6 +158,9 @@ pub struct ImportRow {
     /// The effect of its batches so far. It is counted only while there is a limit.
     #[prost(message, repeated, tag = "15")]
     pub measures: Vec<MeasureChangeRow>,
+    /// Whether it is a trustee's list of loans. A trustee cannot raise the withdrawn flags again.
+    #[prost(bool, tag = "16")]
+    pub is_trustee_list: bool,
 }
 
 /// A record of this member.
@@ -227,12 +230,16 @@ impl ImportRow {
 
     /// Whether an undo can start.
     pub fn can_undo(&self) -> bool {
-        self.file.kind() != ImportKind::Customers
-            && match self.state() {
-                ImportState::Open | ImportState::Finished => true,
-                // It may have stopped at its approved effect.
-                ImportState::Pending | ImportState::NotApproved => self.applied > 0,
-                ImportState::Undoing | ImportState::Undone => false,
-            }
+        self.file.kind() != ImportKind::Customers && !self.is_trustee_list && self.is_in_effect()
+    }
+
+    /// Whether it may have sent rows, and no undo has started.
+    pub(crate) fn is_in_effect(&self) -> bool {
+        match self.state() {
+            ImportState::Open | ImportState::Finished => true,
+            // It may have stopped at its approved effect.
+            ImportState::Pending | ImportState::NotApproved => self.applied > 0,
+            ImportState::Undoing | ImportState::Undone => false,
+        }
     }
 }

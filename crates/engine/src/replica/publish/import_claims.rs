@@ -57,7 +57,7 @@ impl<'a> UndoScope<'a> {
             Entry::Vacant(new) => *new.insert(match ImportRow::find(ledger, sender)? {
                 None => true,
                 Some(it) => {
-                    it.can_undo()
+                    it.is_in_effect()
                         && it.id != import.id
                         && !it.is_repeat_of(import)
                         && (claim == Claim::Wrote || !it.repeats_an_undone_import(ledger)?)

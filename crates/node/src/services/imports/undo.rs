@@ -46,7 +46,7 @@ pub(super) async fn preview(
     let measures_hidden = measures_hidden || import.is_at_counter;
     let preview =
         node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota).await?;
-    if import.can_undo()
+    if import.is_trustee_list
         && let Err(refused @ ActionError::Import(..)) = &preview.result
     {
         return Err(act_refused(refused, node.now()));

@@ -264,6 +264,10 @@ pub(in crate::services) fn describe(
             Code::LoanNotRepayment.into(),
             "a trustee reports only repayments, as SETTLED or CURRENT: if a flag is a mistake, withdraw it with the cause ERROR".into(),
         ),
+        LoanCaveat::UnmatchedRepayment => (
+            Code::LoanRepaymentUnmatched.into(),
+            "no flag is withdrawn, because this borrower has none with this loan number: check the number and the borrower".into(),
+        ),
         LoanCaveat::BeforeRestore => (
             Code::LoanBeforeRestore.into(),
             "not flagged: the report dates from before this node lost data, and its flag may have been corrected or erased since; if the arrears are true, send it as a correction or with today's as_of".into(),

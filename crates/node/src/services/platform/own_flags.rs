@@ -51,7 +51,9 @@ impl PlatformService {
     pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse, LedgerError> {
         let charters = self.charters.now();
         let feed_ended = charters.feed(self.feed).is_some_and(|feed| feed.last.is_some());
-        let mut listed = v1::ListFlagsResponse { feed_ended, ..v1::ListFlagsResponse::default() };
+        let is_trustee = charters.is_trustee_feed(self.feed);
+        let mut listed =
+            v1::ListFlagsResponse { feed_ended, is_trustee, ..v1::ListFlagsResponse::default() };
         let feeds = self.listed_feeds(&charters, asked.all_feeds);
         listed.feeds_omitted = feeds.len() < self.listed_feeds(&charters, true).len();
         match &asked.borrower {
@@ -153,8 +155,7 @@ impl PlatformService {
     /// of its own, and takes back those of the member for which it signs.
     fn listed_feeds(&self, charters: &Charters, all: bool) -> Vec<FeedId> {
         let Some(member) = charters.newest().members.get(&self.me) else { return Vec::new() };
-        let own = member.feeds.get(&self.feed.number);
-        let all = all || own.is_some_and(|feed| feed.trustee.is_some());
+        let all = all || charters.is_trustee_feed(self.feed);
         let listed = member
             .feeds
             .iter()

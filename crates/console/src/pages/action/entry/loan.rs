@@ -141,7 +141,9 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
     }
     let mut effect =
         Effect { needs_approval, ..effect(&outcome) }.summarised(summary, loan_caveat(&outcome));
-    effect.notes.extend(stored.is_none().then(|| msg!(ui_loan_new)));
+    // A trustee's node has the loan's flags, but none of its reports.
+    let has_records = outcome.statements.iter().any(|it| it.kind.name() == "WITHDRAWAL");
+    effect.notes.extend((stored.is_none() && !has_records).then(|| msg!(ui_loan_new)));
     Ok(Plan { request: Request::Loan(request), effect, size: 1 })
 }
 

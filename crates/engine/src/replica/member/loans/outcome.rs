@@ -5,6 +5,7 @@ use interlock_record::{CureKind, IdType, Statement, WithdrawCause};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::History;
+use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::waiting::is_waiting_history;
@@ -164,6 +165,7 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         | It::FlagWaits(_)
         | It::DisputeMoot(_)
         | It::FlaggedAfterSale(_)
+        | It::UnmatchedRepayment
         | It::HistoryIncomplete(_)
         | It::DocumentKept(_) => result,
         // The report had its effect, and time or a later call has moved on.
@@ -178,6 +180,12 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         }
         _ => LoanResult::NotInEffect,
     }
+}
+
+/// Whether this member has ever flagged or shared the loan under the borrower's tags.
+pub(super) fn has_statements(number: &str, history: &History<'_>) -> bool {
+    !history.own_flags(|it| it.is_of_loan(number)).is_empty()
+        || history.tags.iter().any(|on| !grants(history, on, number).is_empty())
 }
 
 /// For a repayment that matches no flag: the open cases that may be the same loan.

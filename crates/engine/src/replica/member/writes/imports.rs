@@ -7,8 +7,8 @@ use interlock_record::{MAX_STATEMENTS, SALT_BYTES, Span, Statement, Time, hex};
 use super::{Executor, Outcome};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{
-    AuditFacts, EffectLimit, EffectRow, ImportFile, ImportRow, ImportState, ImportedRecord,
-    MeasureChangeRow, PendingChangeRow,
+    AuditFacts, EffectLimit, EffectRow, ImportFile, ImportKind, ImportRow, ImportState,
+    ImportedRecord, MeasureChangeRow, PendingChangeRow,
 };
 use crate::local::{
     ActionError, Actor, AuditDetail, AuditEntry, MAX_PENDING_APPROVALS, append_audit,
@@ -77,6 +77,8 @@ impl Executor<'_, '_> {
             owner: owner(author),
             started_at: now.micros(),
             needs_proofs: author.person.is_some(),
+            is_trustee_list: file.kind() == ImportKind::Loans
+                && self.feeds.charters.is_trustee_feed(self.feeds.own),
             ..ImportRow::default()
         };
         if needs_approval {

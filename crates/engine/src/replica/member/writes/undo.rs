@@ -147,7 +147,7 @@ impl Executor<'_, '_> {
                 }
                 return Ok(Ok(WriteOutcome::Import(id)));
             }
-            Some(import) if import.can_undo() && self.is_trustees_loan_list(&import) => {
+            Some(import) if import.is_trustee_list => {
                 "cannot be undone, because a trustee cannot raise the withdrawn flags again"
             }
             Some(import) if import.can_undo() => {
@@ -180,15 +180,6 @@ impl Executor<'_, '_> {
             Some(_) => "has sent no rows",
         };
         Ok(Err(ActionError::Import(id, why)))
-    }
-
-    /// Whether this node imported these loans as a trustee. Its store may also have the member's own imports.
-    fn is_trustees_loan_list(&self, import: &ImportRow) -> bool {
-        import.file.kind() == ImportKind::Loans
-            && self.feeds.charters.chain().iter().any(|charter| {
-                charter.feed(self.feeds.own).is_some_and(|feed| feed.trustee.is_some())
-                    && charter.issued_at.is_none_or(|at| at.micros() <= import.started_at)
-            })
     }
 
     pub(super) fn continue_undo(&mut self) -> Result<(), LedgerError> {

@@ -240,6 +240,8 @@ pub enum LoanCaveat {
     BeforeRestore,
     /// A trustee has reported something other than a repayment.
     NotARepayment,
+    /// A trustee has reported a repayment under a loan number that the borrower's records do not have.
+    UnmatchedRepayment,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.
     FlagLeft(Time),
     /// An undo leaves the repayment or sale that was signed at this time, which belongs to no stored report.

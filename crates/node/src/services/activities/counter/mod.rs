@@ -61,7 +61,7 @@ impl Sharing for CounterSharing<'_> {
     ) -> Reply<v1::PublishResponse> {
         let (Self { node, counter }, store, import) =
             (self, self.node.store.clone(), origin.account().import);
-        if node.charters.now().feed(node.feed).is_some_and(|feed| feed.trustee.is_some()) {
+        if node.charters.now().is_trustee_feed(node.feed) {
             return Err(refusal(ErrorReason::NotEntitled, "a trustee only closes and resolves"));
         }
         let import =

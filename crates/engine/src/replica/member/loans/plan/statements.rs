@@ -10,6 +10,7 @@ use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::Trend;
 use crate::replica::member::loans::limits::{is_activity, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
+use crate::replica::member::loans::outcome::{has_statements, similar_cases};
 use crate::replica::member::loans::renewal::derive_news;
 use crate::replica::member::loans::undo::respect_claims;
 use crate::replica::member::loans::waiting::WaitingQueue;
@@ -47,6 +48,13 @@ impl Planner<'_> {
         if self.reader.is_trustee() {
             derived.statements = history.trustee_withdrawals(&derived.statements);
             derived.history.clear();
+            // Similar cases get a more specific warning.
+            if derived.statements.is_empty()
+                && !has_statements(number, history)
+                && similar_cases(number, &loan.row, history)?.is_empty()
+            {
+                derived.advice = Some(LoanCaveat::UnmatchedRepayment);
+            }
         }
         let simulated = self.split_simulated(&mut derived);
         loan.withhold_resent(&trusted, history, &mut derived);

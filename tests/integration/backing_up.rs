@@ -133,6 +133,8 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
         run(&["store", "acknowledge", "--reason", "entered again", "--node", &acme.api()]);
         assert_eq!(acme.status().await.loss, None);
         assert_eq!(reports_admit_loss(acme), [true, true, false]);
+        let person = acme.ask("report person --id-number 999999199001010016").success();
+        assert_eq!(person["lost_periods"][0]["since"], report["loss"]["since"], "{person}");
     }
     // Without a backup, earlier months are lost too.
     acme.kill();
@@ -141,6 +143,21 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
     acme.answers().await;
     run(&["store", "acknowledge", "--reason", "no backup", "--node", &acme.api()]);
     assert_eq!(reports_admit_loss(acme), [true; 3]);
+    let page = acme.path("person.html").display().to_string();
+    run(&[
+        "report",
+        "person",
+        "--phone",
+        "13912345678",
+        "--lang",
+        "en",
+        "--out",
+        &page,
+        "--node",
+        &acme.api(),
+    ]);
+    let page = std::fs::read_to_string(page).expect("the report was written");
+    assert!(page.contains("Entries may be missing"), "{page}");
 }
 
 /// `data_lost` in the reports on a person, on this month and on an earlier month.

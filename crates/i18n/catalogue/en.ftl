@@ -671,6 +671,9 @@ report_made_at = { $time } (all times are in { $zone })
 # $warning is the entry `degraded`.
 report_warning = Warning: { $warning }.
 report_data_lost = This node has lost data, for example through a restore from backup. Customers, loans, manual actions, audit entries, look-ups and other history may be missing.
+report_lost_period = Entries may be missing
+report_lost_between = from { $since } to { $until }
+report_lost_until = up to { $until }
 report_simulated = This node is in simulated mode and enforces no measures.
 
 ## Reports: labels and column titles

@@ -651,6 +651,9 @@ report_made_at = { $time }（本报告时区：{ $zone }）
 # $warning is the entry `degraded`.
 report_warning = 注意：{ $warning }。
 report_data_lost = 本节点丢失过数据（例如曾从备份恢复），客户、借款、人工处理、审计记录、查询记录和其他历史记录可能不全。
+report_lost_period = 记录可能缺失的时段
+report_lost_between = { $since } 至 { $until }
+report_lost_until = { $until } 及之前
 report_simulated = 本节点处于试运行，不执行任何措施。
 
 ## Reports: labels and column titles

@@ -20,7 +20,6 @@ use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
 use self::charters::{charter_rivals, charter_status};
-use super::reports::STORE_INTACT;
 use super::write::AuditedChange;
 use super::{
     Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person, requests, responses,
@@ -164,9 +163,8 @@ impl Operator for OperatorService {
             refusal(ErrorReason::NoLoss, why)
         })?;
         tracing::warn!(reason, "an operator acknowledged that the store has lost commits");
-        let extent = if lost.is_store_intact { STORE_INTACT } else { "" };
-        let entry =
-            origin.entry("LOSS_ACKNOWLEDGED", reason.replace(char::is_control, " ") + extent);
+        let mut entry = origin.entry("LOSS_ACKNOWLEDGED", reason.replace(char::is_control, " "));
+        entry.detail.facts.loss = Some(Box::new(lost));
         self.write
             .submit(&origin, AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))))
             .await?;

@@ -145,3 +145,18 @@ impl From<v1::LoggedLookup> for Lookup {
         }
     }
 }
+
+/// A period whose commits the node has lost.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct LostPeriod {
+    /// Its start, if that is known.
+    pub since: Option<Time>,
+    /// Its latest possible end.
+    pub until: Option<Time>,
+}
+
+impl From<v1::LostPeriod> for LostPeriod {
+    fn from(period: v1::LostPeriod) -> Self {
+        Self { since: time(period.since), until: time(period.until) }
+    }
+}

@@ -17,6 +17,7 @@ impl PersonReport {
     pub fn html(&self, language: Language) -> String {
         let mut document = Document::new(&self.source, language);
         document.facts.extend(self.identity());
+        document.facts.extend(self.losses());
         document.warnings.extend(self.limitations.iter().map(|it| it.message()));
         document.sections = vec![
             self.status(),
@@ -33,6 +34,17 @@ impl PersonReport {
         ];
         document.sections.extend(self.uses_counter().then(|| self.pseudonyms_section()));
         document.page(&msg!(report_person_title))
+    }
+
+    fn losses(&self) -> impl Iterator<Item = (Message, Cell)> {
+        self.lost_periods.iter().filter_map(|lost| {
+            let until = self.date(lost.until?);
+            let period = match lost.since {
+                Some(since) => msg!(report_lost_between, since = self.date(since), until),
+                None => msg!(report_lost_until, until),
+            };
+            Some((msg!(report_lost_period), Cell::words(period)))
+        })
     }
 
     fn identity(&self) -> Vec<(Message, Cell)> {

@@ -9,7 +9,7 @@ use interlock_client::view::{
 use interlock_client::{Client, Error, IdType, Time, v1};
 use serde::Serialize;
 
-pub use self::entries::{Action, Activity, FollowUp, Identifier, Lookup};
+pub use self::entries::{Action, Activity, FollowUp, Identifier, Lookup, LostPeriod};
 pub use self::html::NO_REASON;
 use crate::Source;
 use crate::history::{Dispute, FlagHistory};
@@ -52,6 +52,9 @@ pub struct PersonReport {
     pub changes: Vec<EventView>,
     /// If retention has trimmed the journal: `changes` lacks what was recorded up to this time.
     pub changes_after: Option<Time>,
+    /// The acknowledged losses of data, from which entries about anyone may be missing.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lost_periods: Vec<LostPeriod>,
     /// Audit entries, including manual actions.
     pub actions: Vec<Action>,
     /// Look-ups at this node.
@@ -98,6 +101,7 @@ impl PersonReport {
             all.state = all.state.or(part.state);
             all.lookup_coverage = all.lookup_coverage.or(part.lookup_coverage);
             all.changes_after = all.changes_after.or(part.changes_after);
+            all.lost_periods.extend(part.lost_periods);
             all.flags.extend(part.flags);
             all.disputes.extend(part.disputes);
             all.follow_ups.extend(part.follow_ups);
@@ -132,6 +136,7 @@ impl PersonReport {
             disputes: sorted(all.disputes, |it: &Dispute| it.since),
             changes: sorted(all.changes, |it: &EventView| it.at),
             changes_after: time(all.changes_after),
+            lost_periods: sorted(all.lost_periods, |it: &LostPeriod| it.until),
             actions: all.actions.into_iter().map(Into::into).collect(),
             lookups: sorted(all.lookups, |it: &Lookup| it.at),
             lookups_since: all.lookup_coverage.as_ref().and_then(|log| time(log.since)),

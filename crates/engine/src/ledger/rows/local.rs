@@ -344,6 +344,9 @@ pub struct AuditFacts {
     /// Who approved that write.
     #[prost(string, optional, tag = "11")]
     pub approved_by: Option<String>,
+    /// The loss that was acknowledged. Releases up to 0.3.0 do not record it.
+    #[prost(message, optional, boxed, tag = "20")]
+    pub loss: Option<Box<super::LossRow>>,
 }
 
 impl AuditRow {

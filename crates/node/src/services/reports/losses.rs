@@ -1,17 +1,37 @@
 //! Finds past losses of data that may affect a report, whether or not they have been acknowledged.
 
+use interlock_engine::ledger::rows::AuditRow;
 use interlock_engine::replica::JournalEvent;
 use interlock_record::Time;
-use interlock_wire::v1;
+use interlock_wire::{time, timestamp, v1};
+use prost::Message as _;
 
 use super::Period;
 
-/// Ends the audit entry of an acknowledgement if the store itself had lost nothing.
-pub(in crate::services) const STORE_INTACT: &str = " (voided records only)";
+/// The period whose loss an audit entry acknowledges. Unlike the journal, that log is never trimmed.
+pub(super) fn lost_period(entry: &v1::AuditEntry) -> Option<v1::LostPeriod> {
+    if entry.act != "LOSS_ACKNOWLEDGED" {
+        return None;
+    }
+    let Some(loss) = AuditRow::decode(entry.entry.as_slice()).ok()?.facts().loss else {
+        return Some(v1::LostPeriod { since: None, until: entry.at });
+    };
+    let at = |micros| Time::from_micros(micros).map(timestamp);
+    (!loss.is_store_intact).then(|| v1::LostPeriod {
+        since: loss.since.and_then(at),
+        until: at(loss.committed_at.unwrap_or(loss.found_at)),
+    })
+}
 
-/// Whether an audit entry acknowledges lost history. Unlike the journal, that log is never trimmed.
-pub(super) fn acknowledges_loss(entry: &v1::AuditEntry) -> bool {
-    entry.act == "LOSS_ACKNOWLEDGED" && !entry.detail.ends_with(STORE_INTACT)
+/// Whether a loss reaches into the time for which a person's report lists changes or look-ups.
+/// Who the person is cannot matter: the loss may have taken every trace of them.
+pub(super) fn affects_person(report: &v1::ReportPersonResponse) -> bool {
+    let read = |at: Option<prost_types::Timestamp>| time(&at?).ok();
+    let changes = read(report.changes_after);
+    let lookups = report.lookup_coverage.as_ref().and_then(|log| read(log.since));
+    // An untrimmed journal has no start, which sorts first.
+    let start = changes.min(lookups.or(changes));
+    report.lost_periods.iter().any(|lost| start <= read(lost.until))
 }
 
 /// Reads the journal from the start of a period until now.
@@ -59,7 +79,55 @@ impl PeriodLosses {
 
 #[cfg(test)]
 mod tests {
+    use interlock_engine::ledger::rows::{AuditFacts, LossRow};
+
     use super::*;
+
+    fn instant(micros: Option<i64>) -> Option<prost_types::Timestamp> {
+        Time::from_micros(micros?).map(timestamp)
+    }
+
+    #[test]
+    fn an_acknowledgement_dates_its_loss_whatever_its_text() {
+        let restore = LossRow::of_restore(10, 30);
+        for (loss, expected) in [
+            (Some(restore), Some([Some(10), Some(30)])),
+            (Some(LossRow { committed_at: Some(20), ..restore }), Some([Some(10), Some(20)])),
+            (Some(LossRow { is_store_intact: true, ..restore }), None),
+            (None, Some([None, Some(40)])),
+        ] {
+            let facts = Some(AuditFacts { loss: loss.map(Box::new), ..AuditFacts::default() });
+            let entry = v1::AuditEntry {
+                act: "LOSS_ACKNOWLEDGED".to_owned(),
+                at: instant(Some(40)),
+                detail: "checked (voided records only)".to_owned(),
+                entry: prost::Message::encode_to_vec(&AuditRow { facts, ..AuditRow::default() }),
+                ..Default::default()
+            };
+            let period = lost_period(&entry).map(|it| [it.since, it.until]);
+            assert_eq!(period, expected.map(|it| it.map(instant)), "{loss:?}");
+        }
+    }
+
+    #[test]
+    fn a_persons_report_warns_until_retention_has_passed_the_loss() {
+        for (changes, lookups, is_affected) in [
+            (None, Some(30), true),
+            (Some(15), None, true),
+            (Some(30), Some(15), true),
+            (Some(30), Some(25), false),
+            (Some(30), None, false),
+        ] {
+            let log = v1::LookupCoverage { since: instant(lookups), ..Default::default() };
+            let report = v1::ReportPersonResponse {
+                changes_after: instant(changes),
+                lookup_coverage: Some(log),
+                lost_periods: vec![v1::LostPeriod { since: None, until: instant(Some(20)) }],
+                ..Default::default()
+            };
+            assert_eq!(affects_person(&report), is_affected, "{changes:?}, {lookups:?}");
+        }
+    }
 
     #[test]
     fn a_loss_affects_every_period_since_the_last_surviving_entry() {

@@ -20,7 +20,6 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
 use self::audit_search::AuditSearch;
-pub(super) use self::losses::STORE_INTACT;
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};

@@ -24,7 +24,7 @@ use super::super::journal_stream::floor;
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
-use super::losses::acknowledges_loss;
+use super::losses::{affects_person, lost_period};
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
 use crate::counter::CounterKey;
 
@@ -70,10 +70,11 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     let search = scanner.journal(1..end, search, read_changes).await?;
     let changes_after = floor(&scanner.context).await?.complete_after.map(timestamp);
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
-    let (search, has_loss) = scanner.rows(audit, (search, false), read_actions).await?;
+    let (search, lost_periods) = scanner.rows(audit, (search, Vec::new()), read_actions).await?;
     let lookup_coverage = send_lookups(&scanner, search.tags).await?;
-    let source = has_loss.then(|| scanner.context.source_after_loss());
-    Ok(Part { source, lookup_coverage, changes_after, ..Part::default() })
+    let last = Part { lookup_coverage, changes_after, lost_periods, ..Part::default() };
+    let source = affects_person(&last).then(|| scanner.context.source_after_loss());
+    Ok(Part { source, ..last })
 }
 
 fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
@@ -129,13 +130,13 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
 fn read_actions(
     _: &ReadContext,
-    (search, has_loss): &mut (Search, bool),
+    (search, lost_periods): &mut (Search, Vec<v1::LostPeriod>),
     rows: &[Row],
 ) -> Found<Part> {
     let mut actions = Vec::new();
     for (key, value) in rows {
         let entry = audit_entry(key, value);
-        *has_loss |= acknowledges_loss(&entry);
+        lost_periods.extend(lost_period(&entry));
         actions.extend(search.action(entry));
     }
     Ok(chunked(actions, |part: &mut Part| &mut part.actions))

@@ -35,7 +35,7 @@ fn write_secret(node: &Node, name: &str, text: &str) {
 }
 
 /// Puts a node's key under a passphrase.
-fn encrypt(node: &Node, passphrase: &str) {
+pub(crate) fn encrypt(node: &Node, passphrase: &str) {
     write_secret(node, "passphrase", passphrase);
     let path = |name: &str| node.path(name).display().to_string();
     let (key, new, file) = (path("feed.key"), path("new.key"), path("passphrase"));

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
-use crate::custody::{hand_over, start_signer};
+use crate::custody::{encrypt, hand_over, start_signer};
 use crate::doctoring::{doctor_output, found};
 use crate::encrypting::{Authority, install};
 use crate::eventually;
@@ -24,10 +24,12 @@ use crate::sso::issuer::Issuer;
 const SOCKET: &str = "socket = \"signer.sock\"";
 
 /// Runs `doctor`, and returns the finding with this name.
-fn finding(node: &Node, check: &str) -> Value {
-    let (_, lines) = doctor_output(node);
-    let parse = |line: &str| serde_json::from_str::<Value>(line).expect("JSON");
-    found(&lines.lines().map(parse).collect::<Vec<_>>(), check).clone()
+pub(crate) fn finding(node: &Node, check: &str) -> Value {
+    found(&findings(node), check).clone()
+}
+
+fn findings(node: &Node) -> Vec<Value> {
+    doctor_output(node).1.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
 }
 
 async fn reports_signer(node: &Node, cause: &str) {
@@ -51,6 +53,8 @@ async fn an_idle_node_reports_the_outage_and_the_return_of_its_signer() {
     let acme = &consortium.nodes[0];
     acme.answers().await;
     acme.signs().await;
+    let signing = finding(acme, "SIGNING");
+    assert!(signing["state"] == "GOOD" && signing["skipped"].is_null(), "{signing}");
 
     drop(signer);
     reports_signer(acme, "signer.sock").await;
@@ -114,6 +118,19 @@ async fn a_signer_with_another_key_is_refused_before_and_after_the_start() {
     assert!(!consortium.nodes[0].log().contains("broken off"), "no task waits for the signer");
 }
 
+#[test]
+fn doctor_says_when_it_lacks_the_passphrase_or_timedatectl() {
+    let consortium = Consortium::found(&["acme"]);
+    let acme = &consortium.nodes[0];
+    encrypt(acme, "a long enough passphrase");
+    assert_eq!(finding(acme, "PASSPHRASE")["skipped"], true);
+    let mut doctor = program();
+    doctor.args(["doctor", "--lang", "en", "--config"]).arg(acme.path("node.toml"));
+    let output = doctor.env("PATH", &acme.home).output().expect("the program starts");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(text.contains("skip   the clock's") && text.contains("\n2 not checked\n"), "{text}");
+}
+
 fn self_signed(change: impl FnOnce(&mut CertificateParams)) -> (String, String) {
     let mut params = CertificateParams::new(vec![HOST.to_string()]).expect("a valid name");
     params.not_after = date_time_ymd(2090, 1, 1);
@@ -172,7 +189,9 @@ fn doctor_loads_the_identity_providers_keys_or_says_that_it_did_not() {
         head.take_while(|line| !line.is_empty()).for_each(drop);
         write!(stream, "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{keys}", keys.len())
     });
-    let loaded = finding(acme, "SSO_PROVIDER");
+    let all = findings(acme);
+    assert_eq!(found(&all, "SSO_SIGN_IN")["skipped"], true);
+    let loaded = found(&all, "SSO_PROVIDER");
     assert!(loaded["state"] == "GOOD" && loaded["skipped"].is_null(), "{loaded}");
     provider.join().expect("no panic").expect("the keys were sent");
 }

@@ -97,6 +97,19 @@ async fn systemd_hears_that_the_node_is_ready_how_it_does_and_that_it_stops() {
     assert!(!lines.iter().any(|line| line.starts_with("WATCHDOG")), "nobody has asked: {lines:?}");
 }
 
+#[tokio::test]
+async fn systemd_hears_of_a_stopped_signer_and_of_its_return() {
+    let mut consortium = Consortium::found(&["acme"]);
+    hand_over(&consortium.nodes[0], "socket = \"signer.sock\"");
+    let manager = ServiceManager::start(&consortium);
+    manager.start_node(&mut consortium.nodes[0], &[]);
+    manager.hears("READY=1", 0).await;
+    let status = manager.hears("STATUS=", 0).await;
+    assert!(status.starts_with("STATUS=does not sign: cannot use the external signer"), "{status}");
+    let _signer = start_signer(&consortium, &consortium.nodes[0]).await;
+    manager.hears("STATUS=signs", 0).await;
+}
+
 /// Stands between a node and its signer. While `hangs`, it says when it was asked for a record, does not answer,
 /// and says when the node has given up.
 fn hanging(node: &Node, hangs: &Arc<AtomicBool>) -> mpsc::UnboundedReceiver<&'static str> {

@@ -1068,6 +1068,8 @@ doctor_clock_unconfirmed_why = expired data is kept, and signing waits if there 
 doctor_clock_unconfirmed_fix = correct the clock. If it is right, wait for another group (a lone member: one day), or run: { $command }
 doctor_clock_skipped = the clock's synchronisation was not checked: timedatectl gives no answer
 doctor_clock_standby = this machine's clock was not compared with other members: only the leader's is
+doctor_clock_leader = the leader's clock may be wrong
+doctor_clock_leader_fix = run this command on the leader's machine
 doctor_clock_suspect = this machine's clock may be wrong
 doctor_clock_drift_why = the node will stop signing if the offset grows
 doctor_clock_synchronised = the clock is synchronised
@@ -1211,7 +1213,7 @@ doctor_no_borrower_contact_fix =
        *[no] set borrower_contact in { $config } and restart the node (in a cluster, every node)
     }
 doctor_arrears_skipped = unreported arrears were not checked: the node runs an older version
-doctor_backup_skipped = backups were not checked: searching the journal took too long
+doctor_backup_skipped = backups were not checked: searching the journal failed or took too long
 doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
 doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk

@@ -1048,6 +1048,8 @@ doctor_clock_unconfirmed_why = 过期数据暂不销毁；如有其他独立机�
 doctor_clock_unconfirmed_fix = 请校准时钟。如时钟无误，可等待其他独立机构确认（仅有一家机构时等待一天），或执行：{ $command }
 doctor_clock_skipped = 未检查时钟同步：timedatectl 没有返回结果
 doctor_clock_standby = 未与其他机构比对本机时钟：仅比对主节点的时钟
+doctor_clock_leader = 主节点的时钟可能不准
+doctor_clock_leader_fix = 请在主节点所在的机器上运行本命令
 doctor_clock_suspect = 本机时钟可能有误
 doctor_clock_drift_why = 如果偏差继续增大，节点将停止签署记录
 doctor_clock_synchronised = 时钟已同步
@@ -1183,7 +1185,7 @@ doctor_no_borrower_contact_fix =
        *[no] 在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）
     }
 doctor_arrears_skipped = 未检查未再报送的逾期：节点运行的是旧版本
-doctor_backup_skipped = 未检查备份：搜索日志耗时过长
+doctor_backup_skipped = 未检查备份：搜索日志失败或耗时过长
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上

@@ -2,6 +2,7 @@
 
 mod charters;
 mod list_flag_times;
+mod standby;
 mod watch_journal;
 
 use std::pin::Pin;
@@ -85,6 +86,7 @@ impl Operator for OperatorService {
             frontier_digest: self.writer.freshness().frontier.0.to_vec(),
             not_signing,
             not_signing_diagnostic,
+            polls_signer: self.external_signer.is_some(),
             cursor: Cursor::new(&self.store, report.counters.journal).to_string(),
             late_records: report.counters.late_records,
             late_bursts: report.counters.late_bursts,
@@ -281,13 +283,8 @@ impl OperatorService {
             let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
             return v1::GetStatusResponse { not_signing, brake: None, cluster, ..own };
         };
-        // Each node checks applications over its own connection to the counter.
-        let counter = leaders.counter.clone().map(|theirs| match own.counter.clone() {
-            Some(ours) if theirs.problem.is_empty() => {
-                v1::CounterStatus { problem: ours.problem, ..theirs }
-            }
-            _ => theirs,
-        });
+        let counter =
+            leaders.counter.clone().map(|it| standby::counter_status(it, own.counter.as_ref()));
         v1::GetStatusResponse {
             counter,
             version: own.version,

@@ -10,6 +10,14 @@ use super::users::Users;
 const DRIFTS_FROM: u64 = 200_000;
 const MICROS_PER_MILLI: u64 = 1_000;
 
+/// Whose clock a status describes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ClockOwner {
+    ThisNode,
+    /// Peers compare only the leader's clock, so a standby reports that one.
+    Leader,
+}
+
 fn why() -> Message {
     msg!(doctor_clock_why)
 }
@@ -24,6 +32,7 @@ fn fix(users: &Users) -> Message {
 /// What a running node says of its clock. Returns whether it is wrong: then the node does not sign for that reason.
 pub(super) fn check_compared(
     clock: &v1::ClockStatus,
+    owner: ClockOwner,
     users: &Users,
     findings: &mut Vec<Finding>,
 ) -> bool {
@@ -40,18 +49,23 @@ pub(super) fn check_compared(
     let drifts = clock.ahead_micros.is_some_and(|ahead| ahead.unsigned_abs() >= DRIFTS_FROM);
     if !is_wrong && !drifts && clock.problem.is_empty() {
         findings.push(match offset {
+            _ if owner == ClockOwner::Leader => {
+                Finding::skipped("CLOCK", msg!(doctor_clock_standby))
+            }
             Some(offset) => Finding::good("CLOCK", offset),
             None => Finding::skipped("CLOCK", msg!(doctor_clock_not_compared)),
         });
         return false;
     }
-    let differs = || msg!(doctor_clock_suspect);
-    let what = offset.unwrap_or_else(differs);
+    let (what, remedy) = match owner {
+        ClockOwner::ThisNode => (offset.unwrap_or_else(|| msg!(doctor_clock_suspect)), fix(users)),
+        ClockOwner::Leader => (msg!(doctor_clock_leader), msg!(doctor_clock_leader_fix)),
+    };
     let finding = if is_wrong {
-        Finding::wrong("CLOCK", what, why(), fix(users))
+        Finding::wrong("CLOCK", what, why(), remedy)
     } else {
         let why = msg!(doctor_clock_drift_why);
-        Finding::warning("CLOCK", what, why, fix(users))
+        Finding::warning("CLOCK", what, why, remedy)
     };
     findings.push(finding.reported(&clock.problem, clock.problem_diagnostic.as_ref()));
     is_wrong
@@ -76,6 +90,7 @@ pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
 
 #[cfg(test)]
 mod tests {
+    use super::super::site::with_site;
     use super::*;
     use interlock_i18n::Language;
     use interlock_node::Config;
@@ -95,7 +110,7 @@ mod tests {
                 ..Default::default()
             };
             let mut findings = Vec::new();
-            let is_wrong = check_compared(&clock, &users, &mut findings);
+            let is_wrong = check_compared(&clock, ClockOwner::ThisNode, &users, &mut findings);
             assert_eq!(findings.len(), 1, "{clock:?}");
             (is_wrong, findings[0].text(Language::English), findings[0].text(Language::Chinese))
         };
@@ -113,5 +128,18 @@ mod tests {
         let (is_wrong, text, zh) = found(v1::ClockState::Wrong, Some(90_000_000), "correct it");
         assert!(is_wrong && text.starts_with("WRONG ") && text.contains("said: correct it"));
         assert!(zh.starts_with("错误   本机时钟比其他机构快 90.000 秒\n"), "{zh}");
+    }
+
+    #[test]
+    fn a_standby_does_not_take_the_leaders_clock_for_its_own() {
+        with_site("feed_key = 'f'", |site| {
+            for (ahead, expected) in [(3_000, "skip "), (700_000, "LOOK   the leader's clock")] {
+                let clock = v1::ClockStatus { ahead_micros: Some(ahead), ..Default::default() };
+                let mut findings = Vec::new();
+                check_compared(&clock, ClockOwner::Leader, &site.users, &mut findings);
+                let text = findings[0].text(Language::English);
+                assert!(text.starts_with(expected), "{text}");
+            }
+        });
     }
 }

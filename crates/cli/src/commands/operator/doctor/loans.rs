@@ -41,12 +41,7 @@ pub(super) async fn check(
             findings.extend(stale_loans(site, reporting).or_else(|| own_silence(reporting)));
             findings.extend(reporting.silent_members.iter().filter_map(silent_member));
         }
-        None => findings.push(Finding::note(
-            "STALE_LOANS",
-            msg!(doctor_arrears_unchecked),
-            msg!(doctor_arrears_unchecked_why),
-            msg!(doctor_arrears_unchecked_fix),
-        )),
+        None => findings.push(unfinished_scan()),
     }
     let cap = LoanSettings::max_renewal(Chain::fetch(node).await?.charters.policy_at(now()));
     let repeats = reporting.map_or(0, |it| it.repeated_flags);
@@ -65,6 +60,13 @@ async fn fetch(node: &Client) -> Result<Option<v1::ReportingStatus>, interlock_c
         }
     }
     Ok(None)
+}
+
+fn unfinished_scan() -> Finding {
+    let (what, why) = (msg!(doctor_arrears_unchecked), msg!(doctor_arrears_unchecked_why));
+    let mut finding = Finding::note("STALE_LOANS", what, why, msg!(doctor_arrears_unchecked_fix));
+    finding.is_skipped = true;
+    finding
 }
 
 fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding> {
@@ -122,4 +124,15 @@ fn renewal_capped(site: &Site<'_>, interval: Span, cap: Span) -> Finding {
             config = quoted(site.path)
         ),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_i18n::Language;
+
+    #[test]
+    fn an_unfinished_scan_counts_as_not_checked() {
+        let text = super::unfinished_scan().text(Language::English);
+        assert!(text.starts_with("skip ") && text.contains("do: run this command again"), "{text}");
+    }
 }

@@ -167,6 +167,7 @@ pub(super) fn check_open_files(site: &Site<'_>, findings: &mut Vec<Finding>) {
 
 #[cfg(test)]
 mod tests {
+    use super::super::site::with_site;
     use super::*;
 
     #[test]
@@ -180,5 +181,31 @@ mod tests {
         ] {
             assert_eq!(size(bytes), expected);
         }
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn each_disk_is_tested_once() {
+        // These are two file systems, so at least one is not that of the store.
+        for parent in ["/dev/shm", "/tmp"] {
+            let other = tempfile::tempdir_in(parent).expect("a temporary directory");
+            let keys = format!("feed_key = 'f'\nlast_signed = '{}/last'", other.path().display());
+            with_site(&keys, |site| {
+                let device = |path: &Path| path.metadata().expect("it exists").dev();
+                let disks = if device(site.path) == device(other.path()) { 1 } else { 2 };
+                let mut findings = Vec::new();
+                check_disk(site, &mut findings);
+                assert_eq!(findings.iter().filter(|it| it.check == "DISK_SPEED").count(), disks);
+            });
+        }
+    }
+
+    #[test]
+    fn unknown_free_space_is_reported() {
+        with_site("feed_key = 'f'", |site| {
+            let mut findings = Vec::new();
+            check_room(site, &site.config.data, &mut findings);
+            assert!(findings[0].is_skipped, "the directory does not exist");
+        });
     }
 }

@@ -1,6 +1,7 @@
 //! `interlock node doctor`: what is wrong with a node, why it matters, and what to do.
 
 mod access;
+mod backup;
 mod callers;
 mod clock;
 mod cluster;
@@ -171,7 +172,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     contact::check(&node, &site, &mut findings).await?;
     loans::check(&node, &site, &status, &mut findings).await?;
     if !status.stepped_clock {
-        running::check_backup(&node, &site, &mut findings).await;
+        findings.extend(backup::check(&node, &site).await);
     }
     let readiness = status.readiness.map(ReadinessView::from);
     if let Some(verdict) = &readiness {
@@ -222,7 +223,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
 impl Summary {
     fn text(&self, language: Language) -> String {
         let Self { wrong, warnings, skipped, readiness } = self;
-        let summary = match wrong + warnings {
+        let summary = match wrong + warnings + skipped {
             0 => msg!(doctor_summary_healthy),
             _ => msg!(doctor_summary, wrong, warnings),
         };
@@ -235,5 +236,19 @@ impl Summary {
             .map(|it| it.text(language))
             .collect();
         lines.join("\n")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_is_well_only_if_everything_was_checked() {
+        for (skipped, expected) in [(0, "all is well"), (2, "2 not checked\n0 wrong, 0 to look at")]
+        {
+            let summary = Summary { wrong: 0, warnings: 0, skipped, readiness: None };
+            assert_eq!(summary.text(Language::English), expected);
+        }
     }
 }

@@ -1,25 +1,17 @@
 //! The node itself: whether it runs and signs, and what it says is wrong.
 
-use interlock_client::Client;
 use interlock_client::view::{LossView, ReadinessView};
 use interlock_i18n::{Message, msg};
-use interlock_record::Span;
 use interlock_wire::v1;
 
-use super::clock;
+use super::clock::{self, ClockOwner};
 use super::finding::{Finding, State, see};
 use super::signer;
 use super::site::Site;
-use crate::clock::now;
 use crate::manual;
 use crate::output::quoted;
 use crate::times::LocalTime;
-use crate::view::{time, timestamp};
-
-/// Within that time there should be a backup.
-const BACKUP_WITHIN: Span = Span::from_days(2);
-/// A journal is not searched for longer.
-const SEARCH_LIMIT: std::time::Duration = std::time::Duration::from_secs(3);
+use crate::view::time;
 
 /// The node does not run: how to start it.
 pub(super) fn not_running(site: &Site<'_>, findings: &mut Vec<Finding>) {
@@ -49,13 +41,9 @@ pub(super) fn running(status: &v1::GetStatusResponse) -> Finding {
 /// What the node says of itself.
 pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
     let clock = status.clock.clone().unwrap_or_default();
-    let is_clock_wrong = clock::check_compared(&clock, &site.users, findings);
-    // A standby reports the leader's clock, which says nothing about this machine's.
-    if status.cluster.as_ref().is_some_and(|cluster| !cluster.is_leader)
-        && let Some(finding) = findings.last_mut().filter(|it| it.state == State::Good)
-    {
-        *finding = Finding::skipped("CLOCK", msg!(doctor_clock_standby));
-    }
+    let is_standby = status.cluster.as_ref().is_some_and(|cluster| !cluster.is_leader);
+    let owner = if is_standby { ClockOwner::Leader } else { ClockOwner::ThisNode };
+    let is_clock_wrong = clock::check_compared(&clock, owner, &site.users, findings);
     let is_outvoted = matches!(
         clock.problem_diagnostic.as_ref().map(v1::Diagnostic::code),
         Some(v1::DiagnosticCode::ClockSkewed | v1::DiagnosticCode::ClockBehindRecords)
@@ -229,53 +217,4 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             msg!(doctor_catching_up_fix),
         ));
     }
-}
-
-/// Looks in the journal for a backup of the last days, unless the node is younger.
-pub(super) async fn check_backup(node: &Client, site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let since = now().minus(BACKUP_WITHIN);
-    let search = async {
-        let any = v1::WatchJournalRequest { until_now: true, ..Default::default() };
-        let first = entry(node, any, false).await?;
-        let backups = v1::WatchJournalRequest {
-            since: Some(timestamp(since)),
-            until_now: true,
-            kinds: vec!["BACKUP_MADE".to_owned()],
-            ..Default::default()
-        };
-        Some((first, entry(node, backups, true).await))
-    };
-    let Ok(found) = tokio::time::timeout(SEARCH_LIMIT, search).await else {
-        findings.push(Finding::skipped("BACKUP", msg!(doctor_backup_skipped)));
-        return;
-    };
-    let Some((first, last)) = found else { return };
-    if let Some(at) = last {
-        findings.push(Finding::good("BACKUP", msg!(doctor_last_backup, time = at)));
-    } else if first.0 < since {
-        let file = format!("{}-$(date +%F).interlock", site.config.member);
-        findings.push(Finding::warning(
-            "BACKUP",
-            msg!(doctor_no_backup),
-            msg!(doctor_no_backup_why),
-            Message::verbatim(site.ask(&format!("store backup --out /backup/{file}"))),
-        ));
-    }
-}
-
-/// When the first or the last entry was written that was asked for.
-async fn entry(
-    node: &Client,
-    request: v1::WatchJournalRequest,
-    is_last: bool,
-) -> Option<LocalTime> {
-    let mut entries = node.stream(&request).await.ok()?;
-    let mut found = None;
-    while let Ok(Some(entry)) = entries.next().await {
-        found = time(entry.recorded_at);
-        if !is_last {
-            break;
-        }
-    }
-    found
 }

@@ -8,9 +8,6 @@ use super::finding::{Finding, see};
 use super::site::Site;
 use crate::manual;
 
-/// Nodes that know these charter rules also poll their signer. Earlier ones do not.
-const POLLING_SINCE_RULES: u32 = 4;
-
 /// Checks the signer of a stopped node. A signer may serve only one connection, so it is not asked
 /// while the node is running.
 pub(super) fn check_stopped(site: &Site<'_>) -> Option<Finding> {
@@ -28,7 +25,7 @@ pub(super) fn check_stopped(site: &Site<'_>) -> Option<Finding> {
 
 /// The finding for a node that reports no obstacle to signing.
 pub(super) fn signing(site: &Site<'_>, status: &v1::GetStatusResponse) -> Finding {
-    if site.config.signer.is_some() && status.newest_rules < POLLING_SINCE_RULES {
+    if site.config.signer.is_some() && !status.polls_signer {
         return Finding::skipped("SIGNING", msg!(doctor_signer_old_node));
     }
     Finding::good("SIGNING", msg!(doctor_signing))
@@ -40,23 +37,23 @@ pub(super) fn fix(site: &Site<'_>) -> Message {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::charter::NEWEST_CHARTER_RULES;
-    use interlock_node::Config;
-
-    use super::super::users::Users;
+    use super::super::site::with_site;
     use super::*;
 
     #[test]
     fn a_node_that_does_not_poll_its_signer_is_not_believed() {
-        let directory = tempfile::tempdir().expect("a directory");
-        let path = directory.path().join("node.toml");
-        let text = "charter = 'c'\nmember = 'acme'\npepper = 'p'\ndata = 'd'\nsigner.socket = 'k'\napi.socket = 's'\n";
-        std::fs::write(&path, text).expect("a writable directory");
-        let config = Config::load(&path).expect("a valid configuration");
-        let site = Site { path: &path, config: &config, users: Users::of(&config, false) };
-        for (newest_rules, is_skipped) in [(3, true), (NEWEST_CHARTER_RULES, false)] {
-            let status = v1::GetStatusResponse { newest_rules, ..Default::default() };
-            assert_eq!(signing(&site, &status).is_skipped, is_skipped);
-        }
+        with_site("signer.socket = 'k'", |site| {
+            for polls_signer in [false, true] {
+                let status = v1::GetStatusResponse { polls_signer, ..Default::default() };
+                assert_eq!(signing(site, &status).is_skipped, !polls_signer);
+            }
+        });
+    }
+
+    #[test]
+    fn a_signers_command_is_not_started() {
+        with_site("signer.command = ['false']", |site| {
+            assert!(check_stopped(site).is_some_and(|it| it.is_skipped));
+        });
     }
 }

@@ -71,3 +71,16 @@ pub(super) fn paths(paths: &[PathBuf]) -> String {
 pub(super) fn word(text: &str) -> String {
     quoted(Path::new(text))
 }
+
+/// Runs a test on a minimal configuration that has these further top-level keys.
+#[cfg(test)]
+pub(super) fn with_site(keys: &str, test: impl FnOnce(&Site<'_>)) {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let path = directory.path().join("node.toml");
+    let text = format!(
+        "charter = 'c'\nmember = 'acme'\npepper = 'p'\ndata = 'd'\napi.socket = 's'\n{keys}"
+    );
+    std::fs::write(&path, text).expect("a writable directory");
+    let config = Config::load(&path).expect("a valid configuration");
+    test(&Site { path: &path, config: &config, users: Users::of(&config, false) });
+}

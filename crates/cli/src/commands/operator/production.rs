@@ -20,15 +20,15 @@ pub(super) struct Setting {
     pub table: &'static str,
     pub key: &'static str,
     /// The value to write or recommend.
-    pub value: fn(&NodeValues) -> Value,
+    pub value: fn(&SettingInputs) -> Value,
     /// Whether a configuration has this protection, possibly with another value.
     pub is_met: fn(&Config) -> bool,
     /// What can happen without it.
     pub risk: fn() -> Message,
 }
 
-/// The values that differ between nodes.
-pub(super) struct NodeValues {
+/// The choices from which one node's settings are computed.
+pub(super) struct SettingInputs {
     /// The directory that the node may write to.
     pub state: PathBuf,
     pub country: Country,
@@ -188,7 +188,7 @@ impl Setting {
     }
 }
 
-impl NodeValues {
+impl SettingInputs {
     fn state_file(&self, name: &str) -> Value {
         self.state.join(name).display().to_string().into()
     }

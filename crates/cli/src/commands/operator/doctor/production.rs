@@ -11,7 +11,7 @@ use super::site::Site;
 use super::users::Users;
 use crate::chain::Chain;
 use crate::commands::operator::membership::node_of;
-use crate::commands::operator::production::{METRICS, NodeValues, missing};
+use crate::commands::operator::production::{METRICS, SettingInputs, missing};
 use crate::file::directory_of;
 use crate::manual;
 use crate::output::quoted;
@@ -56,7 +56,7 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     // The service can write only beside its store.
     let state = directory_of(&site.config.data);
     // Recommend the country and zone in use, so that stored data keeps its meaning.
-    let values = NodeValues {
+    let values = SettingInputs {
         state: std::path::absolute(state).unwrap_or_else(|_| state.to_owned()),
         country: site.config.country(),
         time_zone: TimeZone::system().iana_name().unwrap_or("AREA/CITY").to_owned(),

@@ -77,7 +77,6 @@ impl Init {
         };
         // Read before anybody is asked.
         Policy::from_toml(&policy.0, &policy.1)?;
-        member.check_production()?;
         let consortium = match consortium {
             Some(name) => Some(name),
             None => match Purpose::ask()? {

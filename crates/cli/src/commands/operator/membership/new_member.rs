@@ -19,7 +19,7 @@ use super::questions::answer;
 use super::values;
 use crate::commands::governance::charter::{MemberLine, QuotaLine};
 use crate::commands::operator::production::{
-    BRAKE_CUSTOMERS, METRICS, NodeValues, SETTINGS, missing,
+    BRAKE_CUSTOMERS, METRICS, SETTINGS, SettingInputs, missing,
 };
 use crate::exit::{Failure, say};
 use crate::file::read_text;
@@ -97,7 +97,7 @@ pub(super) struct NewMember {
     /// The contact for borrowers, if the charter's rules are too old to hold it.
     local_contact: Option<String>,
     pub country: Option<Country>,
-    production: Option<NodeValues>,
+    production: Option<SettingInputs>,
     keys: Vec<NewKey>,
     owner: Option<Owner>,
 }
@@ -173,12 +173,12 @@ impl MemberArgs {
         let state = files.relative(&files.state);
         let chosen = country.zip(self.time_zone).filter(|_| self.production);
         let production =
-            chosen.map(|(country, time_zone)| NodeValues { state, country, time_zone, metrics });
+            chosen.map(|(country, time_zone)| SettingInputs { state, country, time_zone, metrics });
         Ok(NewMember { line, files, governance, local_contact, country, production, keys, owner })
     }
 
     /// Checks that `--production` has the values for which there is no safe default.
-    pub(super) fn check_production(&self) -> Result<(), Failure> {
+    fn check_production(&self) -> Result<(), Failure> {
         if !self.production {
             return Ok(());
         }
@@ -285,7 +285,7 @@ impl NewMember {
                 None => error,
             }
         })?;
-        if let Some(NodeValues { metrics, .. }) = &self.production {
+        if let Some(SettingInputs { metrics, .. }) = &self.production {
             say(&format!("wrote the production settings, with metrics on {metrics}"));
             say(&format!(
                 "adjust [brake] to your portfolio: it engages after {BRAKE_CUSTOMERS} customers an hour"
@@ -366,7 +366,7 @@ mod tests {
             governance: None,
             local_contact: None,
             country: Some(country),
-            production: Some(NodeValues { state, country, time_zone, metrics: METRICS }),
+            production: Some(SettingInputs { state, country, time_zone, metrics: METRICS }),
             keys: Vec::new(),
             owner: None,
         };

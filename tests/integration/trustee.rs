@@ -107,6 +107,12 @@ fn report(node: &Node, who: usize, ago: i64, status: &str) -> Value {
         .json
 }
 
+/// The cause of each withdrawal in the outcome of a report.
+fn causes(outcome: &Value) -> Vec<&str> {
+    let statements = outcome["statements"].as_array().expect("a list");
+    statements.iter().map(|it| it["cause"].as_str().expect("a withdrawal")).collect()
+}
+
 async fn announces(node: &Node, who: usize, measure: &str) {
     eventually(&format!("{} announces {measure} for person {who}", node.name), async || {
         let found = node.ask(&format!("lookup --id-number {}", person(who))).json;
@@ -158,22 +164,26 @@ async fn a_trustees_repayments_become_withdrawals() {
     assert_eq!(report(&desk, 1, 3, OVERDUE)["why_diagnostic"]["code"], "LOAN_NOT_REPAYMENT");
     for status in ["SETTLED --dry-run", "SETTLED"] {
         let outcome = report(&desk, 1, 2, status);
-        let statements = outcome["statements"].as_array().expect("a list");
-        let causes: Vec<_> = statements.iter().map(|it| &it["cause"]).collect();
         assert_eq!(
-            json!([outcome["result"], outcome["before"], outcome["after"], causes]),
+            json!([outcome["result"], outcome["before"], outcome["after"], causes(&outcome)]),
             json!(["APPLIED", "LOCK", "REVIEW", ["REPAID", "REPAID"]]),
             "{outcome}"
         );
     }
     let repeat = report(&desk, 1, 2, "SETTLED");
     assert_eq!(json!([repeat["result"], repeat["why_diagnostic"]]), json!(["UNCHANGED", null]));
-    for loan in ["L-22", "L-3 --dry-run"] {
-        let words =
-            format!("loan report {loan} --id-number {} --as-of 1d --status SETTLED", person(2));
+    for loan in ["L-22", "L-3"] {
+        let words = format!(
+            "loan report {loan} --id-number {} --as-of {} --status SETTLED",
+            person(2),
+            day(1)
+        );
         let outcome = desk.ask(&words).json;
         assert_eq!(outcome["why_diagnostic"]["code"], "LOAN_REPAYMENT_UNMATCHED", "{outcome}");
     }
+    // L-3 is the third person's, whose arrears were true and must stay in their history.
+    let corrected = report(&desk, 3, 1, "SETTLED --correction");
+    assert_eq!(causes(&corrected), ["REPAID", "REPAID"], "{corrected}");
 
     let cure = |options: &str| desk.ask(&format!("flag cure --id-number {} {options}", person(2)));
     cure("--kind IDENTITY_VERIFIED").fails_with("a trustee only withdraws");
@@ -187,7 +197,7 @@ async fn a_trustees_repayments_become_withdrawals() {
         );
     }
 
-    for who in 1..=2 {
+    for who in 1..=3 {
         announces(acme, who, "REVIEW").await;
     }
 }

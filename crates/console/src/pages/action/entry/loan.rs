@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use axum::Form;
 use axum::extract::{Path, Query};
 use interlock_client::term::wire;
-use interlock_client::view::{LoanOutcomeView, LoanResult, LoanStatus, LoanView};
+use interlock_client::view::{DerivedKind, LoanOutcomeView, LoanResult, LoanStatus, LoanView};
 use interlock_client::{Measure, PreviewLoans, Time, timestamp, v1};
 use interlock_i18n::{Message, msg};
 use jiff::civil::Date;
@@ -142,7 +142,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
     let mut effect =
         Effect { needs_approval, ..effect(&outcome) }.summarised(summary, loan_caveat(&outcome));
     // A trustee's node has the loan's flags, but none of its reports.
-    let has_records = outcome.statements.iter().any(|it| it.kind.name() == "WITHDRAWAL");
+    let has_records = outcome.statements.iter().any(|it| it.kind == DerivedKind::Withdrawal);
     effect.notes.extend((stored.is_none() && !has_records).then(|| msg!(ui_loan_new)));
     Ok(Plan { request: Request::Loan(request), effect, size: 1 })
 }

@@ -71,7 +71,10 @@ pub(super) struct Derived {
 /// `history` must cover the borrower's tags and the retracted ones.
 pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
     let mut this = Derivation::new(number, loan, history);
-    this.retract();
+    // The flags are the former member's, so a trustee's mistaken report says nothing against them.
+    if !history.reader.is_trustee() {
+        this.retract();
+    }
     this.undo();
     this.withdraw_corrected_states();
     if loan.is_current() {

@@ -17,9 +17,11 @@ use crate::doctoring::{doctor_output, found};
 use crate::encrypting::{Authority, install};
 use crate::eventually;
 use crate::flooding::metric;
+use crate::governed::word;
 use crate::node::{Node, program};
 use crate::process::reserve_address;
 use crate::sso::issuer::Issuer;
+use crate::tokens::create;
 
 const SOCKET: &str = "socket = \"signer.sock\"";
 
@@ -129,6 +131,21 @@ fn doctor_says_when_it_lacks_the_passphrase_or_timedatectl() {
     let output = doctor.env("PATH", &acme.home).output().expect("the program starts");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(text.contains("skip   the clock's") && text.contains("\n2 not checked\n"), "{text}");
+}
+
+#[tokio::test]
+async fn doctor_with_a_token_finds_the_backup_but_cannot_list_tokens() {
+    let consortium = Consortium::found(&["acme"]);
+    consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = 'tokens.toml'");
+    let consortium = consortium.run(1).await;
+    let acme = &consortium.nodes[0];
+    let token = create(acme, "desk", &["--role", "operate,watch,govern"]);
+    acme.online(&["store", "backup", "--out", word(&acme.path("backup"))]).success();
+    let mut doctor = program();
+    doctor.args(["doctor", "--lang", "en", "--config"]).arg(acme.path("node.toml"));
+    let output = doctor.env("INTERLOCK_TOKEN", token).output().expect("the program starts");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(text.contains("skip   the tokens") && text.contains("last backup"), "{output:?}");
 }
 
 fn self_signed(change: impl FnOnce(&mut CertificateParams)) -> (String, String) {

@@ -22,6 +22,8 @@ use super::{
     Backing, KEY, Rig, about, check, counts, found, on_both_stores, open_disputes, refusal, report,
     write_secret,
 };
+use crate::doctoring::doctor_output;
+use crate::eventually;
 use crate::governed::{SEEN_SOON, all_at};
 use crate::released::releases::RELEASE_2D1D4D7F;
 
@@ -81,6 +83,11 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     );
     all_at(&[acme, bolt], 2).await;
     assert_eq!(counts(acme, 1).await.1, 1, "its entries still count");
+    eventually("doctor admits that it has not tried both instances", async || {
+        let (_, lines) = doctor_output(acme);
+        lines.contains("COUNTER_INSTANCES").then_some(()).ok_or(lines)
+    })
+    .await;
     assert_eq!(refusal(cato).await, "COUNTER_NOT_A_MEMBER");
 
     std::fs::copy(rig.consortium.export(bolt), desk.path("charter.toml")).expect("the file exists");
@@ -268,7 +275,7 @@ async fn a_released_node_decides_alike_and_refuses_a_switched_store() {
     acme.terminate().await;
     acme.reconfigure(|config| drop(config.remove("counter")));
     acme.start_program(&released);
-    crate::eventually("the old program refuses the store", async || {
+    eventually("the old program refuses the store", async || {
         if acme.log().contains("format") { Ok(()) } else { Err(acme.log()) }
     })
     .await;

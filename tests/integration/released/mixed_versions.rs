@@ -10,6 +10,7 @@ use super::mixed_consortium::{MixedConsortium, raise, subject};
 use super::releases::{Release, test_each_release};
 use crate::doctoring::doctor;
 use crate::eventually;
+use crate::health::finding;
 use crate::node::{program, program_at};
 use crate::process::reserve_address;
 use crate::undialable::hide;
@@ -113,6 +114,7 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
     let (_, findings) = doctor(&dune.node);
     let one_way = findings.iter().filter(|finding| finding["check"] == "PEER_CONNECTED");
     assert_eq!(one_way.count(), 2, "{findings:?}");
+    assert_eq!(finding(&acme.node, "STALE_LOANS")["skipped"], true, "an older node has no scan");
 
     // With one more upgrade, a quorum answers dune.
     consortium.nodes[0].upgrade(&today).await;

@@ -5,6 +5,7 @@
 
 mod chain;
 mod conflicts;
+mod difference;
 mod effect;
 pub mod file;
 mod read;
@@ -20,6 +21,7 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
+pub use difference::KeyChange;
 pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
     BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter,

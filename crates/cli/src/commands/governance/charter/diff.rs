@@ -1,13 +1,12 @@
 //! `interlock charter diff`: what changes between two versions, key by key.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::ops::Deref;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::Charter;
+use interlock_engine::charter::{Charter, KeyChange};
 use serde::Serialize;
-use toml::Value;
 
 use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};
 use crate::chain::CharterFile;
@@ -33,14 +32,17 @@ pub(crate) struct Diff {
     new: PathBuf,
 }
 
-/// A key that changes.
+/// A changed key that prints as a line of a difference.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(super) struct Change {
-    pub key: String,
-    /// None: it was not there.
-    pub before: Option<String>,
-    /// None: it is no longer there.
-    pub after: Option<String>,
+#[serde(transparent)]
+pub(super) struct Change(pub KeyChange);
+
+impl Deref for Change {
+    type Target = KeyChange;
+
+    fn deref(&self) -> &KeyChange {
+        &self.0
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -54,62 +56,20 @@ impl Diff {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (old, new) = (CharterFile::read(&self.old)?, CharterFile::read(&self.new)?);
         if let CharterFile::Chain(chain) = &old {
-            warn_of_discarded(&chain.charters, new.newest())?;
+            warn_of_discarded(&chain.charters, new.newest());
         }
         let (old, new) = (old.newest(), new.newest());
         warn_of_policy(new);
         note_superseding(old, new);
-        let changes = changes(old, new)?;
+        let changes = changes(old, new);
         output.result(&Difference { from: old.version, to: new.version, changes })?;
         Ok(Exit::Done)
     }
 }
 
 /// What changes, in order of key.
-pub(super) fn changes(old: &Charter, new: &Charter) -> anyhow::Result<Vec<Change>> {
-    let (old, new) = (keys(old)?, keys(new)?);
-    let all: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
-    let change = |key: &&String| {
-        let (before, after) = (old.get(*key).cloned(), new.get(*key).cloned());
-        (before != after).then(|| Change { key: (*key).clone(), before, after })
-    };
-    Ok(all.iter().filter_map(change).collect())
-}
-
-/// Every key with its value; those that have a default which depends on others are spelt out.
-fn keys(charter: &Charter) -> anyhow::Result<BTreeMap<String, String>> {
-    let mut keys = BTreeMap::new();
-    flatten(String::new(), &Value::Table(charter.text.parse()?), &mut keys);
-    keys.insert("quorum".to_owned(), charter.quorum.to_string());
-    Ok(keys)
-}
-
-fn flatten(path: String, value: &Value, keys: &mut BTreeMap<String, String>) {
-    let below =
-        |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
-    match value {
-        Value::Table(table) if !table.is_empty() => {
-            for (key, value) in table {
-                flatten(below(key), value, keys);
-            }
-        }
-        Value::Array(list) if list.iter().any(Value::is_table) => {
-            for (index, value) in list.iter().enumerate() {
-                flatten(below(&name_of(value, index)), value, keys);
-            }
-        }
-        Value::String(text) => drop(keys.insert(path, text.clone())),
-        other => drop(keys.insert(path, other.to_string())),
-    }
-}
-
-/// A member's id, a feed's number, or the place in the list.
-fn name_of(value: &Value, index: usize) -> String {
-    match (value.get("id"), value.get("number")) {
-        (Some(Value::String(id)), _) => id.clone(),
-        (None, Some(Value::Integer(number))) => number.to_string(),
-        _ => (index + 1).to_string(),
-    }
+pub(super) fn changes(old: &Charter, new: &Charter) -> Vec<Change> {
+    old.changes_to(new).into_iter().map(Change).collect()
 }
 
 /// A value for whoever reads it: a terminal shows times in its own time zone.

@@ -43,6 +43,7 @@ const LAYERS: &[&str] = &[
     "member::trim",
     "start",
     "view",
+    "review",
 ];
 
 fn sources(path: &Path) -> Vec<PathBuf> {
@@ -65,7 +66,17 @@ fn every_folder_and_part_of_the_replica_imports_only_lower_ones() {
     folders.dedup();
     assert_eq!(
         folders,
-        ["step", "evidence", "replication", "decide", "publish", "member", "start", "view"]
+        [
+            "step",
+            "evidence",
+            "replication",
+            "decide",
+            "publish",
+            "member",
+            "start",
+            "view",
+            "review"
+        ]
     );
 
     let replica = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/replica");

@@ -133,16 +133,37 @@ impl Charters {
         if self.known.contains_key(&charter.id()) {
             return Ok(None);
         }
+        sign::check(self.predecessor_of(&charter)?, &charter, &signed.signatures)?;
+        self.with_unchecked(charter).map(Some)
+    }
+
+    /// The chain that would follow if a quorum signed `draft` and an operator applied it.
+    ///
+    /// # Errors
+    /// [`BadCharter`], if it would be refused.
+    pub fn with_draft(&self, draft: Charter) -> Result<Self, BadCharter> {
+        self.predecessor_of(&draft)?;
+        let after = self.with_unchecked(draft)?;
+        self.may_advance_to(&after)?;
+        Ok(after)
+    }
+
+    /// The version that `charter` names as the one before it, if it may follow that.
+    fn predecessor_of(&self, charter: &Charter) -> Result<&Charter, BadCharter> {
         let Some(previous) = charter.previous.as_ref().and_then(|id| self.known.get(id)) else {
             return Err(BadCharter::UnknownPrevious(charter.previous.unwrap_or(charter.id())));
         };
-        succession::check(previous, &charter)?;
+        succession::check(previous, charter)?;
         if let Some(later) =
             ancestry(&self.known, previous).find(|it| it.issued_at > charter.effective_from)
         {
             return Err(NotASuccessor::Backdated { of: later.version }.into());
         }
-        sign::check(previous, &charter, &signed.signatures)?;
+        Ok(previous.as_ref())
+    }
+
+    /// Adds a version if there is room for it.
+    fn with_unchecked(&self, charter: Charter) -> Result<Self, BadCharter> {
         if self.known.len() >= MAX_POLICIES {
             return Err(BadCharter::TooMany { what: "charter versions", most: MAX_POLICIES });
         }
@@ -153,7 +174,7 @@ impl Charters {
         }
         let mut known = self.known.clone();
         known.insert(charter.id(), Arc::new(charter));
-        Ok(Some(Self::choose(known, self.chain[0].clone())))
+        Ok(Self::choose(known, self.chain[0].clone()))
     }
 
     /// Builds the chain: follows each version's successor until there is none, or several rivals.

@@ -5,6 +5,7 @@ mod changes;
 mod decisions;
 mod draft;
 mod evidence;
+mod forecast;
 mod format;
 mod keys;
 mod layers;
@@ -19,6 +20,7 @@ pub(crate) use decisions::{history_key, with_history};
 pub use draft::{Draft, row};
 pub(crate) use evidence::EvidenceSize;
 pub use evidence::evidence_of;
+pub(crate) use forecast::ForecastLedger;
 pub use format::{BASE_FORMAT, Feature, NEWEST_FORMAT, format_of_backup};
 pub use keys::{
     APPROVALS, BRAKE_WINDOW, BRAKED, CUSTOMER_CHANGES, CUSTOMERS, DisputeOf, EXPIRIES, LOANS,

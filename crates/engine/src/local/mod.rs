@@ -10,6 +10,7 @@ mod approval;
 mod audit;
 mod borrower;
 mod identifier;
+mod moves;
 mod overlay;
 mod person;
 mod profile;
@@ -24,6 +25,8 @@ pub use approval::{APPROVAL_LIFETIME, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS};
 pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags, preference_key};
+pub(crate) use moves::Account;
+pub use moves::{MAX_MOVE_EXAMPLES, MoveGroup, Moves};
 pub use overlay::Overlay;
 pub use person::{
     Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in, refused_identifier,

@@ -9,7 +9,7 @@ use std::fmt;
 
 use interlock_record::{FeedHead, FeedId, SignedRecord, SubjectTag, Time, VerifiedRecord};
 
-use crate::charter::Charter;
+use crate::charter::{Charter, Charters};
 use crate::ledger::rows::{
     EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StatementRow, StoredRow, measure,
 };
@@ -154,7 +154,7 @@ pub fn recompute(
     });
     // Any member's view will do. Without a feed there are no records.
     let Some(feed) = feeds.into_iter().next() else { return Ok(Recomputed::default()) };
-    let replica = Replica::reader(&*fresh, first, feed)?;
+    let replica = Replica::reader(&*fresh, Charters::first(first), feed)?;
     let damaged = Recomputed::default();
     let mut recomputation = Recomputation { ledger, replica, fresh, now, read_through: 0, damaged };
     recomputation.begin()?;

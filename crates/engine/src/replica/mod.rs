@@ -10,6 +10,7 @@ mod evidence;
 mod member;
 mod publish;
 mod replication;
+mod review;
 mod start;
 mod step;
 mod view;
@@ -50,6 +51,10 @@ pub use replication::gossip::{
     ASKED_LAST, EXCHANGE_CHARTERS_EVERY, FeedGap, HIDDEN_FEED_PEERS, LATE_AFTER, LATE_BURST_FLAGS,
     LATE_BURST_WINDOW, OWN_FEED_TIMEOUT, PULL_GRACE, PeerView, PullReader, PullTooLarge,
     UNDELIVERED_IN_A_ROW, WITHHOLDING_AFTER, Withholding, WithholdingSign,
+};
+pub use review::{
+    Announced, AnnouncedComparison, AnnouncedMoves, CharterReview, ComparedTag, CustomerEffect,
+    ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use step::clock::{

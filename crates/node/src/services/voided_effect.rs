@@ -17,10 +17,10 @@ impl ReadContext {
         let (this, charters) = (self.clone(), self.charters.now());
         let VoidedEffect { repaid_flags, repaid_loans, rises, is_partial } =
             read_store(move || voided_effect(this.evidence_reader(&charters), feed, last)).await?;
-        let rises = rises.into_iter().map(|((from, to), people)| v1::MeasureMove {
+        let rises = rises.groups.into_iter().map(|((from, to), group)| v1::MeasureMove {
             from: measure_number(from),
             to: measure_number(to),
-            people,
+            people: group.count,
         });
         Ok(v1::VoidedEffect {
             repaid_flags: repaid_flags.iter().map(|id| id.0.to_vec()).collect(),

@@ -16,6 +16,7 @@ mod careful;
 mod cases;
 mod changes;
 mod charter_conflicts;
+mod charter_review;
 mod clock_jumps;
 mod clocks;
 mod cost;

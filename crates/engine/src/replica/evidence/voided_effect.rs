@@ -8,8 +8,9 @@ use interlock_record::{
 };
 
 use crate::evidence::assemble;
-use crate::ledger::rows::PositionedStatement;
-use crate::ledger::{LedgerError, evidence_of};
+use crate::ledger::rows::{LocalRow, PositionedStatement};
+use crate::ledger::{LedgerError, evidence_of, row};
+use crate::local::{Account, Moves};
 use crate::replica::evidence::index::{
     Ineligible, SearchLimits, SubjectEvidence, check_eligibility, recalled_subjects, subject_of,
 };
@@ -28,8 +29,9 @@ pub struct VoidedEffect {
     pub repaid_flags: Vec<StatementId>,
     /// The activities that run although those records close them as repaid.
     pub repaid_loans: Vec<StatementId>,
-    /// How many subjects go from one announced measure to a more severe one.
-    pub rises: BTreeMap<(Measure, Measure), u64>,
+    /// The people who go from one announced measure to a more severe one. Only registrations say which
+    /// tags are one person's, so any other tag counts as a person.
+    pub rises: Moves,
     /// Whether there were too many statements to examine them all.
     pub is_partial: bool,
 }
@@ -48,6 +50,7 @@ pub fn voided_effect(
         |at: Position| (at.member, at.feed) == (feed.member, feed.number) && at.sequence > last;
     let (subjects, is_partial) = subjects_after(reader, feed, last)?;
     let mut effect = VoidedEffect { is_partial, ..VoidedEffect::default() };
+    let mut measures = BTreeMap::new();
     for tag in subjects {
         let Some(rows) = evidence_of(reader.ledger, tag)? else { continue };
         let (mut with, mut without) = (Vec::new(), Vec::new());
@@ -63,14 +66,49 @@ pub fn voided_effect(
                 Some(_) => {}
             }
         }
-        effect.add(&history(reader, tag, with), &history(reader, tag, without));
+        let (with, without) = (history(reader, tag, with), history(reader, tag, without));
+        effect.add_repayments(&with, &without);
+        let announced = |history: &History<'_>| {
+            timeline(&reader.setting(), &history.tags[0].known.evidence).announced(with.tags[0].at)
+        };
+        measures.insert(tag, (announced(&with), announced(&without)));
     }
-    Ok(effect)
+    Ok(VoidedEffect { rises: rises(reader, &measures)?, ..effect })
+}
+
+/// The people whose most severe measure rises if these tags' measures change.
+fn rises(
+    reader: EvidenceReader<'_>,
+    measures: &BTreeMap<SubjectTag, (Measure, Measure)>,
+) -> Result<Moves, LedgerError> {
+    let EvidenceReader { ledger, charters, now, .. } = reader;
+    let (mut rises, mut references) = (Moves::default(), BTreeSet::new());
+    for (tag, &rise) in measures.iter().filter(|(_, (from, to))| to > from) {
+        let customers = row::<LocalRow>(ledger, &tag.0)?.unwrap_or_default().customers;
+        if customers.is_empty() {
+            rises.add(rise, tag);
+        }
+        references.extend(customers.into_iter().map(|it| it.reference));
+    }
+    for reference in &references {
+        let account = Account::read(ledger, reference, charters.at(now).pepper_epoch)?;
+        let (mut from, mut to) = (Measure::None, Measure::None);
+        for rows in &account.profile.tags {
+            let scope = rows.decision.as_ref().and_then(|it| it.consortium.as_ref());
+            let stored = scope.map_or(Measure::None, |it| it.announced(now));
+            let (old, new) = measures.get(&rows.tag).copied().unwrap_or((stored, stored));
+            (from, to) = (from.max(old), to.max(new));
+        }
+        if to > from {
+            rises.add_holder((from, to), &account);
+        }
+    }
+    Ok(rises)
 }
 
 impl VoidedEffect {
     /// Compares one subject's evidence with and without the voided statements.
-    fn add(&mut self, with: &History<'_>, without: &History<'_>) {
+    fn add_repayments(&mut self, with: &History<'_>, without: &History<'_>) {
         let flags =
             without.own_flags(|it| it.is_live() && is_repaid(it, with) && !is_repaid(it, without));
         self.repaid_flags.extend(flags.iter().map(|it| it.placed.id));
@@ -80,12 +118,6 @@ impl VoidedEffect {
             {
                 self.repaid_loans.push(id);
             }
-        }
-        let (setting, at) = (with.reader.setting(), with.tags[0].at);
-        let from = timeline(&setting, &with.tags[0].known.evidence).announced(at);
-        let to = timeline(&setting, &without.tags[0].known.evidence).announced(at);
-        if to > from {
-            *self.rises.entry((from, to)).or_default() += 1;
         }
     }
 }

@@ -99,13 +99,13 @@ impl Replica {
     /// to compute what follows from them.
     pub(crate) fn reader(
         ledger: &dyn Ledger,
-        first: Charter,
+        charters: Charters,
         feed: FeedId,
     ) -> Result<Self, LedgerError> {
         let signer = Arc::new(SigningKey::from_seed([0; 32]));
         let signing =
             Signing { feed, signer, start: SigningPrecondition::Careful { last_signed: None } };
-        let replica = Self::resume(ledger, Charters::first(first), Vec::new(), signing)?;
+        let replica = Self::resume(ledger, charters, Vec::new(), signing)?;
         Ok(replica.without_clock_check())
     }
 

@@ -177,6 +177,16 @@ impl Feeds {
             }
         };
         save(signed, &charters, work);
+        self.adopt_charters(charters, work)?;
+        Ok(Ok(self.charters.newest().version))
+    }
+
+    /// Replaces the known versions, and updates what depends on them.
+    pub(crate) fn adopt_charters(
+        &mut self,
+        charters: Charters,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
         let before = std::mem::replace(&mut self.charters, Arc::new(charters));
         self.journal_change(&before, work);
         if before.newest().id() != self.charters.newest().id() {
@@ -189,7 +199,7 @@ impl Feeds {
         // The claim tells peers that there is a new version.
         self.gossip.announce_by(work.now);
         work.effects.push(Effect::CharterChanged(self.charters.clone()));
-        Ok(Ok(self.charters.newest().version))
+        Ok(())
     }
 
     fn journal_change(&self, before: &Charters, work: &mut Work<'_>) {

@@ -1,0 +1,158 @@
+//! Compares the consortium's announced measures with and without a change, tag by tag.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use interlock_record::{Measure, SubjectTag, Time};
+
+use crate::charter::Charters;
+use crate::evidence::Evidence;
+use crate::ledger::{Column, Ledger, LedgerError};
+use crate::local::Moves;
+use crate::policy::{Policy, Schedule};
+use crate::replica::evidence::index::subject_evidence;
+use crate::timeline::{EvaluationContext, Perspective, timeline};
+
+/// How many rows a scan reads at once.
+pub(super) const ROWS_PER_PAGE: usize = 1_000;
+
+/// A scan of all evidence. In every pair, the state without the change comes first.
+#[derive(Debug)]
+pub struct AnnouncedComparison {
+    evaluators: [Evaluator; 2],
+    at: Time,
+    /// The key from which to read on; `None` at the end.
+    next: Option<Vec<u8>>,
+    /// The number of tags that were evaluated.
+    pub subjects: u64,
+    /// Those of them that have a measure with or without the change.
+    pub borrowers: AnnouncedMoves,
+}
+
+/// How announced measures differ with a change.
+#[derive(Debug, Default)]
+pub struct AnnouncedMoves {
+    /// By the measures without and with the change, which may be equal.
+    pub moves: Moves,
+    /// Those whom the change leaves with a measure only through `exit_percent`: by that measure, and
+    /// the one that they would have otherwise.
+    pub kept: Moves,
+}
+
+/// An announced measure.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Announced {
+    measure: Measure,
+    /// What it would be without `exit_percent`.
+    entered: Measure,
+}
+
+/// A tag, with its measures without and with a change.
+pub type ComparedTag = (SubjectTag, [Announced; 2]);
+
+/// Evaluates evidence under one schedule of policies.
+#[derive(Debug)]
+pub(super) struct Evaluator {
+    pub charters: Arc<Charters>,
+    pub policies: Schedule,
+    /// The same policies, under which a measure ends as soon as its threshold is not met.
+    without_hysteresis: Schedule,
+    view: Perspective,
+}
+
+impl AnnouncedComparison {
+    /// Compares the charters' policies with `proposed`.
+    pub fn of_policies(charters: &Arc<Charters>, proposed: Schedule, at: Time) -> Self {
+        Self::new([(charters, charters.policies().clone()), (charters, proposed)], at)
+    }
+
+    pub(super) fn new(sides: [(&Arc<Charters>, Schedule); 2], at: Time) -> Self {
+        let evaluators = sides.map(|(charters, policies)| {
+            Evaluator::new(charters.clone(), policies, Perspective::Consortium)
+        });
+        let borrowers = AnnouncedMoves::default();
+        Self { evaluators, at, next: Some(Vec::new()), subjects: 0, borrowers }
+    }
+
+    /// Evaluates the next tags, and returns those with a measure; `None` at the end. `changed` is the
+    /// ledger with the change, if other evidence may count there.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn read_page(
+        &mut self,
+        ledger: &dyn Ledger,
+        changed: Option<&dyn Ledger>,
+    ) -> Result<Option<Vec<ComparedTag>>, LedgerError> {
+        let Some(from) = self.next.take() else { return Ok(None) };
+        let mut rows = ledger.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?;
+        if let Some(changed) = changed {
+            rows.extend(changed.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?);
+        }
+        let keys: BTreeSet<Vec<u8>> = rows.into_iter().map(|(key, _)| key).collect();
+        self.next = keys.iter().nth(ROWS_PER_PAGE).cloned();
+        let ([without, with], mut page) = (&self.evaluators, Vec::new());
+        // Longer keys are further rows of the same subject.
+        for tag in keys.iter().take(ROWS_PER_PAGE).filter_map(|key| SubjectTag::from_slice(key)) {
+            self.subjects += 1;
+            let old = without.evidence(ledger, tag)?;
+            let new = changed.map(|changed| with.evidence(changed, tag)).transpose()?;
+            let new = new.as_ref().unwrap_or(&old);
+            let pair = [without.announced(&old, self.at), with.announced(new, self.at)];
+            if pair.iter().any(|it| it.measure > Measure::None) {
+                self.borrowers.add(pair, &tag);
+                page.push((tag, pair));
+            }
+        }
+        Ok(Some(page))
+    }
+}
+
+impl AnnouncedMoves {
+    /// Counts one borrower.
+    pub fn add(&mut self, [without, with]: [Announced; 2], name: &impl ToString) {
+        self.moves.add((without.measure, with.measure), name);
+        if with != without && with.entered < with.measure {
+            self.kept.add((with.measure, with.entered), name);
+        }
+    }
+}
+
+impl Announced {
+    /// The measure of someone who has both tags.
+    #[must_use]
+    pub fn combined(self, other: Self) -> Self {
+        Self { measure: self.measure.max(other.measure), entered: self.entered.max(other.entered) }
+    }
+}
+
+impl Evaluator {
+    pub(super) fn new(charters: Arc<Charters>, policies: Schedule, view: Perspective) -> Self {
+        let without_hysteresis = policies.map(|it| Policy { exit_percent: 100, ..it.clone() });
+        Self { charters, policies, without_hysteresis, view }
+    }
+
+    pub(super) fn evidence(
+        &self,
+        ledger: &dyn Ledger,
+        tag: SubjectTag,
+    ) -> Result<Evidence, LedgerError> {
+        Ok(subject_evidence(ledger, &self.charters, tag)?.evidence)
+    }
+
+    /// The measure that would be announced without `exit_percent`.
+    pub(super) fn entered(&self, evidence: &Evidence, at: Time) -> Measure {
+        self.measure_under(&self.without_hysteresis, evidence, at)
+    }
+
+    fn announced(&self, evidence: &Evidence, at: Time) -> Announced {
+        let measure = self.measure_under(&self.policies, evidence, at);
+        let entered = if measure == Measure::None { measure } else { self.entered(evidence, at) };
+        Announced { measure, entered }
+    }
+
+    fn measure_under(&self, policies: &Schedule, evidence: &Evidence, at: Time) -> Measure {
+        let members = self.charters.member_ids();
+        timeline(&EvaluationContext { policies, members, view: self.view }, evidence).announced(at)
+    }
+}

@@ -1,0 +1,153 @@
+//! Compares this member's customers in the forecasts without and with a draft.
+
+use std::collections::BTreeSet;
+
+use interlock_record::{Measure, Time};
+
+use super::announced::ROWS_PER_PAGE;
+use super::forecast::Forecast;
+use super::{ReviewBudget, ReviewError};
+use crate::ledger::rows::{CustomerRow, StoredRow as _};
+use crate::ledger::{CUSTOMERS, Column, Ledger as _, LedgerError, end_of_prefix, reference_of_key};
+use crate::local::{Account, AppliedReason, ApplyInputs, Mode, Moves};
+
+/// How customers' measures differ at one time. It counts people, and only those for whom the draft
+/// makes the difference.
+#[derive(Debug)]
+pub struct CustomerEffect {
+    /// The time.
+    pub at: Time,
+    /// By the applied measures without and with the draft.
+    pub moves: Moves,
+    /// By the applied measure, and the one that releasing the brake would apply.
+    pub braked: Moves,
+    /// By the applied measure, and the one that waits for a manual confirmation.
+    pub unconfirmed: Moves,
+    /// By the applied measure, and what it would be without `exit_percent`.
+    pub kept: Moves,
+    /// Whether the brake is engaged without and with the draft.
+    pub brake_engaged: [bool; 2],
+}
+
+pub(super) struct CustomerComparison<'a> {
+    /// Without and with the draft.
+    forecasts: [Forecast<'a>; 2],
+    /// The customers with a decision in either. A decision includes its future, so no others get one.
+    references: Vec<String>,
+}
+
+/// One account's measures in one forecast.
+struct AccountMeasures {
+    applied: Measure,
+    /// After the brake is released.
+    released: Measure,
+    /// What waits for a confirmation even then.
+    proposed: Measure,
+    /// Without `exit_percent`.
+    entered: Measure,
+}
+
+impl<'a> CustomerComparison<'a> {
+    pub(super) fn new(
+        mut forecasts: [Forecast<'a>; 2],
+        budget: &mut ReviewBudget<'_>,
+    ) -> Result<Self, ReviewError> {
+        let (mut from, end) = (CUSTOMERS.to_vec(), end_of_prefix(CUSTOMERS));
+        let mut references = Vec::new();
+        loop {
+            let rows = forecasts[0].ledger.range(Column::Local, &from, &end, ROWS_PER_PAGE)?;
+            let Some((last, _)) = rows.last() else { return Ok(Self { forecasts, references }) };
+            from = [last.as_slice(), &[0]].concat();
+            let customers = rows.iter().map(|(_, value)| CustomerRow::decode(value));
+            let customers = customers.collect::<Result<Vec<_>, _>>()?;
+            let tags: Vec<_> = customers.iter().flat_map(CustomerRow::subjects).collect();
+            let mut decided = BTreeSet::new();
+            for forecast in &mut forecasts {
+                decided.extend(forecast.follow(&tags, budget)?);
+            }
+            for ((key, _), customer) in rows.iter().zip(&customers) {
+                if customer.subjects().any(|tag| decided.contains(&tag)) {
+                    references.extend(reference_of_key(key).map(str::to_owned));
+                }
+            }
+        }
+    }
+
+    /// Advances both forecasts to `at`, and compares them.
+    pub(super) fn effect_at(
+        &mut self,
+        at: Time,
+        budget: &mut ReviewBudget<'_>,
+    ) -> Result<CustomerEffect, ReviewError> {
+        for forecast in &mut self.forecasts {
+            forecast.advance_to(at, budget)?;
+        }
+        let mut effect = CustomerEffect {
+            at,
+            moves: Moves::default(),
+            braked: Moves::default(),
+            unconfirmed: Moves::default(),
+            kept: Moves::default(),
+            brake_engaged: self.forecasts.each_ref().map(|it| it.replica.brake().waiting > 0),
+        };
+        for page in self.references.chunks(ROWS_PER_PAGE) {
+            for reference in page {
+                let (_, without) = read_account(&self.forecasts[0], reference)?;
+                let (account, with) = read_account(&self.forecasts[1], reference)?;
+                effect.add(&account, &without, &with);
+            }
+            budget.end_batch()?;
+        }
+        Ok(effect)
+    }
+}
+
+impl CustomerEffect {
+    fn add(&mut self, account: &Account<'_>, without: &AccountMeasures, with: &AccountMeasures) {
+        if without.applied != with.applied {
+            self.moves.add_holder((without.applied, with.applied), account);
+        }
+        for (moves, holds, [old, new]) in [
+            (&mut self.braked, with.released > with.applied, [without.released, with.released]),
+            (
+                &mut self.unconfirmed,
+                with.proposed > with.released,
+                [without.proposed, with.proposed],
+            ),
+            (&mut self.kept, with.entered < with.applied, [without.entered, with.entered]),
+        ] {
+            if holds && (without.applied, old) != (with.applied, new) {
+                moves.add_holder((with.applied, new), account);
+            }
+        }
+    }
+}
+
+fn read_account<'r>(
+    forecast: &Forecast<'_>,
+    reference: &'r str,
+) -> Result<(Account<'r>, AccountMeasures), LedgerError> {
+    let Forecast { ledger, evaluator, .. } = forecast;
+    let (at, settings, policies) = (forecast.now, forecast.settings(), &evaluator.policies);
+    let account = Account::read(ledger, reference, evaluator.charters.at(at).pepper_epoch)?;
+    let [mut applied, mut released, mut proposed, mut entered] = [Measure::None; 4];
+    for rows in account.profile.tags.iter().filter(|_| settings.mode == Mode::Real) {
+        let (scope, mut local) = (rows.scope(), account.profile.local(rows, settings));
+        let of_tag = ApplyInputs { scope, policies, local: &local }.apply(at);
+        applied = applied.max(of_tag.measure);
+        if of_tag.because == AppliedReason::Overridden {
+            entered = entered.max(of_tag.measure);
+        } else if of_tag.measure > entered {
+            let evidence = evaluator.evidence(ledger, rows.tag)?;
+            entered = entered.max(evaluator.entered(&evidence, at).min(of_tag.measure));
+        }
+        // A release leaves out those whose measure was refused.
+        if local.braked.is_some() && local.refusal.as_ref().is_none_or(|it| it.ended) {
+            local.to_mut().braked = None;
+        }
+        let unbraked = ApplyInputs { scope, policies, local: &local };
+        released = released.max(unbraked.apply(at).measure);
+        proposed = proposed.max(unbraked.proposal(at).map_or(Measure::None, |it| it.measure));
+    }
+    Ok((account, AccountMeasures { applied, released, proposed, entered }))
+}

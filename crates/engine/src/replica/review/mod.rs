@@ -1,0 +1,207 @@
+//! What a draft of the charter would do at this member.
+//!
+//! Two copies of the replica run ahead to the draft's effective date (`forecast`), and only one of them
+//! adopts the draft. What happens in both, such as the decay of flags, is thus not the draft's effect.
+
+mod announced;
+mod customers;
+mod forecast;
+
+use interlock_record::{FeedId, Time};
+
+pub use announced::{Announced, AnnouncedComparison, AnnouncedMoves, ComparedTag};
+use customers::CustomerComparison;
+pub use customers::CustomerEffect;
+use forecast::Forecast;
+
+use crate::charter::{BadCharter, Charter, Charters};
+use crate::ledger::{Feature, Ledger, LedgerError};
+use crate::local::{LocalSettings, Mode};
+use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::evidence::voided::{MAX_VOIDED_RECORDS, voided_records};
+use crate::replica::evidence::voided_effect::voided_effect;
+use crate::replica::step::heads::on_line;
+
+/// The state against which a draft is reviewed.
+pub struct ReviewedNode<'a> {
+    /// The ledger, which must not change meanwhile.
+    pub ledger: &'a dyn Ledger,
+    /// The known charter versions.
+    pub charters: &'a Charters,
+    /// The node's own feed.
+    pub feed: FeedId,
+    /// The member's settings.
+    pub settings: &'a LocalSettings,
+    /// When the draft is assumed to be applied.
+    pub now: Time,
+}
+
+/// What a review may use.
+pub struct ReviewBudget<'a> {
+    /// The memory that is left for changed rows.
+    pub bytes: usize,
+    /// Called after each batch of work.
+    pub may_continue: &'a mut dyn FnMut() -> bool,
+}
+
+/// What would follow if a draft were applied, and nothing else happened.
+#[derive(Debug)]
+pub struct CharterReview {
+    /// The number of registered customer accounts.
+    pub accounts: u64,
+    /// The effect on customers as soon as the draft is applied.
+    pub now: CustomerEffect,
+    /// The effect on the effective date, or now if that has passed.
+    pub effective: CustomerEffect,
+    /// The effect one notice delay later, when the rises are in force too.
+    pub after_notice: CustomerEffect,
+    /// The tags whose announced measure differs on the effective date.
+    pub borrowers: AnnouncedMoves,
+    /// The feeds with records that become void.
+    pub voided: Vec<VoidedFeed>,
+    /// What the figures do not cover.
+    pub caveats: Vec<ReviewCaveat>,
+}
+
+/// The records of one feed that a draft voids.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct VoidedFeed {
+    /// The feed.
+    pub feed: FeedId,
+    /// The number of records.
+    pub records: usize,
+    /// The number of flags whose repayment is lost.
+    pub repaid_flags: usize,
+    /// The same for running loans.
+    pub repaid_loans: usize,
+    /// Whether the numbers are only lower bounds.
+    pub is_partial: bool,
+}
+
+/// Something that a review does not cover.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ReviewCaveat {
+    /// No customers are registered.
+    #[error("no customers are registered, so only the figures for all borrowers show the effect")]
+    NoCustomers,
+    /// The node is in simulated mode.
+    #[error(
+        "this node applies nothing in simulated mode, so only the figures for all borrowers show the effect"
+    )]
+    Simulated,
+    /// The draft has a new pepper.
+    #[error(
+        "flags under the new pepper will reach only the customers that you import after installing it"
+    )]
+    NewPepper,
+    /// Activity goes to a counter.
+    #[error("the figures leave out the applications and loans that are kept at the counter")]
+    Counter,
+    /// The draft resolves a conflict, or ends a feed at a record that this node lacks.
+    #[error(
+        "the draft may make records count that this node has not accepted yet, and the figures leave those out"
+    )]
+    RecordsMissing,
+}
+
+/// Why there is no review. Nothing has changed.
+#[derive(Debug, thiserror::Error)]
+pub enum ReviewError {
+    /// The ledger cannot be read.
+    #[error(transparent)]
+    Ledger(#[from] LedgerError),
+    /// The node would refuse the draft even with enough signatures.
+    #[error(transparent)]
+    Refused(#[from] BadCharter),
+    /// [`ReviewBudget::bytes`] is used up.
+    #[error("too many customers have measures to review the draft within the memory limit")]
+    TooLarge,
+    /// [`ReviewBudget::may_continue`] returned false.
+    #[error("the review was cancelled")]
+    Cancelled,
+}
+
+impl ReviewedNode<'_> {
+    /// Reviews a draft.
+    ///
+    /// # Errors
+    /// [`ReviewError`].
+    pub fn review(
+        &self,
+        draft: &Charter,
+        budget: &mut ReviewBudget<'_>,
+    ) -> Result<CharterReview, ReviewError> {
+        let changed = self.charters.with_draft(draft.clone())?;
+        let effective_at = draft.effective_from.map_or(self.now, |from| from.max(self.now));
+        let without = Forecast::start(self, None, budget)?;
+        let with = Forecast::start(self, Some(changed), budget)?;
+        let (accounts, caveats) = (with.replica.customers().values().sum(), self.caveats(&with)?);
+
+        let charters = [without.replica.charters(), with.replica.charters()];
+        let mut announced =
+            AnnouncedComparison::new(charters.map(|it| (it, it.policies().clone())), effective_at);
+        while announced.read_page(&without.ledger, Some(&with.ledger))?.is_some() {
+            budget.end_batch()?;
+        }
+        announced.borrowers.moves.groups.retain(|(from, to), _| from != to);
+
+        let mut customers = CustomerComparison::new([without, with], budget)?;
+        Ok(CharterReview {
+            accounts,
+            now: customers.effect_at(self.now, budget)?,
+            effective: customers.effect_at(effective_at, budget)?,
+            after_notice: customers
+                .effect_at(effective_at.plus(draft.policy.notice_delay), budget)?,
+            borrowers: announced.borrowers,
+            voided: self.voided(draft)?,
+            caveats,
+        })
+    }
+
+    fn voided(&self, draft: &Charter) -> Result<Vec<VoidedFeed>, LedgerError> {
+        let Self { ledger, charters, now, .. } = *self;
+        let reader = EvidenceReader { ledger, charters, member: self.feed.member, now };
+        let mut voided = Vec::new();
+        for (feed, last) in draft.retired_since(charters.newest()) {
+            let records = voided_records(ledger, feed, last)?.len();
+            if records > 0 {
+                let effect = voided_effect(reader, feed, last)?;
+                voided.push(VoidedFeed {
+                    feed,
+                    records,
+                    repaid_flags: effect.repaid_flags.len(),
+                    repaid_loans: effect.repaid_loans.len(),
+                    is_partial: effect.is_partial || records == MAX_VOIDED_RECORDS,
+                });
+            }
+        }
+        Ok(voided)
+    }
+
+    fn caveats(&self, with: &Forecast<'_>) -> Result<Vec<ReviewCaveat>, LedgerError> {
+        let (previous, draft) = (self.charters.newest(), with.replica.charters().newest());
+        // Records that were signed under a conflicting version wait outside the ledger.
+        let mut lacks_records = !draft.resolves.is_empty();
+        for (feed, last) in draft.retired_since(previous) {
+            if let Some(id) = draft.feed(feed).and_then(|it| it.last?.id) {
+                lacks_records |= !on_line(&with.ledger, feed, last, id)?;
+            }
+        }
+        let uses_counter =
+            self.settings.uses_counter || Feature::Counter.is_used_by(self.ledger)?;
+        let caveats = [
+            (ReviewCaveat::NoCustomers, !with.replica.decisions.has_customers()),
+            (ReviewCaveat::Simulated, self.settings.mode == Mode::Simulated),
+            (ReviewCaveat::NewPepper, draft.pepper_epoch != previous.pepper_epoch),
+            (ReviewCaveat::Counter, uses_counter),
+            (ReviewCaveat::RecordsMissing, lacks_records),
+        ];
+        Ok(caveats.into_iter().filter_map(|(caveat, holds)| holds.then_some(caveat)).collect())
+    }
+}
+
+impl ReviewBudget<'_> {
+    fn end_batch(&mut self) -> Result<(), ReviewError> {
+        if (self.may_continue)() { Ok(()) } else { Err(ReviewError::Cancelled) }
+    }
+}

@@ -107,6 +107,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Approvals/Reject",
             "Governance/ListCharters",
             "Proof/ExportDecision",
+            "Governance/ReviewCharter",
         ],
     ),
     (
@@ -117,6 +118,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Governance/Release",
             "Governance/ListHeld",
             "Governance/Erase",
+            "Governance/ReviewCharter",
             "Casework/ListMembers",
             "Governance/ListForks",
             "Governance/ListVoidedRecords",

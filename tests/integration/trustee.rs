@@ -322,6 +322,11 @@ async fn repayments_that_a_removal_voids_are_shown_and_can_be_restored() {
     let mut consortium = consortium.run(2).await;
 
     let acme = &consortium.nodes[0];
+    let review = run(&["charter", "review", word(&draft), "--node", &acme.api()]);
+    assert!(
+        review.contains("of cato/1, with the repayment of 1 flag and 1 running loan"),
+        "{review}"
+    );
     let refused = consortium.apply(acme, &draft, &SIGNERS);
     let effect = json!({
         "feed": "cato/1",

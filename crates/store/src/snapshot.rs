@@ -1,4 +1,4 @@
-//! A consistent view of the store, for reads that take a few seconds.
+//! A consistent view of the store.
 
 use std::sync::PoisonError;
 
@@ -16,6 +16,14 @@ impl Store {
     /// Calls `read` with the committed rows as they are now. The next purge waits until it returns.
     pub fn with_snapshot<T>(&self, read: impl FnOnce(&dyn Ledger) -> T) -> T {
         let _reading = self.brief_snapshots.read().unwrap_or_else(PoisonError::into_inner);
+        let snapshot = Snapshot { store: self, snapshot: self.db.snapshot() };
+        read(&snapshot)
+    }
+
+    /// The same for reads that may take minutes. Like a backup, it waits for a running purge and delays
+    /// the next one, and it never delays [`Self::with_snapshot`].
+    pub fn with_long_snapshot<T>(&self, read: impl FnOnce(&dyn Ledger) -> T) -> T {
+        let _reading = self.snapshots.read().unwrap_or_else(PoisonError::into_inner);
         let snapshot = Snapshot { store: self, snapshot: self.db.snapshot() };
         read(&snapshot)
     }
@@ -59,7 +67,11 @@ mod tests {
             draft.put_key(Column::Revisits, vec![key]);
             store.commit(&draft.into_changes()).expect("the disk works");
         };
-        put(1);
+        store.with_long_snapshot(|ledger| {
+            put(1);
+            assert_eq!(ledger.get(Column::Revisits, &[1]).expect("the disk works"), None);
+            assert!(store.snapshots.try_write().is_err(), "a purge must wait");
+        });
         store.with_snapshot(|ledger| {
             put(2);
             assert_eq!(ledger.get(Column::Revisits, &[2]).expect("the disk works"), None);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use interlock_engine::proof::Difference;
-use interlock_engine::replica::{ClockProblem, MissingHead, NotSigning, SignedHead};
+use interlock_engine::replica::{ClockProblem, MissingHead, NotSigning, ReviewCaveat, SignedHead};
 use interlock_record::{IdentifierError, NumberFault};
 
 use crate::v1::{Diagnostic, DiagnosticCode as Code};
@@ -115,6 +115,18 @@ impl Diagnose for NotSigning {
             Self::LastRecordInFuture { now, until } => {
                 Code::LastRecordInFuture.with("now", now).with("until", until)
             }
+        }
+    }
+}
+
+impl Diagnose for ReviewCaveat {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::NoCustomers => Code::ReviewNoCustomers.into(),
+            Self::Simulated => Code::ReviewSimulated.into(),
+            Self::NewPepper => Code::ReviewNewPepper.into(),
+            Self::Counter => Code::ReviewCounter.into(),
+            Self::RecordsMissing => Code::ReviewRecordsMissing.into(),
         }
     }
 }

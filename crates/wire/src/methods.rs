@@ -163,6 +163,7 @@ impl Method {
             Self::ListHeld           => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
             Self::Erase              => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
             Self::ListForks          => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
+            Self::ReviewCharter      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Review])),
             Self::ListVoidedRecords  => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
             Self::PreviewPolicy      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Review])),
 

@@ -1,5 +1,6 @@
 //! Every call gives the same answer about a person, whatever identifiers and peppers are involved.
 
+mod charter_review;
 mod countries;
 mod other_people;
 mod people;

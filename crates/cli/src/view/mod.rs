@@ -7,6 +7,7 @@ mod clock;
 mod cluster;
 mod decision;
 mod effect;
+pub(crate) mod moves;
 mod operator;
 mod peers;
 mod publish;

@@ -1,8 +1,9 @@
-//! Previewing a policy on a node's evidence.
+//! Previewing a policy or a draft of the charter on a node's evidence.
 
 use interlock_wire::v1;
+use tonic::Status;
 
-use crate::view::PolicyPreviewView;
+use crate::view::{CharterReviewView, PolicyEffectView, PolicyPreviewView};
 use crate::{Client, Error};
 
 impl Client {
@@ -14,10 +15,21 @@ impl Client {
     pub async fn preview_policy(
         &self,
         policy: String,
-        mut progress: impl FnMut(u64),
+        progress: impl FnMut(u64),
     ) -> Result<PolicyPreviewView, Error> {
+        Ok(self.policy_effect(policy, progress).await?.preview)
+    }
+
+    /// As [`Self::preview_policy`], with those who would keep a measure only through `exit_percent`.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn policy_effect(
+        &self,
+        policy: String,
+        mut progress: impl FnMut(u64),
+    ) -> Result<PolicyEffectView, Error> {
         let mut stream = self.call(&v1::PreviewPolicyRequest { policy }).await?;
-        let broken = |status| Error::IncompletePreview(Some(Box::new(status)));
         while let Some(part) = stream.message().await.map_err(broken)? {
             progress(part.subjects);
             if part.at.is_some() {
@@ -26,4 +38,29 @@ impl Client {
         }
         Err(Error::IncompletePreview(None))
     }
+
+    /// Reports what the draft in this TOML text would do to this member's customers. `progress` gets
+    /// the number of batches of work that are done.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn review_charter(
+        &self,
+        document: String,
+        mut progress: impl FnMut(u64),
+    ) -> Result<CharterReviewView, Error> {
+        let request = v1::ReviewCharterRequest { document: document.into_bytes() };
+        let mut stream = self.call(&request).await?;
+        while let Some(part) = stream.message().await.map_err(broken)? {
+            progress(part.progress);
+            if let Some(review) = part.review {
+                return Ok(review.into());
+            }
+        }
+        Err(Error::IncompletePreview(None))
+    }
+}
+
+fn broken(status: Status) -> Error {
+    Error::IncompletePreview(Some(Box::new(status)))
 }

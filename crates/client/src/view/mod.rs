@@ -6,6 +6,7 @@ mod activity;
 mod approval;
 mod arithmetic;
 mod attributes;
+mod charter_review;
 mod clock;
 mod cluster;
 mod counter;
@@ -41,6 +42,7 @@ pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};
 pub use attributes::{Attributes, OverdueWindow};
+pub use charter_review::{CharterReviewView, CustomerEffectView, ReviewCaveatView, VoidedFeedView};
 pub use clock::ClockView;
 pub use cluster::{ClusterNodeView, ClusterView};
 pub use counter::{
@@ -81,7 +83,7 @@ pub use pages::{
 };
 pub use peers::{PeerView, PeersView, RefusalView};
 pub use periods::{CureTimes, group_periods};
-pub use policy::{MoveTotals, MoveView, PolicyPreviewView};
+pub use policy::{MoveTotals, MoveView, PolicyEffectView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use readiness::ReadinessView;
 pub use recall::{ChangeView, RecallView};

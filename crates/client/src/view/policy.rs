@@ -23,6 +23,19 @@ pub struct PolicyPreviewView {
     pub readiness: ReadinessView,
 }
 
+/// A preview, with those who keep a measure only through `exit_percent`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct PolicyEffectView {
+    /// The changes of measures.
+    #[serde(flatten)]
+    pub preview: PolicyPreviewView,
+    /// The tags that the proposal leaves at `from` only through `exit_percent`, instead of `to`.
+    pub borrowers_kept: Vec<MoveView>,
+    /// The same for this member's customers.
+    pub customers_kept: Vec<MoveView>,
+}
+
 /// Those who go from one measure to another, or keep theirs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct MoveView {
@@ -60,19 +73,33 @@ impl MoveTotals {
     }
 }
 
+pub(super) fn move_views(moves: Vec<v1::PolicyMove>) -> Vec<MoveView> {
+    let view = |v1::PolicyMove { from, to, count, examples }| MoveView {
+        from: Term::from_wire(from),
+        to: Term::from_wire(to),
+        count,
+        examples,
+    };
+    moves.into_iter().map(view).collect()
+}
+
+impl From<v1::PreviewPolicyResponse> for PolicyEffectView {
+    fn from(mut last: v1::PreviewPolicyResponse) -> Self {
+        Self {
+            borrowers_kept: move_views(std::mem::take(&mut last.borrowers_kept)),
+            customers_kept: move_views(std::mem::take(&mut last.customers_kept)),
+            preview: last.into(),
+        }
+    }
+}
+
 impl From<v1::PreviewPolicyResponse> for PolicyPreviewView {
     fn from(last: v1::PreviewPolicyResponse) -> Self {
-        let view = |v1::PolicyMove { from, to, count, examples }| MoveView {
-            from: Term::from_wire(from),
-            to: Term::from_wire(to),
-            count,
-            examples,
-        };
         Self {
             at: time(last.at),
             subjects: last.subjects,
-            borrowers: last.borrowers.into_iter().map(view).collect(),
-            customers: last.customers.into_iter().map(view).collect(),
+            borrowers: move_views(last.borrowers),
+            customers: move_views(last.customers),
             readiness: last.readiness.unwrap_or_default().into(),
         }
     }

@@ -143,6 +143,15 @@ impl Governance for GovernanceService {
         self.policy_preview(&call.get_ref().policy).map(Response::new)
     }
 
+    type ReviewCharterStream = ReceiverStream<Result<v1::ReviewCharterResponse, Status>>;
+
+    async fn review_charter(
+        &self,
+        call: Call<v1::ReviewCharterRequest>,
+    ) -> Reply<Self::ReviewCharterStream> {
+        self.charter_review(call.into_inner().document).await.map(Response::new)
+    }
+
     async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {
         let this = self.clone();
         let forks = read_store(move || this.forks()).await?;
@@ -165,11 +174,15 @@ fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
     Some(Some((feed, sequence.parse().ok().filter(|sequence| *sequence > 0)?)))
 }
 
+pub(super) fn charter_text(document: Vec<u8>) -> Result<String, Status> {
+    String::from_utf8(document)
+        .map_err(|_| refusal(ErrorReason::BadRequest, "document: expected a charter in UTF-8"))
+}
+
 /// The charter version of a request.
 fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
     let bad = |detail: String| refusal(ErrorReason::BadRequest, detail);
-    let document = String::from_utf8(request.document)
-        .map_err(|_| bad("document: expected a charter in UTF-8".into()))?;
+    let document = charter_text(request.document)?;
     let signatures = request
         .signatures
         .iter()
@@ -182,7 +195,7 @@ fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
     Ok(SignedCharter { document, signatures })
 }
 
-fn refused(error: &BadCharter) -> Status {
+pub(super) fn refused(error: &BadCharter) -> Status {
     let reason = match error {
         BadCharter::Document(_) => ErrorReason::BadCharter,
         BadCharter::Unreadable(_) => ErrorReason::UnreadableCharter,

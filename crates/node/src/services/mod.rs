@@ -36,6 +36,7 @@ mod reports;
 mod requests;
 mod responses;
 mod review;
+mod review_charter;
 mod stepping;
 mod voided_effect;
 pub(crate) mod warning;

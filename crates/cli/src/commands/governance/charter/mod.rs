@@ -4,6 +4,7 @@
 mod apply;
 mod changes;
 mod diff;
+mod draft_effect;
 mod edit;
 mod export;
 mod feed_version;

@@ -1,0 +1,130 @@
+//! What a draft of the charter would do at one member.
+
+use interlock_engine::charter::KeyChange;
+use interlock_record::Time;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::policy::move_views;
+use super::{DiagnosticView, MoveView, ReadinessView, time};
+
+/// What would follow if a draft were applied now, and nothing else happened.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct CharterReviewView {
+    /// The keys that differ from the newest version.
+    pub changes: Vec<KeyChange>,
+    /// The settings of the draft's policy that are probably unintended.
+    pub policy_warnings: Vec<String>,
+    /// The feeds with records that would become void.
+    pub voided: Vec<VoidedFeedView>,
+    /// The number of registered customer accounts.
+    pub accounts: u64,
+    /// Whether the node has a brake.
+    pub has_brake: bool,
+    /// The effect on customers as soon as the draft is applied.
+    pub now: CustomerEffectView,
+    /// The effect on the draft's effective date.
+    pub effective: CustomerEffectView,
+    /// The effect one notice delay later, when the rises are in force too.
+    pub after_notice: CustomerEffectView,
+    /// The tags whose announced measure differs on the effective date, in the whole consortium.
+    pub borrowers: Vec<MoveView>,
+    /// The tags that then keep their measure only through `exit_percent`.
+    pub borrowers_kept: Vec<MoveView>,
+    /// What the figures do not cover.
+    pub caveats: Vec<ReviewCaveatView>,
+    /// Whether the node's evidence can be relied on.
+    pub readiness: ReadinessView,
+}
+
+/// How customers' measures differ with and without a draft at one time. It counts people.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct CustomerEffectView {
+    /// The time.
+    pub at: Option<Time>,
+    /// Those whose applied measure is `from` without the draft, and `to` with it.
+    pub moves: Vec<MoveView>,
+    /// Those whom the brake holds at `from` instead of `to`.
+    pub braked: Vec<MoveView>,
+    /// Those who stay at `from` until someone confirms `to`.
+    pub unconfirmed: Vec<MoveView>,
+    /// Those who keep `from` only through `exit_percent`, and would otherwise have `to`.
+    pub kept: Vec<MoveView>,
+    /// Whether the brake is engaged with the draft.
+    pub brake_engaged: bool,
+    /// Whether it is engaged without the draft.
+    pub brake_engaged_without: bool,
+}
+
+/// The records of one feed that a draft would void.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct VoidedFeedView {
+    /// The feed, as `member/number`.
+    pub feed: String,
+    /// The number of records.
+    pub records: u64,
+    /// The number of flags whose repayment would be lost.
+    pub repaid_flags: u64,
+    /// The same for running loans.
+    pub repaid_loans: u64,
+    /// Whether the numbers are only lower bounds.
+    pub partial: bool,
+}
+
+/// Something that a review does not cover.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct ReviewCaveatView {
+    /// An English sentence.
+    pub message: String,
+    /// Its code.
+    pub message_diagnostic: Option<DiagnosticView>,
+}
+
+impl From<v1::CharterReview> for CharterReviewView {
+    fn from(review: v1::CharterReview) -> Self {
+        let change = |v1::CharterKeyChange { key, before, after }| KeyChange { key, before, after };
+        let voided = |it: v1::VoidedFeed| VoidedFeedView {
+            feed: format!("{}/{}", it.member, it.feed),
+            records: it.records,
+            repaid_flags: it.repaid_flags,
+            repaid_loans: it.repaid_loans,
+            partial: it.partial,
+        };
+        let caveat = |it: v1::ReviewCaveat| ReviewCaveatView {
+            message: it.message,
+            message_diagnostic: DiagnosticView::from_wire(it.message_diagnostic),
+        };
+        Self {
+            changes: review.changes.into_iter().map(change).collect(),
+            policy_warnings: review.policy_warnings,
+            voided: review.voided.into_iter().map(voided).collect(),
+            accounts: review.accounts,
+            has_brake: review.has_brake,
+            now: review.now.unwrap_or_default().into(),
+            effective: review.effective.unwrap_or_default().into(),
+            after_notice: review.after_notice.unwrap_or_default().into(),
+            borrowers: move_views(review.borrowers),
+            borrowers_kept: move_views(review.borrowers_kept),
+            caveats: review.caveats.into_iter().map(caveat).collect(),
+            readiness: review.readiness.unwrap_or_default().into(),
+        }
+    }
+}
+
+impl From<v1::CustomerEffect> for CustomerEffectView {
+    fn from(effect: v1::CustomerEffect) -> Self {
+        Self {
+            at: time(effect.at),
+            moves: move_views(effect.moves),
+            braked: move_views(effect.braked),
+            unconfirmed: move_views(effect.unconfirmed),
+            kept: move_views(effect.kept),
+            brake_engaged: effect.brake_engaged,
+            brake_engaged_without: effect.brake_engaged_without,
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! `ReviewCharter`: runs the engine's review of a draft on a snapshot of the store, never in the writer.
+
+use std::time::Duration;
+
+use interlock_engine::charter::{Charter, Charters, KeyChange};
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::local::MAX_MOVE_EXAMPLES;
+use interlock_engine::replica::{
+    CharterReview, CustomerEffect, ReviewBudget, ReviewError, ReviewedNode,
+};
+use interlock_wire::{Diagnose as _, ErrorReason, refusal, timestamp, v1};
+use tokio::sync::Semaphore;
+use tokio::time::Instant;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::Status;
+
+use super::governance::{charter_text, refused};
+use super::journal_stream::{MAX_WAITING, MessageSender, stream};
+use super::preview_policy::{examples_for_caller, policy_moves};
+use super::{ReadContext, read_store, read_store_in, shutting_down, turn};
+
+/// The memory for the rows that a review changes.
+const MAX_REVIEW_BYTES: usize = 1 << 30;
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Reviews run one at a time, because each takes a core and its own memory.
+static REVIEWS: Semaphore = Semaphore::const_new(1);
+
+type Message = v1::ReviewCharterResponse;
+
+impl ReadContext {
+    pub(super) async fn charter_review(
+        &self,
+        document: Vec<u8>,
+    ) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
+        let (this, charters) = (self.clone(), self.charters.now());
+        let examples = examples_for_caller(MAX_MOVE_EXAMPLES)?;
+        let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
+        Ok(stream(MAX_WAITING, async move |sender| {
+            let progress = sender.clone();
+            let review = move || this.run_review(&draft, examples, &progress);
+            let last = match read_store_in(turn(&REVIEWS).await, review).await {
+                Ok(last) => last,
+                Err(failed) => return Some(failed),
+            };
+            // The caller may have gone.
+            let _ = sender.send(last).await;
+            None
+        }))
+    }
+
+    /// Returns the stream's last message. Blocks.
+    fn run_review(
+        &self,
+        draft: &Charter,
+        examples: usize,
+        sender: &MessageSender<Message>,
+    ) -> Result<Result<Message, Status>, LedgerError> {
+        let (mut progress, mut reported_at) = (0, Instant::now());
+        let mut may_continue = || {
+            progress += 1;
+            if reported_at.elapsed() >= PROGRESS_INTERVAL {
+                reported_at = Instant::now();
+                // A caller that does not read must not keep the snapshot open.
+                let _ = sender.try_send(Ok(Message { progress, review: None }));
+            }
+            !sender.is_closed() && !self.shutdown.has_begun()
+        };
+        let mut budget = ReviewBudget { bytes: MAX_REVIEW_BYTES, may_continue: &mut may_continue };
+        let result: Result<_, ReviewError> = self.store.with_long_snapshot(|ledger| {
+            let (charters, readiness) = (self.charters.now(), self.readiness.verdict());
+            let node = ReviewedNode {
+                ledger,
+                charters: &charters,
+                feed: self.feed,
+                settings: &self.settings,
+                now: self.now(),
+            };
+            let review = node.review(draft, &mut budget)?;
+            let change =
+                |KeyChange { key, before, after }| v1::CharterKeyChange { key, before, after };
+            Ok(v1::CharterReview {
+                changes: charters.newest().changes_to(draft).into_iter().map(change).collect(),
+                policy_warnings: draft.policy_warnings().iter().map(ToString::to_string).collect(),
+                has_brake: self.settings.brake.is_some(),
+                readiness: Some(readiness.into()),
+                ..figures(&review, examples)
+            })
+        });
+        Ok(match result {
+            Ok(review) => Ok(Message { progress, review: Some(review) }),
+            Err(ReviewError::Ledger(error)) => return Err(error),
+            Err(ReviewError::Refused(error)) => Err(refused(&error)),
+            Err(error @ ReviewError::TooLarge) => Err(refusal(ErrorReason::TooMany, error)),
+            Err(ReviewError::Cancelled) => Err(shutting_down()),
+        })
+    }
+}
+
+/// Refuses a draft that cannot be applied, before it waits for its turn.
+fn checked_draft(document: Vec<u8>, charters: &Charters) -> Result<Charter, Status> {
+    let draft = Charter::parse("draft", &charter_text(document)?);
+    let draft = draft.map_err(|error| refused(&error.into()))?;
+    if charters.chain().iter().any(|it| it.id() == draft.id()) {
+        let message = format!("version {} is already applied", draft.version);
+        return Err(refusal(ErrorReason::NotASuccessor, message));
+    }
+    charters.with_draft(draft.clone()).map_err(|error| refused(&error))?;
+    Ok(draft)
+}
+
+fn figures(review: &CharterReview, examples: usize) -> v1::CharterReview {
+    let effect = |it: &CustomerEffect| v1::CustomerEffect {
+        at: Some(timestamp(it.at)),
+        moves: policy_moves(&it.moves, examples),
+        braked: policy_moves(&it.braked, examples),
+        unconfirmed: policy_moves(&it.unconfirmed, examples),
+        kept: policy_moves(&it.kept, examples),
+        brake_engaged: it.brake_engaged[1],
+        brake_engaged_without: it.brake_engaged[0],
+    };
+    let voided = review.voided.iter().map(|it| v1::VoidedFeed {
+        member: it.feed.member.to_string(),
+        feed: it.feed.number.0,
+        records: it.records as u64,
+        repaid_flags: it.repaid_flags as u64,
+        repaid_loans: it.repaid_loans as u64,
+        partial: it.is_partial,
+    });
+    let caveats = review.caveats.iter().map(|it| v1::ReviewCaveat {
+        message: it.to_string(),
+        message_diagnostic: Some(it.diagnostic()),
+    });
+    v1::CharterReview {
+        voided: voided.collect(),
+        accounts: review.accounts,
+        now: Some(effect(&review.now)),
+        effective: Some(effect(&review.effective)),
+        after_notice: Some(effect(&review.after_notice)),
+        // Naming other lenders' borrowers would be a look-up.
+        borrowers: policy_moves(&review.borrowers.moves, 0),
+        borrowers_kept: policy_moves(&review.borrowers.kept, 0),
+        caveats: caveats.collect(),
+        ..Default::default()
+    }
+}

@@ -144,6 +144,17 @@ tests:
         eval_time: 12m
         exp_samples: [{ labels: '{alertname="InterlockCharterConflict"}', value: 1 }]
 
+  - name: InterlockCharterDraft
+    interval: 1m
+    input_series:
+      - { series: 'interlock_charter_drafts{job="interlock", instance="acme"}', values: '0x10 1x10' }
+    alert_rule_test:
+      - { alertname: InterlockCharterDraft, eval_time: 15m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{ labels: '{alertname="InterlockCharterDraft"}', value: 1 }]
+
   - name: InterlockCharterPending
     interval: 1m
     input_series:

@@ -111,6 +111,17 @@ groups:
             `interlock charter show` lists the versions and who signed them.
           runbook: docs/reference/governance.md#conflicting-charter-versions
 
+      - alert: InterlockCharterDraft
+        expr: interlock_charter_drafts > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A charter draft is open on {{ $labels.instance }}"
+          description: >-
+            A member has proposed a change. `interlock charter review` shows what it would do to your customers, and
+            whose signatures are missing. The alert ends when the draft is applied or withdrawn, or expires.
+          runbook: docs/reference/governance.md#drafts
+
       - alert: InterlockCharterPending
         # A version with the default notice of one hour takes effect before anyone reads a warning.
         expr: interlock_charter_pending_versions > 0

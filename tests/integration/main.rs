@@ -59,6 +59,7 @@ mod loan_batches;
 mod loans;
 mod lookup_logging;
 mod losing;
+mod mailbox;
 mod moving;
 mod needles;
 mod newer_rules;

@@ -10,6 +10,7 @@ mod effect;
 pub mod file;
 mod read;
 mod sign;
+mod signers;
 mod succession;
 mod unreadable;
 
@@ -25,8 +26,9 @@ pub use difference::KeyChange;
 pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
     BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter,
-    missing_groups,
+    SignerKey, missing_groups,
 };
+pub use signers::Signers;
 pub use succession::NotASuccessor;
 pub use unreadable::UnreadableCharter;
 

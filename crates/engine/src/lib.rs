@@ -14,6 +14,7 @@ pub mod timeline;
 pub mod breaker;
 pub mod charter;
 mod finality;
+pub mod mailbox;
 
 pub mod ledger;
 pub mod local;

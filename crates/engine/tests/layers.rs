@@ -36,6 +36,7 @@ const LAYERS: &[&str] = &[
     "decide",
     "publish",
     "member::outbox",
+    "member::mailbox",
     "member::acts",
     "member::customers",
     "member::loans",

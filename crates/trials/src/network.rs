@@ -6,6 +6,7 @@
 //! then exchange frontiers. What arrives at a replica in one millisecond, or while its disk writes, is one
 //! step, with the tick last; a step's effects run once it is on disk.
 
+mod drafts;
 mod faults;
 mod host;
 mod in_flight;
@@ -18,6 +19,7 @@ mod wire;
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::MemoryLedger;
+use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{
     Effect, IdempotencyKey, Input, PublishRefused, Published, Replica, SaltedDraft,
 };
@@ -61,6 +63,7 @@ pub struct Network {
     tickets: u64,
     answers: BTreeMap<u64, Result<Published, PublishRefused>>,
     applied: BTreeMap<u64, Result<u32, String>>,
+    draft_result: Option<DraftResult>,
     trace: Trace,
 }
 
@@ -90,6 +93,7 @@ impl Network {
             tickets: 0,
             answers: BTreeMap::new(),
             applied: BTreeMap::new(),
+            draft_result: None,
             trace: Trace::default(),
         };
         for seat in 0..network.hosts.len() {
@@ -361,9 +365,11 @@ impl Network {
             Effect::CharterApplied { ticket, result } => {
                 self.applied.insert(ticket, result.map_err(|error| error.to_string()));
             }
+            Effect::DraftsChanged { result, .. } => self.draft_result = Some(result),
             // There are no files to destroy, and nobody reads local decisions or rates peers here.
             Effect::CharterChanged(_)
             | Effect::CharterUnreadable(_)
+            | Effect::MailboxChanged(_)
             | Effect::Destroy(_)
             | Effect::RatePeer { .. } => {}
         }

@@ -4,6 +4,7 @@
 mod attributes;
 mod codec;
 mod diagnostic;
+mod drafts;
 mod effect;
 mod error_reason;
 mod generated;

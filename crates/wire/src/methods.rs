@@ -159,6 +159,10 @@ impl Method {
 
             Self::ApplyCharter       => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Govern])),
             Self::ListCharters       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Govern, Operate, Review, Role::Audit])),
+            Self::PublishDraft       => (Write,   Leader,        Safe,   Audited,   Roles(&[Govern])),
+            Self::ListDrafts         => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate, Review, Role::Audit])),
+            Self::VoteForDraft       => (Write,   Leader,        Safe,   Audited,   Roles(&[Govern])),
+            Self::WithdrawDraft      => (Write,   Leader,        Safe,   Audited,   Roles(&[Govern])),
             Self::Release            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
             Self::ListHeld           => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
             Self::Erase              => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::{CharterSignature, Role, SignedCharter};
+use interlock_engine::charter::{CharterSignature, Role, SignedCharter, SignerKey};
 use interlock_engine::replica::{
     CharterClaim, FrameTimes, HeadClaim, LastFrame, MissingContent, PullRange, RequestedRange,
 };
@@ -164,14 +164,20 @@ pub fn charter_claim(frontier: &peer::Frontier) -> Result<Option<CharterClaim>, 
     Ok(Some(CharterClaim { version: frontier.charter_version, known }))
 }
 
-impl From<&SignedCharter> for peer::FetchChartersResponse {
-    fn from(charter: &SignedCharter) -> Self {
-        let signatures = charter.signatures.iter().map(|signature| peer::CharterSignature {
+impl From<&CharterSignature> for peer::CharterSignature {
+    fn from(signature: &CharterSignature) -> Self {
+        Self {
             member: signature.member.to_string(),
             role: signature.role.name().to_owned(),
             key: signature.key.as_bytes().to_vec(),
             signature: signature.signature.0.to_vec(),
-        });
+        }
+    }
+}
+
+impl From<&SignedCharter> for peer::FetchChartersResponse {
+    fn from(charter: &SignedCharter) -> Self {
+        let signatures = charter.signatures.iter().map(peer::CharterSignature::from);
         Self { document: charter.document.clone().into_bytes(), signatures: signatures.collect() }
     }
 }
@@ -201,10 +207,15 @@ pub fn charter_signature(
     key: &[u8],
     signature: &[u8],
 ) -> Result<CharterSignature, BadFrame> {
-    Ok(CharterSignature {
+    let SignerKey { member, role, key } = signer_key(member, role, key)?;
+    let signature = Signature::from_slice(signature).ok_or(BadFrame("a signature of 64 bytes"))?;
+    Ok(CharterSignature { member, role, key, signature })
+}
+
+pub(crate) fn signer_key(member: &str, role: &str, key: &[u8]) -> Result<SignerKey, BadFrame> {
+    Ok(SignerKey {
         member: member.parse().map_err(|_| BadFrame("a member id"))?,
         role: Role::from_name(role).ok_or(BadFrame("the role governance or recovery"))?,
         key: PublicKey::from_bytes(key).map_err(|_| BadFrame("a public key of 32 bytes"))?,
-        signature: Signature::from_slice(signature).ok_or(BadFrame("a signature of 64 bytes"))?,
     })
 }

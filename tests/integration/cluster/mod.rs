@@ -10,6 +10,7 @@ mod ci {
     mod console;
     mod database_faults;
     mod lookup_logs;
+    mod mailbox;
     pub(super) mod membership;
     pub(super) mod outages;
     mod reads;

@@ -12,6 +12,7 @@ mod erasures;
 mod extending;
 mod fixture;
 mod loan_history;
+mod mailbox;
 mod mixed_consortium;
 mod mixed_versions;
 mod pending_changes;

@@ -13,8 +13,15 @@ use crate::calls::{flag, tag};
 use crate::eventually;
 
 /// These change no flag, no customer and no manual action. They are audited whoever calls them.
-const BOOKKEEPING: &[Method] =
-    &[Method::AcknowledgeLoss, Method::ConfirmClock, Method::MarkRemedied, Method::MarkTold];
+const BOOKKEEPING: &[Method] = &[
+    Method::AcknowledgeLoss,
+    Method::ConfirmClock,
+    Method::MarkRemedied,
+    Method::MarkTold,
+    Method::PublishDraft,
+    Method::VoteForDraft,
+    Method::WithdrawDraft,
+];
 const RAISE: &str =
     "flag raise --reason OVERDUE --confidence 100 --applied-measure LOCK --severity";
 

@@ -62,6 +62,51 @@ impl CharterSignature {
     pub fn is_valid(&self, document: &str) -> bool {
         self.key.verify(Domain::Charter, document.as_bytes(), &self.signature).is_ok()
     }
+
+    /// Who made it.
+    pub const fn signer(&self) -> SignerKey {
+        SignerKey { member: self.member, role: self.role, key: self.key }
+    }
+}
+
+/// A key with which a member signs charter versions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SignerKey {
+    /// The member.
+    pub member: MemberId,
+    /// The kind of key.
+    pub role: Role,
+    /// The public key.
+    pub key: PublicKey,
+}
+
+impl SignerKey {
+    /// Whether its signature of `next` counts towards either quorum.
+    pub fn counts(&self, previous: &Charter, next: &Charter) -> bool {
+        [previous, next].into_iter().any(|of| self.group_in(of, previous, next).is_some())
+    }
+
+    /// The group of `of`, which is one of the two versions, for which it can sign `next`.
+    pub(super) fn group_in<'a>(
+        &self,
+        of: &'a Charter,
+        previous: &Charter,
+        next: &Charter,
+    ) -> Option<&'a str> {
+        let member = of.members.get(&self.member).filter(|it| it.status == Status::Active)?;
+        let key =
+            |charter: &Charter| charter.members.get(&self.member).and_then(|it| it.governance_key);
+        let named = match self.role {
+            Role::Governance => member.governance_key,
+            // A recovery key may sign only a version that replaces the governance key; that version
+            // may change other things too.
+            Role::Recovery if of.version == previous.version && key(next) != key(previous) => {
+                member.recovery_key
+            }
+            Role::Recovery => None,
+        };
+        (named == Some(self.key)).then_some(member.group.as_str())
+    }
 }
 
 /// A charter version as nodes exchange it: the document and its signatures.
@@ -172,26 +217,10 @@ fn signed_groups<'a>(
     next: &Charter,
     signatures: &[CharterSignature],
 ) -> BTreeSet<&'a str> {
-    let counts = |signature: &&CharterSignature| {
-        let key = |charter: &Charter| {
-            charter.members.get(&signature.member).and_then(|member| member.governance_key)
-        };
-        let named = match signature.role {
-            Role::Governance => key(of),
-            // A recovery key may sign only a version that replaces the governance key; that version
-            // may change other things too.
-            Role::Recovery if of.version == previous.version && key(next) != key(previous) => {
-                of.members.get(&signature.member).and_then(|member| member.recovery_key)
-            }
-            Role::Recovery => None,
-        };
-        named == Some(signature.key) && signature.is_valid(&next.text)
-    };
     signatures
         .iter()
-        .filter(counts)
-        .filter_map(|signature| of.members.get(&signature.member))
-        .filter(|member| member.status == Status::Active)
-        .map(|member| member.group.as_str())
+        .filter_map(|it| {
+            it.signer().group_in(of, previous, next).filter(|_| it.is_valid(&next.text))
+        })
         .collect()
 }

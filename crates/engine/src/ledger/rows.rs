@@ -47,7 +47,9 @@ pub use local::{
 pub use outbox::{CountedLoanRow, CounterWrite, CounterWriteItem, OutboxItem, OutboxRow};
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
-pub use trust::{CharterRow, CharterSignatureRow, MissingContentRow, SeenMark, SeenRow};
+pub use trust::{
+    CharterRow, CharterSignatureRow, MailboxRow, MissingContentRow, SeenMark, SeenRow, VoteRow,
+};
 pub use upkeep::{
     ClockRow, DestroyingRow, JumpRow, LossRow, PurgeRow, PurgedColumnRow, RecallTaskRow,
     RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow,
@@ -118,6 +120,7 @@ stored! {
     BranchRow => Branches,
     CharterRow => Charters,
     SeenRow => Seen,
+    MailboxRow => Meta,
     MissingContentRow => Holes,
     CustomerRow => Local,
     CustomerCountsRow => Meta,

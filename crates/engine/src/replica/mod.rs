@@ -93,6 +93,7 @@ use crate::ledger::{Changes, Column, Feature, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use decide::{Decisions, MeasureCounts};
 use member::loans::DefaultWatch;
+use member::mailbox::StoredMailbox;
 use member::trim::Trimmer;
 use member::writes::{Executor, Phase, StepWrites, WriteTimers};
 use member::{customers, outbox, trim};
@@ -121,6 +122,7 @@ pub struct Replica {
     write_timers: WriteTimers,
     defaults: DefaultWatch,
     trimmer: Trimmer,
+    mailbox: StoredMailbox,
     counters: CountersRow,
     /// The last time as of which a step decided ahead of the clock. Later steps never use an earlier time.
     decided_ahead: Option<Time>,
@@ -251,7 +253,7 @@ impl Replica {
         requests: &mut Requests,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Self { feeds, publisher, .. } = self;
+        let Self { feeds, publisher, mailbox, .. } = self;
         match input {
             Input::Write { ticket, request } => requests.writes.push(ticket, *request, work)?,
             Input::LookedUp(subject) => {
@@ -294,13 +296,20 @@ impl Replica {
             }
             Input::Charters { from, charters } => {
                 feeds.receive_charters(from, charters, work)?;
+                mailbox.drop_overtaken(feeds, work);
                 publisher.gate.charter_changed(feeds.charters.newest());
             }
             Input::ApplyCharter { ticket, charter } => {
                 let result = feeds.apply_charter(&charter, work)?;
+                mailbox.drop_overtaken(feeds, work);
                 publisher.gate.charter_changed(feeds.charters.newest());
                 work.effects.push(Effect::CharterApplied { ticket, result });
             }
+            Input::ChangeDrafts { ticket, action, person } => {
+                let result = mailbox.perform(action, &person, feeds, work)?;
+                work.effects.push(Effect::DraftsChanged { ticket, result });
+            }
+            Input::Drafts { from, offer } => mailbox.receive(from, offer, feeds, work),
             Input::SentToCounter(last) => {
                 requests.ticks |= self.write_timers.note_sent(last, work)?;
             }

@@ -10,6 +10,7 @@ use interlock_record::{
 use crate::charter::{Charters, UnreadableCharter};
 use crate::ledger::rows::{CountersRow, LossRow};
 use crate::ledger::{Column, Ledger, LedgerError, timer_due, timer_key};
+use crate::mailbox::Mailbox;
 use crate::replica::Replica;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::gossip::{FeedGap, PeerView, Withholding, WithholdingSign};
@@ -26,6 +27,11 @@ impl Replica {
     /// The known charter versions.
     pub const fn charters(&self) -> &Arc<Charters> {
         &self.feeds.charters
+    }
+
+    /// The charter drafts and votes.
+    pub const fn mailbox(&self) -> &Arc<Mailbox> {
+        &self.mailbox.0
     }
 
     /// The head of every feed that has a record.

@@ -79,6 +79,9 @@ ui_audit_act =
         [IMPORT] Import started
         [IMPORT_UNDONE] Import undone
         [CHARTER_SUBMITTED] Charter version submitted
+        [DRAFT_PUBLISHED] Charter draft published
+        [DRAFT_VOTED] Signature submitted for a charter draft
+        [DRAFT_WITHDRAWN] Charter draft withdrawn
         [EXPORT_DATA] Data exported
         [REPORT_MONTH] Monthly report made
        *[other] { $other }

@@ -79,6 +79,9 @@ ui_audit_act =
         [IMPORT] 发起导入
         [IMPORT_UNDONE] 撤销导入
         [CHARTER_SUBMITTED] 提交章程版本
+        [DRAFT_PUBLISHED] 发布章程草案
+        [DRAFT_VOTED] 提交章程草案签名
+        [DRAFT_WITHDRAWN] 撤回章程草案
         [EXPORT_DATA] 导出数据
         [REPORT_MONTH] 生成月度报告
        *[other] { $other }

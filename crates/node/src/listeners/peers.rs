@@ -179,6 +179,7 @@ impl<N: Network> PeerListeners<N> {
         let server = with_limits(Server::builder())
             .add_service(PeerService::server(self.context.clone()))
             .add_service(PeerService::offers_server(self.context.clone()))
+            .add_service(PeerService::drafts_server(self.context.clone()))
             .add_service(PepperService::server(self.context.clone(), self.peppers.clone()))
             .serve_with_incoming_shutdown(incoming, close);
         self.tasks.spawn(async move {

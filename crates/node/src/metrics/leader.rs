@@ -32,6 +32,7 @@ pub(super) struct LeaderScrape {
     pub expected_wait: Duration,
     pub refused_writes: u64,
     pub timers_due: usize,
+    pub open_drafts: usize,
     pub unavailable_statements: u64,
     pub backlog: ReviewBacklog,
     /// `None` until the first scan has finished.
@@ -78,10 +79,12 @@ impl LeaderScrape {
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
+        let charters = handles.read.charters.now();
         Ok(Self {
             unavailable_statements: writer.freshness().sync.unavailable_statements,
             accounts: members.map(|member| (member, links.admission.view(member))).collect(),
-            charters: handles.read.charters.now(),
+            open_drafts: links.mailbox().open_drafts(handles.read.me, &charters, at).len(),
+            charters,
             refusals: links.refusals(),
             can_sign: handles.read.signing_problem(&report, links).is_none(),
             waiting: links.waiting(),
@@ -168,6 +171,11 @@ impl LeaderScrape {
         to.gauge("charter_displaced_versions", help, whole(displaced));
         let help = "Adopted charter versions that take effect in the future";
         to.gauge("charter_pending_versions", help, whole(charters.pending(self.at).len()));
+        to.gauge(
+            "charter_drafts",
+            "Open drafts of the next charter version",
+            whole(self.open_drafts),
+        );
     }
 
     fn loss(&self, to: &mut MetricsBuilder) {

@@ -18,6 +18,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status, Streaming};
 
 use super::link_error::LinkError;
+use super::offer_drafts::keep_offering;
 use super::push::LinkKind;
 use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
@@ -211,7 +212,7 @@ async fn push_until_closed(
     let clock = context.clock.clone();
     let stamp = move |frame| clock.stamp(node, frame);
     let (frames, mut replies, hello) =
-        match open_stream(channel, hello, context.limits.queued_frames, stamp).await {
+        match open_stream(channel.clone(), hello, context.limits.queued_frames, stamp).await {
             Ok(opened) => opened,
             Err(why) => return not_opened(why),
         };
@@ -229,6 +230,7 @@ async fn push_until_closed(
         }
     }
     drop(changing);
+    let _offering = AbortOnDrop(tokio::spawn(keep_offering(context.clone(), channel, node, hello)));
     tracing::info!(peer = %member, address = address.unwrap_or("callback"), "reached a peer");
     let mut next_log = Instant::now();
     let mut charters = context.charters.clone();

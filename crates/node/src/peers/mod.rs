@@ -14,6 +14,7 @@ mod inbound;
 pub mod joining;
 pub(crate) mod link_error;
 mod offer_charters;
+mod offer_drafts;
 mod pull;
 mod push;
 pub(crate) mod retired;
@@ -99,6 +100,7 @@ impl PeerContext {
             charter_version: charters.newest().version,
             charters: charters.known_digest().0.to_vec(),
             newest_rules: NEWEST_CHARTER_RULES,
+            takes_drafts: true,
             ..Hello::default()
         }
     }

@@ -1,8 +1,6 @@
 //! Charter versions for a peer that does not reach this node and so cannot fetch them: after a move,
 //! the version that names a member's new address may be known to that member alone.
 
-use std::time::Duration;
-
 use interlock_engine::charter::{BadCharter, SignedCharter};
 use interlock_engine::replica::{CharterReader, Input};
 use interlock_record::MemberId;
@@ -16,14 +14,12 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::budget::Cost;
 use super::service::PeerService;
-use super::timeouts::TransferTimeout;
+use super::timeouts::{OFFER_TIMEOUT, TransferTimeout};
 use super::{MAX_CHARTER_MESSAGE_BYTES, PeerContext};
 use crate::system::threads::run_blocking;
 
 /// How many versions are offered at once. The peer then names what it has, and is offered the rest.
 const MAX_OFFERED: usize = 16;
-/// How long an offer may take.
-const OFFER_TIMEOUT: Duration = Duration::from_secs(30);
 /// What a version that is known already costs the member that offers it, as so many stale records.
 const KNOWN_COST: u64 = 10;
 

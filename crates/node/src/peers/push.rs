@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::charter::Charters;
+use interlock_engine::mailbox::Mailbox;
 use interlock_engine::replica::{ContentAnswer, Effect, FrontierCompleteness, Input, PullEnd};
 use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_wire::peer::{self, push_frame, reply_frame};
@@ -33,6 +34,8 @@ pub struct Links {
     pub(super) changing: tokio::sync::Mutex<()>,
     pub(super) inbound: InboundStreams,
     pub(crate) callbacks: Callbacks,
+    /// The replica's mailbox, as of its last committed step.
+    pub(crate) mailbox: watch::Sender<Arc<Mailbox>>,
     /// Admits peers, and charges them for what they send.
     pub admission: Arc<Admission>,
 }
@@ -139,6 +142,16 @@ impl Links {
             }
             changed.await;
         }
+    }
+
+    /// Whether streams to and from a node are open.
+    pub(crate) fn is_connected(&self, node: FeedId) -> bool {
+        self.inbound.of(node.member).contains_key(&node) && self.state().push.contains_key(&node)
+    }
+
+    /// The current charter drafts and votes.
+    pub(crate) fn mailbox(&self) -> Arc<Mailbox> {
+        self.mailbox.borrow().clone()
     }
 
     /// The node that answered at a member's address, while the stream to it is open.
@@ -297,6 +310,7 @@ impl PeerEffects {
                 let cost = if is_own { refusal_cost(code) } else { Cost::Nothing };
                 self.links.refuse(peer, code, detail, cost);
             }
+            Effect::MailboxChanged(mailbox) => drop(self.links.mailbox.send_replace(mailbox)),
             Effect::RatePeer { peer, new, stale } => {
                 self.links.admission.charge_records(peer, new, stale);
             }
@@ -310,7 +324,10 @@ impl PeerEffects {
                 "{charter}; look-ups go on with what this node has"
             ),
             // The writer replies to callers, and the destroyer destroys.
-            Effect::Written { .. } | Effect::CharterApplied { .. } | Effect::Destroy(_) => {}
+            Effect::Written { .. }
+            | Effect::CharterApplied { .. }
+            | Effect::DraftsChanged { .. }
+            | Effect::Destroy(_) => {}
         }
     }
 

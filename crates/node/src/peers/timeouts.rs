@@ -8,6 +8,9 @@ use tokio::time::{Instant, timeout};
 /// How long a peer may take for its hello.
 pub(super) const HELLO_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// How long an offer of charter versions or drafts may take.
+pub(super) const OFFER_TIMEOUT: Duration = Duration::from_secs(30);
+
 /// How long a peer may take to send or to accept the next chunk. While this node pulls a feed from
 /// one peer, it asks no other for it.
 pub(super) const CHUNK_TIMEOUT: Duration = Duration::from_secs(10);

@@ -102,7 +102,11 @@ impl NodeHandles {
                 needs_notice,
             }))
             .add_service(CustomersServer::new(CustomersService { read: read(), write: write() }))
-            .add_service(GovernanceServer::new(GovernanceService { read: read(), write: write() }))
+            .add_service(GovernanceServer::new(GovernanceService {
+                read: read(),
+                write: write(),
+                links: self.links.clone(),
+            }))
             .add_service(ImportsServer::new(ImportsService(loans.clone(), self.imports)))
             .add_service(LoansServer::new(loans))
             .add_service(ProofServer::new(ProofService {

@@ -266,6 +266,7 @@ impl Writing {
     pub(crate) fn new(replica: Replica, clock: &Clock) -> (Self, WriterSide) {
         let (writer, queue) = writer::channel(&replica, clock);
         let links = Arc::new(Links::default());
+        links.mailbox.send_replace(replica.mailbox().clone());
         let (pull_sender, pulls) = mpsc::channel(MAX_WAITING_PULLS);
         let (charter_sender, charters) = watch::channel(replica.charters().clone());
         let effects = PeerEffects::new(links.clone(), writer.clone(), pull_sender, charter_sender);

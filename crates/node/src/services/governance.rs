@@ -1,8 +1,11 @@
 //! The service for what members decide together: charters, releases of held records, erasures and
 //! forked feeds.
 
+mod drafts;
+
 use std::collections::BTreeSet;
 use std::pin::Pin;
+use std::sync::Arc;
 
 use interlock_engine::charter::{BadCharter, CharterSignature, SignedCharter};
 use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
@@ -14,7 +17,7 @@ use interlock_engine::replica::{
 };
 use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
 use interlock_wire::v1::governance_server::Governance;
-use interlock_wire::{ErrorReason, Violations, charter_signature, refusal, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
@@ -23,6 +26,7 @@ use super::{
     ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
     requests,
 };
+use crate::peers::Links;
 
 /// How many held records a listing has by default, and at most.
 const HELD_LISTED: requests::PageSize = (100, 1_000);
@@ -34,6 +38,8 @@ const REVIVED_LISTED: usize = 10;
 pub(crate) struct GovernanceService {
     pub read: ReadContext,
     pub write: WriteContext,
+    /// The streams to and from peers, and the drafts that they exchange.
+    pub links: Arc<Links>,
 }
 
 deref_to_read_context!(GovernanceService);
@@ -61,6 +67,34 @@ impl Governance for GovernanceService {
         let this = self.clone();
         let charters = read_store(move || this.charters_from(from)).await?;
         Ok(Response::new(Box::pin(tokio_stream::iter(charters.into_iter().map(Ok)))))
+    }
+
+    async fn publish_draft(
+        &self,
+        call: Call<v1::PublishDraftRequest>,
+    ) -> Reply<v1::PublishDraftResponse> {
+        let changed = self.change_drafts(call, drafts::publication).await?;
+        Ok(Response::new(v1::PublishDraftResponse { changed }))
+    }
+
+    async fn list_drafts(&self, _: Call<v1::ListDraftsRequest>) -> Reply<v1::ListDraftsResponse> {
+        self.drafts().map(Response::new)
+    }
+
+    async fn vote_for_draft(
+        &self,
+        call: Call<v1::VoteForDraftRequest>,
+    ) -> Reply<v1::VoteForDraftResponse> {
+        let changed = self.change_drafts(call, drafts::vote).await?;
+        Ok(Response::new(v1::VoteForDraftResponse { changed }))
+    }
+
+    async fn withdraw_draft(
+        &self,
+        call: Call<v1::WithdrawDraftRequest>,
+    ) -> Reply<v1::WithdrawDraftResponse> {
+        let changed = self.change_drafts(call, drafts::withdrawal).await?;
+        Ok(Response::new(v1::WithdrawDraftResponse { changed }))
     }
 
     async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
@@ -188,7 +222,7 @@ fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
         .iter()
         .enumerate()
         .map(|(index, signed)| {
-            charter_signature(&signed.member, &signed.role, &signed.key, &signed.signature)
+            CharterSignature::try_from(signed)
                 .map_err(|error| bad(format!("signatures[{index}]: {error}")))
         })
         .collect::<Result<_, _>>()?;
@@ -205,15 +239,6 @@ pub(super) fn refused(error: &BadCharter) -> Status {
         BadCharter::TooMany { .. } => ErrorReason::TooMany,
     };
     refusal(reason, error)
-}
-
-fn wire_signature(signed: &CharterSignature) -> v1::CharterSignature {
-    v1::CharterSignature {
-        member: signed.member.to_string(),
-        role: signed.role.name().to_owned(),
-        key: signed.key.as_bytes().to_vec(),
-        signature: signed.signature.0.to_vec(),
-    }
 }
 
 impl ReadContext {
@@ -252,7 +277,7 @@ impl GovernanceService {
         let named = all.filter_map(|signed| {
             let charter = charters.known().find(|charter| charter.text == signed.document)?;
             Some(v1::SignedCharter {
-                signatures: signed.signatures.iter().map(wire_signature).collect(),
+                signatures: signed.signatures.iter().map(Into::into).collect(),
                 document: signed.document.into_bytes(),
                 version: charter.version,
                 hash: charter.id().0.to_vec(),

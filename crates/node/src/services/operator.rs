@@ -92,7 +92,7 @@ impl Operator for OperatorService {
             late_bursts: report.counters.late_bursts,
             late_feeds: report.late_feeds.iter().map(ToString::to_string).collect(),
             charter_rivals: charter_rivals(&charters),
-            charters: Some(charter_status(&charters, self.now())),
+            charters: Some(charter_status(&charters, &self.links.mailbox(), self.me, self.now())),
             stepped_clock: self.clock.stepped().is_some(),
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
             missing_old_peppers: self.peppers.missing_before(self.epoch(), &charters),

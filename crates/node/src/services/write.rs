@@ -8,6 +8,7 @@ use std::sync::Arc;
 use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::{Actor, AuditDetail};
+use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, Oversight};
 use interlock_record::{Digest, SubjectTag, Time};
 use interlock_wire::methods::{Audit, Effect};
@@ -183,6 +184,10 @@ writes! {
             commit(&node.context.handles.writer, entry.into()).await?;
         }
         node.context.handles.writer.apply_charter(charter).await.map_err(not_queued)
+    }
+    // Nor does a draft, which has no effect, or a vote, which needs the governance key.
+    DraftAction: Write, Audited, |action, node| -> DraftResult {
+        node.context.handles.writer.change_drafts(action, node.origin.account()).await.map_err(not_queued)
     }
     AuditedChange: Write, Audited, |change, node| -> () {
         commit(&node.context.handles.writer, change.0.into()).await?;

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use interlock_engine::ledger::{Changes, Column, Feature, MetaKey};
+use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, WriteResponse};
 use tokio::sync::{oneshot, watch};
 
@@ -43,6 +44,7 @@ impl AfterCommit {
 pub(super) enum Action {
     ReplyToWrite(Option<oneshot::Sender<WriteResponse>>, WriteResponse),
     ReplyToCharter(Option<oneshot::Sender<CharterResult>>, CharterResult),
+    ReplyToDrafts(Option<oneshot::Sender<DraftResult>>, DraftResult),
     Run(Effect),
 }
 
@@ -70,6 +72,7 @@ impl EffectRunner {
             match action {
                 Action::ReplyToWrite(caller, result) => reply(caller, result),
                 Action::ReplyToCharter(caller, result) => reply(caller, result),
+                Action::ReplyToDrafts(caller, result) => reply(caller, result),
                 Action::Run(Effect::Destroy(_)) => {
                     if let Some(destructions) = &self.destructions {
                         destructions.wake();

@@ -1,6 +1,8 @@
 //! The writer's queue as the rest of the node sees it: what can be asked of the writer.
 
 use interlock_engine::charter::{BadCharter, SignedCharter};
+use interlock_engine::local::Actor;
+use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, WriteRequest, WriteResponse};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
@@ -23,6 +25,7 @@ pub(super) enum Command {
     Write(Box<WriteRequest>, oneshot::Sender<WriteResponse>),
     Divided(DividedWrite),
     ApplyCharter(SignedCharter, oneshot::Sender<CharterResult>),
+    ChangeDrafts(DraftAction, Actor, oneshot::Sender<DraftResult>),
     Report(ReportCaller),
     Shutdown,
 }
@@ -46,7 +49,7 @@ impl Command {
     fn is_by_person(&self) -> bool {
         match self {
             Self::Write(request, _) => request.is_interactive(),
-            Self::ApplyCharter(..) => true,
+            Self::ApplyCharter(..) | Self::ChangeDrafts(..) => true,
             _ => false,
         }
     }
@@ -66,6 +69,7 @@ impl Command {
             Self::Write(_, caller) => caller.is_closed(),
             Self::Divided(divided) => !divided.has_started && divided.caller.is_closed(),
             Self::ApplyCharter(_, caller) => caller.is_closed(),
+            Self::ChangeDrafts(.., caller) => caller.is_closed(),
             _ => false,
         }
     }
@@ -151,6 +155,15 @@ impl WriterHandle {
     /// [`NotQueued`]; a refusal by the replica is in the inner result.
     pub async fn apply_charter(&self, charter: SignedCharter) -> Result<CharterResult, NotQueued> {
         self.call(|reply| Command::ApplyCharter(charter, reply)).await
+    }
+
+    /// Publishes, votes for or withdraws a charter draft. The change is on disk when this returns.
+    pub(crate) async fn change_drafts(
+        &self,
+        action: DraftAction,
+        person: Actor,
+    ) -> Result<DraftResult, NotQueued> {
+        self.call(|reply| Command::ChangeDrafts(action, person, reply)).await
     }
 
     /// Queues an input; waits while the queue is full.

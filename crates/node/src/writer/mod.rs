@@ -24,6 +24,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_engine::ledger::{Changes, Column, Feature, timer_due};
+use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{
     BrakeState, Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse,
 };
@@ -168,6 +169,7 @@ pub fn spawn(
             backlog,
             write_callers: HashMap::new(),
             charter_callers: HashMap::new(),
+            draft_callers: HashMap::new(),
             divided: None,
             last_ticket: 0,
             unconfirmed,
@@ -197,6 +199,7 @@ struct Writer {
     /// Callers that wait for a result, by the ticket that the replica returns with it.
     write_callers: HashMap<u64, oneshot::Sender<WriteResponse>>,
     charter_callers: HashMap<u64, oneshot::Sender<CharterResult>>,
+    draft_callers: HashMap<u64, oneshot::Sender<DraftResult>>,
     /// The write that has a part in the current step, with that part's ticket.
     divided: Option<(u64, DividedWrite)>,
     last_ticket: u64,
@@ -289,6 +292,11 @@ impl Writer {
                 let ticket = self.next_ticket();
                 self.charter_callers.insert(ticket, caller);
                 batch.inputs.push(Input::ApplyCharter { ticket, charter });
+            }
+            Command::ChangeDrafts(action, person, caller) => {
+                let ticket = self.next_ticket();
+                self.draft_callers.insert(ticket, caller);
+                batch.inputs.push(Input::ChangeDrafts { ticket, action, person: Box::new(person) });
             }
             Command::Report(caller) => batch.report_callers.push(caller),
             Command::Shutdown => batch.is_last = true,
@@ -387,6 +395,9 @@ impl Writer {
             }
             Effect::CharterApplied { ticket, result } => {
                 Action::ReplyToCharter(self.charter_callers.remove(&ticket), result)
+            }
+            Effect::DraftsChanged { ticket, result } => {
+                Action::ReplyToDrafts(self.draft_callers.remove(&ticket), result)
             }
             effect => Action::Run(effect),
         })

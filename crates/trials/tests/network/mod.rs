@@ -23,6 +23,7 @@ mod cost;
 mod customers;
 mod disputes;
 mod documents;
+mod drafts;
 mod effects;
 mod erased_repayments;
 mod erasing;

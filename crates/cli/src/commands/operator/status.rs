@@ -34,6 +34,7 @@ impl Status {
         let charters = status.charters.take().map(|it| CharterStatus {
             unresolved: it.unresolved.iter().map(Version::of).collect(),
             pending: it.pending.iter().map(Version::of).collect(),
+            drafts: it.drafts.into_iter().map(Draft::of).collect(),
         });
         output.result(&Report { status: status.into(), charters })?;
         Ok(Exit::Done)
@@ -52,6 +53,7 @@ struct Report {
 struct CharterStatus {
     unresolved: Vec<Version>,
     pending: Vec<Version>,
+    drafts: Vec<Draft>,
 }
 
 #[derive(Debug, Serialize)]
@@ -72,6 +74,21 @@ impl Version {
     }
 }
 
+#[derive(Debug, Serialize)]
+struct Draft {
+    version: u32,
+    hash: String,
+    proposer: String,
+    awaits_signature: bool,
+}
+
+impl Draft {
+    fn of(wire: v1::DraftSummary) -> Self {
+        let v1::DraftSummary { version, hash, proposer, awaits_signature } = wire;
+        Self { version, hash: hex(&hash), proposer, awaits_signature }
+    }
+}
+
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(charters) = &self.charters else { return self.status.render(f) };
@@ -89,6 +106,14 @@ impl fmt::Display for Report {
         for Version { number, effective_from, .. } in &charters.pending {
             let from = or_dash(effective_from.as_ref());
             write!(f, "\npending      policy and limits of charter version {number}, from {from}")?;
+        }
+        for Draft { version, hash, proposer, awaits_signature } in &charters.drafts {
+            let state = if *awaits_signature { " awaits your signature" } else { "" };
+            write!(
+                f,
+                "\ndraft        version {version} ({}) from {proposer}{state}: see `interlock charter review`",
+                short(hash)
+            )?;
         }
         Ok(())
     }

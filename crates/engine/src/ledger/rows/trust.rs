@@ -30,6 +30,34 @@ pub struct CharterSignatureRow {
     pub signature: Vec<u8>,
 }
 
+/// This node's charter drafts and votes.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct MailboxRow {
+    /// The drafts that were published here, with the signatures collected so far.
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: Vec<CharterRow>,
+    /// The votes that were submitted here, oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub votes: Vec<VoteRow>,
+}
+
+/// A signature for a draft's proposer.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct VoteRow {
+    /// The draft's hash, 32 bytes.
+    #[prost(bytes = "vec", tag = "1")]
+    pub draft: Vec<u8>,
+    /// The hash of the version that the draft follows, 32 bytes.
+    #[prost(bytes = "vec", tag = "2")]
+    pub previous: Vec<u8>,
+    /// The member that receives the signature.
+    #[prost(string, tag = "3")]
+    pub proposer: String,
+    /// The signature.
+    #[prost(message, optional, tag = "4")]
+    pub signature: Option<CharterSignatureRow>,
+}
+
 /// Which heads of a feed a member has named.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct SeenRow {

@@ -176,7 +176,7 @@ impl LossRow {
     }
 }
 
-const LOCAL_DATA: [&str; 12] = [
+const LOCAL_DATA: [&str; 13] = [
     "CUSTOMERS",
     "MANUAL_ACTIONS",
     "AUDIT_LOG",
@@ -189,6 +189,7 @@ const LOCAL_DATA: [&str; 12] = [
     "APPROVALS",
     "IMPORTS",
     "LOOKUP_LOG",
+    "CHARTER_DRAFTS",
 ];
 
 /// Which of this node's own records came back from other members, after its ledger had lost them.

@@ -3,6 +3,7 @@
 pub(super) mod acts;
 pub(super) mod customers;
 pub(super) mod loans;
+pub(super) mod mailbox;
 pub(super) mod outbox;
 pub(super) mod trim;
 pub(super) mod writes;

@@ -12,6 +12,7 @@ use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::decide::Decisions;
 use crate::replica::member::loans::DefaultWatch;
+use crate::replica::member::mailbox::StoredMailbox;
 use crate::replica::member::trim::Trimmer;
 use crate::replica::member::writes::WriteTimers;
 use crate::replica::publish::returned::ReturnedRecords;
@@ -137,6 +138,7 @@ impl Replica {
             defaults: DefaultWatch::default(),
             write_timers: WriteTimers::default(),
             trimmer: Trimmer::default(),
+            mailbox: StoredMailbox::read(ledger)?,
             decided_ahead: None,
             counters,
             encoding: Encoding::Plain,

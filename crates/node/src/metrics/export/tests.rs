@@ -50,6 +50,7 @@ fn leader() -> LeaderScrape {
         refused: vec![("BAD_SIGNATURE", 21)],
     };
     LeaderScrape {
+        open_drafts: 0,
         unavailable_statements: 0,
         report: Arc::new(Report {
             due: None,

@@ -1,17 +1,33 @@
 //! The charter's part of a node's status.
 
 use interlock_engine::charter::{Charter, Charters};
-use interlock_record::Time;
+use interlock_engine::mailbox::{Mailbox, OpenDraft};
+use interlock_record::{MemberId, Time};
 use interlock_wire::{timestamp, v1};
 
 pub(super) fn charter_rivals(charters: &Charters) -> Vec<Vec<u8>> {
     charters.rivals().into_iter().flat_map(|it| &it.ids).map(|id| id.0.to_vec()).collect()
 }
 
-pub(super) fn charter_status(charters: &Charters, now: Time) -> v1::CharterStatus {
+pub(super) fn charter_status(
+    charters: &Charters,
+    mailbox: &Mailbox,
+    me: MemberId,
+    now: Time,
+) -> v1::CharterStatus {
     v1::CharterStatus {
         unresolved: charters.unresolved().into_iter().map(version).collect(),
         pending: charters.pending(now).iter().map(AsRef::as_ref).map(version).collect(),
+        drafts: mailbox.open_drafts(me, charters, now).iter().map(summary).collect(),
+    }
+}
+
+fn summary(draft: &OpenDraft) -> v1::DraftSummary {
+    v1::DraftSummary {
+        version: draft.charter.version,
+        hash: draft.charter.id().0.to_vec(),
+        proposer: draft.proposer.to_string(),
+        awaits_signature: draft.awaits_signature,
     }
 }
 

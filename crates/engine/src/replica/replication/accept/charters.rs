@@ -249,13 +249,31 @@ fn save(signed: &SignedCharter, charters: &Charters, work: &mut Work<'_>) {
 }
 
 fn to_row(signed: &SignedCharter) -> CharterRow {
-    let signatures = signed.signatures.iter().map(|signature| CharterSignatureRow {
-        member: signature.member.to_string(),
-        role: signature.role.name().to_owned(),
-        key: signature.key.as_bytes().to_vec(),
-        signature: signature.signature.0.to_vec(),
-    });
+    let signatures = signed.signatures.iter().map(CharterSignatureRow::from);
     CharterRow { document: signed.document.clone(), signatures: signatures.collect() }
+}
+
+impl From<&CharterSignature> for CharterSignatureRow {
+    fn from(signature: &CharterSignature) -> Self {
+        Self {
+            member: signature.member.to_string(),
+            role: signature.role.name().to_owned(),
+            key: signature.key.as_bytes().to_vec(),
+            signature: signature.signature.0.to_vec(),
+        }
+    }
+}
+
+impl CharterSignatureRow {
+    /// The signature in this row, unless it is malformed.
+    pub(crate) fn parse(&self) -> Option<CharterSignature> {
+        Some(CharterSignature {
+            member: self.member.parse().ok()?,
+            role: Role::from_name(&self.role)?,
+            key: PublicKey::from_bytes(&self.key).ok()?,
+            signature: Signature::from_slice(&self.signature)?,
+        })
+    }
 }
 
 impl CharterRow {
@@ -264,15 +282,8 @@ impl CharterRow {
     /// # Errors
     /// [`LedgerError::Corrupt`].
     pub fn signed(self) -> Result<SignedCharter, LedgerError> {
-        let read = |row: CharterSignatureRow| {
-            Some(CharterSignature {
-                member: row.member.parse().ok()?,
-                role: Role::from_name(&row.role)?,
-                key: PublicKey::from_bytes(&row.key).ok()?,
-                signature: Signature::from_slice(&row.signature)?,
-            })
-        };
-        let signatures: Option<Vec<_>> = self.signatures.into_iter().map(read).collect();
+        let signatures: Option<Vec<_>> =
+            self.signatures.iter().map(CharterSignatureRow::parse).collect();
         let signatures = signatures.ok_or_else(|| corrupt_charter(&"a signature that is none"))?;
         Ok(SignedCharter { document: self.document, signatures })
     }

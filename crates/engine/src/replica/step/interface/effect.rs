@@ -7,6 +7,7 @@ use interlock_record::{FeedId, MemberId, SignedHeader};
 
 use crate::charter::{BadCharter, Charters, UnreadableCharter};
 use crate::ledger::Changes;
+use crate::mailbox::{DraftResult, Mailbox};
 use crate::replica::step::interface::claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, PullRange, SignedHead,
 };
@@ -81,6 +82,15 @@ pub enum Effect {
         /// The version in force now, or why the new one is refused.
         result: Result<u32, BadCharter>,
     },
+    /// Answer the operator who published, voted for or withdrew a charter draft.
+    DraftsChanged {
+        /// The caller.
+        ticket: u64,
+        /// The answer.
+        result: DraftResult,
+    },
+    /// Show this mailbox to operators, and send peers the offers that have changed.
+    MailboxChanged(Arc<Mailbox>),
     /// Fetch a peer's charter versions.
     FetchCharters {
         /// The peer.

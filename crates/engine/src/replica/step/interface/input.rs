@@ -6,6 +6,7 @@ use interlock_record::{
 
 use crate::charter::SignedCharter;
 use crate::local::{Actor, AuditDetail};
+use crate::mailbox::{DraftAction, DraftOffer};
 use crate::replica::step::clock::ClockSample;
 use crate::replica::step::interface::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 use crate::replica::step::interface::publishing::{IdempotencyKey, SaltedDraft};
@@ -104,6 +105,22 @@ pub enum Input {
         ticket: u64,
         /// The version.
         charter: SignedCharter,
+    },
+    /// An operator publishes, votes for or withdraws a charter draft.
+    ChangeDrafts {
+        /// Names the caller; comes back in [`Effect::DraftsChanged`](crate::replica::Effect::DraftsChanged).
+        ticket: u64,
+        /// The change.
+        action: DraftAction,
+        /// The operator, for the audit log.
+        person: Box<Actor>,
+    },
+    /// Another node has offered its charter drafts and votes.
+    Drafts {
+        /// That node's feed.
+        from: FeedId,
+        /// The offer, or `None` if its program is too old to make one.
+        offer: Option<DraftOffer>,
     },
     /// The destruction with this number ([`destruction_begun`](crate::replica::destruction_begun)), and
     /// all before it, is done on disk.

@@ -1,0 +1,125 @@
+//! Stores and audits the changes of the [`Mailbox`], and passes them on to the node.
+
+use std::sync::Arc;
+
+use interlock_record::{Digest, FeedId};
+
+use crate::charter::{BadCharter, Charter};
+use crate::ledger::rows::{CharterRow, MailboxRow, VoteRow};
+use crate::ledger::{Column, Ledger, LedgerError, row};
+use crate::local::{Actor, AuditEntry, append_audit};
+use crate::mailbox::{DraftAction, DraftOffer, DraftResult, Mailbox, OwnDraft, Vote};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::interface::Effect;
+use crate::replica::step::work::Work;
+
+/// The row's key. Releases up to 0.3.0 ignore it, and keep it in backups.
+const KEY: &[u8] = b"charter-mailbox";
+
+/// The replica's mailbox.
+#[derive(Debug)]
+pub(crate) struct StoredMailbox(pub(crate) Arc<Mailbox>);
+
+impl StoredMailbox {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+        let stored: MailboxRow = row(ledger, KEY)?.unwrap_or_default();
+        let mut mailbox = Mailbox::default();
+        for draft in stored.drafts {
+            let signed = draft.signed()?;
+            // After a rollback, a draft may have newer rules. That must not keep the node from starting.
+            if let Ok(charter) = Charter::parse("draft", &signed.document) {
+                mailbox
+                    .drafts
+                    .push(OwnDraft { charter: Arc::new(charter), signatures: signed.signatures });
+            }
+        }
+        let votes: Option<Vec<Vote>> = stored.votes.iter().map(read_vote).collect();
+        mailbox.votes = votes.ok_or_else(|| LedgerError::Corrupt {
+            column: Column::Meta.name(),
+            what: "a malformed vote for a charter draft".to_owned(),
+        })?;
+        Ok(Self(Arc::new(mailbox)))
+    }
+
+    /// Performs an operator's action, and audits it unless it changes nothing.
+    pub(crate) fn perform(
+        &mut self,
+        action: DraftAction,
+        person: &Actor,
+        feeds: &Feeds,
+        work: &mut Work<'_>,
+    ) -> Result<DraftResult, LedgerError> {
+        if let Some(unreadable) = feeds.unreadable_charter()
+            && !matches!(action, DraftAction::Withdraw(_))
+        {
+            return Ok(Err(BadCharter::from(unreadable).into()));
+        }
+        let (act, detail) = match &action {
+            DraftAction::Publish(draft) => {
+                ("DRAFT_PUBLISHED", format!("draft {} of version {}", draft.id(), draft.version))
+            }
+            DraftAction::Vote { draft, proposer, signature } => (
+                "DRAFT_VOTED",
+                format!("draft {draft} from {proposer}, signed by {}", signature.member),
+            ),
+            DraftAction::Withdraw(draft) => ("DRAFT_WITHDRAWN", format!("draft {draft}")),
+        };
+        let result =
+            Arc::make_mut(&mut self.0).perform(action, feeds.own, &feeds.charters, work.now);
+        if matches!(result, Ok(true)) {
+            let entry = AuditEntry { person, act, subject: None, detail: detail.into() };
+            append_audit(&mut work.draft, work.now, entry)?;
+            self.save(work);
+            self.announce(work);
+        }
+        Ok(result)
+    }
+
+    pub(crate) fn receive(
+        &mut self,
+        from: FeedId,
+        offer: Option<DraftOffer>,
+        feeds: &Feeds,
+        work: &mut Work<'_>,
+    ) {
+        if Arc::make_mut(&mut self.0).receive(from, offer, &feeds.charters) {
+            self.save(work);
+        }
+        self.announce(work);
+    }
+
+    pub(crate) fn drop_overtaken(&mut self, feeds: &Feeds, work: &mut Work<'_>) {
+        if Arc::make_mut(&mut self.0).drop_overtaken(&feeds.charters) {
+            self.save(work);
+            self.announce(work);
+        }
+    }
+
+    fn announce(&self, work: &mut Work<'_>) {
+        work.effects.push(Effect::MailboxChanged(self.0.clone()));
+    }
+
+    fn save(&self, work: &mut Work<'_>) {
+        let drafts = self.0.drafts.iter().map(|it| CharterRow {
+            document: it.charter.text.clone(),
+            signatures: it.signatures.iter().map(Into::into).collect(),
+        });
+        let votes = self.0.votes.iter().map(|it| VoteRow {
+            draft: it.draft.0.to_vec(),
+            previous: it.previous.0.to_vec(),
+            proposer: it.proposer.to_string(),
+            signature: Some((&it.signature).into()),
+        });
+        work.draft
+            .put(KEY.to_vec(), &MailboxRow { drafts: drafts.collect(), votes: votes.collect() });
+    }
+}
+
+fn read_vote(row: &VoteRow) -> Option<Vote> {
+    Some(Vote {
+        draft: Digest::from_slice(&row.draft)?,
+        previous: Digest::from_slice(&row.previous)?,
+        proposer: row.proposer.parse().ok()?,
+        signature: row.signature.as_ref()?.parse()?,
+    })
+}

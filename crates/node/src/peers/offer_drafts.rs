@@ -1,0 +1,110 @@
+//! Exchanges charter drafts and votes with peers.
+//!
+//! Offers use the connection of the push stream. They therefore reach nodes that cannot be dialled, and
+//! are sent again when a peer has restarted and forgotten them.
+
+use std::time::Duration;
+
+use interlock_engine::charter::MAX_CHARTER_BYTES;
+use interlock_engine::mailbox::{DraftOffer, MAX_DRAFTS_PER_NODE};
+use interlock_engine::replica::Input;
+use interlock_record::FeedId;
+use interlock_wire::peer::draft_offers_client::DraftOffersClient;
+use interlock_wire::peer::draft_offers_server::{DraftOffers, DraftOffersServer};
+use interlock_wire::peer::{Hello, OfferDraftsRequest, OfferDraftsResponse};
+use prost::Message as _;
+use tokio::time::{sleep, timeout};
+use tonic::transport::Channel;
+use tonic::{Request, Response, Status, Streaming};
+
+use super::service::PeerService;
+use super::timeouts::OFFER_TIMEOUT;
+use super::{MAX_MESSAGE_BYTES, PeerContext};
+use crate::system::threads::run_blocking;
+
+/// The largest offer: its documents, and room for signers and votes.
+const MAX_OFFER_BYTES: usize = MAX_DRAFTS_PER_NODE * MAX_CHARTER_BYTES + MAX_MESSAGE_BYTES;
+/// The pause after an offer, which keeps offers within the peer's budget for pulls.
+const OFFER_INTERVAL: Duration = Duration::from_millis(200);
+/// The pause after a failed offer.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
+
+/// Sends `node` this node's offer, and again whenever it changes, until this future is dropped.
+pub(super) async fn keep_offering(
+    context: PeerContext,
+    channel: Channel,
+    node: FeedId,
+    hello: Hello,
+) {
+    if !hello.takes_drafts {
+        let _ = context.writer.submit(Input::Drafts { from: node, offer: None }).await;
+        return;
+    }
+    let mut mailbox = context.links.mailbox.subscribe();
+    let mut delivered = None;
+    loop {
+        let offer = mailbox.borrow_and_update().offer_for(node, &context.charters.now());
+        if delivered.as_ref() == Some(&offer) {
+            if mailbox.changed().await.is_err() {
+                return;
+            }
+        } else if let Err(error) = send(channel.clone(), &offer).await {
+            tracing::debug!(peer = %node, %error, "cannot offer charter drafts");
+            // The peer may have taken it all the same.
+            delivered = None;
+            sleep(RETRY_AFTER).await;
+        } else {
+            delivered = Some(offer);
+            sleep(OFFER_INTERVAL).await;
+        }
+    }
+}
+
+async fn send(channel: Channel, offer: &DraftOffer) -> anyhow::Result<()> {
+    let request = tokio_stream::once(OfferDraftsRequest::from(offer));
+    let mut client = DraftOffersClient::new(channel);
+    timeout(OFFER_TIMEOUT, client.offer_drafts(request)).await??;
+    Ok(())
+}
+
+impl PeerService {
+    /// The service that takes drafts and votes, for a tonic server.
+    pub fn drafts_server(context: PeerContext) -> DraftOffersServer<Self> {
+        DraftOffersServer::new(Self { context }).max_decoding_message_size(MAX_OFFER_BYTES)
+    }
+}
+
+#[tonic::async_trait]
+impl DraftOffers for PeerService {
+    async fn offer_drafts(
+        &self,
+        request: Request<Streaming<OfferDraftsRequest>>,
+    ) -> Result<Response<OfferDraftsResponse>, Status> {
+        let from = self.authorize(&request)?.feed();
+        let (member, admission) = (from.member, &self.context.links.admission);
+        let _permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
+        let mut messages = request.into_inner();
+        let read =
+            async { Ok::<_, Status>((messages.message().await?, messages.message().await?)) };
+        let slow = |_| Status::deadline_exceeded("the offer is too slow");
+        let offer = match timeout(OFFER_TIMEOUT, read).await.map_err(slow)?? {
+            (Some(offer), None) => offer,
+            (Some(_), Some(_)) => {
+                return Err(self.refuse(member, "BAD_FRAME", "expected one offer"));
+            }
+            (None, _) => return Err(Status::cancelled("the call ended without an offer")),
+        };
+        admission.charge_frame(member, offer.encoded_len(), 1 + offer.votes.len());
+        admission.wait_for_turn(member).await?;
+        let shutting_down = || Status::unavailable("the node is shutting down");
+        let offer =
+            run_blocking(move || DraftOffer::try_from(offer)).await.map_err(|_| shutting_down())?;
+        let offer = Some(offer.map_err(|error| self.refuse(member, "BAD_FRAME", error))?);
+        self.context
+            .writer
+            .commit(Input::Drafts { from, offer })
+            .await
+            .map_err(|_| shutting_down())?;
+        Ok(Response::new(OfferDraftsResponse {}))
+    }
+}

@@ -106,6 +106,7 @@ mod trimming;
 mod trustee;
 mod tutorial;
 mod undialable;
+mod voting;
 mod watching;
 mod withholding;
 mod writing;

@@ -8,6 +8,7 @@ use interlock_client::Client;
 use interlock_engine::charter::{Charter, Charters, SignedCharter, file, missing_groups};
 use interlock_record::{ConsortiumId, Digest};
 
+use crate::draft_file::DraftFile;
 use crate::exit::Failure;
 use crate::file::read_text;
 use crate::secret::write_public;
@@ -39,6 +40,16 @@ impl Chain {
     pub(crate) async fn fetch(node: &Client) -> anyhow::Result<Self> {
         let name = format!("the charters of the node at {}", node.address());
         Self::verify(&name, node.charters().await?)
+    }
+
+    /// Reads and verifies the text of a chain file.
+    ///
+    /// # Errors
+    /// When it is malformed, or as [`Self::verify`].
+    pub(crate) fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
+        let (first, later) = file::read(name, text)?;
+        let first = SignedCharter { document: first.text, signatures: Vec::new() };
+        Self::verify(name, std::iter::once(first).chain(later).collect())
     }
 
     /// Checks the versions; `name` is where they come from, for errors.
@@ -84,19 +95,16 @@ pub(crate) fn write_charters(path: &Path, charters: &[SignedCharter]) -> anyhow:
 }
 
 impl CharterFile {
-    /// Reads a charter's document or a chain; - is stdin.
+    /// Reads a charter's document, a saved draft or a chain; - is stdin.
     ///
     /// # Errors
-    /// When it cannot be read, is neither, or does not verify.
+    /// When it cannot be read, is none of these, or does not verify.
     pub(crate) fn read(path: &Path) -> anyhow::Result<Self> {
         let (name, text) = (path.display().to_string(), read_text(path)?);
-        if !text.trim_start().starts_with('{') {
-            return Ok(Self::Document(Box::new(Charter::parse(&name, &text)?)));
+        if !text.trim_start().starts_with('{') || DraftFile::has_chain(&text) {
+            return Ok(Self::Document(Box::new(DraftFile::parse(&name, &text)?.draft)));
         }
-        let (first, later) = file::read(&name, &text)?;
-        let first = SignedCharter { document: first.text, signatures: Vec::new() };
-        let signed = std::iter::once(first).chain(later).collect();
-        Ok(Self::Chain(Chain::verify(&name, signed)?))
+        Ok(Self::Chain(Chain::parse(&name, &text)?))
     }
 
     /// The consortium; a later version's document alone does not tell it.

@@ -2,6 +2,7 @@
 //! an exit code and, where it failed, one line on stderr.
 
 mod cli;
+mod draft_file;
 mod exit;
 mod language;
 mod output;

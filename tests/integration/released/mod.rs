@@ -21,6 +21,7 @@ mod switching;
 mod upgrading_a_cluster;
 mod upgrading_under_load;
 mod versioned_node;
+mod voting;
 
 use serde_json::Value;
 

@@ -1,48 +1,50 @@
 //! `interlock charter apply`.
 
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
 use interlock_client::{Client, Error};
-use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature, SignedCharter, missing_groups};
+use interlock_engine::charter::{Charter, CharterSignature, Charters, SignedCharter, Signers};
 use interlock_record::MemberId;
 use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;
 
 use super::diff::changes;
+use super::draft_name::DraftName;
 use super::late::Late;
 use super::newer_rules::{NewerRules, Outdated};
-use super::signers::Signers;
+use super::signature_file::{read_signature, why_ignored};
+use super::signed_draft::SignedDraft;
 use super::voided::{VoidCheck, VoidReport, Voiding};
 use super::warnings::{note_superseding, warn_if_cut_off, warn_of_discarded, warn_of_policy};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
-use crate::file::read_text;
 use crate::output::{Output, quoted};
 use crate::times::localised;
-use crate::view::Render as _;
+use crate::view::{Render as _, short};
 
 const WOULD_VOID: &str = "it would void acknowledged records";
 
 /// Submit a signed charter version to a node, which forwards it to every member.
 ///
-/// One node is enough. Reports the groups whose signatures are missing. Exits with code 1 if the
-/// version is not adopted, because the node rejects it, a conflicting version exists, or it would
-/// void records that were acknowledged after it was drafted.
+/// Apply a published draft at the node that published it, which has collected the votes. With
+/// signature files, any one node will do. Reports the groups whose signatures are missing. Exits
+/// with code 1 if the version is not adopted, because the node rejects it, a conflicting version
+/// exists, or it would void records that were acknowledged after it was drafted.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
+  interlock charter apply 1190e07a59db
   interlock charter apply v2.toml --signature acme.sig --signature bolt.sig --signature cato.sig")]
 pub(crate) struct Apply {
-    /// The charter version to apply.
-    #[arg(value_name = "FILE")]
-    file: PathBuf,
-    /// A signature written by `charter sign`; may be repeated.
+    /// A published draft's hash or its first digits, or a draft's file.
+    #[arg(value_name = "HASH|FILE")]
+    draft: PathBuf,
+    /// A signature written by `charter sign`, in addition to the votes; may be repeated.
     #[arg(long = "signature", value_name = "FILE")]
     signatures: Vec<PathBuf>,
     #[command(flatten)]
@@ -79,6 +81,9 @@ struct Applied {
     /// The version's document.
     #[serde(skip)]
     file: PathBuf,
+    /// The member that collects the votes, if the draft is published.
+    #[serde(skip)]
+    proposer: Option<String>,
     /// Whether it held before.
     #[serde(skip)]
     held_before: bool,
@@ -89,17 +94,9 @@ struct Applied {
 
 impl Apply {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let charter = Charter::parse(&self.file.display().to_string(), &read_text(&self.file)?)?;
-        self.late.check(&charter)?;
-        let signatures = self
-            .signatures
-            .iter()
-            .map(|file| signature(file))
-            .collect::<anyhow::Result<Vec<_>>>()?;
-        let node = self.node.connect().await?;
-        let chain = Chain::fetch(&node).await?;
+        let (node, chain, SignedDraft { charter, signatures, proposer }) = self.load().await?;
         let previous = previous(&chain, &charter)?;
-        let idle = idle(previous, &charter, &signatures);
+        let idle = signatures.iter().filter_map(|it| why_ignored(previous, &charter, it)).collect();
         let signed = Signers::of(previous, &charter, &signatures);
         let consortium = Some(chain.charters.consortium());
         let ask = async || Ok(node.known_rules().await?);
@@ -114,10 +111,13 @@ impl Apply {
         // None if the node knows the version already, or will say why it is invalid.
         let result = chain.charters.with("charter", &document).ok().flatten();
         // Nodes up to 0.3.0 do not check this themselves.
-        let advance = result.map(|result| chain.charters.may_advance_to(&result));
-        let VoidCheck { voided, is_refused } = if advance == Some(Ok(())) {
+        let advance = match result {
+            Some(result) if resolves_unreadable(&node, &result, &charter).await => Some(Ok(())),
+            result => result.map(|result| chain.charters.may_advance_to(&result)),
+        };
+        let VoidCheck { voided, is_refused, .. } = if advance == Some(Ok(())) {
             note_superseding(previous, &charter);
-            warn_of_discarded(&chain.charters, &charter)?;
+            warn_of_discarded(&chain.charters, &charter);
             self.confirm(&node, previous, &charter, &signed).await?
         } else {
             VoidCheck::default()
@@ -149,11 +149,29 @@ impl Apply {
             idle,
             newer_rules,
             voided: (!voided.records.is_empty()).then_some(voided),
-            file: self.file,
+            file: self.draft,
+            proposer,
             held_before,
             new_members: charter.members.keys().copied().filter(is_new).collect(),
         })?;
         Ok(if holds { Exit::Done } else { Exit::No })
+    }
+
+    /// Checks the files before it connects, and then adds what the node has.
+    async fn load(&self) -> anyhow::Result<(Client, Chain, SignedDraft)> {
+        let name = DraftName::read(&self.draft)?;
+        if let DraftName::File(charter) = &name {
+            self.late.check(charter)?;
+        }
+        let from_files = self.signatures.iter().map(|file| read_signature(file));
+        let from_files = from_files.collect::<anyhow::Result<_>>()?;
+        let node = self.node.connect().await?;
+        let chain = Chain::fetch(&node).await?;
+        let draft = SignedDraft::collect(&node, &chain, name, from_files).await?;
+        if chain.version(draft.charter.id()).is_none() {
+            self.late.check(&draft.charter)?;
+        }
+        Ok((node, chain, draft))
     }
 
     /// Names the records that the version voids, and asks for consent.
@@ -169,16 +187,20 @@ impl Apply {
             text.lines().for_each(say);
         };
         warn_if_cut_off(node).await;
-        let check = self.voiding.check(node, previous, next).await?;
+        let check = self.voiding.check(node, previous, next).await?.with_effects(node).await;
         if !check.voided.records.is_empty() {
             report(&check);
         }
         if check.is_refused || !self.consent.is_asked() {
             return Ok(check);
         }
-        self.consent.ask(preview(previous, next, signed)?).await?;
+        self.consent.ask(preview(previous, next, signed)).await?;
         // More may have been written while the prompt was open.
         let latest = self.voiding.check(node, previous, next).await?;
+        if latest.has_same_records(&check) {
+            return Ok(check);
+        }
+        let latest = latest.with_effects(node).await;
         if latest.voided != check.voided {
             report(&latest);
         }
@@ -186,12 +208,21 @@ impl Apply {
     }
 }
 
+/// Whether `next` resolves a conflict with a version that the node cannot read, and so does not list.
+async fn resolves_unreadable(node: &Client, result: &Charters, next: &Charter) -> bool {
+    result.newest().id() == next.id()
+        && !next.resolves.is_empty()
+        && node.status().await.is_ok_and(|status| {
+            status.unreadable_charter.is_some_and(|it| it.version == next.version)
+        })
+}
+
 /// What the version changes, and who has signed it.
-fn preview(previous: &Charter, next: &Charter, signed: &[Signers; 2]) -> anyhow::Result<String> {
+fn preview(previous: &Charter, next: &Charter, signed: &[Signers; 2]) -> String {
     let mut lines = vec![format!("Version {} will hold for every member:", next.version)];
-    lines.extend(changes(previous, next)?.iter().map(ToString::to_string));
+    lines.extend(changes(previous, next).iter().map(ToString::to_string));
     lines.extend(signed.iter().map(ToString::to_string));
-    Ok(lines.join("\n"))
+    lines.join("\n")
 }
 
 /// Gives it to the node; what the node has against it.
@@ -200,15 +231,9 @@ async fn send(
     charter: &Charter,
     signatures: &[CharterSignature],
 ) -> anyhow::Result<Result<u32, String>> {
-    let wire = |signed: &CharterSignature| v1::CharterSignature {
-        member: signed.member.to_string(),
-        role: signed.role.name().to_owned(),
-        key: signed.key.as_bytes().to_vec(),
-        signature: signed.signature.0.to_vec(),
-    };
     let request = v1::ApplyCharterRequest {
         document: charter.text.clone().into_bytes(),
-        signatures: signatures.iter().map(wire).collect(),
+        signatures: signatures.iter().map(Into::into).collect(),
     };
     match node.call(&request).await {
         Ok(response) => Ok(Ok(response.version)),
@@ -221,15 +246,6 @@ async fn send(
     }
 }
 
-fn signature(file: &Path) -> anyhow::Result<CharterSignature> {
-    let text = read_text(file)?;
-    let entry: SignatureEntry = serde_json::from_str(&text).map_err(|error| {
-        let name = file.display();
-        Failure::bad_input(format!("{name}: expected a signature of `charter sign`: {error}"))
-    })?;
-    Ok(entry.into())
-}
-
 fn previous<'a>(chain: &'a Chain, charter: &Charter) -> Result<&'a Charter, Failure> {
     let id = charter.previous.ok_or_else(|| {
         Failure::bad_input("the first version is not applied: it is in every node's configuration")
@@ -239,22 +255,6 @@ fn previous<'a>(chain: &'a Chain, charter: &Charter) -> Result<&'a Charter, Fail
             "the version before it, {id}, is not known at that node: apply that one first, or wait until the node has it"
         ))
     })
-}
-
-/// The signatures that change nothing.
-fn idle(previous: &Charter, next: &Charter, signatures: &[CharterSignature]) -> Vec<String> {
-    let why = |signature: &CharterSignature| {
-        if !signature.is_valid(&next.text) {
-            return Some("it is not a signature of this very document");
-        }
-        let none = missing_groups(previous, next, &[]);
-        let counts = missing_groups(previous, next, &[*signature]) != none;
-        (!counts).then_some("neither version names that key for it in this role")
-    };
-    let told = |signature: &CharterSignature| {
-        why(signature).map(|why| format!("{} ({}): {why}", signature.member, signature.role.name()))
-    };
-    signatures.iter().filter_map(told).collect()
 }
 
 impl fmt::Display for Applied {
@@ -305,6 +305,14 @@ impl Applied {
         }
         if self.signed.iter().all(Signers::suffice) {
             return Ok(());
+        }
+        if let Some(proposer) = &self.proposer {
+            return write!(
+                f,
+                "\n\nnext:\n  more members vote, each starting with:\n    interlock charter review {} --out v{}.json\n  then {proposer} applies it",
+                short(&self.hash),
+                self.version
+            );
         }
         let file = quoted(&self.file);
         write!(

@@ -5,7 +5,7 @@ use interlock_engine::charter::Charter;
 use interlock_record::Time;
 
 use crate::clock::now;
-use crate::exit::Failure;
+use crate::exit::{Failure, say};
 use crate::times::LocalTime;
 
 /// Whether a version may be signed or applied although its time has come.
@@ -31,6 +31,16 @@ impl Late {
                 LocalTime(from)
             ))),
         }
+    }
+}
+
+/// Warns those who publish or review a version whose time has come.
+pub(super) fn warn_if_late(charter: &Charter) {
+    if let Some(from) = charter.effective_from.filter(|from| *from < now()) {
+        say(&format!(
+            "warning: effective_from {} has passed, so `charter sign` and `charter apply` need --late",
+            LocalTime(from)
+        ));
     }
 }
 

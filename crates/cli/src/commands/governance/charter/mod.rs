@@ -5,6 +5,7 @@ mod apply;
 mod changes;
 mod diff;
 mod draft_effect;
+mod draft_name;
 mod edit;
 mod export;
 mod feed_version;
@@ -12,14 +13,21 @@ mod init;
 mod late;
 mod member;
 mod newer_rules;
+mod open_drafts;
 mod propose;
 mod proposed;
+mod publish;
+mod review;
 mod schedule;
 mod show;
 mod sign;
+mod signature_file;
+mod signed_draft;
 mod signers;
 mod voided;
+mod vote;
 mod warnings;
+mod withdraw;
 
 use clap::Subcommand;
 
@@ -37,8 +45,12 @@ use crate::output::Output;
 pub(crate) enum CharterCommand {
     Init(init::Init),
     Propose(Box<propose::Propose>),
+    Publish(publish::Publish),
+    Review(review::Review),
     Sign(sign::Sign),
+    Vote(vote::Vote),
     Apply(apply::Apply),
+    Withdraw(withdraw::Withdraw),
     Show(show::Show),
     Diff(diff::Diff),
     Export(export::Export),
@@ -50,8 +62,12 @@ impl CharterCommand {
         match self {
             Self::Init(command) => command.run(output),
             Self::Propose(command) => command.run(output).await,
+            Self::Publish(command) => command.run(output).await,
+            Self::Review(command) => command.run(output).await,
             Self::Sign(command) => command.run(output),
+            Self::Vote(command) => command.run(output).await,
             Self::Apply(command) => command.run(output).await,
+            Self::Withdraw(command) => command.run(output).await,
             Self::Show(command) => command.run(output).await,
             Self::Voided(command) => command.run(output).await,
             Self::Diff(command) => command.run(output),

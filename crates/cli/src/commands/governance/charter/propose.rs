@@ -14,16 +14,13 @@ use super::changes::{
     FeedAllowance, FeedQuota, Last, LimitChange, NewFeed, Of, Retirement, Trusteeship, of_key,
     of_text,
 };
-use super::diff::changes;
 use super::edit::{NextDocument, inline, last_item, quota_item};
 use super::member::MemberLine;
 use super::newer_rules::{NewerRules, Outdated};
 use super::proposed::Proposed;
+use super::publish::publish;
 use super::schedule;
-use super::signers::needed;
-use super::warnings::{
-    note_departure, note_superseding, warn_of_discarded, warn_of_interim_policies, warn_of_policy,
-};
+use super::warnings::{note_departure, warn_of_other_versions, warn_of_policy};
 use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::clock::now;
@@ -32,7 +29,7 @@ use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::Output;
 use crate::secret::{read_secret, write_public};
-use crate::times::{self, LocalTime, Moment};
+use crate::times::{self, Moment};
 
 /// Draft the next charter version for the members to review and sign.
 ///
@@ -43,7 +40,7 @@ use crate::times::{self, LocalTime, Moment};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock charter propose --policy policy-2.toml --effective-from 2026-07-01T00:00:00Z --out v2.toml
+  interlock charter propose --policy policy-2.toml --effective-from +48h --publish
   interlock charter propose --retire acme/1 --add-feed acme/2=$(cat new/feed.pub) --out v3.toml
   interlock charter propose --base chain.json --allow acme/1=20000:+1h:+25h --out v4.toml
   interlock charter propose --rules 3 --effective-from +24h --out v5.toml")]
@@ -70,9 +67,12 @@ pub(crate) struct Propose {
     /// that its policy and limits never apply. Requires rules 4.
     #[arg(long)]
     supersede: bool,
-    /// Output file; must not exist.
-    #[arg(long, value_name = "FILE")]
-    out: PathBuf,
+    /// Send the draft to all members, and collect their signatures at this node.
+    #[arg(long)]
+    publish: bool,
+    /// Output file; must not exist. Required without --publish.
+    #[arg(long, value_name = "FILE", required_unless_present = "publish")]
+    out: Option<PathBuf>,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -165,7 +165,7 @@ impl Propose {
         let previous = known.newest().clone();
         let mut next = NextDocument::after(&previous)?;
         let issued_at = now();
-        let rules = self.common.rules.unwrap_or_else(|| self.inherited_rules(&known));
+        let rules = self.common.rules.unwrap_or(previous.rules);
         let effective_from = if self.supersede {
             schedule::superseding(self.effective_from, &known, rules, issued_at)?
         } else {
@@ -175,7 +175,6 @@ impl Propose {
         next.set("effective_from", value(effective_from.to_string()));
         if self.resolves {
             next.set("resolves", rivals(&known)?);
-            next.set("rules", value(i64::from(rules)));
         }
         let ends = self.ends(&previous).await?;
         let requests = self.members.join.iter();
@@ -188,54 +187,45 @@ impl Propose {
         self.members.apply(&mut next, &ends)?;
         self.common.apply(&previous, &mut next)?;
         let text = next.text();
-        let charter = Charter::parse(&self.out.display().to_string(), &text).map_err(|error| {
+        let charter = Charter::parse("the draft", &text).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {}", error.message))
         })?;
         charter.may_follow(&previous).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
+        schedule::check_pepper(&known, &charter)?;
         let ask = async || Ok(self.node.connect().await?.known_rules().await?);
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
-        write_public(&self.out, &text)?;
-        warn_of_policy(&charter);
-        note_superseding(&previous, &charter);
-        warn_of_interim_policies(&known, &charter)?;
-        if let CharterFile::Chain(chain) = &known {
-            warn_of_discarded(&chain.charters, &charter)?;
+        if let Some(file) = &self.out {
+            write_public(file, &text)?;
         }
-        if self.effective_from.is_some() {
-            schedule::warn_if_distant(&charter);
+        self.warn(&known, &charter);
+        let mut proposed = Proposed::new(&previous, &charter, newer_rules);
+        for request in &requests {
+            proposed.joining.insert(request.member.id, request.fingerprint()?);
         }
-        for member in self.members.remove.iter().chain(&self.members.suspend) {
-            note_departure(*member);
+        if self.publish {
+            let published = publish(&self.node, &previous, &charter).await;
+            proposed.published = Some(published.map_err(|error| match &self.out {
+                Some(file) => {
+                    error.context(format!("wrote {}, but cannot publish it", file.display()))
+                }
+                None => error,
+            })?);
         }
-        output.result(&Proposed {
-            file: self.out,
-            version: charter.version,
-            hash: charter.id().to_string(),
-            effective_from: charter.effective_from.map(LocalTime),
-            quorum: [previous.quorum, charter.quorum],
-            changes: changes(&previous, &charter)?,
-            joining: requests
-                .iter()
-                .map(|request| Ok((request.member.id, request.fingerprint()?)))
-                .collect::<anyhow::Result<_>>()?,
-            newer_rules,
-            signers: needed(&previous, &charter),
-        })?;
+        output.result(&Proposed { file: self.out, ..proposed })?;
         Ok(Exit::Done)
     }
 
-    /// A resolving version keeps the highest rules of those that it discards: lower ones could
-    /// reopen an earlier conflict, and would hide from outdated nodes that they are behind.
-    fn inherited_rules(&self, known: &CharterFile) -> u32 {
-        let rules = known.newest().rules;
-        match known {
-            CharterFile::Chain(chain) if self.resolves => {
-                chain.charters.unresolved().iter().map(|it| it.rules).fold(rules, u32::max)
-            }
-            _ => rules,
+    fn warn(&self, known: &CharterFile, draft: &Charter) {
+        warn_of_policy(draft);
+        warn_of_other_versions(known, draft);
+        if self.effective_from.is_some() {
+            schedule::warn_if_distant(draft);
+        }
+        for member in self.members.remove.iter().chain(&self.members.suspend) {
+            note_departure(*member);
         }
     }
 

@@ -1,21 +1,25 @@
-//! What `interlock charter propose` says about the version that it wrote.
+//! What `interlock charter propose` and `charter publish` say about a draft.
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
+use interlock_engine::charter::Charter;
 use interlock_record::MemberId;
 use serde::Serialize;
 
-use super::diff::Change;
+use super::diff::{Change, changes};
 use super::newer_rules::NewerRules;
+use super::publish::Publication;
+use super::signers::needed;
 use crate::output::{counted, quoted};
 use crate::times::LocalTime;
+use crate::view::{or_dash, short};
 
 /// A version that the members can sign.
 #[derive(Debug, Serialize)]
 pub(super) struct Proposed {
-    pub file: PathBuf,
+    pub file: Option<PathBuf>,
     pub version: u32,
     pub hash: String,
     pub effective_from: Option<LocalTime>,
@@ -27,9 +31,59 @@ pub(super) struct Proposed {
     pub joining: BTreeMap<MemberId, String>,
     /// What follows from newer rules; none: they stay the same.
     pub newer_rules: Option<NewerRules>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub published: Option<Publication>,
     /// Who has to sign it, in words.
     #[serde(skip)]
     pub signers: String,
+}
+
+impl Proposed {
+    /// A draft that is neither saved nor published.
+    pub(super) fn new(
+        previous: &Charter,
+        draft: &Charter,
+        newer_rules: Option<NewerRules>,
+    ) -> Self {
+        Self {
+            file: None,
+            version: draft.version,
+            hash: draft.id().to_string(),
+            effective_from: draft.effective_from.map(LocalTime),
+            quorum: [previous.quorum, draft.quorum],
+            changes: changes(previous, draft),
+            joining: BTreeMap::new(),
+            newer_rules,
+            published: None,
+            signers: needed(previous, draft),
+        }
+    }
+
+    fn voting_steps(&self, f: &mut fmt::Formatter<'_>, published: &Publication) -> fmt::Result {
+        let (hash, version) = (short(&self.hash), self.version);
+        let state = if published.changed { "is published" } else { "was already published" };
+        writeln!(f, "draft {hash} of version {version} {state}{}", published.problems)?;
+        writeln!(f, "\nnext:\n  {} sign it. Each starts at its own node with:", self.signers)?;
+        writeln!(f, "    interlock charter review {hash} --out v{version}.json")?;
+        writeln!(
+            f,
+            "  then apply it at this node, before {}:",
+            or_dash(self.effective_from.as_ref())
+        )?;
+        write!(f, "    interlock charter apply {hash}")
+    }
+
+    fn file_steps(&self, f: &mut fmt::Formatter<'_>, file: &str) -> fmt::Result {
+        writeln!(f, "\nnext:\n  {} sign it. Send it to their nodes:", self.signers)?;
+        writeln!(f, "    interlock charter publish {file}")?;
+        writeln!(f, "  or send them the file. Each reads it, and runs:")?;
+        writeln!(
+            f,
+            "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig"
+        )?;
+        writeln!(f, "  then one applies it, at any node, with all signatures:")?;
+        write!(f, "    interlock charter apply {file} --signature ID.sig --signature ID.sig")
+    }
 }
 
 impl fmt::Display for Proposed {
@@ -44,20 +98,19 @@ impl fmt::Display for Proposed {
             writeln!(f, "ask {member} whether the fingerprint of its request is {fingerprint}")?;
         }
         let [before, own] = &self.quorum;
-        writeln!(f, "version {} is in {}", self.version, self.file.display())?;
+        if let Some(file) = &self.file {
+            writeln!(f, "version {} is in {}", self.version, file.display())?;
+        }
         writeln!(
             f,
             "hash {}: to be signed by {} of the version before and {own} of this one",
             self.hash,
             counted(*before, "group")
         )?;
-        let file = quoted(&self.file);
-        writeln!(f, "\nnext:\n  {} sign it. Each reads it, and runs:", self.signers)?;
-        writeln!(
-            f,
-            "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig"
-        )?;
-        writeln!(f, "  then one applies it, at any node, with all signatures:")?;
-        write!(f, "    interlock charter apply {file} --signature ID.sig --signature ID.sig")
+        match (&self.published, &self.file) {
+            (Some(published), _) => self.voting_steps(f, published),
+            (None, Some(file)) => self.file_steps(f, &quoted(file)),
+            (None, None) => Ok(()),
+        }
     }
 }

@@ -9,25 +9,30 @@ use interlock_engine::charter::{Charter, CharterSignature, Role};
 use interlock_record::{MemberId, SigningKey};
 use serde::Serialize;
 
+use super::diff::{Change, changes};
 use super::late::Late;
 use super::schedule::warn_if_distant;
-use super::warnings::warn_of_policy;
-use crate::exit::{Exit, Failure};
-use crate::file::read_text;
+use super::signature_file::why_ignored;
+use super::warnings::{check_draft, warn_of_policy};
+use crate::chain::Chain;
+use crate::draft_file::DraftFile;
+use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, quoted};
 use crate::secret::{read_secret, write_public};
 use crate::times::LocalTime;
 
 /// Sign a charter version with a member's governance key. Works offline, without a node.
 ///
-/// Review the version first with `charter show` and `charter diff`: the signature covers the file's
-/// exact bytes. The output is one line of JSON; send it to whoever applies the version.
+/// Given a file from `charter review --out`, it verifies the earlier versions in that file, and
+/// prints what the draft changes without relying on the node. Check a plain TOML draft with
+/// `charter diff` first. The signature covers the draft's exact bytes. Pass it to `charter vote`,
+/// or send it to whoever applies the version.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock charter sign v2.toml --member acme --key /media/safe/acme/governance.key --out acme.sig")]
+  interlock charter sign v2.json --member acme --key /media/safe/acme/governance.key --out acme.sig")]
 pub(crate) struct Sign {
-    /// The charter version to apply.
+    /// The draft to sign.
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The signing member.
@@ -57,14 +62,23 @@ struct Signed {
     effective_from: Option<LocalTime>,
     /// Whether the version itself names the key in this role.
     named: bool,
+    #[serde(flatten)]
+    verified: Option<VerifiedChanges>,
     /// The version's document.
     #[serde(skip)]
     document: PathBuf,
 }
 
+/// What a draft changes, according to the chain that was saved with it.
+#[derive(Debug, Serialize)]
+struct VerifiedChanges {
+    consortium: String,
+    changes: Vec<Change>,
+}
+
 impl Sign {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let charter = Charter::parse(&self.file.display().to_string(), &read_text(&self.file)?)?;
+        let DraftFile { draft: charter, chain } = DraftFile::read(&self.file)?;
         let named = charter.members.get(&self.member).ok_or_else(|| {
             Failure::bad_input(format!(
                 "{} does not name member {}",
@@ -88,6 +102,7 @@ impl Sign {
             (Role::Governance, named.governance_key)
         };
         let signature = CharterSignature::new(self.member, role, &key, &charter.text);
+        let verified = chain.map(|chain| verify(&chain, &charter, &signature)).transpose()?;
         let entry = serde_json::to_string(&SignatureEntry::from(&signature))?;
         write_public(&self.out, &format!("{entry}\n"))?;
         output.result(&Signed {
@@ -98,30 +113,58 @@ impl Sign {
             hash: charter.id().to_string(),
             effective_from: charter.effective_from.map(LocalTime),
             named: named == Some(key.public()),
+            verified,
             document: self.file,
         })?;
         Ok(Exit::Done)
     }
 }
 
+/// The draft names its predecessor's hash, so a forged chain cannot hide a change from a signature
+/// that nodes would accept.
+fn verify(
+    chain: &Chain,
+    draft: &Charter,
+    signature: &CharterSignature,
+) -> Result<VerifiedChanges, Failure> {
+    check_draft(chain, draft)?;
+    let (previous, member) = (chain.charters.newest().as_ref(), signature.member);
+    if let Some(why) = why_ignored(previous, draft, signature) {
+        return Err(Failure::bad_input(format!("--key: the signature would not count: {why}")));
+    }
+    let key = |charter: &Charter| charter.members.get(&member).and_then(|it| it.governance_key);
+    if key(previous).zip(key(draft)).is_some_and(|(old, new)| old != new) {
+        say(&format!(
+            "note: this version replaces the governance key of {member}. To count in both quorums, sign and vote twice: with the new key, and with the old key or --recovery"
+        ));
+    }
+    let consortium = chain.charters.consortium().to_string();
+    Ok(VerifiedChanges { consortium, changes: changes(previous, draft) })
+}
+
 impl fmt::Display for Signed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { file, member, role, version, hash, document, .. } = self;
+        if let Some(VerifiedChanges { consortium, changes }) = &self.verified {
+            writeln!(f, "verified the earlier versions of consortium {consortium}")?;
+            changes.iter().try_for_each(|change| writeln!(f, "{change}"))?;
+        }
         write!(f, "{member} signed version {version}, hash {hash}, with its {role} key")?;
         write!(f, "\nthe signature is in {}", file.display())?;
-        if !self.named {
+        if !self.named && self.verified.is_none() {
             write!(
                 f,
                 "\nnote: this version does not name that key: it counts only where the version before does"
             )?;
         }
         writeln!(f, "\n\nnext:")?;
-        // The quorum also depends on the previous version, which this offline command does not see.
-        writeln!(
-            f,
-            "  collect the signatures that `charter propose` named, and apply them at any node:"
-        )?;
         let (document, file) = (quoted(document), quoted(file));
+        if self.verified.is_some() {
+            writeln!(f, "  if you did not expect these changes, delete the signature")?;
+        }
+        writeln!(f, "  to vote for a published draft, run this at your node:")?;
+        writeln!(f, "    interlock charter vote {file}")?;
+        writeln!(f, "  for a draft that came as a file, send the signature to whoever runs:")?;
         write!(f, "    interlock charter apply {document} --signature {file} --signature OTHER.sig")
     }
 }

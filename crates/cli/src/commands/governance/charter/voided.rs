@@ -201,6 +201,23 @@ pub(super) struct VoidCheck {
     pub voided: VoidReport,
     /// Whether that includes records that nobody asked to void.
     pub is_refused: bool,
+    /// The feeds that lose records, each with the number of its last valid one.
+    feed_ends: Vec<(FeedId, u64)>,
+}
+
+impl VoidCheck {
+    /// Adds the effect on borrowers, which takes much longer than listing the records.
+    pub(super) async fn with_effects(mut self, node: &Client) -> Self {
+        for &(feed, last) in &self.feed_ends {
+            self.voided.effects.extend(Effect::fetch(node, feed, last).await);
+        }
+        self
+    }
+
+    /// Whether it certainly voids the same records as an earlier check.
+    pub(super) fn has_same_records(&self, earlier: &Self) -> bool {
+        !self.voided.more && self.voided.records == earlier.voided.records
+    }
 }
 
 impl Voiding {
@@ -218,7 +235,7 @@ impl Voiding {
                 Ok(page) => {
                     if !page.records.is_empty() {
                         check.is_refused |= !is_intended;
-                        check.voided.effects.extend(Effect::fetch(node, feed, last).await);
+                        check.feed_ends.push((feed, last));
                     }
                     check.voided.records.extend(page.records);
                     check.voided.more |= page.more;

@@ -2,26 +2,51 @@
 
 use interlock_client::Client;
 use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES};
-use interlock_engine::policy::warnings::{Warning, warnings};
 use interlock_record::{MemberId, Time};
 
 use super::diff::changes;
 use super::schedule::scheduled;
-use crate::chain::CharterFile;
-use crate::exit::say;
+use crate::chain::{Chain, CharterFile};
+use crate::exit::{Failure, say};
 use crate::times::LocalTime;
 use crate::view::short;
 
-/// The keys that differ between any two versions.
-const BOOKKEEPING: [&str; 5] = ["effective_from", "issued_at", "previous", "resolves", "version"];
+/// Refuses a draft that no signatures would make the next version, and warns of its side effects.
+pub(super) fn check_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure> {
+    let version = draft.version;
+    if chain.version(draft.id()).is_some() {
+        return Err(Failure::bad_input(format!("version {version} has already been applied")));
+    }
+    chain.charters.with_draft(draft.clone()).map_err(|error| {
+        Failure::bad_input(format!("version {version} would be refused: {error}"))
+    })?;
+    warn_of_other_versions(&CharterFile::Chain(chain.clone()), draft);
+    Ok(())
+}
+
+/// Names the versions that `next` supersedes or discards, and the policies that still apply before it.
+pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
+    note_superseding(known.newest(), next);
+    warn_of_interim_policies(known, next);
+    if let CharterFile::Chain(chain) = known {
+        warn_of_discarded(&chain.charters, next);
+    }
+}
+
+/// Warns that a member's group has signed the competing drafts with these hashes.
+pub(super) fn warn_of_signed_rivals(member: &str, rivals: &[String]) {
+    for rival in rivals {
+        say(&format!(
+            "warning: the group of {member} has signed the competing draft {}. If both reach a quorum and are applied at different nodes, they can conflict",
+            short(rival)
+        ));
+    }
+}
 
 /// Prints what `policy check` says about the version's policy.
 pub(super) fn warn_of_policy(charter: &Charter) {
-    for warning in warnings(&charter.policy) {
-        // A charter fills in the peers itself, and checks the delay against its own clock skew.
-        if !matches!(warning, Warning::PeersIgnored | Warning::ShortNoticeDelay(_)) {
-            say(&format!("warning: the policy of version {}: {warning}", charter.version));
-        }
+    for warning in charter.policy_warnings() {
+        say(&format!("warning: the policy of version {}: {warning}", charter.version));
     }
 }
 
@@ -55,17 +80,17 @@ pub(super) fn note_superseding(previous: &Charter, next: &Charter) {
 }
 
 /// Warns of each pending policy that would still apply before the new policy of `next`.
-pub(super) fn warn_of_interim_policies(known: &CharterFile, next: &Charter) -> anyhow::Result<()> {
-    if !policies_differ(known.newest(), next)? {
-        return Ok(());
+fn warn_of_interim_policies(known: &CharterFile, next: &Charter) {
+    if !policies_differ(known.newest(), next) {
+        return;
     }
     let mut before: Option<&Charter> = None;
     for charter in scheduled(known) {
         let from = charter.effective_from;
         if next.issued_at < from
             && from < next.effective_from
-            && before.map_or(Ok(true), |before| policies_differ(before, charter))?
-            && policies_differ(charter, next)?
+            && before.is_none_or(|before| policies_differ(before, charter))
+            && policies_differ(charter, next)
         {
             say(&format!(
                 "warning: the policy of version {} still takes effect first, at {}. However briefly it applies, exit_percent can keep the measures that it imposes. If it is wrong, propose with --supersede and that date, which needs rules {SUPERSEDE_RULES}",
@@ -75,23 +100,22 @@ pub(super) fn warn_of_interim_policies(known: &CharterFile, next: &Charter) -> a
         }
         before = Some(charter);
     }
-    Ok(())
 }
 
 /// Lists what `next` lacks of each conflicting branch that it discards.
-pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) -> anyhow::Result<()> {
+pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
     if next.resolves.is_empty() {
         if charters.rivals().is_some() {
             say("warning: the charter has forked, so nodes refuse any version without --resolves");
         }
-        return Ok(());
+        return;
     }
     let open = charters.unresolved();
     for tip in open.iter().filter(|tip| open.iter().all(|it| it.previous != Some(tip.id()))) {
-        let made = changes(branch_point(charters, tip), tip)?;
-        let mut lost = changes(tip, next)?;
+        let made = changes(charters.branch_point(tip), tip);
+        let mut lost = changes(tip, next);
         lost.retain(|change| made.iter().any(|it| it.key == change.key));
-        lost.retain(|change| !BOOKKEEPING.contains(&change.key.as_str()));
+        lost.retain(|change| !change.is_bookkeeping());
         if !lost.is_empty() {
             say(&format!(
                 "warning: this discards version {} ({}), and undoes these of its changes:",
@@ -103,17 +127,6 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) -> anyhow::
             say(&change.to_string());
         }
     }
-    Ok(())
-}
-
-/// The newest version in force from which `tip` descends.
-fn branch_point<'a>(charters: &'a Charters, tip: &'a Charter) -> &'a Charter {
-    let mut charter = tip;
-    while charters.chain().iter().all(|it| it.id() != charter.id()) {
-        let previous = charters.known().find(|it| Some(it.id()) == charter.previous);
-        charter = previous.expect("every known version descends from the first").as_ref();
-    }
-    charter
 }
 
 /// Warns if the node has not heard enough peers to know the newest version. A token that may not
@@ -127,6 +140,6 @@ pub(super) async fn warn_if_cut_off(node: &Client) {
 }
 
 /// Compares the documents, because a parsed policy also lists the members.
-fn policies_differ(one: &Charter, other: &Charter) -> anyhow::Result<bool> {
-    Ok(changes(one, other)?.iter().any(|change| change.key.starts_with("policy.")))
+fn policies_differ(one: &Charter, other: &Charter) -> bool {
+    changes(one, other).iter().any(|change| change.key.starts_with("policy."))
 }

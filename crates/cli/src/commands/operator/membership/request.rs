@@ -47,7 +47,7 @@ impl JoinRequest {
     pub(super) fn text(&self) -> anyhow::Result<String> {
         let id = self.member.id;
         Ok(format!(
-            "# {id} asks to join a consortium. A member proposes it:\n#   interlock charter propose --join {id}.join --out next.toml\n\n{}",
+            "# {id} asks to join a consortium. A member proposes it:\n#   interlock charter propose --join {id}.join --publish\n\n{}",
             toml::to_string(self)?
         ))
     }

@@ -130,11 +130,14 @@ impl fmt::Display for Draft {
             )?;
         }
         writeln!(f, "\nnext:\n  have it signed by {signers}")?;
+        writeln!(f, "  send it to their nodes, and follow the steps that this prints:")?;
+        writeln!(f, "    interlock charter publish {file} --node {node}")?;
+        writeln!(f, "  or send them the file to sign:")?;
         writeln!(
             f,
             "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.v{version}.sig"
         )?;
-        writeln!(f, "  apply it, with one --signature for each:")?;
+        writeln!(f, "  and apply it, with one --signature for each:")?;
         write!(f, "    interlock charter apply {file} --signature ID.v{version}.sig --node {node}")
     }
 }

@@ -1,0 +1,267 @@
+//! The published drafts that a node knows, and the state of their votes.
+
+use std::fmt;
+use std::path::Path;
+
+use interlock_client::{Client, Error};
+use interlock_engine::charter::{Charter, Signers};
+use interlock_engine::text::FileError;
+use interlock_record::hex;
+use interlock_wire::v1;
+use serde::Serialize;
+use tonic::Code;
+
+use super::draft_name::HashPrefix;
+use crate::client::NodeArgs;
+use crate::exit::{Exit, Failure};
+use crate::output::{printable, quoted};
+use crate::table::Table;
+use crate::times::LocalTime;
+use crate::view::{or_dash, short, time};
+
+/// Every member's open drafts.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct OpenDrafts {
+    /// The node's own member.
+    pub member: String,
+    pub drafts: Vec<OpenDraft>,
+    #[serde(flatten)]
+    pub problems: DeliveryProblems,
+}
+
+/// The members with which the node cannot exchange drafts.
+#[derive(Debug, Clone, Default, Serialize)]
+pub(super) struct DeliveryProblems {
+    members_needing_files: Vec<String>,
+    unreachable_members: Vec<String>,
+    members_with_unreadable_drafts: Vec<String>,
+}
+
+/// A draft as one member has published it. The fields are those of [`v1::CharterDraft`].
+#[derive(Debug, Clone, Serialize)]
+pub(super) struct OpenDraft {
+    pub version: u32,
+    pub hash: String,
+    pub proposer: String,
+    pub own: bool,
+    expires_at: Option<LocalTime>,
+    pub signers: Vec<String>,
+    pub signed: Vec<Signers>,
+    awaits_signature: bool,
+    pub vote_undelivered: bool,
+    pub signed_rivals: Vec<String>,
+    #[serde(skip)]
+    pub hash_bytes: Vec<u8>,
+    #[serde(skip)]
+    pub document: String,
+    #[serde(skip)]
+    pub signatures: Vec<v1::CharterSignature>,
+}
+
+impl OpenDrafts {
+    pub(super) async fn fetch(node: &Client) -> Result<Self, Failure> {
+        Self::fetch_if_supported(node).await?.ok_or_else(|| {
+            let message = format!(
+                "the node at {} is too old to exchange drafts: upgrade it, or exchange the draft and its signatures as files",
+                node.address()
+            );
+            Failure::new(Exit::Refused, message)
+        })
+    }
+
+    /// None if the node is too old to exchange drafts.
+    pub(super) async fn fetch_if_supported(node: &Client) -> Result<Option<Self>, Error> {
+        let listed = match node.call(&v1::ListDraftsRequest {}).await {
+            Err(error) if error.code() == Some(Code::Unimplemented) => return Ok(None),
+            listed => listed?,
+        };
+        Ok(Some(Self {
+            member: listed.member,
+            drafts: listed.drafts.into_iter().map(OpenDraft::from).collect(),
+            problems: DeliveryProblems {
+                members_needing_files: listed.members_needing_files,
+                unreachable_members: listed.unreachable_members,
+                members_with_unreadable_drafts: listed.members_with_unreadable_drafts,
+            },
+        }))
+    }
+
+    /// The draft with this document. If several members have published it, prefers this node's.
+    pub(super) fn with_document(&self, document: &str) -> Option<&OpenDraft> {
+        self.drafts.iter().filter(|it| it.document == document).min_by_key(|it| !it.own)
+    }
+
+    /// The only draft whose hash begins with `prefix`.
+    pub(super) fn find(&self, prefix: &HashPrefix) -> Result<&OpenDraft, Failure> {
+        let matching = || self.drafts.iter().filter(|it| prefix.matches(&it.hash));
+        let draft = matching().min_by_key(|it| !it.own).ok_or_else(|| {
+            Failure::bad_input(format!(
+                "no open draft has the hash {prefix}. {}",
+                self.why_absent()
+            ))
+        })?;
+        match matching().find(|it| it.hash != draft.hash) {
+            None => Ok(draft),
+            Some(other) => Err(Failure::bad_input(format!(
+                "{prefix} is ambiguous: it matches the drafts {} and {}",
+                draft.hash, other.hash
+            ))),
+        }
+    }
+
+    /// The possible reasons why a draft is not listed.
+    pub(super) fn why_absent(&self) -> String {
+        let mut text = "It may not have arrived yet, have expired, or have been applied, overtaken or withdrawn: see `interlock charter review`".to_owned();
+        if !self.problems.unreachable_members.is_empty() {
+            text += ". This node cannot reach ";
+            text += &names(&self.problems.unreachable_members);
+        }
+        text
+    }
+}
+
+impl From<v1::CharterDraft> for OpenDraft {
+    fn from(draft: v1::CharterDraft) -> Self {
+        Self {
+            version: draft.version,
+            hash: hex(&draft.hash),
+            proposer: printable(&draft.proposer),
+            own: draft.own,
+            expires_at: time(draft.expires_at),
+            signers: draft.signers,
+            signed: draft.quorums.into_iter().map(Signers::from).collect(),
+            awaits_signature: draft.awaits_signature,
+            vote_undelivered: draft.vote_undelivered,
+            signed_rivals: draft.signed_rivals.iter().map(|hash| hex(hash)).collect(),
+            hash_bytes: draft.hash,
+            document: String::from_utf8_lossy(&draft.document).into_owned(),
+            signatures: draft.signatures,
+        }
+    }
+}
+
+impl OpenDraft {
+    pub(super) fn charter(&self) -> Result<Charter, FileError> {
+        Charter::parse(&format!("draft {}", short(&self.hash)), &self.document)
+    }
+
+    fn has_quorum(&self) -> bool {
+        self.signed.iter().all(Signers::suffice)
+    }
+
+    fn state(&self) -> &'static str {
+        if self.has_quorum() {
+            "ready to apply"
+        } else if self.awaits_signature {
+            "awaits your vote"
+        } else if self.vote_undelivered {
+            "sending your vote"
+        } else {
+            "awaits other votes"
+        }
+    }
+
+    /// What this member does next, as indented lines. `node` comes from [`node_option`].
+    pub(super) fn next_step(&self, node: &str) -> String {
+        let (hash, proposer) = (short(&self.hash), &self.proposer);
+        match (self.has_quorum(), self.own) {
+            (true, true) => format!("  interlock charter apply {hash}{node}"),
+            (true, false) => format!("  {proposer} applies it"),
+            (false, _) if self.awaits_signature => format!(
+                "  to sign it, save it for the machine with your governance key:\n    interlock charter review {hash} --out v{}.json{node}",
+                self.version
+            ),
+            (false, _) => format!(
+                "  {proposer} applies it once it has enough signatures. To follow the vote:\n    interlock charter review{node}"
+            ),
+        }
+    }
+}
+
+/// The `--node` option for a suggested command, with a leading space; empty if it was not given.
+pub(super) fn node_option(arguments: &NodeArgs, node: &Client) -> String {
+    if !arguments.is_named() {
+        return String::new();
+    }
+    format!(" --node {}", quoted(Path::new(&node.address().to_string())))
+}
+
+fn names(members: &[String]) -> String {
+    if members.is_empty() { "nobody".to_owned() } else { printable(&members.join(", ")) }
+}
+
+impl fmt::Display for OpenDrafts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.drafts.is_empty() {
+            return write!(f, "no open drafts{}", self.problems);
+        }
+        let mut table =
+            Table::new(&["DRAFT", "VERSION", "PROPOSER", "SIGNED BY", "STATE", "EXPIRES"]);
+        for draft in &self.drafts {
+            table.row([
+                short(&draft.hash),
+                draft.version.to_string(),
+                draft.proposer.clone(),
+                names(&draft.signers),
+                draft.state().to_owned(),
+                or_dash(draft.expires_at.as_ref()),
+            ]);
+        }
+        write!(f, "{table}{}", self.problems)
+    }
+}
+
+impl fmt::Display for DeliveryProblems {
+    /// Each problem starts a new line.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (members, problem) in [
+            (
+                &self.members_needing_files,
+                "these members run an older release, and need drafts as files (charter review HASH --plain --out FILE)",
+            ),
+            (
+                &self.unreachable_members,
+                "drafts and votes are delayed until these members are reachable",
+            ),
+            (
+                &self.members_with_unreadable_drafts,
+                "this node cannot read a draft of these members, and may need an upgrade",
+            ),
+        ] {
+            if !members.is_empty() {
+                write!(f, "\n{problem}: {}", names(members))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_prefix_must_match_exactly_one_document() {
+        let drafts = [(1, false), (1, true), (2, false)].map(|(last, own)| {
+            OpenDraft::from(v1::CharterDraft {
+                hash: vec![0xab, 0xcd, last],
+                own,
+                ..Default::default()
+            })
+        });
+        let open = OpenDrafts { drafts: drafts.into(), ..OpenDrafts::default() };
+        let find = |text: &str| {
+            let prefix: HashPrefix = text.parse()?;
+            open.find(&prefix).map(|draft| draft.own).map_err(|error| error.to_string())
+        };
+        assert_eq!((find("ABCD01"), find("abcd02")), (Ok(true), Ok(false)));
+        for (text, expected) in [
+            ("abcd0", "matches the drafts abcd01 and abcd02"),
+            ("abce", "no open draft"),
+            ("abc", "first 4 digits"),
+            ("v2.json", "first 4 digits"),
+        ] {
+            assert!(find(text).is_err_and(|error| error.contains(expected)), "{text}");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! `interlock charter publish`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use interlock_engine::charter::Charter;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::late::warn_if_late;
+use super::newer_rules::{NewerRules, Outdated};
+use super::open_drafts::{DeliveryProblems, OpenDrafts};
+use super::proposed::Proposed;
+use super::schedule::{check_pepper, warn_if_distant};
+use super::signers::must_sign_beside;
+use super::warnings::{check_draft, warn_of_policy};
+use crate::chain::{Chain, CharterFile};
+use crate::client::NodeArgs;
+use crate::draft_file::DraftFile;
+use crate::exit::{Exit, say};
+use crate::output::Output;
+use crate::view::short;
+
+/// Send a draft from a file to all members, and collect their signatures at this node.
+///
+/// Use it for a draft that you have edited, or one from `key rotate`. `charter propose --publish`
+/// drafts and publishes in one step. A draft has no effect until it is signed and applied.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock charter publish v2.toml")]
+pub(crate) struct Publish {
+    /// The draft.
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    #[command(flatten)]
+    outdated: Outdated,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+/// The result of publishing a draft.
+#[derive(Debug, Serialize)]
+pub(super) struct Publication {
+    /// False if this node had already published it.
+    pub changed: bool,
+    #[serde(flatten)]
+    pub problems: DeliveryProblems,
+}
+
+impl Publish {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let draft = DraftFile::read(&self.file)?.draft;
+        let node = self.node.connect().await?;
+        let chain = Chain::fetch(&node).await?;
+        check_draft(&chain, &draft)?;
+        let known = CharterFile::Chain(chain);
+        check_pepper(&known, &draft)?;
+        let previous = known.newest();
+        let ask = async || Ok(node.known_rules().await?);
+        let newer_rules = NewerRules::of(previous, &draft, known.consortium(), ask).await;
+        newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
+        warn_of_policy(&draft);
+        warn_if_distant(&draft);
+        warn_if_late(&draft);
+        let published = Some(publish(&self.node, previous, &draft).await?);
+        let proposed = Proposed::new(previous, &draft, newer_rules);
+        output.result(&Proposed { file: Some(self.file), published, ..proposed })?;
+        Ok(Exit::Done)
+    }
+}
+
+/// Publishes a draft, and warns of what may hold up its vote.
+pub(super) async fn publish(
+    node: &NodeArgs,
+    previous: &Charter,
+    draft: &Charter,
+) -> anyhow::Result<Publication> {
+    let node = node.connect().await?;
+    let open = OpenDrafts::fetch(&node).await?;
+    let request = v1::PublishDraftRequest { document: draft.text.clone().into_bytes() };
+    let changed = node.call(&request).await?.changed;
+    for rival in open.drafts.iter().filter(|it| it.document != draft.text) {
+        say(&format!(
+            "note: draft {} of {} competes with this one. Only one of them can be applied",
+            short(&rival.hash),
+            rival.proposer
+        ));
+    }
+    for (member, _) in draft.active() {
+        if !previous.has_active_feed(member) && must_sign_beside(draft, member).is_some() {
+            say(&format!(
+                "note: {member} must sign too, but its node cannot connect yet. Send it the file from `charter review --out`, and pass its signature to `charter vote`"
+            ));
+        }
+    }
+    Ok(Publication { changed, problems: open.problems })
+}

@@ -1,0 +1,240 @@
+//! `interlock charter review`.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::PathBuf;
+
+use clap::Args;
+use interlock_client::view::CharterReviewView;
+use interlock_engine::charter::{Charter, Signers};
+use interlock_record::MemberId;
+use serde::Serialize;
+
+use super::diff::{Change, changes};
+use super::draft_effect;
+use super::draft_name::DraftName;
+use super::late::warn_if_late;
+use super::member::MemberLine;
+use super::newer_rules::NewerRules;
+use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts, node_option};
+use super::schedule::warn_if_distant;
+use super::signature_file::with_other_line_endings;
+use super::warnings::{check_draft, warn_of_policy, warn_of_signed_rivals};
+use crate::chain::Chain;
+use crate::client::NodeArgs;
+use crate::commands::operator::JoinRequest;
+use crate::draft_file::DraftFile;
+use crate::exit::{Exit, say};
+use crate::output::{Output, quoted};
+use crate::secret::write_public;
+use crate::times::LocalTime;
+use crate::view::{Render as _, short};
+
+/// List the open drafts, or show what one would do to your customers and who has signed it.
+///
+/// Your own node computes the review, and sends none of it to other members. With --out, the
+/// command also saves the draft for `charter sign`.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock charter review
+  interlock charter review 1190e07a59db --out v2.json
+  interlock charter review v2.toml")]
+pub(crate) struct Review {
+    /// A published draft's hash or its first digits, or a draft's file. Default: list all.
+    #[arg(value_name = "HASH|FILE")]
+    draft: Option<PathBuf>,
+    /// Save the draft with all earlier versions, so that `charter sign` can check it offline.
+    #[arg(long, value_name = "FILE", requires = "draft")]
+    out: Option<PathBuf>,
+    /// Save only the draft's TOML, which releases up to 0.3.0 can sign.
+    #[arg(long, requires = "out")]
+    plain: bool,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Serialize)]
+struct Reviewed<'a> {
+    version: u32,
+    hash: String,
+    effective_from: Option<LocalTime>,
+    changes: Vec<Change>,
+    /// None if the node is too old to compute it.
+    review: Option<CharterReviewView>,
+    /// The fingerprint of each new member's request to join.
+    joining: BTreeMap<MemberId, String>,
+    newer_rules: Option<NewerRules>,
+    signed: Vec<Signers>,
+    published: Option<&'a OpenDraft>,
+    #[serde(flatten)]
+    problems: &'a DeliveryProblems,
+    /// Where the draft was saved.
+    file: Option<&'a PathBuf>,
+    #[serde(skip)]
+    next_step: String,
+}
+
+impl Review {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let Some(argument) = &self.draft else { return self.list(output).await };
+        let name = DraftName::read(argument)?;
+        let node = self.node.connect().await?;
+        let (draft, open) = match name {
+            DraftName::Hash(prefix) => {
+                let open = OpenDrafts::fetch(&node).await?;
+                (open.find(&prefix)?.charter()?, Some(open))
+            }
+            DraftName::File(draft) => (*draft, OpenDrafts::fetch_if_supported(&node).await?),
+        };
+        let chain = Chain::fetch(&node).await?;
+        check_draft(&chain, &draft)?;
+        warn_if_distant(&draft);
+        warn_if_late(&draft);
+        // Saved first, so that a slow or failed evaluation cannot hold up an urgent change.
+        self.save(&draft, &chain)?;
+        let review = if let Some(open) = &open {
+            warn_of_other_drafts(open, &draft);
+            Some(draft_effect::fetch(&node, &draft).await?)
+        } else {
+            say("warning: this node is too old to show what the draft does to your customers");
+            warn_of_policy(&draft);
+            None
+        };
+        let open = open.unwrap_or_default();
+        let (previous, published) = (chain.charters.newest(), open.with_document(&draft.text));
+        let ask = async || Ok(node.known_rules().await?);
+        let consortium = Some(chain.charters.consortium());
+        let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;
+        let option = node_option(&self.node, &node);
+        output.result(&Reviewed {
+            version: draft.version,
+            hash: draft.id().to_string(),
+            effective_from: draft.effective_from.map(LocalTime),
+            changes: changes(previous, &draft),
+            review,
+            joining: fingerprints(&chain, &draft)?,
+            newer_rules,
+            signed: published.map_or_else(
+                || Signers::of(previous, &draft, &[]).to_vec(),
+                |it| it.signed.clone(),
+            ),
+            published,
+            problems: &open.problems,
+            file: self.out.as_ref(),
+            next_step: match published {
+                Some(published) => self.voting_step(published, &open.member, &option),
+                None => unpublished_step(&quoted(self.out.as_ref().unwrap_or(argument)), &option),
+            },
+        })?;
+        Ok(Exit::Done)
+    }
+
+    async fn list(&self, output: &mut Output) -> anyhow::Result<Exit> {
+        let node = self.node.connect().await?;
+        let open = OpenDrafts::fetch(&node).await?;
+        output.result(&open)?;
+        let option = node_option(&self.node, &node);
+        match &open.drafts[..] {
+            _ if output.is_json() => {}
+            [] => {}
+            [only] => output.line(format!("\nnext:\n{}", only.next_step(&option)))?,
+            _ => output.line(format!(
+                "\nnext:\n  only one of them can be applied. To see what each does:\n    interlock charter review HASH{option}"
+            ))?,
+        }
+        Ok(Exit::Done)
+    }
+
+    /// An identical file is left as it is, so that the command can be repeated.
+    fn save(&self, draft: &Charter, chain: &Chain) -> anyhow::Result<()> {
+        let Some(file) = &self.out else { return Ok(()) };
+        let text = if self.plain { draft.text.clone() } else { DraftFile::encode(draft, chain)? };
+        if file.is_file() && std::fs::read_to_string(file).is_ok_and(|saved| saved == text) {
+            return Ok(());
+        }
+        write_public(file, &text)
+    }
+
+    fn voting_step(&self, draft: &OpenDraft, member: &str, node: &str) -> String {
+        let Some(file) = &self.out else { return draft.next_step(node) };
+        let (who, member) = if self.plain {
+            ("send the file to each member that needs it, which runs", "ID")
+        } else {
+            ("if you agree, sign it on the machine with your governance key", member)
+        };
+        let signature = format!("{member}.v{}.sig", draft.version);
+        format!(
+            "  {who}:\n    interlock charter sign {} --member {member} --key GOVERNANCE.KEY --out {signature}\n  then bring the signature here:\n    interlock charter vote {signature}{node}",
+            quoted(file)
+        )
+    }
+}
+
+fn unpublished_step(file: &str, node: &str) -> String {
+    format!(
+        "  if it is your draft, send it to the members:\n    interlock charter publish {file}{node}\n  if you received it as a file and agree, sign it, and return the signature:\n    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig"
+    )
+}
+
+fn warn_of_other_drafts(open: &OpenDrafts, draft: &Charter) {
+    if let Some(published) = open.with_document(&draft.text) {
+        warn_of_signed_rivals(&open.member, &published.signed_rivals);
+    } else if let Some(original) = open.with_document(&with_other_line_endings(&draft.text)) {
+        say(&format!(
+            "warning: this is draft {} with other line endings, so its signature would not count. Review the draft by that hash",
+            short(&original.hash)
+        ));
+    }
+}
+
+/// Rebuilds each new member's request from the draft, so that voters need not trust the proposer's check.
+fn fingerprints(chain: &Chain, draft: &Charter) -> anyhow::Result<BTreeMap<MemberId, String>> {
+    let document: toml::Table = draft.text.parse()?;
+    let entries = document.get("member").and_then(toml::Value::as_array).into_iter().flatten();
+    let consortium = chain.charters.consortium();
+    entries
+        // An entry with further keys or feeds cannot have come from a request.
+        .filter_map(|entry| toml::Value::try_into::<MemberLine>(entry.clone()).ok())
+        .filter(|member| !chain.charters.member_ids().contains(&member.id))
+        .map(|member| Ok((member.id, JoinRequest { consortium, member }.fingerprint()?)))
+        .collect()
+}
+
+impl fmt::Display for Reviewed<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "draft of version {}, ", self.version)?;
+        match self.published {
+            Some(draft) => writeln!(f, "published by {}", draft.proposer)?,
+            None => writeln!(f, "from a file")?,
+        }
+        writeln!(f, "hash {}\n", self.hash)?;
+        match &self.review {
+            Some(review) => writeln!(f, "{}", review.shown())?,
+            None => self.changes.iter().try_for_each(|change| writeln!(f, "{change}"))?,
+        }
+        if let Some(newer) = &self.newer_rules {
+            write!(f, "{newer}")?;
+        }
+        for (member, fingerprint) in &self.joining {
+            writeln!(
+                f,
+                "if {member} sent a request to join, its fingerprint must be {fingerprint}"
+            )?;
+        }
+        match self.published {
+            Some(draft) if draft.own => write!(f, "\nsignatures:")?,
+            Some(draft) => write!(f, "\nsignatures, as {} reports them:", draft.proposer)?,
+            None => write!(f, "\nsignatures, not counting any in files:")?,
+        }
+        self.signed.iter().try_for_each(|signers| write!(f, "\n  {signers}"))?;
+        if let Some(draft) = self.published.filter(|it| it.vote_undelivered) {
+            write!(f, "\n  {} has not confirmed your vote yet", draft.proposer)?;
+        }
+        writeln!(f, "{}", self.problems)?;
+        if let Some(file) = self.file {
+            writeln!(f, "the draft is saved in {}", file.display())?;
+        }
+        write!(f, "\nnext:\n{}", self.next_step)
+    }
+}

@@ -1,0 +1,75 @@
+//! Finds the version that `charter apply` names, and the signatures that the node has for it.
+
+use anyhow::Context as _;
+use interlock_client::Client;
+use interlock_engine::charter::{Charter, CharterSignature};
+
+use super::draft_name::{DraftName, HashPrefix};
+use super::open_drafts::{OpenDraft, OpenDrafts};
+use crate::chain::Chain;
+use crate::exit::Failure;
+
+/// A version with all its available signatures, which may be too few.
+#[derive(Debug)]
+pub(super) struct SignedDraft {
+    pub charter: Charter,
+    pub signatures: Vec<CharterSignature>,
+    /// The member that collects the votes; none if it is not an open draft.
+    pub proposer: Option<String>,
+}
+
+impl SignedDraft {
+    /// Adds the node's signatures to those from files.
+    pub(super) async fn collect(
+        node: &Client,
+        chain: &Chain,
+        name: DraftName,
+        from_files: Vec<CharterSignature>,
+    ) -> anyhow::Result<Self> {
+        let open = OpenDrafts::fetch(node).await;
+        match name {
+            DraftName::Hash(prefix) => {
+                let open = open?;
+                if !open.drafts.iter().any(|it| prefix.matches(&it.hash))
+                    && let Some(applied) = Self::already_applied(chain, &prefix)
+                {
+                    return Ok(applied);
+                }
+                Self::published(open.find(&prefix)?, from_files)
+            }
+            // Files must work even if the node cannot list drafts.
+            DraftName::File(charter) => match open.unwrap_or_default().with_document(&charter.text)
+            {
+                Some(draft) => Self::published(draft, from_files),
+                None => Ok(Self { charter: *charter, signatures: from_files, proposer: None }),
+            },
+        }
+    }
+
+    fn published(draft: &OpenDraft, mut signatures: Vec<CharterSignature>) -> anyhow::Result<Self> {
+        if !draft.own && signatures.is_empty() {
+            return Err(Failure::bad_input(format!(
+                "only {}, which published this draft, has its signatures: apply it at that node",
+                draft.proposer
+            ))
+            .into());
+        }
+        for collected in &draft.signatures {
+            let collected = CharterSignature::try_from(collected)
+                .context("the node returned a malformed signature")?;
+            if !signatures.contains(&collected) {
+                signatures.push(collected);
+            }
+        }
+        Ok(Self { charter: draft.charter()?, signatures, proposer: Some(draft.proposer.clone()) })
+    }
+
+    /// An applied draft is no longer listed, but the command must be safe to repeat.
+    fn already_applied(chain: &Chain, prefix: &HashPrefix) -> Option<Self> {
+        let mut matching = chain.charters.known().filter(|it| prefix.matches(&it.id().to_string()));
+        let (Some(charter), None) = (matching.next(), matching.next()) else { return None };
+        let signed = chain.signed.iter().find(|it| it.document == charter.text)?;
+        let signatures = signed.signatures.clone();
+        Some(Self { charter: Charter::clone(charter), signatures, proposer: None })
+    }
+}

@@ -1,0 +1,154 @@
+//! `interlock charter vote`.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use anyhow::Context as _;
+use clap::Args;
+use interlock_engine::charter::CharterSignature;
+use interlock_record::MemberId;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::open_drafts::{OpenDraft, OpenDrafts, node_option};
+use super::signature_file::{OTHER_LINE_ENDINGS, read_signature, with_other_line_endings};
+use super::warnings::warn_of_signed_rivals;
+use crate::client::NodeArgs;
+use crate::consent::Consent;
+use crate::exit::{Exit, Failure};
+use crate::output::Output;
+use crate::view::short;
+
+/// Send a signature to the member that published the draft. A vote cannot be withdrawn.
+///
+/// The node finds the open draft that the signature is for, and delivers the signature as soon as it
+/// can reach the proposer. If the signer's group has signed a competing draft, the command warns,
+/// and on a terminal asks for confirmation.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock charter vote acme.sig")]
+pub(crate) struct Vote {
+    /// A signature written by `charter sign`.
+    #[arg(value_name = "SIGNATURE")]
+    signature: PathBuf,
+    /// The member that receives it. Required if several have published the same draft.
+    #[arg(long, value_name = "MEMBER")]
+    proposer: Option<MemberId>,
+    #[command(flatten)]
+    consent: Consent,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Serialize)]
+struct Voted<'a> {
+    member: MemberId,
+    version: u32,
+    hash: &'a str,
+    proposer: &'a str,
+    /// False if the node already had the vote.
+    changed: bool,
+    /// The competing drafts that the signer's group has signed.
+    signed_rivals: Vec<String>,
+    #[serde(skip)]
+    next_step: String,
+}
+
+impl Vote {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let signature = read_signature(&self.signature)?;
+        let node = self.node.connect().await?;
+        let open = OpenDrafts::fetch(&node).await?;
+        let draft = self
+            .signed_draft(&open, &signature)
+            .with_context(|| self.signature.display().to_string())?;
+        let signed_rivals = signed_rivals(&open, draft, signature.member)?;
+        if !signed_rivals.is_empty() {
+            warn_of_signed_rivals(signature.member.as_str(), &signed_rivals);
+            self.consent.ask(format!("{} will receive the signature.", draft.proposer)).await?;
+        }
+        let request = v1::VoteForDraftRequest {
+            hash: draft.hash_bytes.clone(),
+            proposer: draft.proposer.clone(),
+            signature: Some((&signature).into()),
+        };
+        let changed = node.call(&request).await?.changed;
+        let after = OpenDrafts::fetch(&node).await.context("the vote is stored")?;
+        let is_same = |it: &&OpenDraft| it.hash == draft.hash && it.proposer == draft.proposer;
+        let option = node_option(&self.node, &node);
+        output.result(&Voted {
+            member: signature.member,
+            version: draft.version,
+            hash: &draft.hash,
+            proposer: &draft.proposer,
+            changed,
+            signed_rivals,
+            next_step: after.drafts.iter().find(is_same).map_or_else(
+                || format!("  the draft has just closed: interlock charter show{option}"),
+                |it| it.next_step(&option),
+            ),
+        })?;
+        Ok(Exit::Done)
+    }
+
+    /// A signature file does not name its draft, because older releases reject unknown fields.
+    fn signed_draft<'a>(
+        &self,
+        open: &'a OpenDrafts,
+        signature: &CharterSignature,
+    ) -> Result<&'a OpenDraft, Failure> {
+        let signed: Vec<&OpenDraft> =
+            open.drafts.iter().filter(|it| signature.is_valid(&it.document)).collect();
+        if signed.is_empty() {
+            let mut copies = open.drafts.iter().map(|it| with_other_line_endings(&it.document));
+            return Err(Failure::bad_input(if copies.any(|copy| signature.is_valid(&copy)) {
+                OTHER_LINE_ENDINGS.to_owned()
+            } else {
+                format!("the signed document is not an open draft. {}", open.why_absent())
+            }));
+        }
+        let chosen = match self.proposer {
+            Some(proposer) => signed.iter().find(|it| it.proposer == proposer.as_str()),
+            None => signed.first().filter(|_| signed.len() == 1),
+        };
+        chosen.copied().ok_or_else(|| {
+            let proposers: Vec<&str> = signed.iter().map(|it| it.proposer.as_str()).collect();
+            Failure::bad_input(format!(
+                "use --proposer to name a member that has published this draft: {}",
+                proposers.join(", ")
+            ))
+        })
+    }
+}
+
+/// The competing drafts that the signer's group has signed. The node reports only its own group's.
+fn signed_rivals(
+    open: &OpenDrafts,
+    draft: &OpenDraft,
+    signer: MemberId,
+) -> anyhow::Result<Vec<String>> {
+    if open.member == signer.as_str() {
+        return Ok(draft.signed_rivals.clone());
+    }
+    let charter = draft.charter()?;
+    let in_group = |member: &String| {
+        member.parse().is_ok_and(|member| charter.group_of(member) == charter.group_of(signer))
+    };
+    let is_signed_rival =
+        |it: &&OpenDraft| it.hash != draft.hash && it.signers.iter().any(in_group);
+    Ok(open.drafts.iter().filter(is_signed_rival).map(|it| it.hash.clone()).collect())
+}
+
+impl fmt::Display for Voted<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { member, version, proposer, next_step, .. } = self;
+        let voted = if self.changed { "voted" } else { "has already voted" };
+        let hash = short(self.hash);
+        writeln!(
+            f,
+            "{member} {voted} for draft {hash} of version {version}, published by {proposer}"
+        )?;
+        write!(f, "\nnext:\n{next_step}")
+    }
+}

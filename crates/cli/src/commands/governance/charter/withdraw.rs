@@ -1,0 +1,73 @@
+//! `interlock charter withdraw`.
+
+use std::fmt;
+
+use clap::Args;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::draft_name::HashPrefix;
+use super::open_drafts::OpenDrafts;
+use crate::client::NodeArgs;
+use crate::exit::{Exit, Failure};
+use crate::output::Output;
+use crate::view::short;
+
+/// Withdraw a draft that this node has published, and delete the signatures it has collected.
+///
+/// A vote cannot be withdrawn, because the proposer already has the signature. Ask the proposer to
+/// withdraw the draft instead.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock charter withdraw 1190e07a59db")]
+pub(crate) struct Withdraw {
+    /// The draft's hash, or its first digits.
+    #[arg(value_name = "HASH")]
+    draft: HashPrefix,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Serialize)]
+struct Withdrawn<'a> {
+    version: u32,
+    hash: &'a str,
+    /// The members that had signed it.
+    signers: &'a [String],
+}
+
+impl Withdraw {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let node = self.node.connect().await?;
+        let open = OpenDrafts::fetch(&node).await?;
+        let draft = open.find(&self.draft)?;
+        if !draft.own {
+            return Err(Failure::bad_input(format!(
+                "only {}, which published this draft, can withdraw it. A vote cannot be withdrawn, because its signature stays valid until another version is applied",
+                draft.proposer
+            ))
+            .into());
+        }
+        node.call(&v1::WithdrawDraftRequest { hash: draft.hash_bytes.clone() }).await?;
+        output.result(&Withdrawn {
+            version: draft.version,
+            hash: &draft.hash,
+            signers: &draft.signers,
+        })?;
+        Ok(Exit::Done)
+    }
+}
+
+impl fmt::Display for Withdrawn<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "draft {} of version {} is withdrawn", short(self.hash), self.version)?;
+        if !self.signers.is_empty() {
+            writeln!(f, "copies of its signatures stay valid until another version is applied")?;
+        }
+        write!(
+            f,
+            "\nnext:\n  to replace it, run `interlock charter propose --publish` with your changes"
+        )
+    }
+}

@@ -1,5 +1,6 @@
 //! One node process for each lender, with stepped clocks, and the operators' work on them.
 
+mod charters;
 mod counter;
 mod keys;
 mod siblings;
@@ -18,13 +19,13 @@ use sha2::{Digest as _, Sha256};
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
+pub(super) use self::charters::Proposal;
 use self::counter::LocalCounter;
 use self::siblings::Siblings;
 pub(super) use self::target::Target;
 use super::cast::{LENDERS, Lender};
 use super::history::{Machine, Op};
 use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
-use crate::governed::all_at;
 use crate::node::{Node, program_at};
 use crate::process::reserve_address;
 use crate::{eventually, soon};
@@ -105,8 +106,14 @@ impl<'a> Cluster<'a> {
         let terms = format!("governance,quota={QUOTA}/{QUOTA_WINDOW}s");
         let members = self.nodes.iter().map(|it| format!("{}={},{terms}", it.name, it.address));
         self.write_pepper("pepper.key");
-        found(&self.target.program, dir, &policy::text(rules), &options, members)
-            .expect("the charter is valid");
+        found(
+            &self.target.program,
+            dir,
+            &policy::text(rules, policy::Thresholds::Usual),
+            &options,
+            members,
+        )
+        .expect("the charter is valid");
         std::fs::rename(dir.join("pepper.key"), dir.join("pepper.1")).expect("the pepper exists");
         let charter = std::fs::read_to_string(dir.join("charter.toml"));
         let mut charter: toml_edit::DocumentMut =
@@ -381,38 +388,5 @@ impl<'a> Cluster<'a> {
                 .await?;
         }
         Ok(())
-    }
-
-    /// Distributes a new pepper, which takes effect when the clocks next move.
-    pub(super) async fn rotate_pepper(&mut self) {
-        self.newest_epoch += 1;
-        let file = format!("pepper.{}", self.newest_epoch);
-        self.write_pepper(&file);
-        self.restart(&LENDERS, 1).await;
-        self.amend(&format!("--pepper {file}")).await;
-    }
-
-    pub(super) async fn switch_rules(&mut self, rules: u32) {
-        self.write("policy.toml", policy::text(rules));
-        self.amend(&format!("--rules {rules} --policy policy.toml")).await;
-    }
-
-    async fn amend(&mut self, change: &str) {
-        let (file, from) =
-            (format!("charter.{}", self.charter_version + 1), timestamp(self.now + 1));
-        self.operate(&format!("charter propose {change} --effective-from {from} --out {file}"));
-        self.adopt(&file).await;
-    }
-
-    /// Signs and applies the next charter version.
-    async fn adopt(&mut self, file: &str) {
-        self.charter_version += 1;
-        let signatures = ["acme", "bolt"].map(|name| {
-            let signer = format!("--member {name} --key governance/{name}/governance.key");
-            self.operate(&format!("charter sign {file} {signer} --out {file}.{name}"));
-            format!("--signature {file}.{name}")
-        });
-        self.operate(&format!("charter apply {file} {}", signatures.join(" ")));
-        all_at(&self.nodes.each_ref(), self.charter_version).await;
     }
 }

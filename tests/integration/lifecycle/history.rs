@@ -1,6 +1,7 @@
 //! Histories: how a sequence of operations is generated and shrunk.
 
 mod counter;
+mod drafts;
 mod episodes;
 mod ops;
 mod settings;
@@ -14,9 +15,10 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 
 pub(super) use self::counter::generate_with_counter;
+pub(super) use self::drafts::add_drafts;
 use self::episodes::add_episodes;
 pub(super) use self::ops::{
-    Change, Disruption, Excess, Machine, Op, Order, Renewal, Status, TimeOfDay,
+    Change, Disruption, DraftStep, Excess, Machine, Op, Order, Renewal, Status, TimeOfDay,
 };
 use self::settings::add_settings;
 use super::cast::{Group, LENDERS, Lender, Loan, Person, Spelling};

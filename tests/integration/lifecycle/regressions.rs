@@ -17,7 +17,7 @@ use super::history::Renewal::{AllNew, Overlapping};
 use super::history::Status::{Current, InError, Overdue, Settled, Sold, WrittenOff};
 use super::{describe, driver, target};
 
-async fn check(ops: &[Op]) {
+pub(super) async fn check(ops: &[Op]) {
     if let Some((violation, length)) = driver::run(&target(), 0, ops, None).await {
         panic!("{}", describe(&violation, &ops[..length]));
     }

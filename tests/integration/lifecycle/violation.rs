@@ -27,6 +27,7 @@ pub(super) enum Check {
     Counts,
     Attributes,
     PolicyPreview,
+    CharterReview,
     /// A write does what its preview showed.
     Preview,
     Explanation,

@@ -67,7 +67,7 @@ impl Driver<'_> {
 
     /// Proposing the policy in force moves nobody, and misses nobody who is restricted.
     pub(super) async fn check_policy_preview(&self, lender: Lender) -> tonic::Result<()> {
-        let policy = policy::text(if self.model.has_rules_3 { 3 } else { 2 });
+        let policy = self.model.policy_text(self.model.thresholds);
         let mut client = GovernanceClient::new(self.channel(lender));
         let mut stream =
             client.preview_policy(v1::PreviewPolicyRequest { policy }).await?.into_inner();

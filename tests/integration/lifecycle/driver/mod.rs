@@ -10,6 +10,7 @@ mod casework;
 mod conflicts;
 mod counter;
 mod disputes;
+mod drafts;
 mod lists;
 mod loans;
 mod notice;
@@ -22,6 +23,7 @@ mod renewal;
 mod reports;
 mod restore;
 mod retention;
+mod reviews;
 mod settings;
 mod stream;
 mod unreported;
@@ -39,7 +41,7 @@ use tonic::Code;
 
 use self::writes::Channel;
 use super::cast::{Identifier, LENDERS, Lender, Loan, PEOPLE, Person, Spelling};
-use super::cluster::{Cluster, Target};
+use super::cluster::{Cluster, Proposal, Target};
 use super::history::Op;
 use super::model::{Answer, Model, Sharing, policy};
 use super::violation::{Check, Property, Violation};
@@ -71,6 +73,7 @@ pub(super) async fn run(
         first_sent_as: BTreeMap::new(),
         used_keys: RefCell::default(),
         remedied: BTreeMap::new(),
+        proposals: BTreeMap::new(),
         unreliable: None,
         probe: retention::Probe::FIRST,
     };
@@ -103,7 +106,7 @@ pub(super) async fn run(
         let violation = violations.min_by_key(|it| {
             !matches!(it.property, Property::LoansAreIndependent | Property::RepaidIsUnrestricted)
         });
-        if violation.is_some() || result.is_err() {
+        if violation.is_some() || result.is_err() || matches!(op, Op::RepayTrustee(_)) {
             return violation.map(|it| (it, length));
         }
     }
@@ -132,6 +135,8 @@ struct Driver<'a> {
     used_keys: RefCell<BTreeSet<(Lender, String)>>,
     /// The wrongful measures that were marked as remedied, by lender and id, with the times of their ends.
     remedied: BTreeMap<(Lender, u64), (Person, i64)>,
+    /// The draft that each lender published last.
+    proposals: BTreeMap<Lender, Proposal>,
     /// The node that will miss the next report.
     unreliable: Option<Lender>,
     probe: retention::Probe,
@@ -150,6 +155,9 @@ impl Driver<'_> {
         // The model does not follow the harmless writes that succeed.
         if let Op::ActAlone(lender) = self.op {
             return self.act_alone(lender).await;
+        }
+        if let Op::RepayTrustee(loan) = self.op {
+            return Box::pin(self.repay_trustee(loan)).await;
         }
         let down = self.begin_outage();
         let opened = self.open_case().await?;
@@ -179,6 +187,7 @@ impl Driver<'_> {
             if !self.cluster.target.is_released {
                 self.check_casework(lender, before).await?;
             }
+            self.check_drafts(lender).await;
             self.check_stream(lender).await?;
             self.check_unreported_arrears(lender).await?;
         }
@@ -262,11 +271,15 @@ impl Driver<'_> {
                 self.cluster.restart(&[lender], 1).await;
             }
             Op::ShortenRetention(lender) => self.cluster.shorten_retention(lender).await,
-            Op::Rules3 => self.cluster.switch_rules(3).await,
+            Op::Rules3 => {
+                self.cluster.switch_to_rules_3(self.model.policy_text(self.model.thresholds)).await;
+            }
+            Op::Draft(at, step) => return Box::pin(self.take_draft_step(at, step)).await,
             Op::StopCounter => self.cluster.stop_counter().await,
             Op::StartCounter => self.cluster.start_counter().await,
             Op::DisputePhone(at, who, outcome) => self.dispute_phone(at, who, outcome).await?,
             Op::ActAlone(_)
+            | Op::RepayTrustee(_)
             | Op::UseCounter
             | Op::Delay(..)
             | Op::FillQuota(..)

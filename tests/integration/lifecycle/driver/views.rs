@@ -134,7 +134,7 @@ impl Driver<'_> {
     }
 
     /// Returns whether the measure is the same as before the operation.
-    fn check_lookup(
+    pub(super) fn check_lookup(
         &mut self,
         lender: Lender,
         person: Person,

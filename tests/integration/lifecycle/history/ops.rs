@@ -3,6 +3,7 @@
 use interlock_wire::v1::{Measure, Outcome};
 
 use crate::lifecycle::cast::{Group, Lender, Loan, Person, Spelling};
+use crate::lifecycle::model::policy::Thresholds;
 
 /// The status of a loan in its lender's books.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -84,6 +85,20 @@ pub(crate) enum Disruption {
     KillStandby,
     /// Until another node leads.
     FreezeLeader,
+}
+
+/// What happens to a lender's charter draft.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum DraftStep {
+    Publish(Thresholds),
+    VoteBy(Lender),
+    Withdraw,
+    /// Waits until just before its date. Then every lender reviews it, and the proposer applies it.
+    Adopt,
+    /// Tries to use it after another version has been applied.
+    AdoptOvertaken,
+    /// Two whole votes: on a wrong policy, and on its correction under rules 4 before it takes effect.
+    Supersede,
 }
 
 /// One event. `Model::allows` has the preconditions.
@@ -190,6 +205,10 @@ pub(crate) enum Op {
     Restore(Lender, Machine),
     /// Only where Acme runs three nodes. A node that was stopped or killed starts again.
     Disrupt(Disruption),
+    /// A step of the vote on this lender's draft.
+    Draft(Lender, DraftStep),
+    /// The loan's lender is voted out, and the borrower repays its trustee. It ends the history.
+    RepayTrustee(Loan),
     RotatePepper,
     /// Advances a key rotation to the next point at which signatures are collected, or to its end.
     RotateKey(Lender),
@@ -247,11 +266,22 @@ impl Op {
         }
     }
 
+    pub(crate) fn adds_charter_version(self) -> bool {
+        matches!(
+            self,
+            Self::Draft(_, DraftStep::Adopt | DraftStep::Supersede)
+                | Self::RotatePepper
+                | Self::RetireFeed(_)
+                | Self::Rules3
+        )
+    }
+
     pub(crate) fn is_maintenance(self) -> bool {
         matches!(
             self,
             Self::Restart(_)
                 | Self::Disrupt(_)
+                | Self::Draft(_, DraftStep::Supersede)
                 | Self::StartAlone(_)
                 | Self::Firewall(_)
                 | Self::FourEyes(_)

@@ -2,7 +2,7 @@
 
 use super::{Answer, Model, Report};
 use crate::lifecycle::cast::{Lender, Loan};
-use crate::lifecycle::history::{Change, Op, Status};
+use crate::lifecycle::history::{Change, DraftStep, Op, Status};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Backup {
@@ -27,6 +27,8 @@ impl Model {
             Op::Report(_, status) | Op::Correct(_, Change::To(status)) => status != Status::InError,
             // A resent correction may raise a flag.
             Op::Erase(_) => backup.lost.iter().all(|(_, it)| !it.correction),
+            // Both the voter and the proposer keep a vote.
+            Op::Draft(proposer, DraftStep::VoteBy(voter)) => voter != proposer,
             Op::NextDay(_) | Op::Disrupt(_) => true,
             _ => false,
         };

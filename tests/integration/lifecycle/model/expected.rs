@@ -86,8 +86,9 @@ impl Model {
             policy::for_activity(self.counts(person).0, lending.len())
         };
         let marker = if self.is_protected(person) { Measure::Review } else { Measure::None };
-        let together = policy::for_arrears(&flags).max(activity).max(marker);
-        let apart = flags.chunks(1).map(policy::for_arrears).fold(marker, Measure::max);
+        let together = policy::for_arrears(&flags, self.thresholds).max(activity).max(marker);
+        let each = flags.chunks(1).map(|flag| policy::for_arrears(flag, self.thresholds));
+        let apart = each.fold(marker, Measure::max);
         (if self.split.contains(&person) { apart } else { together })..=together
     }
 

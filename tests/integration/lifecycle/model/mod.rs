@@ -7,6 +7,7 @@ mod backup;
 mod counter;
 mod covering;
 mod disputes;
+mod drafts;
 mod expected;
 mod loans;
 mod past;
@@ -23,7 +24,8 @@ use self::backup::Backup;
 pub(super) use self::counter::{LINK_LIFE, Sharing};
 pub(super) use self::covering::{PACKED_RUN, RENEW_EVERY};
 use self::disputes::Dispute;
-use self::policy::DAY;
+use self::drafts::Draft;
+use self::policy::{DAY, Thresholds};
 use super::cast::{Group, Lender, Loan, Person, Spelling};
 use super::history::{Excess, Op, Status};
 
@@ -70,6 +72,9 @@ pub(super) struct Model {
     /// Seconds since the history began.
     pub(super) now: i64,
     pub(super) has_rules_3: bool,
+    pub(super) thresholds: Thresholds,
+    /// Each lender's latest draft, unless it was applied or withdrawn.
+    pub(super) drafts: BTreeMap<Lender, Draft>,
     pub(super) sharing: Sharing,
     /// Who has applied where with the phone since it was last disputed, and when that expires.
     pub(super) phone_uses: BTreeMap<(Lender, Person), i64>,
@@ -141,6 +146,9 @@ impl Model {
             self.advance_to(self.now + DAY);
         }
         let answer = self.perform(op);
+        if op.adds_charter_version() {
+            self.overtake_drafts();
+        }
         self.update_backup(op, answer);
         answer
     }
@@ -207,6 +215,8 @@ impl Model {
             Op::WaitDays(days) => self.advance_to(now + days * DAY),
             Op::RotatePepper => (self.rotations, self.rotated_at) = (self.rotations + 1, now),
             Op::ShortenRetention(lender) => self.trimming = Some(lender),
+            Op::Draft(proposer, step) => return self.take_draft_step(proposer, step),
+            Op::RepayTrustee(loan) => self.repay_trustee(loan),
             Op::Rules3 => self.has_rules_3 = true,
             Op::UseCounter => (self.has_rules_3, self.sharing) = (true, Sharing::Counter),
             Op::StopCounter => self.sharing = Sharing::CounterDown,

@@ -16,20 +16,35 @@ pub(super) const APPLICATION_WINDOW: i64 = 7 * DAY;
 /// Every loan is granted at time 0, so this is also when loans stop counting.
 pub(super) const LOAN_WINDOW: i64 = 1_100 * DAY;
 
-const THRESHOLDS: [(Measure, u32); 5] = [
-    (Measure::Observe, 10),
-    (Measure::Review, 25),
-    (Measure::ZeroLimit, 50),
-    (Measure::Freeze, 80),
-    (Measure::Lock, 90),
-];
+/// The points from which each measure applies. Policies differ in nothing else.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Thresholds {
+    #[default]
+    Usual,
+    /// Any single flag leads to a more severe measure than usual.
+    Strict,
+    Unreachable,
+}
 
-pub(crate) fn text(version: u32) -> String {
+impl Thresholds {
+    fn points(self) -> [(Measure, u32); 5] {
+        let measures =
+            [Measure::Observe, Measure::Review, Measure::ZeroLimit, Measure::Freeze, Measure::Lock];
+        let points = match self {
+            Self::Usual => [10, 25, 50, 80, 90],
+            Self::Strict => [5, 10, 25, 50, 80],
+            Self::Unreachable => [500, 600, 700, 800, 900],
+        };
+        std::array::from_fn(|index| (measures[index], points[index]))
+    }
+}
+
+pub(crate) fn text(version: u32, thresholds: Thresholds) -> String {
     let life = format!("max_life = \"{FLAG_LIFE}s\"");
     let flat = "points = { LOW = 50, MEDIUM = 50, HIGH = 50, CRITICAL = 50 }";
     let victim = format!("[reason.IDENTITY_THEFT_VICTIM]\n{flat}\n{life}\nceiling = \"REVIEW\"");
     let victim = if version >= 3 { &victim } else { "" };
-    let rules = THRESHOLDS.map(|(measure, points)| {
+    let rules = thresholds.points().map(|(measure, points)| {
         format!("[[measure.{}.rule]]\npoints = {points}\n", measure_name(measure))
     });
     format!(
@@ -86,13 +101,16 @@ pub(crate) fn severity(status: Status) -> Option<Severity> {
 }
 
 /// The measure for OVERDUE flags, each with its ceiling. A lender counts once, with its worst loan.
-pub(super) fn for_arrears(flags: &[(Lender, Severity, Measure)]) -> Measure {
+pub(super) fn for_arrears(
+    flags: &[(Lender, Severity, Measure)],
+    thresholds: Thresholds,
+) -> Measure {
     let points = |lender, measure| {
         let supporting =
             flags.iter().filter(|(by, _, ceiling)| *by == lender && *ceiling >= measure);
         supporting.map(|(_, severity, _)| [0, 10, 25, 50, 80][*severity as usize]).max()
     };
-    let met = THRESHOLDS.into_iter().rfind(|(measure, threshold)| {
+    let met = thresholds.points().into_iter().rfind(|(measure, threshold)| {
         LENDERS.iter().filter_map(|lender| points(*lender, *measure)).sum::<u32>() >= *threshold
     });
     met.map_or(Measure::None, |(measure, _)| measure)

@@ -8,6 +8,9 @@ use crate::lifecycle::history::{Op, Status};
 const MAX_ROTATIONS: u32 = 2;
 /// Keeps a history shorter than the retention of evidence.
 const MAX_DURATION: i64 = 1_000 * DAY;
+/// Until when a node can refill its store from its peers. Giving up on expired activity takes several
+/// rounds of requests, and so a running clock.
+const LATEST_REFILL: i64 = 90 * DAY;
 
 impl Model {
     /// Whether an operation can happen now.
@@ -133,8 +136,15 @@ impl Model {
                 end < MAX_DURATION && !self.has_only_late_dispute(end + TICK)
             }
             Op::RotatePepper => self.rotations < MAX_ROTATIONS,
-            // Giving up on expired activity takes several rounds of requests, and so a running clock.
-            Op::Restore(..) => self.now < 90 * DAY,
+            Op::Restore(..) => self.now < LATEST_REFILL,
+            Op::Draft(proposer, step) => self.allows_draft_step(proposer, step),
+            // The model does not know which steps of a rotation add a charter version.
+            Op::RotateKey(_) => self.open_drafts().next().is_none(),
+            Op::RepayTrustee(loan) => {
+                self.account(loan).flag.is_some()
+                    && !self.uses_counter()
+                    && self.now < LATEST_REFILL
+            }
             Op::OmitPepper(_) => self.rotations > 0,
             Op::ShortenRetention(_) => self.trimming.is_none(),
             Op::Rules3 => !self.has_rules_3,

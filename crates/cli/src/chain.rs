@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use interlock_client::Client;
-use interlock_engine::charter::{Charter, Charters, SignedCharter, file, missing_groups};
+use interlock_engine::charter::{Charter, Charters, SignedCharter, Signers, file};
 use interlock_record::{ConsortiumId, Digest};
 
 use crate::draft_file::DraftFile;
@@ -76,12 +76,7 @@ impl Chain {
     pub(crate) fn signed_by(&self, charter: &Charter) -> Option<[BTreeSet<String>; 2]> {
         let previous = self.version(charter.previous?)?;
         let signed = self.signed.iter().find(|signed| signed.document == charter.text)?;
-        let missing = missing_groups(previous, charter, &signed.signatures);
-        let [before, own] = &missing;
-        let have = |of: &Charter, missing: &BTreeSet<&str>| {
-            of.groups().difference(missing).map(|group| (*group).to_owned()).collect()
-        };
-        Some([have(previous, before), have(charter, own)])
+        Some(Signers::of(previous, charter, &signed.signatures).map(|it| it.signed))
     }
 }
 

@@ -62,6 +62,13 @@ async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Rel
     bolt.run(&rival);
     let hash = |node: &VersionedNode| node.run(&["charter", "show"])["hash"].to_string();
     let text = std::fs::read_to_string(consortium.path("rival.toml")).expect("the draft exists");
+    let partial = consortium.path("resolving-one.toml");
+    let previous = bolt.run(&["charter", "show"])["previous"].to_string();
+    std::fs::write(&partial, format!("resolves = [{previous}, {}]\n{text}", hash(bolt)))
+        .expect("the directory is writable");
+    let words = consortium.signed(&partial, [acme, coil, dune]);
+    let refused = outcome(program().args(words).args(["-o", "json", "--node", &bolt.node.api()]));
+    assert!(refused.json["refused"].to_string().contains("overtaken"), "{refused:?}");
     let file = consortium.path("resolving-both.toml");
     std::fs::write(&file, format!("resolves = [{}, {}]\n{text}", hash(coil), hash(bolt)))
         .expect("the directory is writable");

@@ -27,7 +27,9 @@ async fn a_policy_change_needs_no_file_between_companies() {
          --confidence 100 --applied-measure LOCK",
     );
     acme.write("policy.toml", &format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n"));
-    let hash = acme.propose("--policy policy.toml");
+    let hash = short_hash(
+        &acme.warns("charter propose --policy policy.toml --publish", "with --effective-from"),
+    );
 
     let reviewed = bolt.review(&hash).await;
     let moved = &reviewed["review"]["after_notice"]["moves"][0];
@@ -121,6 +123,11 @@ async fn an_admission_needs_two_files() {
     let consortium = Consortium::start_governed(&MEMBERS, 3).await;
     let [acme, bolt, cato] = &Company::all::<3>(&consortium);
     let (dune, fingerprint) = ask_to_join(&consortium, acme);
+    acme.run("charter propose --join dune.join --quota dune/1=7/1h --out quota.toml");
+    assert_ne!(acme.run("charter review quota.toml")["joining"]["dune"], fingerprint);
+    let key = consortium.enrol("dune").1;
+    acme.run(&format!("charter propose --join dune.join --add-feed dune/2={key} --out feed.toml"));
+    acme.prints("charter review feed.toml", "dune's entry differs from any request");
     let hash = acme.propose("--join dune.join");
     assert_eq!(bolt.review(&hash).await["joining"], json!({ "dune": fingerprint }));
     acme.adopt(&hash, &[acme, bolt, cato]).await;

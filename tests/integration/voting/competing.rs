@@ -15,10 +15,10 @@ async fn voters_are_warned_of_a_rival_and_only_one_draft_can_be_applied() {
     let first = acme.propose("--limit disputes_a_day=7");
     bolt.lists(1).await;
     let propose = "charter propose --publish --limit disputes_a_day=8";
-    let second = short_hash(&bolt.warns(propose, &format!("draft {first} of acme competes")));
+    let second = short_hash(&bolt.warns(propose, &format!("draft {first} from acme competes")));
     assert_eq!(cato.vote(&first).await["signed_rivals"], json!([]));
 
-    let warning = format!("the group of cato has signed the competing draft {first}");
+    let warning = format!("cato's group has signed the competing draft {first}");
     let vote = cato.prepare_vote(&second).await;
     cato.warns(&format!("charter review {second}"), &warning);
     let (node, signature) = (&consortium.nodes[2], format!("{second}.json.sig"));

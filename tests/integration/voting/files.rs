@@ -20,11 +20,11 @@ async fn files_saved_on_windows_work_or_name_the_cause() {
     acme.prints("charter publish 2027", "was already published");
 
     acme.write("unix.toml", &edited);
-    acme.warns("charter review unix.toml", "other line endings");
+    acme.warns("charter review unix.toml", "different line endings");
     acme.run(&acme.signing("unix.toml"));
-    acme.attempt("charter vote unix.toml.sig").fails_with("other line endings");
+    acme.attempt("charter vote unix.toml.sig").fails_with("different line endings");
     let refused = acme.attempt(&format!("charter apply {hash} --signature unix.toml.sig"));
-    assert!(refused.json["idle"].to_string().contains("other line endings"), "{refused:?}");
+    assert!(refused.json["idle"].to_string().contains("different line endings"), "{refused:?}");
 
     acme.run(&format!("charter review {hash} --out v2.json"));
     acme.write("v2.json", &saved_on_windows(&acme.read("v2.json")));
@@ -60,4 +60,13 @@ async fn a_draft_whose_chain_was_altered_is_not_signed() {
     // This would fail if any of those attempts had written a signature.
     acme.write("v3.json", &saved);
     acme.prints(&acme.signing("v3.json"), "~ limits.retention: 400d -> 500d");
+
+    // A chain that ends early still verifies, and would hide that the draft discards version 2.
+    let adopted = acme.run("charter show");
+    acme.run("charter propose --base charter.toml --out sibling.toml");
+    let resolves = format!("resolves = [{}, {}]\n", adopted["hash"], adopted["previous"]);
+    shortened["draft"] = (resolves + &acme.read("sibling.toml")).into();
+    acme.write("sibling.json", &shortened.to_string());
+    let warning = format!("can discard version {}", short_hash(&adopted));
+    acme.warns(&acme.signing("sibling.json"), &warning);
 }

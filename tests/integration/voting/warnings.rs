@@ -16,8 +16,12 @@ async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {
     let consortium = Consortium::start_governed(&["acme"], 1).await;
     let [acme] = &Company::all::<1>(&consortium);
     assert_eq!(acme.attempt("charter propose").code, Some(2), "it needs --out or --publish");
-    acme.run("charter propose --effective-from +0s --out v2.toml");
+    acme.warns("charter propose --effective-from +0s --out v2.toml --publish", "need --late");
     let hash = short_hash(&acme.warns("charter publish v2.toml", "need --late"));
+    acme.prints(
+        "charter publish v2.toml --node unix:interlock.sock",
+        &format!("apply {hash} --node"),
+    );
     acme.warns(&format!("charter review {hash} --out v2.json"), "need --late");
     acme.attempt(&acme.signing("v2.json")).fails_with("say --late");
     acme.run(&format!("{} --late", acme.signing("v2.json")));
@@ -68,6 +72,21 @@ async fn a_node_that_is_cut_off_says_so() {
     consortium.nodes[1].start();
     consortium.connected(2).await;
     assert!(!apply_next(&consortium).contains(WARNING));
+}
+
+#[tokio::test]
+async fn a_vote_says_whose_drafts_it_cannot_check_and_waits_for_its_proposer() {
+    let mut consortium = Consortium::start_governed(&MEMBERS[..2], 2).await;
+    let [acme, bolt] = &Company::all::<2>(&consortium);
+    let hash = acme.propose("--limit disputes_a_day=7");
+    let vote = bolt.prepare_vote(&hash).await;
+    consortium.nodes[0].terminate().await;
+    bolt.until("charter review", |it| it["unreachable_members"][0] == "acme").await;
+    assert_eq!(bolt.warns(&vote, "cannot check for competing drafts from acme")["queued"], true);
+    bolt.prints(&vote, "will deliver the vote later");
+    consortium.nodes[0].start();
+    consortium.connected(2).await;
+    acme.adopt(&hash, &[acme]).await;
 }
 
 #[tokio::test]

@@ -211,7 +211,7 @@ impl Apply {
 /// Whether `next` resolves a conflict with a version that the node cannot read, and so does not list.
 async fn resolves_unreadable(node: &Client, result: &Charters, next: &Charter) -> bool {
     result.newest().id() == next.id()
-        && !next.resolves.is_empty()
+        && next.resolves.iter().any(|id| result.known().all(|it| it.id() != *id))
         && node.status().await.is_ok_and(|status| {
             status.unreadable_charter.is_some_and(|it| it.version == next.version)
         })

@@ -34,7 +34,7 @@ impl Late {
     }
 }
 
-/// Warns those who publish or review a version whose time has come.
+/// Warns those who publish or review a version whose effective date has passed.
 pub(super) fn warn_if_late(charter: &Charter) {
     if let Some(from) = charter.effective_from.filter(|from| *from < now()) {
         say(&format!(

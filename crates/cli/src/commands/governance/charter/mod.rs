@@ -4,6 +4,7 @@
 mod apply;
 mod changes;
 mod diff;
+mod draft_check;
 mod draft_effect;
 mod draft_name;
 mod edit;

@@ -91,14 +91,19 @@ impl NewerRules {
         Some(this)
     }
 
-    /// Refuses to leave members behind, unless that is meant.
-    pub(super) fn check(&self, outdated: Outdated) -> Result<(), Failure> {
+    /// Warns of the programs that may be too old, but were not asked.
+    pub(super) fn warn_of_unchecked(&self) {
         if !self.not_checked.is_empty() {
             say(&format!(
                 "warning: {} are not checked. Have their operators upgrade them before this version is applied, or they cannot read the charter",
                 self.not_checked.join(" and ")
             ));
         }
+    }
+
+    /// Refuses to leave members behind, unless that is meant.
+    pub(super) fn check(&self, outdated: Outdated) -> Result<(), Failure> {
+        self.warn_of_unchecked();
         if outdated.allow_outdated || (self.outdated.is_empty() && self.unheard.is_empty()) {
             return Ok(());
         }

@@ -13,7 +13,7 @@ use tonic::Code;
 
 use super::draft_name::HashPrefix;
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::output::{printable, quoted};
 use crate::table::Table;
 use crate::times::LocalTime;
@@ -33,7 +33,7 @@ pub(super) struct OpenDrafts {
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct DeliveryProblems {
     members_needing_files: Vec<String>,
-    unreachable_members: Vec<String>,
+    pub unreachable_members: Vec<String>,
     members_with_unreadable_drafts: Vec<String>,
 }
 
@@ -120,6 +120,24 @@ impl OpenDrafts {
     }
 }
 
+impl DeliveryProblems {
+    /// Warns that the list of competing drafts may be incomplete.
+    /// Returns the members whose drafts this node may not know.
+    pub(super) fn warn_of_unseen_drafts(&self) -> Vec<String> {
+        let mut members =
+            [&self.unreachable_members[..], &self.members_with_unreadable_drafts].concat();
+        members.sort();
+        members.dedup();
+        if !members.is_empty() {
+            say(&format!(
+                "warning: cannot check for competing drafts from {}. Make sure that the signer's group has signed no other draft of this version",
+                names(&members)
+            ));
+        }
+        members
+    }
+}
+
 impl From<v1::CharterDraft> for OpenDraft {
     fn from(draft: v1::CharterDraft) -> Self {
         Self {
@@ -153,11 +171,11 @@ impl OpenDraft {
         if self.has_quorum() {
             "ready to apply"
         } else if self.awaits_signature {
-            "awaits your vote"
+            "awaits your signature"
         } else if self.vote_undelivered {
             "sending your vote"
         } else {
-            "awaits other votes"
+            "awaits other members"
         }
     }
 
@@ -225,7 +243,7 @@ impl fmt::Display for DeliveryProblems {
             ),
             (
                 &self.members_with_unreadable_drafts,
-                "this node cannot read a draft of these members, and may need an upgrade",
+                "this node cannot read a draft from these members, and may need an upgrade",
             ),
         ] {
             if !members.is_empty() {

@@ -20,7 +20,7 @@ use super::newer_rules::{NewerRules, Outdated};
 use super::proposed::Proposed;
 use super::publish::publish;
 use super::schedule;
-use super::warnings::{note_departure, warn_of_other_versions, warn_of_policy};
+use super::warnings::{note_default_date, note_departure, warn_of_other_versions, warn_of_policy};
 use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::clock::now;
@@ -197,6 +197,7 @@ impl Propose {
         let ask = async || Ok(self.node.connect().await?.known_rules().await?);
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
+        let node = if self.publish { Some(self.node.connect().await?) } else { None };
         if let Some(file) = &self.out {
             write_public(file, &text)?;
         }
@@ -205,8 +206,8 @@ impl Propose {
         for request in &requests {
             proposed.joining.insert(request.member.id, request.fingerprint()?);
         }
-        if self.publish {
-            let published = publish(&self.node, &previous, &charter).await;
+        if let Some(node) = &node {
+            let published = publish(node, &self.node, &previous, &charter).await;
             proposed.published = Some(published.map_err(|error| match &self.out {
                 Some(file) => {
                     error.context(format!("wrote {}, but cannot publish it", file.display()))
@@ -223,6 +224,8 @@ impl Propose {
         warn_of_other_versions(known, draft);
         if self.effective_from.is_some() {
             schedule::warn_if_distant(draft);
+        } else if self.publish && !self.supersede {
+            note_default_date(known.newest(), draft);
         }
         for member in self.members.remove.iter().chain(&self.members.suspend) {
             note_departure(*member);

@@ -70,7 +70,7 @@ impl Proposed {
             "  then apply it at this node, before {}:",
             or_dash(self.effective_from.as_ref())
         )?;
-        write!(f, "    interlock charter apply {hash}")
+        write!(f, "    interlock charter apply {hash}{}", published.node_option)
     }
 
     fn file_steps(&self, f: &mut fmt::Formatter<'_>, file: &str) -> fmt::Result {

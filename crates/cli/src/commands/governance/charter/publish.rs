@@ -3,17 +3,19 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_engine::charter::Charter;
 use interlock_wire::v1;
 use serde::Serialize;
 
+use super::draft_check::check_draft;
 use super::late::warn_if_late;
 use super::newer_rules::{NewerRules, Outdated};
-use super::open_drafts::{DeliveryProblems, OpenDrafts};
+use super::open_drafts::{DeliveryProblems, OpenDrafts, node_option};
 use super::proposed::Proposed;
 use super::schedule::{check_pepper, warn_if_distant};
 use super::signers::must_sign_beside;
-use super::warnings::{check_draft, warn_of_policy};
+use super::warnings::warn_of_policy;
 use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::draft_file::DraftFile;
@@ -46,6 +48,8 @@ pub(super) struct Publication {
     pub changed: bool,
     #[serde(flatten)]
     pub problems: DeliveryProblems,
+    #[serde(skip)]
+    pub node_option: String,
 }
 
 impl Publish {
@@ -62,8 +66,7 @@ impl Publish {
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         warn_of_policy(&draft);
         warn_if_distant(&draft);
-        warn_if_late(&draft);
-        let published = Some(publish(&self.node, previous, &draft).await?);
+        let published = Some(publish(&node, &self.node, previous, &draft).await?);
         let proposed = Proposed::new(previous, &draft, newer_rules);
         output.result(&Proposed { file: Some(self.file), published, ..proposed })?;
         Ok(Exit::Done)
@@ -72,17 +75,18 @@ impl Publish {
 
 /// Publishes a draft, and warns of what may hold up its vote.
 pub(super) async fn publish(
-    node: &NodeArgs,
+    node: &Client,
+    arguments: &NodeArgs,
     previous: &Charter,
     draft: &Charter,
 ) -> anyhow::Result<Publication> {
-    let node = node.connect().await?;
-    let open = OpenDrafts::fetch(&node).await?;
+    let open = OpenDrafts::fetch(node).await?;
     let request = v1::PublishDraftRequest { document: draft.text.clone().into_bytes() };
     let changed = node.call(&request).await?.changed;
+    warn_if_late(draft);
     for rival in open.drafts.iter().filter(|it| it.document != draft.text) {
         say(&format!(
-            "note: draft {} of {} competes with this one. Only one of them can be applied",
+            "note: draft {} from {} competes with this one. Only one of them can be applied",
             short(&rival.hash),
             rival.proposer
         ));
@@ -94,5 +98,5 @@ pub(super) async fn publish(
             ));
         }
     }
-    Ok(Publication { changed, problems: open.problems })
+    Ok(Publication { changed, problems: open.problems, node_option: node_option(arguments, node) })
 }

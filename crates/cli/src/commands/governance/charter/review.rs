@@ -11,6 +11,7 @@ use interlock_record::MemberId;
 use serde::Serialize;
 
 use super::diff::{Change, changes};
+use super::draft_check::check_draft;
 use super::draft_effect;
 use super::draft_name::DraftName;
 use super::late::warn_if_late;
@@ -18,8 +19,8 @@ use super::member::MemberLine;
 use super::newer_rules::NewerRules;
 use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts, node_option};
 use super::schedule::warn_if_distant;
-use super::signature_file::with_other_line_endings;
-use super::warnings::{check_draft, warn_of_policy, warn_of_signed_rivals};
+use super::signature_file::with_swapped_line_endings;
+use super::warnings::{warn_of_policy, warn_of_signed_rivals};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::commands::operator::JoinRequest;
@@ -62,8 +63,8 @@ struct Reviewed<'a> {
     changes: Vec<Change>,
     /// None if the node is too old to compute it.
     review: Option<CharterReviewView>,
-    /// The fingerprint of each new member's request to join.
-    joining: BTreeMap<MemberId, String>,
+    /// The fingerprint of each new member's entry; none if no request to join can produce it.
+    joining: BTreeMap<MemberId, Option<String>>,
     newer_rules: Option<NewerRules>,
     signed: Vec<Signers>,
     published: Option<&'a OpenDraft>,
@@ -106,6 +107,9 @@ impl Review {
         let ask = async || Ok(node.known_rules().await?);
         let consortium = Some(chain.charters.consortium());
         let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;
+        if let Some(newer) = &newer_rules {
+            newer.warn_of_unchecked();
+        }
         let option = node_option(&self.node, &node);
         output.result(&Reviewed {
             version: draft.version,
@@ -180,25 +184,33 @@ fn unpublished_step(file: &str, node: &str) -> String {
 fn warn_of_other_drafts(open: &OpenDrafts, draft: &Charter) {
     if let Some(published) = open.with_document(&draft.text) {
         warn_of_signed_rivals(&open.member, &published.signed_rivals);
-    } else if let Some(original) = open.with_document(&with_other_line_endings(&draft.text)) {
+    } else if let Some(original) = open.with_document(&with_swapped_line_endings(&draft.text)) {
         say(&format!(
-            "warning: this is draft {} with other line endings, so its signature would not count. Review the draft by that hash",
+            "warning: this is draft {} with different line endings, so its signature would not count. Review the draft by that hash",
             short(&original.hash)
         ));
     }
 }
 
 /// Rebuilds each new member's request from the draft, so that voters need not trust the proposer's check.
-fn fingerprints(chain: &Chain, draft: &Charter) -> anyhow::Result<BTreeMap<MemberId, String>> {
+fn fingerprints(
+    chain: &Chain,
+    draft: &Charter,
+) -> anyhow::Result<BTreeMap<MemberId, Option<String>>> {
     let document: toml::Table = draft.text.parse()?;
     let entries = document.get("member").and_then(toml::Value::as_array).into_iter().flatten();
     let consortium = chain.charters.consortium();
-    entries
-        // An entry with further keys or feeds cannot have come from a request.
-        .filter_map(|entry| toml::Value::try_into::<MemberLine>(entry.clone()).ok())
-        .filter(|member| !chain.charters.member_ids().contains(&member.id))
-        .map(|member| Ok((member.id, JoinRequest { consortium, member }.fingerprint()?)))
-        .collect()
+    let new_members = draft.members.keys().filter(|id| !chain.charters.member_ids().contains(*id));
+    let mut fingerprints: BTreeMap<MemberId, Option<String>> =
+        new_members.map(|id| (*id, None)).collect();
+    for entry in entries {
+        if let Ok(member) = toml::Value::try_into::<MemberLine>(entry.clone())
+            && let Some(fingerprint) = fingerprints.get_mut(&member.id)
+        {
+            *fingerprint = Some(JoinRequest { consortium, member }.fingerprint()?);
+        }
+    }
+    Ok(fingerprints)
 }
 
 impl fmt::Display for Reviewed<'_> {
@@ -217,10 +229,16 @@ impl fmt::Display for Reviewed<'_> {
             write!(f, "{newer}")?;
         }
         for (member, fingerprint) in &self.joining {
-            writeln!(
-                f,
-                "if {member} sent a request to join, its fingerprint must be {fingerprint}"
-            )?;
+            match fingerprint {
+                Some(fingerprint) => writeln!(
+                    f,
+                    "ask {member} whether the fingerprint of its request is {fingerprint}. If not, its entry was changed: compare the keys with {member}"
+                )?,
+                None => writeln!(
+                    f,
+                    "warning: {member}'s entry differs from any request to join: compare the keys with {member}"
+                )?,
+            }
         }
         match self.published {
             Some(draft) if draft.own => write!(f, "\nsignatures:")?,

@@ -10,10 +10,11 @@ use interlock_record::{MemberId, SigningKey};
 use serde::Serialize;
 
 use super::diff::{Change, changes};
+use super::draft_check::check_draft;
 use super::late::Late;
 use super::schedule::warn_if_distant;
 use super::signature_file::why_ignored;
-use super::warnings::{check_draft, warn_of_policy};
+use super::warnings::warn_of_policy;
 use crate::chain::Chain;
 use crate::draft_file::DraftFile;
 use crate::exit::{Exit, Failure, say};
@@ -24,7 +25,7 @@ use crate::times::LocalTime;
 /// Sign a charter version with a member's governance key. Works offline, without a node.
 ///
 /// Given a file from `charter review --out`, it verifies the earlier versions in that file, and
-/// prints what the draft changes without relying on the node. Check a plain TOML draft with
+/// prints what the draft changes from its predecessor. Check a plain TOML draft with
 /// `charter diff` first. The signature covers the draft's exact bytes. Pass it to `charter vote`,
 /// or send it to whoever applies the version.
 #[derive(Debug, Args)]
@@ -120,8 +121,8 @@ impl Sign {
     }
 }
 
-/// The draft names its predecessor's hash, so a forged chain cannot hide a change from a signature
-/// that nodes would accept.
+/// The draft names its predecessor's hash, so the changes are genuine. A chain can still omit later
+/// versions, which only the signer can know of.
 fn verify(
     chain: &Chain,
     draft: &Charter,
@@ -147,6 +148,11 @@ impl fmt::Display for Signed {
         let Self { file, member, role, version, hash, document, .. } = self;
         if let Some(VerifiedChanges { consortium, changes }) = &self.verified {
             writeln!(f, "verified the earlier versions of consortium {consortium}")?;
+            writeln!(
+                f,
+                "the draft follows version {}. This machine cannot tell whether that is the newest",
+                version - 1
+            )?;
             changes.iter().try_for_each(|change| writeln!(f, "{change}"))?;
         }
         write!(f, "{member} signed version {version}, hash {hash}, with its {role} key")?;

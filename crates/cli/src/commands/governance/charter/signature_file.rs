@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature, missing_groups};
+use interlock_engine::charter::{Charter, CharterSignature};
 
 use crate::exit::Failure;
 use crate::file::read_text;
 
-pub(super) const OTHER_LINE_ENDINGS: &str = "it is a signature of a copy with other line endings (CRLF or LF). Sign and apply an exact copy of the draft";
+pub(super) const DIFFERENT_LINE_ENDINGS: &str = "it is a signature of a copy with different line endings (CRLF or LF). Sign and apply an exact copy of the draft";
 
 pub(super) fn read_signature(file: &Path) -> anyhow::Result<CharterSignature> {
     let entry: SignatureEntry = serde_json::from_str(&read_text(file)?).map_err(|error| {
@@ -25,12 +25,12 @@ pub(super) fn why_ignored(
     signature: &CharterSignature,
 ) -> Option<String> {
     let why = if signature.is_valid(&next.text) {
-        if missing_groups(previous, next, &[*signature]) != missing_groups(previous, next, &[]) {
+        if signature.signer().counts(previous, next) {
             return None;
         }
         "neither version names that key for it in this role"
-    } else if signature.is_valid(&with_other_line_endings(&next.text)) {
-        OTHER_LINE_ENDINGS
+    } else if signature.is_valid(&with_swapped_line_endings(&next.text)) {
+        DIFFERENT_LINE_ENDINGS
     } else {
         "it is not a signature of this very document"
     };
@@ -38,7 +38,7 @@ pub(super) fn why_ignored(
 }
 
 /// The document as an editor or a mail program of another system would save it.
-pub(super) fn with_other_line_endings(document: &str) -> String {
+pub(super) fn with_swapped_line_endings(document: &str) -> String {
     if document.contains("\r\n") {
         document.replace("\r\n", "\n")
     } else {

@@ -1,13 +1,13 @@
 //! Finds the version that `charter apply` names, and the signatures that the node has for it.
 
 use anyhow::Context as _;
-use interlock_client::Client;
+use interlock_client::{Client, Error};
 use interlock_engine::charter::{Charter, CharterSignature};
 
 use super::draft_name::{DraftName, HashPrefix};
 use super::open_drafts::{OpenDraft, OpenDrafts};
 use crate::chain::Chain;
-use crate::exit::Failure;
+use crate::exit::{Failure, say};
 
 /// A version with all its available signatures, which may be too few.
 #[derive(Debug)]
@@ -26,10 +26,9 @@ impl SignedDraft {
         name: DraftName,
         from_files: Vec<CharterSignature>,
     ) -> anyhow::Result<Self> {
-        let open = OpenDrafts::fetch(node).await;
         match name {
             DraftName::Hash(prefix) => {
-                let open = open?;
+                let open = OpenDrafts::fetch(node).await?;
                 if !open.drafts.iter().any(|it| prefix.matches(&it.hash))
                     && let Some(applied) = Self::already_applied(chain, &prefix)
                 {
@@ -37,12 +36,13 @@ impl SignedDraft {
                 }
                 Self::published(open.find(&prefix)?, from_files)
             }
-            // Files must work even if the node cannot list drafts.
-            DraftName::File(charter) => match open.unwrap_or_default().with_document(&charter.text)
-            {
-                Some(draft) => Self::published(draft, from_files),
-                None => Ok(Self { charter: *charter, signatures: from_files, proposer: None }),
-            },
+            DraftName::File(charter) => {
+                let listed = OpenDrafts::fetch_if_supported(node).await;
+                match drafts_if_needed(listed, from_files.len())?.with_document(&charter.text) {
+                    Some(draft) => Self::published(draft, from_files),
+                    None => Ok(Self { charter: *charter, signatures: from_files, proposer: None }),
+                }
+            }
         }
     }
 
@@ -71,5 +71,31 @@ impl SignedDraft {
         let signed = chain.signed.iter().find(|it| it.document == charter.text)?;
         let signatures = signed.signatures.clone();
         Some(Self { charter: Charter::clone(charter), signatures, proposer: None })
+    }
+}
+
+/// Signature files must work even if the node cannot list its drafts.
+fn drafts_if_needed(
+    listed: Result<Option<OpenDrafts>, Error>,
+    signature_files: usize,
+) -> Result<OpenDrafts, Failure> {
+    match listed {
+        Err(error) if signature_files > 0 => {
+            say(&format!("warning: cannot add any votes to the signature files: {error}"));
+            Ok(OpenDrafts::default())
+        }
+        listed => Ok(listed?.unwrap_or_default()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_listing_is_an_error_unless_there_are_signature_files() {
+        assert!(drafts_if_needed(Err(Error::InvalidToken), 0).is_err());
+        assert!(drafts_if_needed(Err(Error::InvalidToken), 1).is_ok());
+        assert!(drafts_if_needed(Ok(None), 0).is_ok());
     }
 }

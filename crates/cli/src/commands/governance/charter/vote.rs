@@ -1,18 +1,21 @@
 //! `interlock charter vote`.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_client::Client;
 use interlock_engine::charter::CharterSignature;
 use interlock_record::MemberId;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::open_drafts::{OpenDraft, OpenDrafts, node_option};
-use super::signature_file::{OTHER_LINE_ENDINGS, read_signature, with_other_line_endings};
+use super::signature_file::{DIFFERENT_LINE_ENDINGS, read_signature, with_swapped_line_endings};
 use super::warnings::warn_of_signed_rivals;
+use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
@@ -22,8 +25,8 @@ use crate::view::short;
 /// Send a signature to the member that published the draft. A vote cannot be withdrawn.
 ///
 /// The node finds the open draft that the signature is for, and delivers the signature as soon as it
-/// can reach the proposer. If the signer's group has signed a competing draft, the command warns,
-/// and on a terminal asks for confirmation.
+/// can reach the proposer. If the signer's group has signed a competing draft, or the node cannot
+/// tell, the command warns, and on a terminal asks for confirmation.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -51,6 +54,10 @@ struct Voted<'a> {
     changed: bool,
     /// The competing drafts that the signer's group has signed.
     signed_rivals: Vec<String>,
+    /// The members whose drafts could not be checked for that.
+    unchecked_members: Vec<String>,
+    /// Whether the vote waits for the proposer to become reachable.
+    queued: bool,
     #[serde(skip)]
     next_step: String,
 }
@@ -63,9 +70,10 @@ impl Vote {
         let draft = self
             .signed_draft(&open, &signature)
             .with_context(|| self.signature.display().to_string())?;
-        let signed_rivals = signed_rivals(&open, draft, signature.member)?;
-        if !signed_rivals.is_empty() {
-            warn_of_signed_rivals(signature.member.as_str(), &signed_rivals);
+        let signed_rivals = signed_rivals(&node, &open, draft, signature.member).await?;
+        warn_of_signed_rivals(signature.member.as_str(), &signed_rivals);
+        let unchecked_members = open.problems.warn_of_unseen_drafts();
+        if !signed_rivals.is_empty() || !unchecked_members.is_empty() {
             self.consent.ask(format!("{} will receive the signature.", draft.proposer)).await?;
         }
         let request = v1::VoteForDraftRequest {
@@ -76,6 +84,7 @@ impl Vote {
         let changed = node.call(&request).await?.changed;
         let after = OpenDrafts::fetch(&node).await.context("the vote is stored")?;
         let is_same = |it: &&OpenDraft| it.hash == draft.hash && it.proposer == draft.proposer;
+        let latest = after.drafts.iter().find(is_same);
         let option = node_option(&self.node, &node);
         output.result(&Voted {
             member: signature.member,
@@ -84,7 +93,10 @@ impl Vote {
             proposer: &draft.proposer,
             changed,
             signed_rivals,
-            next_step: after.drafts.iter().find(is_same).map_or_else(
+            unchecked_members,
+            queued: latest.is_some_and(|it| it.vote_undelivered)
+                && after.problems.unreachable_members.contains(&draft.proposer),
+            next_step: latest.map_or_else(
                 || format!("  the draft has just closed: interlock charter show{option}"),
                 |it| it.next_step(&option),
             ),
@@ -101,9 +113,9 @@ impl Vote {
         let signed: Vec<&OpenDraft> =
             open.drafts.iter().filter(|it| signature.is_valid(&it.document)).collect();
         if signed.is_empty() {
-            let mut copies = open.drafts.iter().map(|it| with_other_line_endings(&it.document));
+            let mut copies = open.drafts.iter().map(|it| with_swapped_line_endings(&it.document));
             return Err(Failure::bad_input(if copies.any(|copy| signature.is_valid(&copy)) {
-                OTHER_LINE_ENDINGS.to_owned()
+                DIFFERENT_LINE_ENDINGS.to_owned()
             } else {
                 format!("the signed document is not an open draft. {}", open.why_absent())
             }));
@@ -123,7 +135,8 @@ impl Vote {
 }
 
 /// The competing drafts that the signer's group has signed. The node reports only its own group's.
-fn signed_rivals(
+async fn signed_rivals(
+    node: &Client,
     open: &OpenDrafts,
     draft: &OpenDraft,
     signer: MemberId,
@@ -131,13 +144,16 @@ fn signed_rivals(
     if open.member == signer.as_str() {
         return Ok(draft.signed_rivals.clone());
     }
-    let charter = draft.charter()?;
+    let chain = Chain::fetch(node).await?;
+    let charter = chain.charters.newest();
     let in_group = |member: &String| {
         member.parse().is_ok_and(|member| charter.group_of(member) == charter.group_of(signer))
     };
     let is_signed_rival =
         |it: &&OpenDraft| it.hash != draft.hash && it.signers.iter().any(in_group);
-    Ok(open.drafts.iter().filter(is_signed_rival).map(|it| it.hash.clone()).collect())
+    let rivals: BTreeSet<String> =
+        open.drafts.iter().filter(is_signed_rival).map(|it| it.hash.clone()).collect();
+    Ok(rivals.into_iter().collect())
 }
 
 impl fmt::Display for Voted<'_> {
@@ -149,6 +165,9 @@ impl fmt::Display for Voted<'_> {
             f,
             "{member} {voted} for draft {hash} of version {version}, published by {proposer}"
         )?;
+        if self.queued {
+            writeln!(f, "{proposer} is unreachable, so this node will deliver the vote later")?;
+        }
         write!(f, "\nnext:\n{next_step}")
     }
 }

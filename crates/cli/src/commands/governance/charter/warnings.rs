@@ -6,23 +6,10 @@ use interlock_record::{MemberId, Time};
 
 use super::diff::changes;
 use super::schedule::scheduled;
-use crate::chain::{Chain, CharterFile};
-use crate::exit::{Failure, say};
+use crate::chain::CharterFile;
+use crate::exit::say;
 use crate::times::LocalTime;
-use crate::view::short;
-
-/// Refuses a draft that no signatures would make the next version, and warns of its side effects.
-pub(super) fn check_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure> {
-    let version = draft.version;
-    if chain.version(draft.id()).is_some() {
-        return Err(Failure::bad_input(format!("version {version} has already been applied")));
-    }
-    chain.charters.with_draft(draft.clone()).map_err(|error| {
-        Failure::bad_input(format!("version {version} would be refused: {error}"))
-    })?;
-    warn_of_other_versions(&CharterFile::Chain(chain.clone()), draft);
-    Ok(())
-}
+use crate::view::{or_dash, short};
 
 /// Names the versions that `next` supersedes or discards, and the policies that still apply before it.
 pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
@@ -37,7 +24,7 @@ pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
 pub(super) fn warn_of_signed_rivals(member: &str, rivals: &[String]) {
     for rival in rivals {
         say(&format!(
-            "warning: the group of {member} has signed the competing draft {}. If both reach a quorum and are applied at different nodes, they can conflict",
+            "warning: {member}'s group has signed the competing draft {}. If both reach a quorum and are applied at different nodes, they can conflict",
             short(rival)
         ));
     }
@@ -110,6 +97,12 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
         }
         return;
     }
+    for unknown in next.resolves.iter().filter(|id| charters.known().all(|it| it.id() != **id)) {
+        say(&format!(
+            "warning: this can discard version {} and its successors. That version is unknown here, so the changes that would be lost are not shown",
+            short(&unknown.to_string())
+        ));
+    }
     let open = charters.unresolved();
     for tip in open.iter().filter(|tip| open.iter().all(|it| it.previous != Some(tip.id()))) {
         let made = changes(charters.branch_point(tip), tip);
@@ -136,6 +129,16 @@ pub(super) async fn warn_if_cut_off(node: &Client) {
         say(
             "warning: this node has waited for other members since its start. If they have adopted another version, this one will conflict with it",
         );
+    }
+}
+
+/// Says that the default effective date leaves little time to vote on a new policy.
+pub(super) fn note_default_date(previous: &Charter, next: &Charter) {
+    if policies_differ(previous, next) {
+        say(&format!(
+            "note: the policy takes effect at {}, and applying it later revises past decisions. If the vote needs longer, withdraw the draft, and propose it with --effective-from",
+            or_dash(next.effective_from.map(LocalTime).as_ref())
+        ));
     }
 }
 

@@ -13,10 +13,10 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
 
-/// Withdraw a draft that this node has published, and delete the signatures it has collected.
+/// Withdraw a draft that this node has published.
 ///
-/// A vote cannot be withdrawn, because the proposer already has the signature. Ask the proposer to
-/// withdraw the draft instead.
+/// Its signatures stay valid until another version is applied, and its votes count again if you
+/// publish the same document again. For the same reason, a vote cannot be withdrawn.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

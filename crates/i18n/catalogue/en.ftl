@@ -920,7 +920,7 @@ node_review_counter = the figures leave out the applications and loans that are 
 node_review_records_missing = the draft may make records count that this node has not accepted yet, and the figures leave those out
 node_flag_not_restored = an earlier flag is not restored, because it has ended or a newer flag has superseded it
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
-node_loan_not_repayment = a trustee can only report that a loan is settled or up to date: if a flag is a mistake, withdraw it
+node_loan_not_repayment = a trustee can only report that a loan is settled or no longer overdue: if a flag is a mistake, withdraw it
 node_loan_repayment_unmatched = no flag is withdrawn, because this borrower has none with this loan number: check the number and the borrower
 node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
 node_peer_feed_retired = the charter has retired the feed that the peer uses
@@ -947,6 +947,8 @@ doctor_label_why = why:{ " " }
 doctor_label_fix = do:{ " " }
 doctor_summary_healthy = all is well
 doctor_summary_skipped = { $skipped } not checked
+# doctor_summary_healthy completes this sentence on the next line.
+doctor_summary_except = { $skipped } not checked; in what was checked,
 doctor_summary = { $wrong } wrong, { $warnings } to look at
 # A reference to the manual: $see in the entries below.
 doctor_see = see "{ $heading }" in { $file }

@@ -927,6 +927,7 @@ doctor_label_why = 影响：
 doctor_label_fix = 处理：
 doctor_summary_healthy = 一切正常
 doctor_summary_skipped = { $skipped } 项未检查
+doctor_summary_except = { $skipped } 项未检查；已检查的项目
 doctor_summary = { $wrong } 项错误，{ $warnings } 项需要留意
 # A reference to the manual: $see in the entries below.
 doctor_see = 参见 { $file } 的“{ $heading }”一节

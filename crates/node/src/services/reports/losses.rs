@@ -13,7 +13,8 @@ pub(super) fn lost_period(entry: &v1::AuditEntry) -> Option<v1::LostPeriod> {
     if entry.act != "LOSS_ACKNOWLEDGED" {
         return None;
     }
-    let Some(loss) = AuditRow::decode(entry.entry.as_slice()).ok()?.facts().loss else {
+    let row = AuditRow::decode(entry.entry.as_slice()).unwrap_or_default();
+    let Some(loss) = row.facts().loss else {
         return Some(v1::LostPeriod { since: None, until: entry.at });
     };
     let at = |micros| Time::from_micros(micros).map(timestamp);

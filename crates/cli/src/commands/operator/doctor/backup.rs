@@ -13,7 +13,7 @@ use crate::clock::now;
 use crate::times::LocalTime;
 use crate::view::{time, timestamp};
 
-/// The greatest age of the latest backup.
+/// The maximum age of the latest backup.
 const BACKUP_WITHIN: Span = Span::from_days(2);
 /// How long the journal is searched.
 const SEARCH_LIMIT: Duration = Duration::from_secs(3);

@@ -223,12 +223,13 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
 impl Summary {
     fn text(&self, language: Language) -> String {
         let Self { wrong, warnings, skipped, readiness } = self;
-        let summary = match wrong + warnings + skipped {
-            0 => msg!(doctor_summary_healthy),
-            _ => msg!(doctor_summary, wrong, warnings),
+        // Scripts match the last line, so the line before it qualifies it.
+        let (unchecked, summary) = match wrong + warnings {
+            0 => (msg!(doctor_summary_except, skipped), msg!(doctor_summary_healthy)),
+            _ => (msg!(doctor_summary_skipped, skipped), msg!(doctor_summary, wrong, warnings)),
         };
         let degraded = readiness.as_ref().filter(|_| *wrong > 0).and_then(ReadinessView::warning);
-        let unchecked = (*skipped > 0).then(|| msg!(doctor_summary_skipped, skipped));
+        let unchecked = (*skipped > 0).then_some(unchecked);
         let lines: Vec<_> = unchecked
             .into_iter()
             .chain(degraded)
@@ -244,8 +245,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_is_well_only_if_everything_was_checked() {
-        for (skipped, expected) in [(0, "all is well"), (2, "2 not checked\n0 wrong, 0 to look at")]
+    fn all_is_well_stays_the_last_line_but_excludes_skipped_checks() {
+        for (skipped, expected) in
+            [(0, "all is well"), (2, "2 not checked; in what was checked,\nall is well")]
         {
             let summary = Summary { wrong: 0, warnings: 0, skipped, readiness: None };
             assert_eq!(summary.text(Language::English), expected);

@@ -142,8 +142,8 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
     let mut effect =
         Effect { needs_approval, ..effect(&outcome) }.summarised(summary, loan_caveat(&outcome));
     // A trustee's node has the loan's flags, but none of its reports.
-    let has_records = outcome.statements.iter().any(|it| it.kind == DerivedKind::Withdrawal);
-    effect.notes.extend((stored.is_none() && !has_records).then(|| msg!(ui_loan_new)));
+    let has_withdrawal = outcome.statements.iter().any(|it| it.kind == DerivedKind::Withdrawal);
+    effect.notes.extend((stored.is_none() && !has_withdrawal).then(|| msg!(ui_loan_new)));
     Ok(Plan { request: Request::Loan(request), effect, size: 1 })
 }
 

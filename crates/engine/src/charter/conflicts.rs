@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_record::{Digest, FeedId};
+use interlock_record::{Digest, FeedId, Time};
 
 use super::read::MAX_RESOLVED;
 use super::{Charter, Charters, NotASuccessor, Status};
@@ -39,17 +39,21 @@ impl Charters {
     ///
     /// A version is resolved once the chain names it or a descendant in `resolves`, and has reached its
     /// number. Until then, records that were signed under that number are deferred.
+    ///
+    /// Releases up to 0.3.0 name only the rivals in a fork. That also resolves the descendants that
+    /// had been drafted by then, whatever their numbers.
     pub fn unresolved(&self) -> Vec<&Charter> {
         let mut resolved: BTreeSet<Digest> = self.chain().iter().map(|it| it.id()).collect();
-        let mut resolved_branches: BTreeSet<Digest> = BTreeSet::new();
+        // The roots of branches, each with the time of its resolution.
+        let mut resolved_branches: BTreeMap<Digest, Option<Time>> = BTreeMap::new();
         for (previous, charter) in self.chain().iter().zip(&self.chain()[1..]) {
             let named = || charter.resolves.iter().filter_map(|id| self.known.get(id));
             let siblings = named().filter(|it| it.previous == charter.previous).count();
             let ends_fork = siblings > 1 && previous.rules < LONGEST_BRANCH_RULES;
             if ends_fork && siblings == charter.resolves.len() {
-                // Releases up to 0.3.0 name only the rivals, and mean their descendants too.
-                resolved_branches.extend(charter.resolves.iter().copied());
-            } else if ends_fork || siblings == 0 {
+                resolved_branches.extend(named().map(|it| (it.id(), charter.issued_at)));
+            }
+            if ends_fork || siblings == 0 {
                 // A sibling that was replaced without any fork stays unresolved.
                 resolved.extend(named().flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
             }
@@ -57,7 +61,12 @@ impl Charters {
         let newest = self.newest().version;
         self.known()
             .filter(|it| it.version > newest || !resolved.contains(&it.id()))
-            .filter(|it| !ancestry(&self.known, it).any(|it| resolved_branches.contains(&it.id())))
+            .filter(|it| {
+                let ancestors = ancestry(&self.known, it);
+                ancestors
+                    .filter_map(|root| resolved_branches.get(&root.id()))
+                    .all(|at| *at < it.issued_at)
+            })
             .map(AsRef::as_ref)
             .collect()
     }
@@ -115,22 +124,34 @@ pub(super) fn successor<'a>(
     known: &'a Known,
     parent: &Charter,
 ) -> Result<Option<&'a Arc<Charter>>, BTreeSet<Digest>> {
-    let mut rivals: Vec<&Arc<Charter>> =
-        known.values().filter(|it| it.previous == Some(parent.id())).collect();
-    if rivals.len() < 2 {
-        return Ok(rivals.pop());
+    let mut successors = known.values().filter(|it| it.previous == Some(parent.id()));
+    let first = successors.next();
+    if successors.next().is_none() {
+        return Ok(first);
     }
-    if let Some(tip) = winning_tip(known) {
-        return Ok(ancestry(known, tip).find(|it| it.previous == Some(parent.id())));
+    match winning_tip(known) {
+        Some(tip) => Ok(ancestry(known, tip).find(|it| it.previous == Some(parent.id()))),
+        None => older_rules_successor(known, parent),
+    }
+}
+
+/// The [`successor`] that a node which cannot read rules 4 follows.
+fn older_rules_successor<'a>(
+    known: &'a Known,
+    parent: &Charter,
+) -> Result<Option<&'a Arc<Charter>>, BTreeSet<Digest>> {
+    let readable = known.values().filter(|it| it.rules < LONGEST_BRANCH_RULES);
+    let mut rivals: Vec<&Arc<Charter>> =
+        readable.filter(|it| it.previous == Some(parent.id())).collect();
+    if rivals.is_empty() {
+        return Ok(None);
     }
     let ids: BTreeSet<Digest> = rivals.iter().map(|it| it.id()).collect();
     rivals.retain(|it| ids.iter().all(|id| *id == it.id() || it.resolves.contains(id)));
     if rivals.len() == 1 { Ok(rivals.pop()) } else { Err(ids) }
 }
 
-/// The end of the chain under rules 4; none while the older rules decide.
-///
-/// The order is total, because a fork would undo the removals of both branches.
+/// The best version with rules 4, unless the chain under the older rules ranks higher.
 fn winning_tip(known: &Known) -> Option<&Arc<Charter>> {
     // Nodes that cannot read a version follow a sibling that resolves it, so all nodes must.
     let mut replaced: BTreeSet<Digest> = BTreeSet::new();
@@ -139,11 +160,21 @@ fn winning_tip(known: &Known) -> Option<&Arc<Charter>> {
         let newer = named.filter(|it| it.previous == charter.previous && it.rules > charter.rules);
         replaced.extend(newer.map(|it| it.id()));
     }
-    known
+    let best = known
         .values()
         .filter(|it| it.rules >= LONGEST_BRANCH_RULES && !replaced.contains(&it.id()))
-        .max_by_key(|it| {
-            let inactive = it.members.values().filter(|member| member.status != Status::Active);
-            (it.version, inactive.count(), it.retired_feeds().count(), it.issued_at, it.id())
-        })
+        .max_by_key(|it| rank(it))?;
+    let mut older = ancestry(known, best).last()?;
+    while let Ok(Some(next)) = older_rules_successor(known, older) {
+        older = next;
+    }
+    (rank(best) >= rank(older)).then_some(best)
+}
+
+/// Orders the tips of branches. The order is total, because a fork would undo the removals of both.
+fn rank(tip: &Charter) -> (u32, [usize; 3], u32, Option<Time>, Digest) {
+    let count = |status: Status| tip.members.values().filter(|it| it.status == status).count();
+    let removed = count(Status::Removed);
+    let ended = [removed + count(Status::Suspended), removed, tip.retired_feeds().count()];
+    (tip.version, ended, tip.rules, tip.issued_at, tip.id())
 }

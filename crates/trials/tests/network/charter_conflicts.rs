@@ -165,6 +165,13 @@ fn an_outdated_node_applies_a_resolution() {
         ids.extend(names_unreadable.then_some(unreadable.id));
         let signers = [0, 1, 2].map(member);
         let signed = Consortium::amendment(&base, now, |text| resolving(&ids, &text), &signers);
+        let named =
+            |version| Input::CharterNamed { from: member(1), version, known: Some(unreadable.id) };
+        if names_unreadable {
+            network.inject(member(0), vec![named(4)]);
+            network.amend(member(0), signed.clone()).expect_err("a peer has a successor");
+            network.inject(member(0), vec![named(3)]);
+        }
         assert_eq!(network.amend(member(0), signed), Ok(3), "{rivals} rivals");
         assert_eq!(network.replica(member(0)).unreadable_charter().is_none(), names_unreadable);
     }

@@ -87,6 +87,10 @@ fn under_rules_4_a_sibling_of_the_newest_version_does_not_undo_its_removal() {
         vec![removal.clone(), plain.clone(), sibling(12, &resolving(&ids))],
         vec![removal.clone(), sibling(11, &replacing_key_of_c)],
         vec![removal.clone(), sibling(9, &removing_d)],
+        vec![
+            removal.clone(),
+            sibling(11, &|text| removing_d(text).replace("removed", "suspended")),
+        ],
         vec![rotation, plain.clone()],
         vec![sibling(12, &|text| resolving(&ids)(removing_d(text))), removal, plain],
     ] {
@@ -117,6 +121,20 @@ fn only_a_sibling_with_older_rules_replaces_the_version_that_raises_them() {
 }
 
 #[test]
+fn a_late_version_that_raises_the_rules_displaces_neither_a_longer_branch_nor_a_removal() {
+    let base = charters();
+    let raising = sign(next(&base, 9, with_rules(4)), "abc");
+    let plain = extended(&base, 10, same);
+    assert_eq!(taken(&plain, &raising).newest().rules, 4);
+    for before in [extended(&plain, 11, same), extended(&base, 10, removing_d)] {
+        let known = taken(&before, &raising);
+        assert_eq!((known.newest().id(), known.unresolved().len()), (before.newest().id(), 1));
+        let after = extended(&known, 20, resolving(&known.next_resolves()));
+        assert_eq!((known.may_advance_to(&after), after.unresolved().len()), (Ok(()), 0));
+    }
+}
+
+#[test]
 fn a_fork_that_release_0_3_resolved_stays_resolved_with_its_longer_branch() {
     let base = charters();
     let long = [10, 11, 12].into_iter().fold(base.clone(), |it, secs| extended(&it, secs, same));
@@ -124,6 +142,7 @@ fn a_fork_that_release_0_3_resolved_stays_resolved_with_its_longer_branch() {
     let rivals: Vec<Digest> = forked.rivals().expect("a fork").ids.iter().copied().collect();
     let resolved = extended(&forked, 14, resolving(&rivals));
     assert_eq!((resolved.newest().version, resolved.unresolved().len()), (2, 0));
+    assert_eq!(taken(&resolved, &sign(next(&long, 15, same), "abc")).unresolved().len(), 1);
     let raised = extended(&resolved, 15, with_rules(4));
     assert_eq!((resolved.may_advance_to(&raised), raised.unresolved().len()), (Ok(()), 0));
 }

@@ -54,6 +54,9 @@ impl Feeds {
         work: &mut Work<'_>,
     ) {
         let own = CharterClaim::of(&self.charters);
+        if let Some(claim) = claim {
+            self.gossip.note_claimed_version(from, claim.version);
+        }
         let Some(claim) = claim.filter(|claim| claim.known != own.known) else { return };
         let is_retry = self.gossip.has_fetched(from) && self.unreadable_charter().is_none();
         if self.is_only_behind(claim) || !self.may_fetch(from, work.now) {
@@ -134,6 +137,11 @@ impl Feeds {
     fn check_conflicts(&self, after: &Charters) -> Result<(), BadCharter> {
         if let Some(unreadable) = self.unreadable_charter() {
             let is_named = after.newest().resolves.contains(&unreadable.id);
+            let known = unreadable.version.max(self.charters.newest().version);
+            if is_named && self.gossip.has_peer_beyond(known) {
+                // It has a successor, so upgraded nodes would not follow the resolution.
+                return Err(unreadable.into());
+            }
             if is_named && after.newest().version == unreadable.version {
                 // It may replace a readable rival too, in a fork that the chain does not show.
                 return Ok(());

@@ -128,6 +128,8 @@ pub(crate) struct Peer {
     refused: u64,
     /// When it was last asked for its charters.
     fetched_at: Option<Time>,
+    /// The charter version that it last named, in a frontier or an answer.
+    claimed_version: u32,
     /// Which charters it named last when this node reached it.
     charters: Option<CharterClaim>,
     pub(crate) delivery: PeerDelivery,

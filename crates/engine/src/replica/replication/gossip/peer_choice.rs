@@ -51,6 +51,17 @@ impl Gossip {
         }
     }
 
+    pub(crate) fn note_claimed_version(&mut self, peer: MemberId, version: u32) {
+        if let Some(peer) = self.peers.get_mut(&peer) {
+            peer.claimed_version = version;
+        }
+    }
+
+    /// Whether a peer says that a later charter version is in force.
+    pub(crate) fn has_peer_beyond(&self, version: u32) -> bool {
+        self.peers.values().any(|peer| peer.claimed_version > version)
+    }
+
     /// Notes which charters a peer has named; none: it has an older program, which names no digest.
     pub(crate) fn note_charters(&mut self, peer: MemberId, charters: Option<CharterClaim>) {
         if let Some(peer) = self.peers.get_mut(&peer) {

@@ -43,6 +43,10 @@ async fn a_node_restarts_without_a_pending_pepper_and_fetches_it_from_whoever_ha
     assert!(run(&["status", "--node", &bolt.api()]).contains("key fetch-pepper"));
     assert!(found(&doctor(bolt).1, "PEPPER").to_string().contains("key fetch-pepper"));
     assert!(bolt.log().contains("key fetch-pepper"));
+    let (api, out) = (bolt.api(), bolt.path("removal.toml"));
+    let removal =
+        say(&["charter", "propose", "--remove", "acme", "--node", &api, "--out", word(&out)]);
+    assert!(removal.stderr.contains("acme may already have fetched"), "{removal:?}");
     let early = fetch(bolt, &[]);
     assert_eq!((early.code, &early.json["missing"]), (Some(1), &json!([2])), "{early:?}");
 
@@ -94,6 +98,7 @@ async fn a_node_with_another_pepper_for_the_epoch_refuses_identifiers_until_it_h
     bolt.terminate().await;
     let fetched = fetch(bolt, &[]);
     assert!(fetched.json["added"]["2"].to_string().contains("pepper.2."), "{fetched:?}");
+    assert!(fetched.stderr.contains("had a wrong pepper"), "{fetched:?}");
     bolt.start();
     bolt.answers().await;
     applies(bolt, 7, Measure::Review).await;

@@ -48,7 +48,9 @@ pub(super) fn is_eligible(cluster: &Cluster, handles: &NodeHandles) -> bool {
     let is_draining = handles.read.readiness.published.borrow().is_draining;
     // The verdict would not do: it includes the leader's faults, which are a reason to replace it.
     let charters = handles.read.charters.now();
-    let lacks_pepper = handles.read.peppers.missing(&charters).is_some();
+    // A pending pepper matters only once a sibling has it, which `assess` checks.
+    let now = handles.read.writer.time(handles.read.clock.now());
+    let lacks_pepper = !handles.read.peppers.has(charters.at(now));
     let is_unfit = assess(cluster, handles).is_unfit;
     let view = cluster.view();
     view.has_log()

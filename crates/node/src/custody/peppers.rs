@@ -59,7 +59,7 @@ impl Peppers {
     }
 
     /// Whether the node has a version's pepper. The epoch alone does not tell, because the version
-    /// may name another pepper than the one that was installed for it.
+    /// may name a different pepper from the one that was installed for it.
     pub fn has(&self, charter: &Charter) -> bool {
         self.0.get(&charter.pepper_epoch).is_some_and(|(_, check)| *check == charter.pepper_check)
     }

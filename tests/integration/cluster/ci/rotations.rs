@@ -113,6 +113,23 @@ async fn a_node_without_the_next_pepper_is_reported_hands_over_and_leaves_the_ba
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
+async fn a_pending_pepper_that_no_node_has_leaves_them_eligible() {
+    let mut consortium = Consortium::found_governed(&["acme"], |_| String::new());
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let standby = cluster.roles().await.1[0];
+    let (node, pepper) = (&mut cluster.nodes[standby], consortium.path("pepper.2"));
+    run(&["keygen", "--pepper", word(&pepper)]);
+    consortium.amend(node, &["--pepper", word(&pepper)], &["acme"]);
+    node.terminate().await;
+    node.start();
+    node.reports("three eligible nodes", |it| {
+        it.nodes.iter().filter(|it| it.eligible).count() == 3
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
 async fn a_standby_lists_the_charter_that_it_has_just_applied_or_warns() {
     let mut consortium = Consortium::found_governed(&["acme"], |_| String::new());
     let mut cluster = Cluster::start(&mut consortium).await;

@@ -48,7 +48,7 @@ struct Fetched {
     charter_version: u32,
     /// The files of the peppers that the node lacked, by epoch.
     added: BTreeMap<u32, PathBuf>,
-    /// The epochs whose peppers no member gave.
+    /// The epochs whose peppers no member provided.
     missing: Vec<u32>,
     /// Whether the configuration file was changed.
     configured: bool,
@@ -98,6 +98,13 @@ impl FetchPepper {
                 missing: missing.iter().map(|it| it.epoch).collect(),
                 configured: self.out.is_none() && !added.is_empty(),
             };
+            for (epoch, new) in &fetched.added {
+                if files.get(epoch).is_some_and(|old| old.exists() && old != new) {
+                    say(&format!(
+                        "warning: the node had a wrong pepper for epoch {epoch}. Customers miss their flags until you import them again, and doctor cannot detect that"
+                    ));
+                }
+            }
             if fetched.configured {
                 files.extend(fetched.added.clone());
                 set_peppers(path, &files)?;
@@ -167,7 +174,7 @@ async fn fetch(
     let (responses, failed) = ask_members(charters.clone(), feed, signer, Tcp, collect).await?;
     if found.len() < wanted.len() {
         for response in responses {
-            say(&format!("{}: its node lacks the pepper too", response.from));
+            say(&format!("{}: its node did not provide the pepper", response.from));
         }
         for failure in failed {
             say(&format!("{}: {}", failure.member, printable(&failure.why)));
@@ -191,7 +198,7 @@ impl fmt::Display for Fetched {
         }
         for epoch in &self.missing {
             lines.push(format!(
-                "no member gave the pepper of epoch {epoch}. Its proposer must first save it as pepper.{epoch} beside its configuration, run this command, and restart its node"
+                "no member provided the pepper of epoch {epoch}. Its proposer must first save it as pepper.{epoch} beside its configuration, run this command, and restart its node"
             ));
         }
         if lines.is_empty() {

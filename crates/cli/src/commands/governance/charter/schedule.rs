@@ -113,6 +113,17 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
             "warning: the pepper of epoch {epoch} still takes effect, because a rotation cannot be cancelled. To replace that pepper, add --pepper"
         ));
     }
+    let is_pending = scheduled(known)
+        .iter()
+        .rfind(|it| it.effective_from <= next.issued_at)
+        .is_some_and(|current| current.pepper_epoch < epoch);
+    if is_pending && epoch == previous.pepper_epoch {
+        for (member, _) in previous.active().filter(|(id, _)| next.active().all(|it| it.0 != *id)) {
+            say(&format!(
+                "warning: {member} may already have fetched the pending pepper of epoch {epoch}. To replace that pepper, add --pepper"
+            ));
+        }
+    }
     Ok(())
 }
 

@@ -81,6 +81,15 @@ pub(crate) async fn apply_collected(node: &Node, signers: &[&str]) {
         .expect("a quorum has signed");
 }
 
+/// Runs only the first member, with tokens. Also returns the address of its metrics.
+async fn start_acme(members: &[&str]) -> (Consortium, String) {
+    let consortium = Consortium::found_governed(members, |_| String::new());
+    let metrics = reserve_address();
+    let lines = format!("[metrics]\nlisten = \"{metrics}\"\n[api]\ntokens = \"tokens.toml\"");
+    consortium.nodes[0].edit("node.toml", "[api]", &lines);
+    (consortium.run(1).await, metrics)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn votes_reach_only_a_proposer_behind_nat_and_survive_its_restore() {
     let consortium = Consortium::found_governed(&["acme", "bolt", "cato"], |_| String::new());
@@ -121,11 +130,7 @@ async fn votes_reach_only_a_proposer_behind_nat_and_survive_its_restore() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn drafts_are_announced_and_audited_once_and_only_governors_read_signatures() {
-    let consortium = Consortium::found_governed(&["acme"], |_| String::new());
-    let metrics = reserve_address();
-    let lines = format!("[metrics]\nlisten = \"{metrics}\"\n[api]\ntokens = \"tokens.toml\"");
-    consortium.nodes[0].edit("node.toml", "[api]", &lines);
-    let consortium = consortium.run(1).await;
+    let (consortium, metrics) = start_acme(&["acme"]).await;
     let acme = &consortium.nodes[0];
     let (governor, auditor) = (staff(acme, "li", "govern"), staff(acme, "wang", "audit"));
     let proposal = Proposal::new(&consortium, acme);
@@ -164,7 +169,7 @@ async fn drafts_are_announced_and_audited_once_and_only_governors_read_signature
 
 #[tokio::test(flavor = "multi_thread")]
 async fn offers_are_bounded_and_refused_from_a_removed_member() {
-    let consortium = Consortium::start_governed(&["acme", "bolt"], 1).await;
+    let (consortium, metrics) = start_acme(&["acme", "bolt"]).await;
     let acme = &consortium.nodes[0];
     let send = async |offers: Vec<peer::OfferDraftsRequest>| {
         let transport = consortium.transport(&consortium.traitor());
@@ -185,6 +190,10 @@ async fn offers_are_bounded_and_refused_from_a_removed_member() {
     let largest = offer(MAX_DRAFTS_PER_NODE, MAX_CHARTER_BYTES, MAX_SIGNATURES, MAX_VOTES_PER_NODE);
     send(vec![largest]).await.expect("it is within the limits");
     await_list(acme, |it| it.members_with_unreadable_drafts == ["bolt"]).await;
+    assert_eq!(metric(&metrics, "interlock_charter_drafts").await.as_deref(), Some("1"));
+    assert!(
+        run(&["status", "--node", &acme.api()]).contains("from bolt, which this node cannot read")
+    );
     for offers in [
         vec![offer(MAX_DRAFTS_PER_NODE + 1, 1, 0, 0)],
         vec![offer(1, 1, MAX_SIGNATURES + 1, 0)],
@@ -192,7 +201,7 @@ async fn offers_are_bounded_and_refused_from_a_removed_member() {
         vec![offer(0, 0, 0, 0); 2],
     ] {
         assert_eq!(
-            hostile::reason(&send(offers).await.expect_err("it is beyond them")),
+            hostile::reason(&send(offers).await.expect_err("it exceeds the limits")),
             "BAD_FRAME"
         );
     }

@@ -25,8 +25,7 @@ pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
 pub use difference::KeyChange;
 pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
-    BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter,
-    SignerKey, missing_groups,
+    BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter, SignerKey,
 };
 pub use signers::Signers;
 pub use succession::NotASuccessor;

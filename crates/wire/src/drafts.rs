@@ -78,7 +78,7 @@ impl TryFrom<peer::OfferDraftsRequest> for DraftOffer {
         }
         let mut offer = Self::default();
         for draft in request.drafts {
-            // The sender may know newer rules, so this is no fault of its own.
+            // The sender may know newer rules, so this is not a protocol error.
             let Ok(charter) = Charter::parse("draft", &draft.document) else {
                 offer.has_unreadable_draft = true;
                 continue;

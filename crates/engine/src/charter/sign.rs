@@ -1,12 +1,10 @@
 //! Signatures of a charter version, and whether they suffice: at least k groups of the previous
 //! version and of the new one must sign, each key counted once.
 
-use std::collections::BTreeSet;
-
 use interlock_record::{Digest, Domain, MemberId, PublicKey, Signature, SigningKey};
 use serde::{Deserialize, Serialize};
 
-use super::{Charter, NotASuccessor, Status, UnreadableCharter};
+use super::{Charter, NotASuccessor, Signers, Status, UnreadableCharter};
 use crate::text::FileError;
 
 /// The most signatures of one version that are kept.
@@ -183,44 +181,13 @@ pub(super) fn check(
     next: &Charter,
     signatures: &[CharterSignature],
 ) -> Result<(), MissingSignatures> {
-    for of in [previous, next] {
-        let have = u32::try_from(signed_groups(of, previous, next, signatures).len());
-        let have = have.unwrap_or(u32::MAX);
-        if have < of.quorum {
-            return Err(MissingSignatures {
-                version: next.version,
-                of: of.version,
-                have,
-                need: of.quorum,
-            });
-        }
+    match Signers::of(previous, next, signatures).iter().find(|it| !it.suffice()) {
+        None => Ok(()),
+        Some(short) => Err(MissingSignatures {
+            version: next.version,
+            of: short.of_version,
+            have: u32::try_from(short.signed.len()).unwrap_or(u32::MAX),
+            need: short.needed,
+        }),
     }
-    Ok(())
-}
-
-/// The groups of the previous and of the new version whose signature is not there.
-pub fn missing_groups<'a>(
-    previous: &'a Charter,
-    next: &'a Charter,
-    signatures: &[CharterSignature],
-) -> [BTreeSet<&'a str>; 2] {
-    [previous, next].map(|of| {
-        let signed = signed_groups(of, previous, next, signatures);
-        of.groups().difference(&signed).copied().collect()
-    })
-}
-
-/// The groups of `of`, which is one of the two versions, that have signed `next`.
-fn signed_groups<'a>(
-    of: &'a Charter,
-    previous: &Charter,
-    next: &Charter,
-    signatures: &[CharterSignature],
-) -> BTreeSet<&'a str> {
-    signatures
-        .iter()
-        .filter_map(|it| {
-            it.signer().group_in(of, previous, next).filter(|_| it.is_valid(&next.text))
-        })
-        .collect()
 }

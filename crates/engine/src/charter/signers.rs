@@ -23,7 +23,9 @@ pub struct Signers {
 impl Signers {
     /// The groups of `previous` that have signed `next`, and then those of `next`.
     pub fn of(previous: &Charter, next: &Charter, signatures: &[CharterSignature]) -> [Self; 2] {
-        let valid = signatures.iter().filter(|it| it.is_valid(&next.text));
+        let valid = signatures
+            .iter()
+            .filter(|it| it.signer().counts(previous, next) && it.is_valid(&next.text));
         Self::of_keys(previous, next, &valid.map(CharterSignature::signer).collect())
     }
 

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Digest, Time};
 
-use super::{Charter, MAX_CHARTER_BYTES, NEWEST_CHARTER_RULES, SignedCharter, Status, id_of};
+use super::{
+    Charter, Charters, MAX_CHARTER_BYTES, NEWEST_CHARTER_RULES, SignedCharter, Status, id_of,
+};
 use crate::text::parse_toml;
 
 /// A version that a quorum has signed and whose rules are newer than those that this program knows.
@@ -53,6 +55,11 @@ impl Outline {
 }
 
 impl UnreadableCharter {
+    /// Whether it keeps `next` from being applied, because that resolves neither it nor a known fork.
+    pub(crate) fn overtakes(&self, next: &Charter, known: &Charters) -> bool {
+        !next.resolves.contains(&self.id) && known.rivals().is_none()
+    }
+
     /// Reads a version that this program cannot parse. None if newer rules are not the reason, or if
     /// no quorum of the version before it, which `known` finds, has signed it.
     pub(super) fn read<'a>(

@@ -37,10 +37,8 @@ pub struct OpenDraft {
 pub struct MailboxGaps {
     /// Their programs have no mailbox.
     pub needing_files: Vec<MemberId>,
-    /// None of their nodes is connected and has made an offer.
+    /// None of their nodes is connected and has made an offer, or a draft is from one that is not.
     pub unreachable: Vec<MemberId>,
-    /// They have offered a draft that this program cannot parse.
-    pub with_unreadable_drafts: Vec<MemberId>,
 }
 
 impl Mailbox {
@@ -58,7 +56,7 @@ impl Mailbox {
         }
         let mut open = Vec::new();
         for ((proposer, _), (draft, signatures)) in drafts {
-            if check_open(&draft.charter, charters, now).is_ok() {
+            if check_open(&draft.charter, charters, self.unreadable, now).is_ok() {
                 open.push(OpenDraft { signatures, ..self.describe(draft, proposer, me, newest) });
             }
         }
@@ -68,6 +66,16 @@ impl Mailbox {
             draft.signed_rivals.remove(&draft.charter.id());
         }
         open
+    }
+
+    /// The members that offer a draft that this program cannot parse.
+    pub fn members_with_unreadable_drafts(&self, charters: &Charters) -> Vec<MemberId> {
+        let nodes = self.offers.iter().filter(|(node, offer)| {
+            may_govern(**node, charters) && offer.as_ref().is_some_and(|it| it.has_unreadable_draft)
+        });
+        let mut members: Vec<MemberId> = nodes.map(|(node, _)| node.member).collect();
+        members.dedup();
+        members
     }
 
     /// The members other than `me` that [`Self::open_drafts`] cannot vouch for.
@@ -84,12 +92,18 @@ impl Mailbox {
                 .filter(|node| may_govern(*node, charters))
                 .filter_map(|node| Some((node, self.offers.get(&node)?.as_deref())))
                 .collect();
-            if offers.iter().any(|(_, offer)| offer.is_some_and(|it| it.has_unreadable_draft)) {
-                gaps.with_unreadable_drafts.push(member);
-            }
+            let mut unconfirmed = offers
+                .iter()
+                .filter(|(node, _)| !is_connected(*node))
+                .filter_map(|(_, offer)| *offer)
+                .flat_map(|it| &it.drafts);
+            let may_be_stale =
+                unconfirmed.any(|it| it.charter.previous == Some(charters.newest().id()));
             if !offers.is_empty() && offers.iter().all(|(_, offer)| offer.is_none()) {
                 gaps.needing_files.push(member);
-            } else if !offers.iter().any(|(node, offer)| offer.is_some() && is_connected(*node)) {
+            } else if may_be_stale
+                || !offers.iter().any(|(node, offer)| offer.is_some() && is_connected(*node))
+            {
                 gaps.unreachable.push(member);
             }
         }

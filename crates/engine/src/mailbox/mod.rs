@@ -16,7 +16,7 @@ use interlock_record::{Digest, FeedId, MemberId, Span, Time};
 pub use list::{MailboxGaps, OpenDraft};
 pub use offer::{DraftOffer, OfferedDraft};
 
-use crate::charter::{BadCharter, Charter, CharterSignature, Charters, Status};
+use crate::charter::{BadCharter, Charter, CharterSignature, Charters, Status, UnreadableCharter};
 
 /// The most open drafts that one node may have published.
 pub const MAX_DRAFTS_PER_NODE: usize = 2;
@@ -33,6 +33,8 @@ pub struct Mailbox {
     pub(crate) votes: Vec<Vote>,
     /// Each node's last offer, which is never stored. `None` if its program has no mailbox.
     pub(crate) offers: BTreeMap<FeedId, Option<Arc<DraftOffer>>>,
+    /// An adopted version that this program cannot read. It overtakes the drafts that do not resolve it.
+    unreadable: Option<UnreadableCharter>,
 }
 
 /// A draft that was published at this node.
@@ -137,20 +139,31 @@ impl Mailbox {
         Ok(self.collect_signatures(&votes, charters) || changed)
     }
 
-    /// Drops what a charter version has overtaken. Returns whether there was any.
-    pub(crate) fn drop_overtaken(&mut self, charters: &Charters) -> bool {
+    /// Whether [`Self::drop_closed`] has work although the known versions are unchanged.
+    pub(crate) fn is_outdated(&self, unreadable: Option<UnreadableCharter>, now: Time) -> bool {
+        self.unreadable != unreadable || self.drafts.iter().any(|it| expires_at(&it.charter) <= now)
+    }
+
+    /// Drops the drafts that are no longer open, and overtaken votes. Returns whether there were any.
+    pub(crate) fn drop_closed(
+        &mut self,
+        charters: &Charters,
+        unreadable: Option<UnreadableCharter>,
+        now: Time,
+    ) -> bool {
         let before = self.drafts.len() + self.votes.len();
-        self.drafts.retain(|it| check_successor(&it.charter, charters).is_ok());
+        self.unreadable = unreadable;
+        self.drafts.retain(|it| check_open(&it.charter, charters, unreadable, now).is_ok());
         self.votes.retain(|it| it.previous == charters.newest().id());
         self.drafts.len() + self.votes.len() < before
     }
 
     fn publish(&mut self, charter: Arc<Charter>, charters: &Charters, now: Time) -> DraftResult {
-        check_open(&charter, charters, now)?;
+        check_open(&charter, charters, self.unreadable, now)?;
         if self.drafts.iter().any(|it| it.charter.id() == charter.id()) {
             return Ok(false);
         }
-        self.drafts.retain(|it| check_open(&it.charter, charters, now).is_ok());
+        self.drafts.retain(|it| check_open(&it.charter, charters, self.unreadable, now).is_ok());
         if self.drafts.len() >= MAX_DRAFTS_PER_NODE {
             return Err(DraftRefused::TooManyDrafts);
         }
@@ -212,17 +225,21 @@ fn may_govern(feed: FeedId, charters: &Charters) -> bool {
         && charters.feed(feed).is_some_and(|it| it.last.is_none() && it.trustee.is_none())
 }
 
-/// It depends only on the document, so that publishing it again cannot revive old votes.
+/// It depends only on the document, so publishing it again does not extend the life of its votes.
 fn expires_at(draft: &Charter) -> Time {
     draft.effective_from.unwrap_or(Time::MIN).plus(DRAFT_EXPIRY)
 }
 
-fn check_successor(draft: &Charter, charters: &Charters) -> Result<(), BadCharter> {
-    charters.with_draft(draft.clone()).map(drop)
-}
-
-fn check_open(draft: &Charter, charters: &Charters, now: Time) -> Result<(), DraftRefused> {
-    check_successor(draft, charters)?;
+fn check_open(
+    draft: &Charter,
+    charters: &Charters,
+    unreadable: Option<UnreadableCharter>,
+    now: Time,
+) -> Result<(), DraftRefused> {
+    if let Some(newer) = unreadable.filter(|it| it.overtakes(draft, charters)) {
+        return Err(BadCharter::from(newer).into());
+    }
+    charters.with_draft(draft.clone())?;
     let expiry = expires_at(draft);
     if now < expiry { Ok(()) } else { Err(DraftRefused::Expired(expiry)) }
 }

@@ -59,9 +59,9 @@ impl Mailbox {
         offer: Option<DraftOffer>,
         charters: &Charters,
     ) -> bool {
-        let has_news =
+        let has_new_signature =
             offer.as_ref().is_some_and(|it| self.collect_signatures(&it.votes, charters));
         self.offers.insert(from, offer.map(Arc::new));
-        has_news
+        has_new_signature
     }
 }

@@ -296,12 +296,12 @@ impl Replica {
             }
             Input::Charters { from, charters } => {
                 feeds.receive_charters(from, charters, work)?;
-                mailbox.drop_overtaken(feeds, work);
+                mailbox.drop_closed(feeds, work);
                 publisher.gate.charter_changed(feeds.charters.newest());
             }
             Input::ApplyCharter { ticket, charter } => {
                 let result = feeds.apply_charter(&charter, work)?;
-                mailbox.drop_overtaken(feeds, work);
+                mailbox.drop_closed(feeds, work);
                 publisher.gate.charter_changed(feeds.charters.newest());
                 work.effects.push(Effect::CharterApplied { ticket, result });
             }
@@ -327,6 +327,7 @@ impl Replica {
             Input::Tick | Input::ConfirmClock => {
                 requests.ticks = true;
                 feeds.tick(work)?;
+                mailbox.tick(feeds, work);
             }
         }
         Ok(())

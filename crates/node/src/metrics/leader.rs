@@ -79,11 +79,12 @@ impl LeaderScrape {
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
-        let charters = handles.read.charters.now();
+        let (charters, mailbox) = (handles.read.charters.now(), links.mailbox());
         Ok(Self {
             unavailable_statements: writer.freshness().sync.unavailable_statements,
             accounts: members.map(|member| (member, links.admission.view(member))).collect(),
-            open_drafts: links.mailbox().open_drafts(handles.read.me, &charters, at).len(),
+            open_drafts: mailbox.open_drafts(handles.read.me, &charters, at).len()
+                + mailbox.members_with_unreadable_drafts(&charters).len(),
             charters,
             refusals: links.refusals(),
             can_sign: handles.read.signing_problem(&report, links).is_none(),
@@ -173,7 +174,7 @@ impl LeaderScrape {
         to.gauge("charter_pending_versions", help, whole(charters.pending(self.at).len()));
         to.gauge(
             "charter_drafts",
-            "Open drafts of the next charter version",
+            "Known open charter drafts, plus members with an unreadable one",
             whole(self.open_drafts),
         );
     }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use interlock_engine::charter::MAX_CHARTER_BYTES;
-use interlock_engine::mailbox::{DraftOffer, MAX_DRAFTS_PER_NODE};
+use interlock_engine::mailbox::{DraftOffer, MAX_DRAFTS_PER_NODE, Mailbox};
 use interlock_engine::replica::Input;
 use interlock_record::FeedId;
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
@@ -19,13 +19,13 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::service::PeerService;
 use super::timeouts::OFFER_TIMEOUT;
-use super::{MAX_MESSAGE_BYTES, PeerContext};
+use super::{Links, MAX_MESSAGE_BYTES, PeerContext};
 use crate::system::threads::run_blocking;
 
 /// The largest offer: its documents, and room for signers and votes.
 const MAX_OFFER_BYTES: usize = MAX_DRAFTS_PER_NODE * MAX_CHARTER_BYTES + MAX_MESSAGE_BYTES;
-/// The pause after an offer, which keeps offers within the peer's budget for pulls.
-const OFFER_INTERVAL: Duration = Duration::from_millis(200);
+/// The pause after an offer, because offers share the peer's budget with pulls.
+const OFFER_INTERVAL: Duration = Duration::from_millis(300);
 /// The pause after a failed offer.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
@@ -40,28 +40,34 @@ pub(super) async fn keep_offering(
         let _ = context.writer.submit(Input::Drafts { from: node, offer: None }).await;
         return;
     }
-    let mut mailbox = context.links.mailbox.subscribe();
+    let offer_of = |mailbox: &Mailbox| mailbox.offer_for(node, &context.charters.now());
+    deliver_changes(&context.links, node, offer_of, |offer| send(channel.clone(), offer)).await;
+}
+
+async fn deliver_changes<F: Future<Output = anyhow::Result<()>>>(
+    links: &Links,
+    node: FeedId,
+    offer_of: impl Fn(&Mailbox) -> DraftOffer,
+    mut send: impl FnMut(OfferDraftsRequest) -> F,
+) {
+    let mut mailbox = links.mailbox.subscribe();
     let mut delivered = None;
     loop {
-        let offer = mailbox.borrow_and_update().offer_for(node, &context.charters.now());
-        if delivered.as_ref() == Some(&offer) {
-            if mailbox.changed().await.is_err() {
-                return;
-            }
-        } else if let Err(error) = send(channel.clone(), &offer).await {
-            tracing::debug!(peer = %node, %error, "cannot offer charter drafts");
-            // The peer may have taken it all the same.
-            delivered = None;
-            sleep(RETRY_AFTER).await;
-        } else {
-            delivered = Some(offer);
-            sleep(OFFER_INTERVAL).await;
+        let offer = offer_of(&mailbox.borrow_and_update());
+        if delivered.as_ref() != Some(&offer) {
+            let result = send(OfferDraftsRequest::from(&offer)).await;
+            links.note_offer(node, &result);
+            // After a failure, the peer may have either this offer or the previous one.
+            delivered = result.is_ok().then_some(offer);
+            sleep(if result.is_ok() { OFFER_INTERVAL } else { RETRY_AFTER }).await;
+        } else if mailbox.changed().await.is_err() {
+            return;
         }
     }
 }
 
-async fn send(channel: Channel, offer: &DraftOffer) -> anyhow::Result<()> {
-    let request = tokio_stream::once(OfferDraftsRequest::from(offer));
+async fn send(channel: Channel, offer: OfferDraftsRequest) -> anyhow::Result<()> {
+    let request = tokio_stream::once(offer);
     let mut client = DraftOffersClient::new(channel);
     timeout(OFFER_TIMEOUT, client.offer_drafts(request)).await??;
     Ok(())
@@ -106,5 +112,35 @@ impl DraftOffers for PeerService {
             .await
             .map_err(|_| shutting_down())?;
         Ok(Response::new(OfferDraftsResponse {}))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_trials::consortium::feed;
+    use interlock_wire::peer::Callback;
+    use tokio::sync::mpsc;
+
+    use super::*;
+    use crate::peers::push::LinkKind;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_failed_offer_is_reported_and_repeated_until_it_arrives() {
+        let (links, node) = (Links::default(), feed(1, 1));
+        let _stream = links.inbound.register(node, Callback::Offered, mpsc::channel(1).0);
+        assert!(links.opened(node, LinkKind::Direct, None, mpsc::channel(1).0));
+        let mut was_reachable = Vec::new();
+        let fail_twice = |_| {
+            was_reachable.push(links.exchanges_drafts(node));
+            std::future::ready(if was_reachable.len() < 3 {
+                Err(anyhow::anyhow!("refused"))
+            } else {
+                Ok(())
+            })
+        };
+        let delivery = deliver_changes(&links, node, |_| DraftOffer::default(), fail_twice);
+        timeout(10 * RETRY_AFTER, delivery).await.expect_err("it waits for the next change");
+        assert_eq!(was_reachable, [true, false, false]);
+        assert!(links.exchanges_drafts(node));
     }
 }

@@ -85,6 +85,8 @@ struct PushQueue {
     address: Option<String>,
     /// Whether a frame was dropped, so that the peer must get the whole frontier again.
     has_dropped: AtomicBool,
+    /// Whether the last offer of charter drafts on this connection failed.
+    has_failed_offer: bool,
 }
 
 impl Links {
@@ -105,7 +107,13 @@ impl Links {
         if state.has_better(node, kind) {
             return false;
         }
-        let queue = PushQueue { frames, kind, address, has_dropped: AtomicBool::new(false) };
+        let queue = PushQueue {
+            frames,
+            kind,
+            address,
+            has_dropped: AtomicBool::new(false),
+            has_failed_offer: false,
+        };
         state.push.insert(node, queue);
         if kind == LinkKind::Direct {
             state.errors.remove(&node.member);
@@ -144,9 +152,22 @@ impl Links {
         }
     }
 
-    /// Whether streams to and from a node are open.
-    pub(crate) fn is_connected(&self, node: FeedId) -> bool {
-        self.inbound.of(node.member).contains_key(&node) && self.state().push.contains_key(&node)
+    /// Whether streams to and from a node are open, and the last offer of drafts to it did not fail.
+    pub(crate) fn exchanges_drafts(&self, node: FeedId) -> bool {
+        self.inbound.of(node.member).contains_key(&node)
+            && self.state().push.get(&node).is_some_and(|it| !it.has_failed_offer)
+    }
+
+    /// Records the result of an offer of drafts, and logs the first of a series of failures.
+    pub(super) fn note_offer(&self, node: FeedId, result: &anyhow::Result<()>) {
+        let had_failed = self
+            .state()
+            .push
+            .get_mut(&node)
+            .map(|it| std::mem::replace(&mut it.has_failed_offer, result.is_err()));
+        if let (Some(false), Err(error)) = (had_failed, result) {
+            tracing::warn!(peer = %node, %error, "cannot offer charter drafts");
+        }
     }
 
     /// The current charter drafts and votes.

@@ -140,7 +140,7 @@ fn a_member_that_republishes_a_draft_gets_only_the_votes_that_name_it() {
 }
 
 #[test]
-fn a_restored_proposer_regains_the_votes_by_publishing_again() {
+fn publishing_again_regains_the_votes_after_a_restore_or_a_withdrawal() {
     let mut network = start();
     let backup = network.ledger(member(0)).clone();
     let next = draft(&network, "next");
@@ -149,8 +149,12 @@ fn a_restored_proposer_regains_the_votes_by_publishing_again() {
     network.restore(member(0), backup, Memory::Kept);
     network.exchange_drafts();
     assert!(network.open_drafts(member(1)).is_empty());
-    assert!(try_publish(&mut network, 0, &next).expect("the draft is open"));
-    assert_eq!(listed(&network, 0, 0).signers, BTreeSet::from([member(1)]));
+    for _ in 0..2 {
+        assert!(try_publish(&mut network, 0, &next).expect("the draft is open"));
+        assert_eq!(listed(&network, 0, 0).signers, BTreeSet::from([member(1)]));
+        assert!(withdraw(&mut network, 0, &next));
+        network.exchange_drafts();
+    }
 }
 
 #[test]

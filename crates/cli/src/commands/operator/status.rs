@@ -35,6 +35,7 @@ impl Status {
             unresolved: it.unresolved.iter().map(Version::of).collect(),
             pending: it.pending.iter().map(Version::of).collect(),
             drafts: it.drafts.into_iter().map(Draft::of).collect(),
+            members_with_unreadable_drafts: it.members_with_unreadable_drafts,
         });
         output.result(&Report { status: status.into(), charters })?;
         Ok(Exit::Done)
@@ -54,6 +55,7 @@ struct CharterStatus {
     unresolved: Vec<Version>,
     pending: Vec<Version>,
     drafts: Vec<Draft>,
+    members_with_unreadable_drafts: Vec<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -106,6 +108,12 @@ impl fmt::Display for Report {
         for Version { number, effective_from, .. } in &charters.pending {
             let from = or_dash(effective_from.as_ref());
             write!(f, "\npending      policy and limits of charter version {number}, from {from}")?;
+        }
+        for member in &charters.members_with_unreadable_drafts {
+            write!(
+                f,
+                "\ndraft        from {member}, which this node cannot read: it probably needs an upgrade"
+            )?;
         }
         for Draft { version, hash, proposer, awaits_signature } in &charters.drafts {
             let state = if *awaits_signature { " awaits your signature" } else { "" };

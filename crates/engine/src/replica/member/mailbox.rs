@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId};
 
-use crate::charter::{BadCharter, Charter};
+use crate::charter::Charter;
 use crate::ledger::rows::{CharterRow, MailboxRow, VoteRow};
 use crate::ledger::{Column, Ledger, LedgerError, row};
 use crate::local::{Actor, AuditEntry, append_audit};
@@ -49,11 +49,6 @@ impl StoredMailbox {
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) -> Result<DraftResult, LedgerError> {
-        if let Some(unreadable) = feeds.unreadable_charter()
-            && !matches!(action, DraftAction::Withdraw(_))
-        {
-            return Ok(Err(BadCharter::from(unreadable).into()));
-        }
         let (act, detail) = match &action {
             DraftAction::Publish(draft) => {
                 ("DRAFT_PUBLISHED", format!("draft {} of version {}", draft.id(), draft.version))
@@ -88,11 +83,21 @@ impl StoredMailbox {
         self.announce(work);
     }
 
-    pub(crate) fn drop_overtaken(&mut self, feeds: &Feeds, work: &mut Work<'_>) {
-        if Arc::make_mut(&mut self.0).drop_overtaken(&feeds.charters) {
-            self.save(work);
-            self.announce(work);
+    pub(crate) fn tick(&mut self, feeds: &Feeds, work: &mut Work<'_>) {
+        if self.0.is_outdated(feeds.unreadable_charter(), work.horizon()) {
+            self.drop_closed(feeds, work);
         }
+    }
+
+    pub(crate) fn drop_closed(&mut self, feeds: &Feeds, work: &mut Work<'_>) {
+        if Arc::make_mut(&mut self.0).drop_closed(
+            &feeds.charters,
+            feeds.unreadable_charter(),
+            work.horizon(),
+        ) {
+            self.save(work);
+        }
+        self.announce(work);
     }
 
     fn announce(&self, work: &mut Work<'_>) {

@@ -39,13 +39,13 @@ impl GovernanceService {
         let caller = Caller::require()?;
         let (mailbox, charters) = (self.links.mailbox(), self.charters.now());
         let open = mailbox.open_drafts(self.me, &charters, self.now());
-        let gaps = mailbox.gaps(self.me, &charters, |node| self.links.is_connected(node));
+        let gaps = mailbox.gaps(self.me, &charters, |node| self.links.exchanges_drafts(node));
         let ids = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
         Ok(v1::ListDraftsResponse {
             drafts: open.into_iter().map(|it| listed(it, &caller)).collect(),
             members_needing_files: ids(&gaps.needing_files),
             unreachable_members: ids(&gaps.unreachable),
-            members_with_unreadable_drafts: ids(&gaps.with_unreadable_drafts),
+            members_with_unreadable_drafts: ids(&mailbox.members_with_unreadable_drafts(&charters)),
             member: self.me.to_string(),
         })
     }

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use interlock_engine::charter::Signers;
 use interlock_trials::checks::agree;
-use interlock_trials::consortium::member;
+use interlock_trials::consortium::{Consortium, Shape, member};
 use interlock_trials::dice::Dice;
-use interlock_trials::network::{Memory, Network};
+use interlock_trials::network::{Faults, Memory, Network};
 
 use super::{adopt, apply, draft, listed, publish, start, vote};
 use crate::network::world::secs;
@@ -57,11 +57,20 @@ fn vote_among_faults(network: &mut Network, dice: &mut Dice, warnings: Warnings)
 }
 
 /// Lets the nodes converge, and returns whether each raises the alert for a conflict.
-fn alerts(network: &mut Network) -> [bool; 4] {
+fn alerts(network: &mut Network) -> Vec<bool> {
     network.run(secs(30));
-    let charters = [0, 1, 2, 3].map(|at| network.replica(member(at)).charters());
+    let charters: Vec<_> =
+        network.members().into_iter().map(|at| network.replica(at).charters()).collect();
     assert!(charters.iter().all(|it| it.known_digest() == charters[0].known_digest()));
-    charters.map(|it| !it.unresolved().is_empty())
+    charters.iter().map(|it| !it.unresolved().is_empty()).collect()
+}
+
+fn resolve(network: &mut Network) {
+    assert!(network.members().iter().all(|at| network.open_drafts(*at).is_empty()));
+    let ids = network.replica(member(0)).charters().next_resolves();
+    let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+    adopt(network, |text| format!("resolves = {ids:?}\n{text}"));
+    assert!(!alerts(network).contains(&true));
 }
 
 fn trial(seed: u64, rules: u32, warnings: Warnings) {
@@ -86,17 +95,13 @@ fn trial(seed: u64, rules: u32, warnings: Warnings) {
     network.heal();
     assert_eq!(alerts(&mut network), [has_conflict; 4]);
     if has_conflict {
-        assert!(network.members().iter().all(|at| network.open_drafts(*at).is_empty()));
-        let ids = network.replica(member(0)).charters().next_resolves();
-        let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
-        adopt(&mut network, |text| format!("resolves = {ids:?}\n{text}"));
-        assert_eq!(alerts(&mut network), [false; 4]);
+        resolve(&mut network);
     }
     agree(&network).expect("all nodes decide alike");
 }
 
 #[test]
-fn voters_who_heed_the_warning_cause_no_conflict() {
+fn with_a_quorum_of_three_in_four_voters_who_heed_the_warning_cause_no_conflict() {
     for (seed, rules) in (0..12).zip([3, 4].into_iter().cycle()) {
         trial(seed, rules, Warnings::Heeded);
     }
@@ -106,5 +111,32 @@ fn voters_who_heed_the_warning_cause_no_conflict() {
 fn every_conflict_raises_the_alert_and_is_resolved_by_another_vote() {
     for (seed, rules) in (0..12).zip([3, 4].into_iter().cycle()) {
         trial(seed, rules, Warnings::Ignored);
+    }
+}
+
+#[test]
+fn with_a_quorum_of_two_in_three_one_restored_voter_can_cause_a_conflict_that_is_resolved() {
+    for rules in [3, 4] {
+        let shape = Shape { members: 3, ..Shape::default() };
+        let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 1);
+        adopt(&mut network, |text| text.replace("rules = 1", &format!("rules = {rules}")));
+        let backup = network.ledger(member(1)).clone();
+        for (proposer, cut_off) in [(0, 2), (2, 0)] {
+            network.partition(&BTreeMap::from([(member(cut_off), 1)]));
+            network.restore(member(1), backup.clone(), Memory::Kept);
+            let next = draft(&network, &format!("from {proposer}"));
+            publish(&mut network, proposer, &next);
+            let voter = network.replica(member(1));
+            let gaps = voter.mailbox().gaps(member(1), voter.charters(), |_| true);
+            assert_eq!(gaps.unreachable, [member(cut_off)], "this is the voter's only warning");
+            for at in [proposer, 1] {
+                vote_if_listed(&mut network, at, proposer, Warnings::Heeded);
+            }
+            network.exchange_drafts();
+        }
+        assert_eq!(PROPOSERS.map(|at| apply(&mut network, at)), [Ok(3), Ok(3)]);
+        network.heal();
+        assert_eq!(alerts(&mut network), [true; 3]);
+        resolve(&mut network);
     }
 }

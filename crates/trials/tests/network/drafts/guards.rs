@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::charter::{BadCharter, CharterSignature, NEWEST_CHARTER_RULES};
-use interlock_engine::ledger::Draft;
 use interlock_engine::ledger::rows::{CharterRow, MailboxRow};
+use interlock_engine::ledger::{Draft, row};
 use interlock_engine::mailbox::{
     DRAFT_EXPIRY, DraftOffer, DraftRefused, MAX_VOTES_PER_NODE, MailboxGaps, OfferedDraft,
 };
@@ -34,7 +34,9 @@ fn a_node_has_two_drafts_at_most_and_an_expired_one_makes_room() {
     assert!(matches!(try_publish(&mut network, 0, &second), Ok(false)));
     assert!(matches!(try_publish(&mut network, 0, &third), Err(DraftRefused::TooManyDrafts)));
     assert!(!withdraw(&mut network, 1, &second), "only the proposer can withdraw it");
-    network.run(secs(3));
+    network.run(secs(6));
+    let stored: Option<MailboxRow> = row(network.ledger(member(0)), MAILBOX_KEY).expect("memory");
+    assert_eq!(stored.map(|it| it.drafts.len()), Some(1));
     assert_eq!(network.open_drafts(member(1)).len(), 1);
     assert!(matches!(try_publish(&mut network, 0, &old), Err(DraftRefused::Expired(_))));
     publish(&mut network, 0, &third);
@@ -124,16 +126,18 @@ fn each_node_of_a_member_has_its_own_offer_and_gaps_are_reported() {
     // This node was rolled back to a release without drafts.
     receive(&mut network, feed(2, 1), None);
     assert!(network.open_drafts(member(0)).iter().map(|it| it.proposer).eq([member(1)]));
-    let expected = MailboxGaps {
-        with_unreadable_drafts: vec![member(1)],
-        needing_files: vec![member(2)],
-        unreachable: vec![member(3)],
-    };
+    let expected = MailboxGaps { needing_files: vec![member(2)], unreachable: vec![member(3)] };
     assert_eq!(gaps(&network), expected);
+    let replica = network.replica(member(0));
+    let (mailbox, charters) = (replica.mailbox(), replica.charters());
+    assert_eq!(mailbox.members_with_unreadable_drafts(charters), [member(1)]);
+    let unreachable =
+        |number| mailbox.gaps(member(0), charters, |node| node != feed(1, number)).unreachable;
+    assert_eq!([1, 2].map(unreachable), [vec![member(1)], Vec::new()], "the draft is from feed 1");
 }
 
 #[test]
-fn an_outdated_node_starts_with_a_newer_draft_and_publishes_no_rival_of_a_newer_version() {
+fn an_outdated_node_starts_with_a_newer_draft_and_votes_only_to_resolve_a_newer_version() {
     let mut network = start();
     let first = network.consortium().charter.clone();
     let raise =
@@ -147,8 +151,17 @@ fn an_outdated_node_starts_with_a_newer_draft_and_publishes_no_rival_of_a_newer_
     network.restore(member(0), ledger, Memory::Kept);
     assert!(network.open_drafts(member(0)).is_empty());
 
-    network.inject(member(0), vec![Input::Charters { from: member(1), charters: vec![newer] }]);
     let rival = draft(&network, "rival");
+    publish(&mut network, 1, &rival);
+    network.inject(member(0), vec![Input::Charters { from: member(1), charters: vec![newer] }]);
+    assert!(network.open_drafts(member(0)).is_empty());
     let refused = try_publish(&mut network, 0, &rival);
     assert!(matches!(refused, Err(DraftRefused::Charter(BadCharter::Unreadable(_)))));
+
+    let newer = network.replica(member(0)).unreadable_charter().expect("a quorum has signed it");
+    let ids = [newer.id, first.id()].map(|it| it.to_string());
+    let resolution =
+        draft_from(&network, network.now(), |text| format!("resolves = {ids:?}\n{text}"));
+    publish(&mut network, 0, &resolution);
+    assert!(vote(&mut network, 0, 0, &resolution));
 }

@@ -43,6 +43,7 @@ const ONLY_HERE: &str = "  the list of customers: `interlock customers import` b
   simulated flags, and journal entries
   requests for approval, and their answers: check `interlock review approvals`
   the history of imports, and idempotency keys
+  charter drafts and votes: check `interlock charter review`
   audit entries, whose numbers are used again: keep your exported copies
   the look-up log, all of it if its directory was lost: backups omit it";
 

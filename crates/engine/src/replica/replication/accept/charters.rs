@@ -146,7 +146,7 @@ impl Feeds {
                 // It may replace a readable rival too, in a fork that the chain does not show.
                 return Ok(());
             }
-            if !is_named && self.charters.rivals().is_none() {
+            if unreadable.overtakes(after.newest(), &self.charters) {
                 return Err(unreadable.into());
             }
         }

@@ -9,6 +9,7 @@ use crate::approvals::owner;
 use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::governed::word;
+use crate::importing::person;
 use crate::tokens::create;
 
 const OTHER_CUSTOMER: &str = "C-2,,932682198501010017,";
@@ -56,7 +57,7 @@ async fn a_raised_threshold_shows_who_keeps_a_lock_and_names_them_only_to_review
     );
     assert_prints(
         &["charter", "review", word(&draft), "--node", &consortium.nodes[1].api()],
-        &[caption, "note: no customers are registered"],
+        &[caption, "note: no customers are registered", "no flag is raised or renewed"],
     );
 }
 
@@ -108,4 +109,26 @@ async fn a_review_says_that_the_node_is_degraded() {
     let (_, text) = propose_lock(&consortium, "points = 125\nissuers = 2", "+1h");
     let review = owner(&consortium.nodes[0]).review_charter(text, |_| ()).await;
     assert!(!review.expect("a review").readiness.ready);
+}
+
+#[tokio::test]
+async fn only_a_reviewer_gets_more_than_three_names() {
+    let consortium = found(&policy());
+    consortium.nodes[0].edit("node.toml", "[api]\n", "[api]\ntokens = \"tokens.toml\"\n");
+    let consortium = consortium.run(2).await;
+    let acme = &consortium.nodes[0];
+    register(acme, &[1, 2, 3, 4].map(|it| format!("C-{it},,{},", person(it))).join("\n"));
+    for number in 1..=4 {
+        cli(acme, &[FLAG, "--id-number", &person(number)]);
+    }
+    let (_, text) = propose_lock(&consortium, "points = 10\nissuers = 1", "+1h");
+    for (name, roles, names) in [("board", "govern,lookup", 3), ("desk", "review", 4)] {
+        let token = create(acme, name, &["--role", roles]);
+        let client = owner(acme).with_token(&token).expect("a valid token");
+        let review = client.review_charter(text.clone(), |_| ()).await.expect("a review");
+        let today = review.if_effective_today.expect("the policy changes later");
+        for effect in [review.after_notice, today.customers] {
+            assert_eq!((effect.moves[0].count, effect.moves[0].examples.len()), (4, names));
+        }
+    }
 }

@@ -51,7 +51,7 @@ impl Client {
     ) -> Result<CharterReviewView, Error> {
         let request = v1::ReviewCharterRequest { document: document.into_bytes() };
         let mut stream = self.call(&request).await?;
-        while let Some(part) = stream.message().await.map_err(broken)? {
+        while let Some(part) = stream.message().await.map_err(|it| self.review_error(it))? {
             progress(part.progress);
             if let Some(review) = part.review {
                 return Ok(review.into());
@@ -59,8 +59,34 @@ impl Client {
         }
         Err(Error::IncompletePreview(None))
     }
+
+    /// A node can refuse a review after it has begun, and a retry does not help then.
+    fn review_error(&self, status: Status) -> Error {
+        let error = Error::from_status(self.address(), &status);
+        if error.reason().is_some() { error } else { broken(status) }
+    }
 }
 
 fn broken(status: Status) -> Error {
     Error::IncompletePreview(Some(Box::new(status)))
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::{ErrorReason, refusal};
+
+    use super::*;
+    use crate::Options;
+
+    #[tokio::test]
+    async fn a_refusal_during_a_review_is_not_an_outage() {
+        let address = "unix:unused.sock".parse().expect("an address");
+        let client = Client::connect_lazy(&address, Options::default()).expect("valid options");
+        let refused = client.review_error(refusal(ErrorReason::TooMany, "too large"));
+        assert_eq!(
+            (refused.reason(), refused.is_unavailable()),
+            (Some(&ErrorReason::TooMany), false)
+        );
+        assert!(client.review_error(Status::internal("reset")).is_unavailable());
+    }
 }

@@ -32,6 +32,8 @@ pub struct CharterReviewView {
     pub borrowers: Vec<MoveView>,
     /// The tags that then keep their measure only through `exit_percent`.
     pub borrowers_kept: Vec<MoveView>,
+    /// Set if the draft changes the policy at a future date.
+    pub if_effective_today: Option<PolicyTodayView>,
     /// What the figures do not cover.
     pub caveats: Vec<ReviewCaveatView>,
     /// Whether the node's evidence can be relied on.
@@ -52,7 +54,7 @@ pub struct CustomerEffectView {
     pub unconfirmed: Vec<MoveView>,
     /// Those who keep `from` only through `exit_percent`, and would otherwise have `to`.
     pub kept: Vec<MoveView>,
-    /// Whether the brake is engaged with the draft.
+    /// Whether the brake is engaged with the draft, at any moment since the review's previous time.
     pub brake_engaged: bool,
     /// Whether it is engaged without the draft.
     pub brake_engaged_without: bool,
@@ -84,6 +86,64 @@ pub struct ReviewCaveatView {
     pub message_diagnostic: Option<DiagnosticView>,
 }
 
+/// What a draft would do if its policy took effect now, before today's flags have decayed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct PolicyTodayView {
+    /// The effect on customers after the notice delay.
+    pub customers: CustomerEffectView,
+    /// As [`CharterReviewView::borrowers`].
+    pub borrowers: Vec<MoveView>,
+    /// As [`CharterReviewView::borrowers_kept`].
+    pub borrowers_kept: Vec<MoveView>,
+}
+
+/// What a draft does to the brake.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BrakeOutlook {
+    /// The draft engages it.
+    Engages,
+    /// It is engaged without the draft too.
+    EngagedAnyway,
+    /// It does not engage.
+    StaysOff,
+    /// The node has no brake.
+    NoBrake,
+}
+
+impl CharterReviewView {
+    /// What the draft does to the brake, up to its date or with today's flags.
+    pub fn brake_outlook(&self) -> BrakeOutlook {
+        let today = self.if_effective_today.as_ref().map(|it| &it.customers);
+        let mut effects = [&self.now, &self.effective, &self.after_notice].into_iter().chain(today);
+        if effects.clone().any(|it| it.brake_engaged && !it.brake_engaged_without) {
+            BrakeOutlook::Engages
+        } else if effects.any(|it| it.brake_engaged) {
+            BrakeOutlook::EngagedAnyway
+        } else if self.has_brake {
+            BrakeOutlook::StaysOff
+        } else {
+            BrakeOutlook::NoBrake
+        }
+    }
+
+    /// [`Self::if_effective_today`], unless it only repeats the dated figures.
+    pub fn differs_today(&self) -> Option<&PolicyTodayView> {
+        self.if_effective_today.as_ref().filter(|it| {
+            it.customers.lists() != self.after_notice.lists()
+                || it.borrowers != self.borrowers
+                || it.borrowers_kept != self.borrowers_kept
+        })
+    }
+}
+
+impl CustomerEffectView {
+    /// All of its lists of people.
+    pub fn lists(&self) -> [&[MoveView]; 4] {
+        [&self.moves, &self.kept, &self.unconfirmed, &self.braked].map(Vec::as_slice)
+    }
+}
+
 impl From<v1::CharterReview> for CharterReviewView {
     fn from(review: v1::CharterReview) -> Self {
         let change = |v1::CharterKeyChange { key, before, after }| KeyChange { key, before, after };
@@ -109,6 +169,11 @@ impl From<v1::CharterReview> for CharterReviewView {
             after_notice: review.after_notice.unwrap_or_default().into(),
             borrowers: move_views(review.borrowers),
             borrowers_kept: move_views(review.borrowers_kept),
+            if_effective_today: review.if_effective_today.map(|it| PolicyTodayView {
+                customers: it.customers.unwrap_or_default().into(),
+                borrowers: move_views(it.borrowers),
+                borrowers_kept: move_views(it.borrowers_kept),
+            }),
             caveats: review.caveats.into_iter().map(caveat).collect(),
             readiness: review.readiness.unwrap_or_default().into(),
         }

@@ -42,7 +42,10 @@ pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};
 pub use attributes::{Attributes, OverdueWindow};
-pub use charter_review::{CharterReviewView, CustomerEffectView, ReviewCaveatView, VoidedFeedView};
+pub use charter_review::{
+    BrakeOutlook, CharterReviewView, CustomerEffectView, PolicyTodayView, ReviewCaveatView,
+    VoidedFeedView,
+};
 pub use clock::ClockView;
 pub use cluster::{ClusterNodeView, ClusterView};
 pub use counter::{

@@ -148,6 +148,13 @@ impl Charters {
         Ok(after)
     }
 
+    /// The same versions, as if the policy that governs `later` applied from `now` on.
+    pub(crate) fn with_policy_brought_forward(&self, later: Time, now: Time) -> Self {
+        let policies = self.policies.clone().before(now).then(now, self.policy_at(later).clone());
+        // A full schedule without a pending policy has nothing to bring forward.
+        Self { policies: policies.unwrap_or_else(|_| self.policies.clone()), ..self.clone() }
+    }
+
     /// The version that `charter` names as the one before it, if it may follow that.
     fn predecessor_of(&self, charter: &Charter) -> Result<&Charter, BadCharter> {
         let Some(previous) = charter.previous.as_ref().and_then(|id| self.known.get(id)) else {

@@ -54,7 +54,7 @@ pub use replication::gossip::{
 };
 pub use review::{
     Announced, AnnouncedComparison, AnnouncedMoves, CharterReview, ComparedTag, CustomerEffect,
-    ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
+    PolicyToday, ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use step::clock::{

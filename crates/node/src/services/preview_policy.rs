@@ -16,7 +16,7 @@ use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::{ReadContext, read_for_stream, responses};
 use crate::access::Caller;
 
-const MAX_EXAMPLES: usize = 3;
+pub(super) const MAX_EXAMPLES: usize = 3;
 
 type Message = v1::PreviewPolicyResponse;
 

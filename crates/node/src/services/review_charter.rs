@@ -16,8 +16,9 @@ use tonic::Status;
 
 use super::governance::{charter_text, refused};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::preview_policy::{examples_for_caller, policy_moves};
+use super::preview_policy::{MAX_EXAMPLES, examples_for_caller, policy_moves};
 use super::{ReadContext, read_store, read_store_in, shutting_down, turn};
+use crate::access::Caller;
 
 /// The memory for the rows that a review changes.
 const MAX_REVIEW_BYTES: usize = 1 << 30;
@@ -34,7 +35,10 @@ impl ReadContext {
         document: Vec<u8>,
     ) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
         let (this, charters) = (self.clone(), self.charters.now());
-        let examples = examples_for_caller(MAX_MOVE_EXAMPLES)?;
+        // That role may list restricted customers anyway. Others would bypass the look-up log.
+        let may_list = Caller::require()?.has_any(&[v1::Role::Review]);
+        let examples =
+            examples_for_caller(if may_list { MAX_MOVE_EXAMPLES } else { MAX_EXAMPLES })?;
         let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
         Ok(stream(MAX_WAITING, async move |sender| {
             let progress = sender.clone();
@@ -87,13 +91,20 @@ impl ReadContext {
                 ..figures(&review, examples)
             })
         });
-        Ok(match result {
-            Ok(review) => Ok(Message { progress, review: Some(review) }),
-            Err(ReviewError::Ledger(error)) => return Err(error),
-            Err(ReviewError::Refused(error)) => Err(refused(&error)),
-            Err(error @ ReviewError::TooLarge) => Err(refusal(ErrorReason::TooMany, error)),
-            Err(ReviewError::Cancelled) => Err(shutting_down()),
-        })
+        match result {
+            Ok(review) => Ok(Ok(Message { progress, review: Some(review) })),
+            Err(error) => status_of(error).map(Err),
+        }
+    }
+}
+
+/// A failure of the store is left to [`read_store_in`], which logs it.
+fn status_of(error: ReviewError) -> Result<Status, LedgerError> {
+    match error {
+        ReviewError::Ledger(error) => Err(error),
+        ReviewError::Refused(error) => Ok(refused(&error)),
+        ReviewError::TooLarge => Ok(refusal(ErrorReason::TooMany, error)),
+        ReviewError::Cancelled => Ok(shutting_down()),
     }
 }
 
@@ -116,8 +127,8 @@ fn figures(review: &CharterReview, examples: usize) -> v1::CharterReview {
         braked: policy_moves(&it.braked, examples),
         unconfirmed: policy_moves(&it.unconfirmed, examples),
         kept: policy_moves(&it.kept, examples),
-        brake_engaged: it.brake_engaged[1],
-        brake_engaged_without: it.brake_engaged[0],
+        brake_engaged: it.brake_engaged,
+        brake_engaged_without: it.brake_engaged_without,
     };
     let voided = review.voided.iter().map(|it| v1::VoidedFeed {
         member: it.feed.member.to_string(),
@@ -140,7 +151,24 @@ fn figures(review: &CharterReview, examples: usize) -> v1::CharterReview {
         // Naming other lenders' borrowers would be a look-up.
         borrowers: policy_moves(&review.borrowers.moves, 0),
         borrowers_kept: policy_moves(&review.borrowers.kept, 0),
+        if_effective_today: review.if_effective_today.as_ref().map(|it| v1::PolicyToday {
+            customers: Some(effect(&it.customers)),
+            borrowers: policy_moves(&it.borrowers.moves, 0),
+            borrowers_kept: policy_moves(&it.borrowers.kept, 0),
+        }),
         caveats: caveats.collect(),
         ..Default::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_review_that_is_too_large_is_not_worth_a_retry() {
+        let status = status_of(ReviewError::TooLarge).expect("the store works");
+        assert_eq!(status.code(), refusal(ErrorReason::TooMany, "").code());
+        assert_ne!(status.code(), tonic::Code::Unavailable);
     }
 }

@@ -11,8 +11,7 @@ use crate::ledger::rows::{CustomerRow, StoredRow as _};
 use crate::ledger::{CUSTOMERS, Column, Ledger as _, LedgerError, end_of_prefix, reference_of_key};
 use crate::local::{Account, AppliedReason, ApplyInputs, Mode, Moves};
 
-/// How customers' measures differ at one time. It counts people, and only those for whom the draft
-/// makes the difference.
+/// How customers' measures differ at one time. It counts only the people whom the draft affects.
 #[derive(Debug)]
 pub struct CustomerEffect {
     /// The time.
@@ -25,8 +24,10 @@ pub struct CustomerEffect {
     pub unconfirmed: Moves,
     /// By the applied measure, and what it would be without `exit_percent`.
     pub kept: Moves,
-    /// Whether the brake is engaged without and with the draft.
-    pub brake_engaged: [bool; 2],
+    /// Whether the brake is engaged at any moment since the review's previous time.
+    pub brake_engaged: bool,
+    /// The same without the draft.
+    pub brake_engaged_without: bool,
 }
 
 pub(super) struct CustomerComparison<'a> {
@@ -79,16 +80,16 @@ impl<'a> CustomerComparison<'a> {
         at: Time,
         budget: &mut ReviewBudget<'_>,
     ) -> Result<CustomerEffect, ReviewError> {
-        for forecast in &mut self.forecasts {
-            forecast.advance_to(at, budget)?;
-        }
+        let brake_engaged_without = self.forecasts[0].advance_to(at, budget)?;
+        let brake_engaged = self.forecasts[1].advance_to(at, budget)?;
         let mut effect = CustomerEffect {
             at,
             moves: Moves::default(),
             braked: Moves::default(),
             unconfirmed: Moves::default(),
             kept: Moves::default(),
-            brake_engaged: self.forecasts.each_ref().map(|it| it.replica.brake().waiting > 0),
+            brake_engaged,
+            brake_engaged_without,
         };
         for page in self.references.chunks(ROWS_PER_PAGE) {
             for reference in page {

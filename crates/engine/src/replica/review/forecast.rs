@@ -11,7 +11,7 @@ use crate::ledger::rows::{DecisionRow, Encoding, LocalRow};
 use crate::ledger::{ForecastLedger, LedgerError};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
-use crate::replica::replication::revisit::revisit;
+use crate::replica::replication::revisit::{RevisitCause, revisit, revisit_all};
 use crate::replica::step::work::Work;
 use crate::timeline::Perspective;
 
@@ -45,7 +45,7 @@ impl<'a> Forecast<'a> {
             replica.decisions.note_settings(work)?;
             if let Some(charters) = changed {
                 replica.feeds.adopt_charters(charters, work)?;
-                replica.check_charter(work)?;
+                revisit_all(RevisitCause::Charter, work)?;
             }
             revisit_customers(replica, work)
         })?;
@@ -80,20 +80,22 @@ impl<'a> Forecast<'a> {
         Ok(decided)
     }
 
-    /// Fires every timer up to `end`, each at its own time.
+    /// Fires every timer up to `end`, each at its own time. Returns whether the brake was ever engaged.
     pub(super) fn advance_to(
         &mut self,
         end: Time,
         budget: &mut ReviewBudget<'_>,
-    ) -> Result<(), ReviewError> {
+    ) -> Result<bool, ReviewError> {
+        let mut was_braked = self.replica.brake().waiting > 0;
         while let Some(due) = self.replica.next_due(&self.ledger)?.filter(|due| *due <= end) {
             self.now = self.now.max(due);
             self.step(budget, |replica, work| {
                 replica.decisions.fire_timers(&replica.feeds.charters, &replica.feeds.heads, work)
             })?;
+            was_braked |= self.replica.brake().waiting > 0;
         }
         self.now = end;
-        Ok(())
+        Ok(was_braked)
     }
 
     fn step(

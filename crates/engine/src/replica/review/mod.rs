@@ -57,10 +57,22 @@ pub struct CharterReview {
     pub after_notice: CustomerEffect,
     /// The tags whose announced measure differs on the effective date.
     pub borrowers: AnnouncedMoves,
+    /// Set if the draft changes the policy at a future date.
+    pub if_effective_today: Option<PolicyToday>,
     /// The feeds with records that become void.
     pub voided: Vec<VoidedFeed>,
     /// What the figures do not cover.
     pub caveats: Vec<ReviewCaveat>,
+}
+
+/// What a draft would do if its policy took effect now. Flags decay in a forecast although lenders
+/// renew them, so this is the better guide to a distant date.
+#[derive(Debug)]
+pub struct PolicyToday {
+    /// The effect on customers after the notice delay.
+    pub customers: CustomerEffect,
+    /// The tags whose announced measure differs.
+    pub borrowers: AnnouncedMoves,
 }
 
 /// The records of one feed that a draft voids.
@@ -133,18 +145,11 @@ impl ReviewedNode<'_> {
     ) -> Result<CharterReview, ReviewError> {
         let changed = self.charters.with_draft(draft.clone())?;
         let effective_at = draft.effective_from.map_or(self.now, |from| from.max(self.now));
+        let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
         let without = Forecast::start(self, None, budget)?;
         let with = Forecast::start(self, Some(changed), budget)?;
         let (accounts, caveats) = (with.replica.customers().values().sum(), self.caveats(&with)?);
-
-        let charters = [without.replica.charters(), with.replica.charters()];
-        let mut announced =
-            AnnouncedComparison::new(charters.map(|it| (it, it.policies().clone())), effective_at);
-        while announced.read_page(&without.ledger, Some(&with.ledger))?.is_some() {
-            budget.end_batch()?;
-        }
-        announced.borrowers.moves.groups.retain(|(from, to), _| from != to);
-
+        let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
         let mut customers = CustomerComparison::new([without, with], budget)?;
         Ok(CharterReview {
             accounts,
@@ -152,10 +157,35 @@ impl ReviewedNode<'_> {
             effective: customers.effect_at(effective_at, budget)?,
             after_notice: customers
                 .effect_at(effective_at.plus(draft.policy.notice_delay), budget)?,
-            borrowers: announced.borrowers,
+            borrowers,
+            if_effective_today,
             voided: self.voided(draft)?,
             caveats,
         })
+    }
+
+    fn policy_today(
+        &self,
+        changed: &Charters,
+        effective_at: Time,
+        budget: &mut ReviewBudget<'_>,
+    ) -> Result<Option<PolicyToday>, ReviewError> {
+        let policy = changed.policy_at(effective_at);
+        if effective_at == self.now || policy == self.charters.policy_at(effective_at) {
+            return Ok(None);
+        }
+        let bytes = budget.bytes;
+        // A pending policy comes forward too, so that it is not attributed to the draft.
+        let [old, new] = [self.charters, changed]
+            .map(|it| it.with_policy_brought_forward(effective_at, self.now));
+        let without = Forecast::start(self, Some(old), budget)?;
+        let with = Forecast::start(self, Some(new), budget)?;
+        let borrowers = compare_borrowers([&without, &with], self.now, budget)?;
+        let customers = CustomerComparison::new([without, with], budget)?
+            .effect_at(self.now.plus(policy.notice_delay), budget)?;
+        // Both forecasts have been dropped.
+        budget.bytes = bytes;
+        Ok(Some(PolicyToday { customers, borrowers }))
     }
 
     fn voided(&self, draft: &Charter) -> Result<Vec<VoidedFeed>, LedgerError> {
@@ -198,6 +228,22 @@ impl ReviewedNode<'_> {
         ];
         Ok(caveats.into_iter().filter_map(|(caveat, holds)| holds.then_some(caveat)).collect())
     }
+}
+
+/// The tags whose announced measure differs at `at`.
+fn compare_borrowers(
+    [without, with]: [&Forecast<'_>; 2],
+    at: Time,
+    budget: &mut ReviewBudget<'_>,
+) -> Result<AnnouncedMoves, ReviewError> {
+    let charters = [without.replica.charters(), with.replica.charters()];
+    let mut announced =
+        AnnouncedComparison::new(charters.map(|it| (it, it.policies().clone())), at);
+    while announced.read_page(&without.ledger, Some(&with.ledger))?.is_some() {
+        budget.end_batch()?;
+    }
+    announced.borrowers.moves.groups.retain(|(from, to), _| from != to);
+    Ok(announced.borrowers)
 }
 
 impl ReviewBudget<'_> {

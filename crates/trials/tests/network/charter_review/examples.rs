@@ -148,3 +148,39 @@ fn a_book_of_several_pages_is_reviewed_with_less_than_a_kibibyte_for_each_custom
     assert_eq!(counts(&review.after_notice.braked), [(Review, Lock, 1_090)]);
     assert_eq!(counts(&review.borrowers.moves), [(Review, Lock, 1_100)]);
 }
+
+#[test]
+fn a_distant_policy_is_also_shown_on_todays_flags() {
+    let policy =
+        POLICY.replace("points = 100", "points = 200").replace("points = 80", "points = 150");
+    let brake = Some(BrakeSettings { customers: 1, within: secs(60) });
+    let (mut node, ..) = flagged(&policy, LocalSettings { brake, ..LocalSettings::default() });
+    let draft = node.draft(at(90_000), |text| text.replace("points = 200", "points = 100"));
+    let review = node.review(&draft);
+    assert_eq!(counts(&review.after_notice.moves), [], "all flags have expired by then");
+    let today = review.if_effective_today.expect("the policy changes later");
+    assert_eq!(counts(&today.customers.moves), [(Review, Lock, 1)]);
+    assert_eq!(counts(&today.customers.braked), [(Review, Lock, 1)]);
+    assert_eq!(counts(&today.borrowers.moves), [(Review, Lock, 5)]);
+
+    node.apply(&draft);
+    let next = node.draft(at(95_000), |text| text.replace("\"120s\"", "\"130s\""));
+    let today = node.review(&next).if_effective_today.expect("the policy changes later");
+    assert_eq!(counts(&today.customers.moves), [], "the pending policy is not its effect");
+}
+
+#[test]
+fn a_brake_that_engages_and_clears_before_the_effective_date_is_reported() {
+    let brake = Some(BrakeSettings { customers: 1, within: secs(60) });
+    let mut node =
+        Reviewer::new(&Shape::default(), LocalSettings { brake, ..LocalSettings::default() });
+    node.register(vec![customer("C-1", &[subject(1)]), customer("C-2", &[subject(2)])]);
+    for issuer in [0, 1] {
+        let mut signer = RawSigner::new(&node.lone.consortium, feed(issuer, 1));
+        node.lone
+            .take(at(1_000), &[&signer.sign(at(1_000), &[1, 2].map(|it| flag(it, at(1_000))))]);
+    }
+    let review = node.review(&node.draft(at(90_000), |text| text));
+    let engaged = [review.now, review.effective, review.after_notice].map(|it| it.brake_engaged);
+    assert_eq!(engaged, [false, true, false]);
+}

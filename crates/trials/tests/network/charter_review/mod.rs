@@ -49,18 +49,21 @@ impl Reviewer {
         self.input(Input::write(1, adding(people)));
     }
 
-    /// Ticks whenever a node would.
-    fn advance_to(&mut self, end: Time) {
+    /// Ticks whenever a node would. Returns whether the brake was ever engaged.
+    fn advance_to(&mut self, end: Time) -> bool {
         let lone = &mut self.lone;
         while lone.replica.is_revisiting() {
             lone.tick(lone.now);
         }
+        let mut was_braked = lone.replica.brake().engaged_at.is_some();
         while let Some(due) = lone.replica.next_due(&lone.ledger).expect("memory")
             && due <= end
         {
             lone.tick(due.max(lone.now));
+            was_braked |= lone.replica.brake().engaged_at.is_some();
         }
         lone.tick(end);
+        was_braked
     }
 
     fn draft(&self, from: Time, edit: impl FnOnce(String) -> String) -> SignedCharter {
@@ -148,12 +151,15 @@ fn checked_review([mut without, mut with]: [Reviewer; 2], draft: &SignedCharter)
     let review = with.review(draft);
     with.apply(draft);
     for effect in [&review.now, &review.effective, &review.after_notice] {
-        without.advance_to(effect.at);
-        with.advance_to(effect.at);
+        let engaged = [without.advance_to(effect.at), with.advance_to(effect.at)];
         let real = moves(&without.measures(), &with.measures());
         assert_eq!(effect.moves.groups, real.groups, "at {}", effect.at);
-        let engaged = [&without, &with].map(|it| it.lone.replica.brake().engaged_at.is_some());
-        assert_eq!(effect.brake_engaged, engaged, "at {}", effect.at);
+        assert_eq!(
+            [effect.brake_engaged_without, effect.brake_engaged],
+            engaged,
+            "at {}",
+            effect.at
+        );
     }
     let (anyway, [mut held, released]) = (without.release_brake(), with.release_brake());
     held.retain(|it, measure| (anyway[0][it], anyway[1][it]) != (*measure, released[it]));

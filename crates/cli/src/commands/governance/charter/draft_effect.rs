@@ -4,7 +4,7 @@ use std::fmt;
 
 use indicatif::ProgressBar;
 use interlock_client::view::{
-    CharterReviewView, CustomerEffectView, MoveTotals, MoveView, VoidedFeedView,
+    BrakeOutlook, CharterReviewView, CustomerEffectView, MoveTotals, MoveView, VoidedFeedView,
 };
 use interlock_client::{Client, Error};
 use interlock_engine::charter::Charter;
@@ -42,6 +42,16 @@ impl Render for CharterReviewView {
         f.write_str("\n\nall borrowers on the effective date, by tag: ")?;
         write_totals(f, &self.borrowers, 0)?;
         write_kept(f, &self.borrowers_kept, 0)?;
+        if let Some(today) = self.differs_today() {
+            f.write_str("\nif the policy took effect today: ")?;
+            write_totals(f, &today.borrowers, 0)?;
+            write_kept(f, &today.borrowers_kept, 0)?;
+        }
+        if self.effective.at > self.now.at {
+            f.write_str(
+                "\nnote: the dated figures assume that no flag is raised or renewed until then",
+            )?;
+        }
         for caveat in &self.caveats {
             write!(f, "\nnote: {}", printable(&caveat.message))?;
         }
@@ -87,32 +97,70 @@ fn write_customers(f: &mut fmt::Formatter<'_>, review: &CharterReviewView) -> fm
     let mut previous = None;
     for (when, effect) in &stages {
         write!(f, "\n{when}: ")?;
-        let lists = [&effect.moves, &effect.kept, &effect.unconfirmed, &effect.braked];
+        let lists = effect.lists();
         if previous.replace(lists) == Some(lists) && lists.iter().any(|it| !it.is_empty()) {
             f.write_str("the same")?;
-            continue;
+        } else {
+            write_effect(f, effect)?;
         }
-        write_totals(f, &effect.moves, EXAMPLES)?;
-        write_kept(f, &effect.kept, EXAMPLES)?;
-        let titles = ["APPLIED", "WAITING"];
-        write_captioned(f, "waiting for your confirmation", titles, &effect.unconfirmed, EXAMPLES)?;
-        write_captioned(f, "held by your brake", titles, &effect.braked, EXAMPLES)?;
     }
-    let any = |holds: fn(&CustomerEffectView) -> bool| stages.iter().any(|it| holds(it.1));
-    let brake = if any(|it| it.brake_engaged && !it.brake_engaged_without) {
-        "your brake would engage"
-    } else if any(|it| it.brake_engaged) {
-        "your brake would be engaged even without the draft"
-    } else if review.has_brake {
-        "your brake would not engage"
-    } else {
-        "this node has no brake"
-    };
-    write!(f, "\n{brake}")
+    if let Some(today) = review.differs_today() {
+        f.write_str("\nif the policy took effect today: ")?;
+        write_effect(f, &today.customers)?;
+    }
+    f.write_str(match review.brake_outlook() {
+        BrakeOutlook::Engages => "\nyour brake would engage",
+        BrakeOutlook::EngagedAnyway => "\nyour brake would be engaged even without the draft",
+        BrakeOutlook::StaysOff => "\nyour brake would not engage",
+        BrakeOutlook::NoBrake => "\nthis node has no brake",
+    })
+}
+
+fn write_effect(f: &mut fmt::Formatter<'_>, effect: &CustomerEffectView) -> fmt::Result {
+    write_totals(f, &effect.moves, EXAMPLES)?;
+    write_kept(f, &effect.kept, EXAMPLES)?;
+    let titles = ["APPLIED", "WAITING"];
+    write_captioned(f, "waiting for your confirmation", titles, &effect.unconfirmed, EXAMPLES)?;
+    write_captioned(f, "held by your brake", titles, &effect.braked, EXAMPLES)
 }
 
 fn write_totals(f: &mut fmt::Formatter<'_>, moves: &[MoveView], examples: usize) -> fmt::Result {
     let MoveTotals { rise, fall, .. } = MoveTotals::of(moves);
     write!(f, "{rise} rise, {fall} fall")?;
     write_moves(f, ["WITHOUT", "WITH"], moves, examples)
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::v1;
+
+    use super::*;
+
+    #[test]
+    fn todays_flags_are_shown_if_they_differ_and_count_for_the_brake() {
+        let (from, to) = (v1::Measure::Review.into(), v1::Measure::Lock.into());
+        for (brake_engaged, brake_engaged_without, verdict) in [
+            (false, false, "would not engage"),
+            (true, false, "would engage"),
+            (true, true, "even without the draft"),
+        ] {
+            let rise = v1::PolicyMove { from, to, count: 7, examples: Vec::new() };
+            let moves = brake_engaged.then_some(rise).into_iter().collect();
+            let customers = Some(v1::CustomerEffect {
+                moves,
+                brake_engaged,
+                brake_engaged_without,
+                ..Default::default()
+            });
+            let review = CharterReviewView::from(v1::CharterReview {
+                accounts: 9,
+                has_brake: true,
+                if_effective_today: Some(v1::PolicyToday { customers, ..Default::default() }),
+                ..Default::default()
+            });
+            let text = review.shown().to_string();
+            assert!(text.contains(verdict), "{text}");
+            assert_eq!(text.contains("took effect today"), brake_engaged, "{text}");
+        }
+    }
 }

@@ -67,6 +67,9 @@ pub(crate) trait Reader {
     fn key(&self, row: &Fields<'_>) -> Option<String>;
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Self::Data>, Unusable>;
 
+    /// Forgets the rows so far, before the table is read again.
+    fn reset(&mut self) {}
+
     /// The date that captions are compared with, if the list has one.
     fn loan_options(&self) -> Option<&loans::Options> {
         None
@@ -108,8 +111,8 @@ impl Input {
         if !read.0.mapping.has_one_unknown_role() {
             return Ok(read);
         }
-        // That role has kept every row from the reader.
         drop(read);
+        reader.reset();
         table = source.open(R::KIND, &columns, map)?;
         mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
         mapping.accept_any_role();

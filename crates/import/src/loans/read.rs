@@ -64,6 +64,10 @@ impl Reader for LoanReader<'_> {
         number(row).ok()
     }
 
+    fn reset(&mut self) {
+        (self.fillers, self.negatives, self.unread, self.doubted_units) = Default::default();
+    }
+
     fn loan_options(&self) -> Option<&Options> {
         Some(self.options)
     }

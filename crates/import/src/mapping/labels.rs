@@ -19,9 +19,8 @@ impl Mapping {
         };
         let Some(skip) = skip else { return outcome };
         let text = text_of(row);
-        let is_repeated =
-            self.labels.last().is_some_and(|it| it.0.as_deref() == row.sheet && it.2 == text);
-        if text.contains(char::is_alphabetic) && !is_repeated {
+        self.labels.retain(|it| it.2 != text);
+        if text.contains(char::is_alphabetic) {
             if self.labels.len() < MAX_CAPTIONS {
                 self.labels.push((row.sheet.map(str::to_owned), row.line, text, skip));
             } else {

@@ -107,10 +107,16 @@ impl Mapping {
     }
 
     /// Whether an assigned role has one unknown value, and no other that could be the borrower's. A list is about
-    /// borrowers, so that value is theirs. Beside types of customer, such as 农户, it is another type.
+    /// borrowers, so that value is theirs. Beside types of customer, such as 农户, a word is another type, but
+    /// an abbreviation may still be a guarantor.
     pub(crate) fn has_one_unknown_role(&self) -> bool {
+        const MAX_ABBREVIATION_CHARS: usize = 4;
         let roles =
             self.columns().filter(|it| it.field() == Some(Field::Role) && !it.accepts_any_role);
+        let has_types = roles
+            .clone()
+            .flat_map(Column::used_codes)
+            .any(|it| it.reading.role == Some(Role::Unstated));
         let mut codes =
             roles.flat_map(|column| column.used_codes().map(move |it| (column, it))).filter(|it| {
                 !matches!(it.1.reading.role, Some(Role::Other | Role::Company | Role::Unstated))
@@ -120,6 +126,7 @@ impl Mapping {
             && !self.is_refused_rows()
             && column.codes.is_empty()
             && column.is_unknown(first)
+            && (!has_types || first.text.chars().count() > MAX_ABBREVIATION_CHARS)
             && codes.all(|it| it.1.text == first.text)
     }
 
@@ -168,7 +175,7 @@ impl Mapping {
         let mut has_new_code = false;
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
-            column.has_digits = column.has_digits || raw.bytes().any(|it| it.is_ascii_digit());
+            column.has_digits = column.has_digits || raw.contains(char::is_numeric);
             if let Some(code) = column.value.code {
                 let code = &mut column.seen[code];
                 (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));

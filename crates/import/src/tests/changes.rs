@@ -254,7 +254,7 @@ fn no_number_of_notes_hides_a_new_heading() {
     let read = |rows: &str| {
         reports(source(&list("", &format!("8500\n{rows}Hapus buku,,,\nB,ID,0,"))), &map)
     };
-    let found = read(&",,,0\n".repeat(2_000));
+    let found = read(&",,,0\nKosong,,,\nNihil,,,\n".repeat(2_000));
     assert!(found.contains("[captions] lacks \"hapus buku\""), "{found}");
 
     for after in ["", "C,ID,9,8500\n"] {
@@ -262,5 +262,7 @@ fn no_number_of_notes_hides_a_new_heading() {
             ('\u{5000}'..).take(1_100).map(|it| format!("Cabang {it},,,\n{after}")).collect();
         let found = read(&notes.concat());
         assert!(found.contains("at most 1000 different headings"), "{found}");
+        let text = list("", &format!("8500\n{}", notes.concat()));
+        assert!(loans(&text, &Map::default()).is_ok(), "only a confirmed map has the limit");
     }
 }

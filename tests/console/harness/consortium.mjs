@@ -25,15 +25,17 @@ const MEMBERS = [
  * @param {string} [options.policy] The name of a sample policy, or a policy's text.
  * @param {string} [options.quota] Such as "5/1h".
  * @param {string} [options.config] TOML for node.toml: top-level keys first, then any tables but `[api]`.
+ * @param {boolean} [options.governed] Whether members get keys, in `../governance/ID` beside their directories.
  * @returns {Promise<Member[]>}
  */
-export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "" } = {}) {
+export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "", governed } = {}) {
   const directory = temporaryDirectory();
   const path = (name) => join(directory, name);
   writeFileSync(path("policy.toml"), policy.includes("\n") ? policy : await interlock(["policy", "show", policy]));
   const describe = (member) => {
     const limit = member.quota ?? quota;
     const terms = [`name=${member.name ?? member.id}`, `borrower_contact=service@${member.id}.example`];
+    if (governed) terms.push("governance");
     if (limit) terms.push(`quota=${limit}`);
     return `--member=${member.id}=${reserveAddress()},${terms.join(",")}`;
   };

@@ -9,6 +9,7 @@ use super::action::Task;
 use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
 use super::borrower::subject::{Subject, by_tag};
+use super::policy::{self, Announcement};
 use super::queues::{self, List, Position, Queue};
 use super::untold::Untold;
 use crate::filters;
@@ -38,6 +39,7 @@ struct Today<'a> {
     more_untold: Vec<Untold>,
     is_untold_cut: bool,
     unheard: Option<Message>,
+    announcements: Vec<Announcement>,
 }
 
 struct Wrongful {
@@ -69,14 +71,17 @@ pub(super) async fn show(staff: Staff) -> Page {
         }
         Ok(Some(staff.client.call(&v1::GetOverviewRequest {}).await?))
     };
-    let work = tokio::try_join!(
-        overview,
-        queues::pending_approvals(&staff),
-        list(Queue::Approvals, may_review),
-        list(Queue::Reviews, may_review),
-        list(Queue::Disputes, has_queues),
-        untold(&staff),
-    );
+    let work = async {
+        tokio::try_join!(
+            overview,
+            queues::pending_approvals(&staff),
+            list(Queue::Approvals, may_review),
+            list(Queue::Reviews, may_review),
+            list(Queue::Disputes, has_queues),
+            untold(&staff),
+        )
+    };
+    let (work, announcements) = tokio::join!(work, policy::announcements(&staff));
     // The search box needs no leader, and this is the page that staff see first.
     let is_work_unavailable = !staff.source.readiness.ready
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
@@ -91,6 +96,7 @@ pub(super) async fn show(staff: Staff) -> Page {
         untold,
         is_untold_cut: results.more,
         unheard: overview.as_ref().and_then(|it| unheard(&staff, &it.members_unheard)),
+        announcements,
         staff: &staff,
         search: staff.may(Section::Borrower.roles()).then(|| SearchForm::new(&staff)),
         more_wrongful: wrongful.split_off(wrongful.len().min(ROWS as usize)),

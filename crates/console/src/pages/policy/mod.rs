@@ -1,6 +1,9 @@
-//! The Policy page: the policy in force in plain words, and what pending charter versions change.
+//! The Policy page: the policy in force in plain words, what pending charter versions change, and the
+//! open drafts.
 
+mod drafts;
 mod mistakes;
+mod moves;
 mod preview;
 mod table;
 mod warnings;
@@ -17,6 +20,7 @@ use crate::filters;
 use crate::layout::Section;
 use crate::problem::Page;
 use crate::staff::Staff;
+use drafts::Drafts;
 use table::{Change, Table};
 
 #[derive(Template)]
@@ -24,6 +28,7 @@ use table::{Change, Table};
 struct PolicyPage {
     version: Message,
     may_preview: bool,
+    drafts: Drafts,
     pending: Vec<(Message, Changes)>,
     tables: Vec<Table>,
 }
@@ -36,37 +41,63 @@ struct Changes {
     headings: [Message; 2],
 }
 
+/// A line on the Today page that leads here.
+pub(super) struct Announcement {
+    /// The class of its notice.
+    pub tone: &'static str,
+    pub text: Message,
+}
+
 pub(super) fn routes() -> Router {
     let limit = DefaultBodyLimit::max(preview::MAX_FORM_BYTES);
     Router::new()
         .route("/policy", get(page))
+        .route("/policy/drafts/{proposer}/{hash}", get(drafts::review::show))
         .route("/policy/preview", get(preview::form).post(preview::evaluate).layer(limit))
+}
+
+/// The open drafts and pending versions, for those who may open this page.
+pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
+    if !staff.may(Section::Policy.roles()) {
+        return Vec::new();
+    }
+    let (drafts, charters) = tokio::join!(Drafts::load(staff), staff.client.verified_charters());
+    let open = drafts.summaries.iter().map(|it| Announcement {
+        tone: it.stage.tone(),
+        text: msg!(ui_draft_announcement, title = it.title, stage = it.stage.title()),
+    });
+    let pending = charters.iter().flat_map(|it| it.pending(staff.source.as_of));
+    let pending = pending.map(|it| Announcement { tone: "", text: pending_title(staff, it) });
+    let problem = drafts.problem.or_else(|| drafts::failure_notice(charters.as_ref().err()?));
+    open.chain(pending).chain(problem.map(|text| Announcement { tone: "warning", text })).collect()
+}
+
+fn pending_title(staff: &Staff, charter: &Charter) -> Message {
+    let date = charter.effective_from.map(|at| staff.locale.time(at)).unwrap_or_default();
+    msg!(ui_policy_pending, version = charter.version, date)
 }
 
 async fn page(staff: Staff) -> Page {
     staff.require(Section::Policy.roles())?;
     let charters = staff.client.verified_charters().await?;
+    let drafts = Drafts::load(&staff).await;
     let current = charters.at(staff.source.as_of);
     let tables = |charter: &Charter| wording::tables(&charter.policy, charter);
-    let since = |charter: &Charter| charter.effective_from.map(|at| staff.locale.time(at));
+    let since = current.effective_from.map(|at| staff.locale.time(at));
     let mut pending = Vec::new();
     let mut previous = current;
     for charter in charters.pending(staff.source.as_of) {
         let changes = table::changes(&tables(previous), &tables(charter));
-        let title = msg!(
-            ui_policy_pending,
-            version = charter.version,
-            date = since(charter).unwrap_or_default()
-        );
         pending.push((
-            title,
+            pending_title(&staff, charter),
             Changes { changes, headings: [msg!(ui_policy_before), msg!(ui_policy_then)] },
         ));
         previous = charter;
     }
     let page = PolicyPage {
-        version: msg!(ui_policy_version, version = current.version, since = since(current)),
+        version: msg!(ui_policy_version, version = current.version, since),
         may_preview: staff.may(preview::ROLES),
+        drafts,
         pending,
         tables: tables(current),
     };

@@ -6,9 +6,8 @@ use axum::extract::multipart::MultipartError;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse as _;
-use interlock_client::Borrower;
 use interlock_client::v1::Role;
-use interlock_client::view::{MoveTotals, MoveView, PolicyPreviewView};
+use interlock_client::view::{PolicyEffectView, PolicyPreviewView};
 use interlock_engine::charter::Charter;
 use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::policy::{self, Policy};
@@ -16,9 +15,10 @@ use interlock_engine::text::{FileError, parse_toml};
 use interlock_i18n::{Message, msg};
 use toml_edit::{DocumentMut, Item};
 
-use super::{Changes, mistakes, table, warnings, wording};
+use super::moves::{Exception, Moves, Population};
+use super::warnings::Warnings;
+use super::{Changes, mistakes, table, wording};
 use crate::layout::Section;
-use crate::pages::borrower::subject::{Subject, masked};
 use crate::problem::{self, Page, Problem};
 use crate::staff::Staff;
 use crate::{filters, words};
@@ -33,8 +33,7 @@ const MAX_LINE_CHARS: usize = 160;
 
 #[derive(Template)]
 #[template(path = "policy/preview.html")]
-struct PreviewPage<'a> {
-    staff: &'a Staff,
+struct PreviewPage {
     text: String,
     mistake: Option<Mistake>,
     outcome: Option<Outcome>,
@@ -54,25 +53,16 @@ pub(super) struct Mistake {
 struct Outcome {
     evaluated: Message,
     is_degraded: bool,
-    groups: [Group; 2],
+    groups: [Moves; 2],
     changes: Changes,
-    warnings: Vec<Message>,
-}
-
-/// All borrowers, or this member's customers.
-struct Group {
-    title: Message,
-    totals: MoveTotals,
-    moves: Vec<MoveView>,
-    /// Customer references are shown; tags are not.
-    has_examples: bool,
+    warnings: Warnings,
 }
 
 pub(super) async fn form(staff: Staff) -> Page {
     staff.require(ROLES)?;
     let charters = staff.client.verified_charters().await?;
     let text = policy_text(charters.at(staff.source.as_of));
-    let page = PreviewPage { staff: &staff, text, mistake: None, outcome: None };
+    let page = PreviewPage { text, mistake: None, outcome: None };
     Ok(staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page))
 }
 
@@ -99,13 +89,12 @@ pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
         }
     };
     let (status, page) = match outcome {
-        Ok(outcome) => (
-            StatusCode::OK,
-            PreviewPage { staff: &staff, text, mistake: None, outcome: Some(outcome) },
-        ),
+        Ok(outcome) => {
+            (StatusCode::OK, PreviewPage { text, mistake: None, outcome: Some(outcome) })
+        }
         Err(mistake) => (
             StatusCode::UNPROCESSABLE_ENTITY,
-            PreviewPage { staff: &staff, text, mistake: Some(mistake), outcome: None },
+            PreviewPage { text, mistake: Some(mistake), outcome: None },
         ),
     };
     Ok((status, staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page)).into_response())
@@ -162,28 +151,18 @@ fn too_large() -> Message {
     msg!(ui_policy_error_large, size = MAX_POLICY_BYTES / 1_024)
 }
 
-impl PreviewPage<'_> {
-    /// The Borrower page of a customer, if the person may open it.
-    fn customer_page(&self, reference: &str) -> Option<String> {
-        let (borrower, purpose) =
-            (Borrower::customer(reference).into(), msg!(ui_purpose, purpose = "COMPLIANCE"));
-        let subject = Subject::listed(self.staff, borrower, &[reference.to_owned()], &purpose);
-        self.staff.may(Section::Borrower.roles()).then(|| subject.remember(self.staff))
-    }
-}
-
 impl Outcome {
     /// A failed call is a mistake too, so that the form keeps what the person wrote.
     async fn of(staff: &Staff, text: &str) -> Result<Self, Mistake> {
         let proposed = parse(text)?;
-        let warnings =
-            policy::warnings::warnings(&proposed).into_iter().map(warnings::warning).collect();
+        let warnings = Warnings::new(policy::warnings::warnings(&proposed));
         let client = &staff.client;
-        let (charters, preview) = tokio::try_join!(
+        let (charters, effect) = tokio::try_join!(
             client.verified_charters(),
-            client.preview_policy(text.to_owned(), |_| ())
+            client.policy_effect(text.to_owned(), |_| ())
         )
         .map_err(|error| problem::describe(&error))?;
+        let PolicyEffectView { preview, borrowers_kept, customers_kept, .. } = effect;
         let PolicyPreviewView { at, subjects, borrowers, customers, readiness } = preview;
         let at = at.unwrap_or(staff.source.as_of);
         let current = charters.at(at);
@@ -192,7 +171,6 @@ impl Outcome {
             &wording::tables(&charters.newest().adopt(proposed), current),
         );
         let unaffected = subjects.saturating_sub(borrowers.iter().map(|it| it.count).sum());
-        let has_examples = customers.iter().any(|it| !it.examples.is_empty());
         Ok(Self {
             evaluated: msg!(
                 ui_policy_evaluated,
@@ -202,21 +180,22 @@ impl Outcome {
             ),
             is_degraded: !readiness.ready,
             groups: [
-                Group::new(msg!(ui_policy_borrowers), borrowers),
-                Group { has_examples, ..Group::new(msg!(ui_policy_customers), customers) },
+                Moves::new(
+                    msg!(ui_policy_borrowers),
+                    Population::Borrowers,
+                    borrowers,
+                    [(Exception::Kept, borrowers_kept)],
+                ),
+                Moves::new(
+                    msg!(ui_policy_customers),
+                    Population::Customers(staff),
+                    customers,
+                    [(Exception::Kept, customers_kept)],
+                ),
             ],
             changes: Changes { changes, headings: [msg!(ui_policy_now), msg!(ui_policy_proposed)] },
             warnings,
         })
-    }
-}
-
-impl Group {
-    fn new(title: Message, mut moves: Vec<MoveView>) -> Self {
-        let totals = MoveTotals::of(&moves);
-        moves.retain(|it| it.from != it.to);
-        moves.sort_by_key(|it| std::cmp::Reverse((it.to > it.from, it.count)));
-        Self { title, totals, moves, has_examples: false }
     }
 }
 

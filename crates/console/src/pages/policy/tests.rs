@@ -6,7 +6,7 @@ use super::*;
 
 const SAMPLE: &str = include_str!("../../../../../node-config/policy.toml");
 
-fn charter() -> Charter {
+pub(super) fn charter() -> Charter {
     let member = |(seed, id): (u8, &str)| {
         let key = SigningKey::from_seed([seed; 32]).public();
         format!(

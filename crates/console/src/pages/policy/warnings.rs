@@ -1,14 +1,27 @@
 //! The engine's warnings about a policy, in the words of the page.
 
+use askama::Template;
 use interlock_client::explanation::duration;
 use interlock_engine::policy::warnings::{
     ActivityWarning, MeasureWarning, ReasonWarning, Unreachable, Warning,
 };
 use interlock_i18n::{Message, msg};
 
-use crate::words;
+use crate::{filters, words};
 
-pub(super) fn warning(warning: Warning) -> Message {
+#[derive(Template)]
+#[template(path = "policy/warnings.html")]
+pub(super) struct Warnings {
+    lines: Vec<Message>,
+}
+
+impl Warnings {
+    pub(super) fn new(warnings: Vec<Warning>) -> Self {
+        Self { lines: warnings.into_iter().map(warning).collect() }
+    }
+}
+
+fn warning(warning: Warning) -> Message {
     let about = |topic: Message, problem: Message| msg!(ui_policy_warning, topic, problem);
     match warning {
         Warning::Reason(reason, problem) => about(words::reason(reason), of_reason(problem)),

@@ -1,0 +1,80 @@
+//! The open charter drafts. The console only shows them, because governance keys stay offline.
+
+mod effect;
+mod members;
+pub(super) mod review;
+mod stage;
+
+use askama::Template;
+use interlock_client::{Error, v1};
+use interlock_i18n::{Message, msg};
+use interlock_record::hex;
+use tonic::Code;
+
+use crate::staff::Staff;
+use crate::{filters, problem, words};
+use stage::Stage;
+
+/// The list on the Policy page.
+#[derive(Template)]
+#[template(path = "policy/drafts.html")]
+pub(super) struct Drafts {
+    pub summaries: Vec<Summary>,
+    /// Why drafts exist, or may exist, that are not listed.
+    pub problem: Option<Message>,
+    unreachable: Option<Message>,
+}
+
+pub(super) struct Summary {
+    pub title: Message,
+    pub stage: Stage,
+    /// Tells one member's drafts apart.
+    reference: String,
+    path: String,
+}
+
+impl Drafts {
+    /// A failure becomes a notice, since the pages that show this must open without a leader.
+    pub(super) async fn load(staff: &Staff) -> Self {
+        let (listed, failure) = match staff.client.call(&v1::ListDraftsRequest {}).await {
+            Ok(listed) => (listed, None),
+            Err(error) => (v1::ListDraftsResponse::default(), failure_notice(&error)),
+        };
+        let unreadable = names(staff, &listed.members_with_unreadable_drafts)
+            .map(|members| msg!(ui_drafts_unreadable, members));
+        Self {
+            summaries: listed.drafts.iter().map(|draft| Summary::new(staff, draft)).collect(),
+            problem: failure.or(unreadable),
+            unreachable: unreachable_members(staff, &listed),
+        }
+    }
+}
+
+impl Summary {
+    fn new(staff: &Staff, draft: &v1::CharterDraft) -> Self {
+        let (hash, proposer) = (hex(&draft.hash), staff.member_name(&draft.proposer));
+        Self {
+            title: msg!(ui_draft_title, version = draft.version, proposer),
+            stage: Stage::of(draft),
+            reference: words::record_reference(&hash),
+            path: format!("/policy/drafts/{}/{hash}", draft.proposer),
+        }
+    }
+}
+
+/// `None` for an older node, which has no drafts.
+pub(super) fn failure_notice(error: &Error) -> Option<Message> {
+    (error.code() != Some(Code::Unimplemented))
+        .then(|| msg!(ui_drafts_unavailable, why = problem::describe(error)))
+}
+
+fn unreachable_members(staff: &Staff, listed: &v1::ListDraftsResponse) -> Option<Message> {
+    names(staff, &listed.unreachable_members).map(|members| msg!(ui_drafts_unreachable, members))
+}
+
+fn names(staff: &Staff, members: &[String]) -> Option<Message> {
+    words::items(members.iter().map(|it| Message::verbatim(staff.member_name(it))))
+}
+
+#[cfg(test)]
+mod tests;

@@ -26,6 +26,8 @@ pub(crate) struct DraftFile {
 #[serde(deny_unknown_fields)]
 struct DraftWithChain {
     kind: String,
+    /// Detects accidental changes to `draft`.
+    hash: String,
     draft: String,
     chain: ChainFile,
 }
@@ -41,21 +43,30 @@ impl DraftFile {
 
     /// As [`Self::read`], given the file's name and text.
     pub(crate) fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
-        if !text.trim_start().starts_with('{') {
-            return Ok(Self { draft: Charter::parse(name, text)?, chain: None });
-        }
         let invalid = |cause: String| {
             Failure::bad_input(format!(
                 "{name}: expected a draft from `charter propose` or `charter review`: {cause}"
             ))
         };
+        if !text.trim_start().starts_with('{') {
+            return match Charter::parse(name, text) {
+                Err(_) if text.contains(KIND) => {
+                    Err(invalid("remove the text before its first {".to_owned()).into())
+                }
+                draft => Ok(Self { draft: draft?, chain: None }),
+            };
+        }
         let saved: DraftWithChain =
             serde_json::from_str(text).map_err(|error| invalid(error.to_string()))?;
         if saved.kind != KIND {
             return Err(invalid(format!("unknown kind {:?}", saved.kind)).into());
         }
         let chain = Chain::parse(name, &serde_json::to_string(&saved.chain)?)?;
-        Ok(Self { draft: Charter::parse(name, &saved.draft)?, chain: Some(chain) })
+        let draft = Charter::parse(name, &saved.draft)?;
+        if draft.id().to_string() != saved.hash {
+            return Err(invalid("its text has changed since it was saved".to_owned()).into());
+        }
+        Ok(Self { draft, chain: Some(chain) })
     }
 
     /// Whether a file's text is a draft with its chain.
@@ -67,6 +78,7 @@ impl DraftFile {
     pub(crate) fn encode(draft: &Charter, chain: &Chain) -> serde_json::Result<String> {
         let saved = DraftWithChain {
             kind: KIND.to_owned(),
+            hash: draft.id().to_string(),
             draft: draft.text.clone(),
             chain: ChainFile::of(&chain.signed),
         };

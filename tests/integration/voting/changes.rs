@@ -102,7 +102,7 @@ async fn a_lost_governance_key_is_replaced_without_a_file_between_companies() {
     bolt.run(&format!(
         "charter sign {hash}.json --member bolt --key new/governance.key --out new.sig"
     ));
-    bolt.run(&format!("charter vote {hash}.json.sig"));
+    bolt.prints(&format!("charter vote {hash}.json.sig"), "with its new governance key");
     bolt.run("charter vote new.sig");
     acme.adopt(&hash, &[acme]).await;
     all_adopt(&consortium.nodes, 2).await;
@@ -154,4 +154,14 @@ async fn the_second_member_must_sign_its_own_admission() {
     acme.write("dune.sig", &dune.read("v2.sig"));
     acme.run("charter vote dune.sig");
     acme.prints(&format!("charter apply {hash}"), "interlock join --dir dune");
+}
+
+#[tokio::test]
+async fn a_fixed_quorum_does_not_prevent_a_request_to_join() {
+    let consortium = Consortium::start_governed(&["acme"], 1).await;
+    let [acme] = &Company::all::<1>(&consortium);
+    acme.adopt(&acme.propose("--quorum 1"), &[acme]).await;
+    ask_to_join(&consortium, acme);
+    acme.attempt("charter propose --join dune.join --publish").fails_with("quorum: expected");
+    acme.propose("--join dune.join --quorum 2");
 }

@@ -32,7 +32,9 @@ async fn voters_are_warned_of_a_rival_and_only_one_draft_can_be_applied() {
     bolt.warns("charter vote cato.sig", &warning);
     bolt.vote(&second).await;
 
-    acme.adopt(&first, &[acme]).await;
+    acme.vote(&first).await;
+    acme.until("charter review", |it| it["drafts"][1]["signers"] == json!(["bolt", "cato"])).await;
+    acme.warns(&format!("charter apply {first}"), &format!("{second} also has a quorum"));
     all_at(&[&consortium.nodes[1]], 2).await;
     bolt.lists(0).await;
     bolt.attempt(&format!("charter apply {second}")).fails_with("overtaken");

@@ -49,6 +49,8 @@ async fn a_draft_whose_chain_was_altered_is_not_signed() {
     shortened["chain"]["charters"].as_array_mut().expect("a list").pop();
     for (text, cause) in [
         (saved.replace("400d\\\"", "500d\\\""), "does not verify"),
+        (saved.replace("500d\\\"", "501d\\\""), "has changed since it was saved"),
+        (format!("```json\n{saved}```\n"), "remove the text before"),
         (shortened.to_string(), "version 3 would be refused"),
         (shortened["chain"].to_string(), "expected a draft"),
         (saved.replace("charter draft 1", "charter draft 2"), "unknown kind"),
@@ -65,7 +67,9 @@ async fn a_draft_whose_chain_was_altered_is_not_signed() {
     let adopted = acme.run("charter show");
     acme.run("charter propose --base charter.toml --out sibling.toml");
     let resolves = format!("resolves = [{}, {}]\n", adopted["hash"], adopted["previous"]);
-    shortened["draft"] = (resolves + &acme.read("sibling.toml")).into();
+    acme.write("sibling.toml", &(resolves + &acme.read("sibling.toml")));
+    shortened["draft"] = acme.read("sibling.toml").into();
+    shortened["hash"] = acme.run("charter show sibling.toml")["hash"].clone();
     acme.write("sibling.json", &shortened.to_string());
     let warning = format!("can discard version {}", short_hash(&adopted));
     acme.warns(&acme.signing("sibling.json"), &warning);

@@ -20,7 +20,7 @@ async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {
     let hash = short_hash(&acme.warns("charter publish v2.toml", "need --late"));
     acme.prints(
         "charter publish v2.toml --node unix:interlock.sock",
-        &format!("apply {hash} --node"),
+        &format!("apply {hash} --late --node"),
     );
     acme.warns(&format!("charter review {hash} --out v2.json"), "need --late");
     acme.attempt(&acme.signing("v2.json")).fails_with("say --late");
@@ -28,6 +28,21 @@ async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {
     acme.run("charter vote v2.json.sig");
     acme.attempt(&format!("charter apply {hash}")).fails_with("say --late");
     acme.run(&format!("charter apply {hash} --late"));
+}
+
+#[tokio::test]
+async fn signers_see_the_pending_changes_that_a_draft_brings_forward() {
+    let consortium = Consortium::start_governed(&["acme"], 1).await;
+    let [acme] = &Company::all::<1>(&consortium);
+    acme.adopt(&acme.propose("--limit retention=400d --effective-from +100d"), &[acme]).await;
+    let same_date = acme.attempt("charter propose --supersede --rules 4 --out v3.toml");
+    assert!(
+        same_date.code == Some(0) && !same_date.stderr.contains("brought forward"),
+        "{same_date:?}"
+    );
+    let hash = acme.propose("--supersede --rules 4 --effective-from +1h");
+    acme.review(&hash).await;
+    acme.warns(&acme.signing(&format!("{hash}.json")), "brought forward: + limits.retention: 400d");
 }
 
 #[tokio::test]
@@ -72,6 +87,9 @@ async fn a_node_that_is_cut_off_says_so() {
     consortium.nodes[1].start();
     consortium.connected(2).await;
     assert!(!apply_next(&consortium).contains(WARNING));
+    consortium.nodes[1].terminate().await;
+    acme.until("charter review", |it| it["unreachable_members"][0] == "bolt").await;
+    assert!(apply_next(&consortium).contains("this node cannot reach bolt"));
 }
 
 #[tokio::test]

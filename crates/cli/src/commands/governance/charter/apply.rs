@@ -18,7 +18,9 @@ use super::newer_rules::{NewerRules, Outdated};
 use super::signature_file::{read_signature, why_ignored};
 use super::signed_draft::SignedDraft;
 use super::voided::{VoidCheck, VoidReport, Voiding};
-use super::warnings::{note_superseding, warn_if_cut_off, warn_of_discarded, warn_of_policy};
+use super::warnings::{
+    note_superseding, warn_if_cut_off, warn_of_competition, warn_of_discarded, warn_of_policy,
+};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
@@ -187,6 +189,7 @@ impl Apply {
             text.lines().for_each(say);
         };
         warn_if_cut_off(node).await;
+        warn_of_competition(node, next).await;
         let check = self.voiding.check(node, previous, next).await?.with_effects(node).await;
         if !check.voided.records.is_empty() {
             report(&check);

@@ -163,7 +163,7 @@ impl OpenDraft {
         Charter::parse(&format!("draft {}", short(&self.hash)), &self.document)
     }
 
-    fn has_quorum(&self) -> bool {
+    pub(super) fn has_quorum(&self) -> bool {
         self.signed.iter().all(Signers::suffice)
     }
 

@@ -12,9 +12,10 @@ use super::diff::{Change, changes};
 use super::newer_rules::NewerRules;
 use super::publish::Publication;
 use super::signers::needed;
+use crate::clock::now;
 use crate::output::{counted, quoted};
 use crate::times::LocalTime;
-use crate::view::{or_dash, short};
+use crate::view::short;
 
 /// A version that the members can sign.
 #[derive(Debug, Serialize)]
@@ -65,12 +66,17 @@ impl Proposed {
         writeln!(f, "draft {hash} of version {version} {state}{}", published.problems)?;
         writeln!(f, "\nnext:\n  {} sign it. Each starts at its own node with:", self.signers)?;
         writeln!(f, "    interlock charter review {hash} --out v{version}.json")?;
-        writeln!(
-            f,
-            "  then apply it at this node, before {}:",
-            or_dash(self.effective_from.as_ref())
-        )?;
-        write!(f, "    interlock charter apply {hash}{}", published.node_option)
+        let node = &published.node_option;
+        match self.effective_from.filter(|from| from.0 >= now()) {
+            Some(from) => write!(
+                f,
+                "  then apply it at this node, before {from}:\n    interlock charter apply {hash}{node}"
+            ),
+            None => write!(
+                f,
+                "  then apply it at this node:\n    interlock charter apply {hash} --late{node}"
+            ),
+        }
     }
 
     fn file_steps(&self, f: &mut fmt::Formatter<'_>, file: &str) -> fmt::Result {

@@ -47,6 +47,13 @@ pub(in crate::commands) fn with_member(
     next.set("issued_at", value(now.as_str()));
     next.set("effective_from", value(now));
     next.add_member(member)?;
+    // The members will have to raise a fixed quorum that is no longer a majority.
+    let mut groups = previous.groups();
+    groups.insert(member.group.as_deref().unwrap_or(member.id.as_str()));
+    let majority = i64::try_from(groups.len() / 2 + 1)?;
+    if i64::from(previous.quorum) < majority {
+        next.set("quorum", value(majority));
+    }
     Charter::parse("the charter", &next.text()).map_err(|error| {
         Failure::bad_input(format!("the members would have to refuse this: {}", error.message))
             .into()

@@ -86,6 +86,14 @@ impl Vote {
         let is_same = |it: &&OpenDraft| it.hash == draft.hash && it.proposer == draft.proposer;
         let latest = after.drafts.iter().find(is_same);
         let option = node_option(&self.node, &node);
+        let next_step = match latest {
+            Some(draft) if lacks_new_key(draft, &signature) => format!(
+                "  unless it has done so, {} also signs with its new governance key, and votes again",
+                signature.member
+            ),
+            Some(draft) => draft.next_step(&option),
+            None => format!("  the draft has just closed: interlock charter show{option}"),
+        };
         output.result(&Voted {
             member: signature.member,
             version: draft.version,
@@ -96,10 +104,7 @@ impl Vote {
             unchecked_members,
             queued: latest.is_some_and(|it| it.vote_undelivered)
                 && after.problems.unreachable_members.contains(&draft.proposer),
-            next_step: latest.map_or_else(
-                || format!("  the draft has just closed: interlock charter show{option}"),
-                |it| it.next_step(&option),
-            ),
+            next_step,
         })?;
         Ok(Exit::Done)
     }
@@ -132,6 +137,16 @@ impl Vote {
             ))
         })
     }
+}
+
+/// Whether the draft replaces the key that signed, and its own quorum still needs the new one.
+fn lacks_new_key(draft: &OpenDraft, signature: &CharterSignature) -> bool {
+    let (Ok(charter), Some(quorum)) = (draft.charter(), draft.signed.last()) else { return false };
+    !quorum.suffice()
+        && charter.members.get(&signature.member).is_some_and(|member| {
+            member.governance_key.is_some_and(|key| key != signature.key)
+                && quorum.missing.contains(member.group.as_str())
+        })
 }
 
 /// The competing drafts that the signer's group has signed. The node reports only its own group's.

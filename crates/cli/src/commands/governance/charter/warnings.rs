@@ -5,6 +5,7 @@ use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES};
 use interlock_record::{MemberId, Time};
 
 use super::diff::changes;
+use super::open_drafts::OpenDrafts;
 use super::schedule::scheduled;
 use crate::chain::CharterFile;
 use crate::exit::say;
@@ -16,8 +17,26 @@ pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
     note_superseding(known.newest(), next);
     warn_of_interim_policies(known, next);
     if let CharterFile::Chain(chain) = known {
+        note_brought_forward(&chain.charters, next);
         warn_of_discarded(&chain.charters, next);
     }
+}
+
+/// Lists the pending changes that take effect earlier through `next`, which its own changes omit.
+fn note_brought_forward(charters: &Charters, next: &Charter) {
+    let Some(from) = next.effective_from else { return };
+    let own = changes(charters.newest(), next);
+    for change in changes(charters.at(from), next) {
+        if is_scheduled(&change.key) && !own.contains(&change) {
+            say(&format!("note: brought forward: {change}"));
+        }
+    }
+}
+
+/// Whether a change of this key waits for the version's effective date.
+fn is_scheduled(key: &str) -> bool {
+    ["policy.", "limits.", "pepper_", "rules"].iter().any(|prefix| key.starts_with(prefix))
+        || key.split('.').any(|part| ["quota", "allowance", "group"].contains(&part))
 }
 
 /// Warns that a member's group has signed the competing drafts with these hashes.
@@ -129,6 +148,27 @@ pub(super) async fn warn_if_cut_off(node: &Client) {
         say(
             "warning: this node has waited for other members since its start. If they have adopted another version, this one will conflict with it",
         );
+    }
+}
+
+/// Warns of other versions that may be applied elsewhere at the same time as `next`. A node that
+/// cannot list drafts gives no warning.
+pub(super) async fn warn_of_competition(node: &Client, next: &Charter) {
+    let Ok(open) = OpenDrafts::fetch(node).await else { return };
+    for rival in
+        open.drafts.iter().filter(|it| !it.own && it.document != next.text && it.has_quorum())
+    {
+        say(&format!(
+            "warning: the competing draft {} also has a quorum. Make sure that {} does not apply it, or the two will conflict",
+            short(&rival.hash),
+            rival.proposer
+        ));
+    }
+    if !open.problems.unreachable_members.is_empty() {
+        say(&format!(
+            "warning: this node cannot reach {}. If another version is applied there, this one will conflict with it",
+            open.problems.unreachable_members.join(", ")
+        ));
     }
 }
 

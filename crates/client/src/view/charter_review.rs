@@ -100,6 +100,7 @@ pub struct PolicyTodayView {
 
 /// What a draft does to the brake.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum BrakeOutlook {
     /// The draft engages it.
     Engages,

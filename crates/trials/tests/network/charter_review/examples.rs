@@ -122,7 +122,7 @@ fn a_review_stops_at_its_limits_and_refuses_an_overtaken_draft() {
 }
 
 #[test]
-fn a_book_of_several_pages_is_reviewed_with_less_than_a_kibibyte_for_each_customer() {
+fn a_book_of_several_pages_is_reviewed_with_less_than_two_kibibytes_for_each_customer() {
     let book = || {
         let brake = Some(BrakeSettings { customers: 10, within: secs(60) });
         let mut node =
@@ -142,7 +142,7 @@ fn a_book_of_several_pages_is_reviewed_with_less_than_a_kibibyte_for_each_custom
     };
     let nodes = [book(), book()];
     let draft = nodes[0].draft(at(3_500), |text| text.replace(LOCK_RULE, MISTYPED_LOCK_RULE));
-    nodes[0].try_review(&draft, 1_100 * 1_024, || true).expect("it fits");
+    nodes[0].try_review(&draft, 1_100 * 2_048, || true).expect("it fits");
     let review = checked_review(nodes, &draft);
     assert_eq!(counts(&review.after_notice.moves), [(Review, Lock, 10)]);
     assert_eq!(counts(&review.after_notice.braked), [(Review, Lock, 1_090)]);

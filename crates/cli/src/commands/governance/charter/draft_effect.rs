@@ -109,10 +109,11 @@ fn write_customers(f: &mut fmt::Formatter<'_>, review: &CharterReviewView) -> fm
         write_effect(f, &today.customers)?;
     }
     f.write_str(match review.brake_outlook() {
-        BrakeOutlook::Engages => "\nyour brake would engage",
         BrakeOutlook::EngagedAnyway => "\nyour brake would be engaged even without the draft",
         BrakeOutlook::StaysOff => "\nyour brake would not engage",
         BrakeOutlook::NoBrake => "\nthis node has no brake",
+        // `Engages`, which is also the safe reading of any later variant.
+        _ => "\nyour brake would engage",
     })
 }
 

@@ -70,10 +70,11 @@ pub(super) fn notices(review: &CharterReviewView) -> Vec<(&'static str, Message)
 
 fn brake(review: &CharterReviewView) -> (&'static str, Message) {
     match review.brake_outlook() {
-        BrakeOutlook::Engages => ("error", msg!(ui_draft_brake_engages)),
         BrakeOutlook::EngagedAnyway => ("warning", msg!(ui_draft_brake_engaged_anyway)),
         BrakeOutlook::StaysOff => ("", msg!(ui_draft_brake_stays_off)),
         BrakeOutlook::NoBrake => ("", msg!(ui_draft_no_brake)),
+        // `Engages`, which is also the safe reading of any later variant.
+        _ => ("error", msg!(ui_draft_brake_engages)),
     }
 }
 

@@ -79,6 +79,9 @@ pub struct Config {
     /// The file with the consortium's pepper: 64 hexadecimal digits, readable by its owner only. Of
     /// several epochs: a table of files, by epoch.
     pub pepper: PepperFiles,
+    /// The epochs of superseded or displaced peppers that no member has installed.
+    #[serde(default)]
+    pub unused_pepper_epochs: Vec<u32>,
     /// More identifiers that are nobody's: a kind and a value on each line.
     pub placeholders: Option<PathBuf>,
     /// Where the node keeps what it knows.

@@ -3,7 +3,7 @@
 use interlock_wire::v1::{DegradedReason, Measure};
 use serde_json::json;
 
-use super::{applies, comes, draft, look_up};
+use super::{applies, comes, draft, look_up, pepper, tagged};
 use crate::consortium::{Consortium, run};
 use crate::custody::{hand_over, signer};
 use crate::doctoring::{doctor, found};
@@ -105,7 +105,7 @@ async fn a_node_with_another_pepper_for_the_epoch_refuses_identifiers_until_it_h
 }
 
 #[tokio::test]
-async fn a_pending_pepper_cannot_be_cancelled_but_a_superseded_one_is_never_needed() {
+async fn a_pending_pepper_cannot_be_cancelled_but_a_lost_one_can_be_superseded() {
     let mut consortium = Consortium::start_governed(&["acme"], 1).await;
     let acme = &consortium.nodes[0];
     acme.raise(draft(7)).await;
@@ -118,7 +118,114 @@ async fn a_pending_pepper_cannot_be_cancelled_but_a_superseded_one_is_never_need
 
     let file = generate(acme, "pepper.3");
     let words = ["--supersede", "--pepper", &file, "--effective-from", "+0s"];
+    std::fs::remove_file(&out).expect("the draft exists");
+    assert!(
+        say(&[&supersede[..], &words[1..]].concat()).stderr.contains("still need the superseded")
+    );
     comes(consortium.amend(acme, &words, &["acme"])).await;
+    assert_eq!(acme.status().await.missing_old_peppers.len(), 0, "its date has not come");
+    assert_eq!(fetch(acme, &[]).json["missing"], json!([2]));
+    acme.edit("node.toml", "[api]", "unused_pepper_epochs = [2]\n[api]");
     install(&mut consortium.nodes[0]).await;
     applies(&consortium.nodes[0], 7, Measure::Review).await;
+}
+
+/// acme and bolt under rules 4. Each has its own `pepper.2`, and acme has installed it.
+async fn two_proposers() -> Consortium {
+    let consortium = Consortium::found_governed(&["acme", "bolt"], |_| String::new())
+        .rewrite_charter(|text| text.replace("rules = 3", "rules = 4"));
+    for node in &consortium.nodes {
+        generate(node, "pepper.2");
+    }
+    consortium.nodes[0].edit("node.toml", "\"pepper.key\"", "{ 1 = 'pepper.key', 2 = 'pepper.2' }");
+    consortium.run(2).await
+}
+
+#[tokio::test]
+async fn flags_under_a_pepper_that_was_superseded_too_late_are_found() {
+    let (mut consortium, members) = (two_proposers().await, ["acme", "bolt"]);
+    let acme = &consortium.nodes[0];
+    let (used, new) = (acme.path("pepper.2"), generate(acme, "pepper.3"));
+    let from =
+        consortium.amend(acme, &["--pepper", word(&used), "--effective-from", "+0s"], &members);
+    acme.raise(draft(7)).await;
+    let (late, _) = consortium.propose(acme, &["--pepper", &new]);
+    let text = std::fs::read_to_string(&late).expect("the draft exists");
+    let mut document: toml_edit::DocumentMut = text.parse().expect("it is TOML");
+    for key in ["issued_at", "effective_from"] {
+        document[key] = from.to_string().into();
+    }
+    std::fs::write(&late, document.to_string()).expect("the draft is writable");
+    all_at(&[&consortium.nodes[1]], 2).await;
+    assert_eq!(consortium.apply(acme, &late, &members).code, Some(0));
+
+    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
+    all_at(&[bolt], 3).await;
+    assert_eq!(bolt.status().await.missing_old_peppers, [2]);
+    install(acme).await;
+    bolt.edit("node.toml", "[api]", "unused_pepper_epochs = [2]\n[api]");
+    install(bolt).await;
+    bolt.edit("node.toml", "unused_pepper_epochs = [2]", "");
+    install(bolt).await;
+    applies(bolt, 7, Measure::Review).await;
+}
+
+#[tokio::test]
+async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_new_epoch() {
+    let (mut consortium, members) = (two_proposers().await, ["acme", "bolt"]);
+    let acme = &consortium.nodes[0];
+    let [displaced, winner] = [0, 1].map(|at: usize| {
+        let file = consortium.nodes[at].path("pepper.2");
+        consortium.propose(acme, &["--pepper", word(&file), "--effective-from", "+0s"]).0
+    });
+    assert_eq!(consortium.apply(acme, &displaced, &members).code, Some(0));
+    acme.raise(draft(7)).await;
+    consortium.offer(acme, &winner, &members).await;
+    let (api, out) = (acme.api(), consortium.path("draft.toml"));
+    let refused = say(&["charter", "propose", "--resolves", "--node", &api, "--out", word(&out)]);
+    assert!(refused.stderr.contains("Add --pepper"), "{refused:?}");
+    let new = generate(&consortium.nodes[1], "pepper.3");
+    consortium.amend(acme, &["--resolves", "--pepper", &new], &members);
+
+    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
+    all_at(&[bolt], 3).await;
+    assert_eq!(bolt.status().await.missing_old_peppers, [2]);
+    install(bolt).await;
+    install(acme).await;
+    acme.raise(draft(8)).await;
+    let current = tagged(&pepper(&consortium, word(&consortium.nodes[1].path("pepper.2"))), 8);
+    for node in &consortium.nodes {
+        applies(node, 7, Measure::Review).await;
+        assert_eq!(applies(node, 8, Measure::Review).await, current);
+    }
+}
+
+#[tokio::test]
+async fn a_stopped_node_that_waits_for_a_superseded_pepper_is_told_of_the_newer_version() {
+    let (mut consortium, members) = (two_proposers().await, ["acme", "bolt"]);
+    let acme = &consortium.nodes[0];
+    consortium.amend(acme, &["--pepper", &generate(acme, "lost")], &members);
+    all_at(&[&consortium.nodes[1]], 2).await;
+    consortium.nodes[1].terminate().await;
+    let acme = &consortium.nodes[0];
+    consortium.amend(acme, &["--supersede", "--pepper", &generate(acme, "pepper.3")], &members);
+    let fetched = fetch(&consortium.nodes[1], &[]);
+    assert!(fetched.stderr.contains("`interlock charter export` at acme"), "{fetched:?}");
+}
+
+#[tokio::test]
+async fn a_member_whose_removal_was_displaced_does_not_get_the_pepper_of_that_version() {
+    let (consortium, members) = (two_proposers().await, ["acme", "bolt"]);
+    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two nodes") };
+    let file = acme.path("pepper.2");
+    let words = ["--remove", "bolt", "--quorum", "1", "--pepper", word(&file)];
+    let (removal, _) = consortium.propose(acme, &words);
+    consortium.amend(acme, &[], &members);
+    consortium.amend(acme, &[], &members);
+    consortium.offer(acme, &removal, &members).await;
+    std::fs::copy(consortium.export(acme), bolt.path("charter.toml")).expect("both files exist");
+    assert_eq!(fetch(bolt, &[]).json["missing"], json!([2]));
+    let (resolution, _) = consortium.propose(acme, &["--resolves", "--pepper", word(&file)]);
+    let text = std::fs::read_to_string(resolution).expect("the draft exists");
+    assert!(text.contains("pepper_epoch = 3"), "{text}");
 }

@@ -43,6 +43,8 @@ pub struct Charters {
     chain: Vec<Arc<Charter>>,
     /// The chain without its superseded versions, so `effective_from` rises; never empty.
     scheduled: Vec<Arc<Charter>>,
+    /// The result of [`Self::find_discarded`], which every look-up needs.
+    discarded: Vec<Arc<Charter>>,
     rivals: Option<ConflictingCharters>,
     policies: Schedule,
     /// Every member that any version lists: members stay listed for good.
@@ -63,6 +65,7 @@ impl Charters {
             known,
             chain,
             scheduled,
+            discarded: Vec::new(),
             rivals: None,
             policies,
             members,
@@ -207,7 +210,9 @@ impl Charters {
             }
         };
         let members = chain[chain.len() - 1].member_ids();
-        Self { digest: digest(known.keys()), known, chain, scheduled, rivals, policies, members }
+        let (digest, discarded) = (digest(known.keys()), Vec::new());
+        let chosen = Self { known, digest, chain, scheduled, discarded, rivals, policies, members };
+        Self { discarded: chosen.find_discarded(), ..chosen }
     }
 
     /// The consortium: the hash of its first charter.
@@ -228,6 +233,12 @@ impl Charters {
     /// The versions whose policy and limits apply at some time: the chain without superseded ones.
     pub fn scheduled(&self) -> &[Arc<Charter>] {
         &self.scheduled
+    }
+
+    /// The superseded and displaced versions under which a node may have made tags from their
+    /// `effective_from` on, before it learned that they do not apply.
+    pub fn discarded(&self) -> &[Arc<Charter>] {
+        &self.discarded
     }
 
     /// The scheduled versions that take effect after `now`.

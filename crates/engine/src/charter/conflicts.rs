@@ -71,6 +71,25 @@ impl Charters {
             .collect()
     }
 
+    /// Computes [`Self::discarded`]. It omits a version whose resolution was drafted before its date,
+    /// when the members had already seen the conflict, or by a release up to 0.3.0.
+    pub(super) fn find_discarded(&self) -> Vec<Arc<Charter>> {
+        let mut ids: BTreeSet<Digest> = self.unresolved().into_iter().map(Charter::id).collect();
+        for charter in self.chain() {
+            ids.insert(charter.id());
+            if charter.previous.is_some_and(|id| charter.resolves.contains(&id)) {
+                let named = charter.resolves.iter().filter_map(|id| self.known.get(id));
+                ids.extend(
+                    named.filter(|it| it.effective_from <= charter.issued_at).map(|it| it.id()),
+                );
+            }
+        }
+        for charter in self.scheduled() {
+            ids.remove(&charter.id());
+        }
+        self.known().filter(|it| ids.contains(&it.id())).cloned().collect()
+    }
+
     /// What the next version should name in `resolves`; empty if there is no conflict.
     pub fn next_resolves(&self) -> Vec<Digest> {
         let newest = self.newest().id();

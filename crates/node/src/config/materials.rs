@@ -15,7 +15,7 @@ use crate::config::sandbox::Sandbox;
 use crate::counter::CounterKey;
 use crate::custody::SecretAccess;
 use crate::custody::external::ExternalSigner;
-use crate::custody::peppers::{MissingPepper, Peppers};
+use crate::custody::peppers::{MissingPepper, PepperKey, Peppers};
 use crate::system::clock::Clock;
 
 /// Everything that the configuration names, read and checked.
@@ -156,13 +156,13 @@ impl Config {
     /// Reads the peppers, and checks each against the versions that name its epoch.
     fn peppers(&self, charters: &Charters) -> anyhow::Result<Peppers> {
         let first_epoch = charters.chain()[0].pepper_epoch;
-        Ok(Peppers::new(self.read_peppers(first_epoch, Some(charters))?))
+        self.read_peppers(first_epoch, Some(charters))
     }
 
     /// Whether the peppers can be read, and are the charter's, where that is known.
     pub(super) fn check_peppers(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
         let first_epoch = charters.map_or(1, |charters| charters.chain()[0].pepper_epoch);
-        let peppers = Peppers::new(self.read_peppers(first_epoch, charters)?);
+        let peppers = self.read_peppers(first_epoch, charters)?;
         // An invalid clock is reported with the settings.
         let known = charters.and_then(|it| Some((it, self.clock_for(it).ok()?.now())));
         known.map_or(Ok(()), |(charters, now)| peppers.check(charters, now))
@@ -189,29 +189,35 @@ impl Config {
         &self,
         first_epoch: u32,
         charters: Option<&Charters>,
-    ) -> anyhow::Result<BTreeMap<u32, Pepper>> {
-        let read = |epoch: u32, path: &Path| {
+    ) -> anyhow::Result<Peppers> {
+        let read = |key: PepperKey, path: &Path| {
             let pepper = Pepper::from_bytes(*secret(path, self.secret_access())?);
             let mut chain = charters.into_iter().flat_map(Charters::scheduled);
-            let named = chain.find(|charter| charter.pepper_epoch == epoch);
+            let named = chain.find(|charter| PepperKey::scheduled(charter.pepper_epoch) == key);
             ensure!(
                 named.is_none_or(|charter| charter.pepper_check == pepper.check()),
-                "the pepper in {} is not the consortium's of epoch {epoch}",
+                "the pepper in {} is not the consortium's of epoch {key}",
                 path.display()
             );
             Ok::<_, anyhow::Error>(pepper)
         };
         let files = self.pepper_files(first_epoch)?;
-        files.into_iter().map(|(epoch, file)| Ok((epoch, read(epoch, &file)?))).collect()
+        let peppers = files.into_iter().map(|(key, file)| anyhow::Ok((key, read(key, &file)?)));
+        Ok(Peppers::configured(
+            peppers.collect::<anyhow::Result<_>>()?,
+            self.unused_pepper_epochs.clone(),
+        ))
     }
 
     /// The configured pepper files by epoch, given the epoch of the first charter.
     ///
     /// # Errors
     /// When an epoch is not a number.
-    pub fn pepper_files(&self, first_epoch: u32) -> anyhow::Result<BTreeMap<u32, PathBuf>> {
+    pub fn pepper_files(&self, first_epoch: u32) -> anyhow::Result<BTreeMap<PepperKey, PathBuf>> {
         match &self.pepper {
-            PepperFiles::One(file) => Ok(BTreeMap::from([(first_epoch, file.clone())])),
+            PepperFiles::One(file) => {
+                Ok(BTreeMap::from([(PepperKey::scheduled(first_epoch), file.clone())]))
+            }
             PepperFiles::Epochs(files) => files
                 .iter()
                 .map(|(epoch, file)| {

@@ -2,6 +2,9 @@
 //! look-ups use the tags of all epochs.
 
 use std::collections::BTreeMap;
+use std::fmt;
+use std::num::ParseIntError;
+use std::str::FromStr;
 use std::sync::Arc;
 
 use anyhow::ensure;
@@ -14,9 +17,64 @@ use crate::writer::charter_watch::CharterWatch;
 /// What an operator does about a missing or wrong pepper.
 pub const FETCH_ADVICE: &str = "run `interlock key fetch-pepper`, and restart the node";
 
-/// The peppers that this node holds, by epoch, each with its check value.
+/// The peppers that this node holds.
 #[derive(Debug)]
-pub struct Peppers(BTreeMap<u32, (Pepper, Digest)>);
+pub struct Peppers {
+    /// Each pepper with its check value.
+    held: BTreeMap<PepperKey, (Pepper, Digest)>,
+    /// The setting `unused_pepper_epochs`.
+    unused_epochs: Vec<u32>,
+}
+
+/// A key of the setting `pepper`: an epoch such as `2`, or `2-5f0c9a1e` for the pepper of a
+/// [discarded](Charters::discarded) version, which may share its epoch with another pepper.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct PepperKey {
+    /// The pepper's epoch.
+    pub epoch: u32,
+    kind: Kind,
+}
+
+/// `Scheduled` sorts last, because an epoch's last tag is its current one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    /// With the first four bytes of the check value.
+    Discarded(u32),
+    Scheduled,
+}
+
+impl PepperKey {
+    /// The key of the pepper that makes an epoch's new tags.
+    pub const fn scheduled(epoch: u32) -> Self {
+        Self { epoch, kind: Kind::Scheduled }
+    }
+
+    /// The key of a discarded version's pepper.
+    pub fn discarded(charter: &Charter) -> Self {
+        let prefix = u32::from_be_bytes(std::array::from_fn(|at| charter.pepper_check.0[at]));
+        Self { epoch: charter.pepper_epoch, kind: Kind::Discarded(prefix) }
+    }
+}
+
+impl FromStr for PepperKey {
+    type Err = ParseIntError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let Some((epoch, prefix)) = text.split_once('-') else {
+            return text.parse().map(Self::scheduled);
+        };
+        Ok(Self { epoch: epoch.parse()?, kind: Kind::Discarded(u32::from_str_radix(prefix, 16)?) })
+    }
+}
+
+impl fmt::Display for PepperKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.kind {
+            Kind::Discarded(prefix) => write!(f, "{}-{prefix:08x}", self.epoch),
+            Kind::Scheduled => write!(f, "{}", self.epoch),
+        }
+    }
+}
 
 /// The pepper that the newest known charter version names is not configured.
 #[derive(Debug, thiserror::Error)]
@@ -33,11 +91,20 @@ pub struct MissingPepper {
 impl Peppers {
     /// Peppers by epoch.
     pub fn new(peppers: BTreeMap<u32, Pepper>) -> Self {
-        let checked = peppers.into_iter().map(|(epoch, pepper)| {
+        let keyed = peppers.into_iter().map(|(epoch, it)| (PepperKey::scheduled(epoch), it));
+        Self::configured(keyed.collect(), Vec::new())
+    }
+
+    /// Peppers as the settings `pepper` and `unused_pepper_epochs` give them.
+    pub(crate) fn configured(
+        peppers: BTreeMap<PepperKey, Pepper>,
+        unused_epochs: Vec<u32>,
+    ) -> Self {
+        let checked = peppers.into_iter().map(|(key, pepper)| {
             let check = pepper.check();
-            (epoch, (pepper, check))
+            (key, (pepper, check))
         });
-        Self(checked.collect())
+        Self { held: checked.collect(), unused_epochs }
     }
 
     /// Checks the peppers against every scheduled charter version that names their epoch.
@@ -61,7 +128,9 @@ impl Peppers {
     /// Whether the node has a version's pepper. The epoch alone does not tell, because the version
     /// may name a different pepper from the one that was installed for it.
     pub fn has(&self, charter: &Charter) -> bool {
-        self.0.get(&charter.pepper_epoch).is_some_and(|(_, check)| *check == charter.pepper_check)
+        self.held
+            .get(&PepperKey::scheduled(charter.pepper_epoch))
+            .is_some_and(|(_, check)| *check == charter.pepper_check)
     }
 
     /// The epoch of the newest version's pepper, if the node does not have it.
@@ -98,24 +167,33 @@ impl Peppers {
 
     /// The pepper of an epoch, if the node has it.
     pub fn of(&self, epoch: u32) -> Option<&Pepper> {
-        self.0.get(&epoch).map(|(pepper, _)| pepper)
+        self.held.get(&PepperKey::scheduled(epoch)).map(|(pepper, _)| pepper)
     }
 
     /// All of them, by epoch.
     pub fn all(&self) -> impl Iterator<Item = (u32, &Pepper)> {
-        self.0.iter().map(|(epoch, (pepper, _))| (*epoch, pepper))
+        self.held.iter().map(|(key, (pepper, _))| (key.epoch, pepper))
     }
 
     /// The newest epoch of which the node has the pepper; 0: it has none.
     pub fn newest_epoch(&self) -> u32 {
-        self.0.last_key_value().map_or(0, |(epoch, _)| *epoch)
+        self.held.last_key_value().map_or(0, |(key, _)| key.epoch)
     }
 
-    /// The epochs before `current` that the charter has used and whose peppers the node lacks.
-    pub fn missing_before(&self, current: u32, charters: &Charters) -> Vec<u32> {
-        let used = charters.scheduled().iter().filter(|it| it.pepper_epoch < current);
-        let mut missing: Vec<u32> =
-            used.filter(|it| !self.has(it)).map(|it| it.pepper_epoch).collect();
+    /// The epochs of the earlier and discarded peppers that may have been used by `now`, and that the
+    /// node lacks.
+    pub fn missing_old(&self, charters: &Charters, now: Time) -> Vec<u32> {
+        let current = charters.at(now);
+        let earlier = charters.scheduled().iter();
+        let earlier = earlier.filter(|it| it.pepper_epoch < current.pepper_epoch && !self.has(it));
+        let discarded = charters.discarded().iter().filter(|it| {
+            it.effective_from <= Some(now)
+                && it.pepper_check != current.pepper_check
+                && !self.unused_epochs.contains(&it.pepper_epoch)
+                && self.held.values().all(|(_, check)| *check != it.pepper_check)
+        });
+        let mut missing: Vec<u32> = earlier.chain(discarded).map(|it| it.pepper_epoch).collect();
+        missing.sort_unstable();
         missing.dedup();
         missing
     }

@@ -2,7 +2,6 @@
 //! it lacks and for the peppers. They answer once a version that names it holds. A member fetches a new pepper the
 //! same way.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use interlock_engine::charter::{Charters, SignedCharter};
@@ -26,8 +25,8 @@ pub struct JoinResponse {
     pub from: MemberId,
     /// The charter versions after the first that it knows, with their signatures.
     pub charters: Vec<SignedCharter>,
-    /// The peppers, by epoch; none: its program is too old to give them.
-    pub peppers: Option<BTreeMap<u32, Pepper>>,
+    /// The peppers by epoch, a discarded one before the other of its epoch; none: its program is too old to give them.
+    pub peppers: Option<Vec<(u32, Pepper)>>,
 }
 
 /// Why a member did not answer.

@@ -30,7 +30,8 @@ impl PeppersService for PepperService {
         &self,
         request: Request<FetchPeppersRequest>,
     ) -> Result<Response<FetchPeppersResponse>, Status> {
-        let member = self.peers.authorize(&request)?.member();
+        let feed = self.peers.authorize(&request)?.feed();
+        let member = feed.member;
         let admission = &self.peers.context.links.admission;
         let _permit = admission.admit_pull(member).map_err(|error| self.peers.rejected(error))?;
         self.peers.check_consortium(member, &request.into_inner().consortium)?;
@@ -38,8 +39,11 @@ impl PeppersService for PepperService {
         // A pepper is distributed before the version that names it, which may remove the caller.
         let charters = self.peers.context.charters.now();
         let peppers = self.peppers.all().filter(|(epoch, pepper)| {
-            let mut chain = charters.chain().iter();
-            chain.any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
+            // A displaced version's pepper is withheld from the feeds that it would have ended.
+            charters
+                .known()
+                .filter(|it| it.feed(feed).is_none_or(|named| named.last.is_none()))
+                .any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
         });
         let peppers =
             peppers.map(|(epoch, pepper)| EpochPepper { epoch, pepper: pepper.reveal().to_vec() });

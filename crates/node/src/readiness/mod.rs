@@ -144,8 +144,8 @@ impl Readiness {
         let charters = self.charters.now();
         let now = fresh.clock.time(self.clock.now());
         let in_force = charters.at(now);
-        let lacks_pepper = !self.peppers.has(in_force)
-            || !self.peppers.missing_before(in_force.pepper_epoch, &charters).is_empty();
+        let lacks_pepper =
+            !self.peppers.has(in_force) || !self.peppers.missing_old(&charters, now).is_empty();
         let is_removed = charters.feed(self.feed).is_none_or(|feed| feed.last.is_some());
         let is_outdated = fresh.unreadable_charter.is_some();
         let lacks_records = fresh.sync.is_behind

@@ -95,7 +95,7 @@ impl Operator for OperatorService {
             charters: Some(charter_status(&charters, &self.links.mailbox(), self.me, self.now())),
             stepped_clock: self.clock.stepped().is_some(),
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
-            missing_old_peppers: self.peppers.missing_before(self.epoch(), &charters),
+            missing_old_peppers: self.peppers.missing_old(&charters, self.now()),
             loss: report.loss.as_ref().map(|row| self.loss(row)),
             disk: Some(self.disk_space()),
             not_listening,

@@ -6,6 +6,7 @@ use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
 use toml_edit::{DocumentMut, InlineTable, Item, Value};
 
@@ -18,7 +19,10 @@ pub(super) fn relative_to(config: &Path, path: &Path) -> String {
 }
 
 /// Sets `pepper` in a configuration file to these files, by epoch.
-pub(super) fn set_peppers(config: &Path, files: &BTreeMap<u32, PathBuf>) -> anyhow::Result<()> {
+pub(super) fn set_peppers(
+    config: &Path,
+    files: &BTreeMap<PepperKey, PathBuf>,
+) -> anyhow::Result<()> {
     let mut names = InlineTable::new();
     for (epoch, file) in files {
         names.insert(epoch.to_string(), relative_to(config, file).into());

@@ -9,6 +9,7 @@ use clap::Args;
 use interlock_engine::charter::Charters;
 use interlock_node::Config;
 use interlock_node::config::secret;
+use interlock_node::custody::peppers::PepperKey;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
 use interlock_node::transport::Tcp;
 use interlock_record::{Digest, FeedId, FeedNumber, Pepper, Signer, hex};
@@ -46,8 +47,8 @@ pub(crate) struct FetchPepper {
 struct Fetched {
     /// The newest version that the node knows.
     charter_version: u32,
-    /// The files of the peppers that the node lacked, by epoch.
-    added: BTreeMap<u32, PathBuf>,
+    /// The files of the peppers that the node lacked, by their key in the setting `pepper`.
+    added: BTreeMap<String, PathBuf>,
     /// The epochs whose peppers no member provided.
     missing: Vec<u32>,
     /// Whether the configuration file was changed.
@@ -56,7 +57,7 @@ struct Fetched {
 
 /// A pepper that the configuration lacks.
 struct Wanted {
-    epoch: u32,
+    key: PepperKey,
     check: Digest,
     /// Where to save it. If the file exists, it has this pepper.
     file: PathBuf,
@@ -94,19 +95,20 @@ impl FetchPepper {
                 wanted.iter().partition(|it| it.file.exists());
             let fetched = Fetched {
                 charter_version: charters.newest().version,
-                added: added.iter().map(|it| (it.epoch, it.file.clone())).collect(),
-                missing: missing.iter().map(|it| it.epoch).collect(),
+                added: added.iter().map(|it| (it.key.to_string(), it.file.clone())).collect(),
+                missing: missing.iter().map(|it| it.key.epoch).collect(),
                 configured: self.out.is_none() && !added.is_empty(),
             };
-            for (epoch, new) in &fetched.added {
-                if files.get(epoch).is_some_and(|old| old.exists() && old != new) {
+            for Wanted { key, file, .. } in &added {
+                if files.get(key).is_some_and(|old| old.exists() && old != file) {
                     say(&format!(
-                        "warning: the node had a wrong pepper for epoch {epoch}. Customers miss their flags until you import them again, and doctor cannot detect that"
+                        "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again, and doctor cannot detect that"
                     ));
                 }
             }
             if fetched.configured {
-                files.extend(fetched.added.clone());
+                files.retain(|_, file| added.iter().all(|it| it.file != *file));
+                files.extend(added.iter().map(|it| (it.key, it.file.clone())));
                 set_peppers(path, &files)?;
             }
             output.result(&fetched)?;
@@ -115,32 +117,47 @@ impl FetchPepper {
     }
 }
 
-/// The peppers that take effect at some time, and that the configured `files` lack.
+/// The peppers that may be used at some time, and that `files` lacks or has under a wrong key.
 fn wanted(
     config: &Config,
     charters: &Charters,
-    files: &BTreeMap<u32, PathBuf>,
+    files: &BTreeMap<PepperKey, PathBuf>,
     directory: &Path,
 ) -> anyhow::Result<Vec<Wanted>> {
-    let named: BTreeMap<u32, Digest> =
-        charters.scheduled().iter().map(|it| (it.pepper_epoch, it.pepper_check)).collect();
-    let mut wanted = Vec::new();
-    for (epoch, check) in named {
-        let is_right = |file: &Path| {
-            anyhow::Ok(Pepper::from_bytes(*secret(file, config.secret_access())?).check() == check)
-        };
-        if let Some(file) = files.get(&epoch)
-            && file.try_exists()?
-            && is_right(file)?
+    let check_of = |file: &Path| -> anyhow::Result<Option<Digest>> {
+        let bytes = file.try_exists()?.then(|| secret(file, config.secret_access())).transpose()?;
+        Ok(bytes.map(|it| Pepper::from_bytes(*it).check()))
+    };
+    let mut held: BTreeMap<PepperKey, Digest> = BTreeMap::new();
+    for (key, file) in files {
+        held.extend(check_of(file)?.map(|check| (*key, check)));
+    }
+    let scheduled = charters.scheduled().iter();
+    let mut needed: BTreeMap<PepperKey, Digest> =
+        scheduled.map(|it| (PepperKey::scheduled(it.pepper_epoch), it.pepper_check)).collect();
+    for charter in charters.discarded() {
+        if !config.unused_pepper_epochs.contains(&charter.pepper_epoch)
+            && needed.values().all(|it| *it != charter.pepper_check)
         {
-            continue;
+            needed.insert(PepperKey::discarded(charter), charter.pepper_check);
         }
-        let mut name = format!("pepper.{epoch}");
-        // Another pepper is never overwritten, because a conflicting version may name it.
-        while directory.join(&name).try_exists()? && !is_right(&directory.join(&name))? {
-            name = format!("{name}.{}", hex(&check.0[..4]));
+    }
+    let mut wanted = Vec::new();
+    for (&key, &check) in needed.iter().filter(|&(key, check)| held.get(key) != Some(check)) {
+        let misplaced = held.iter().find(|&(key, it)| *it == check && needed.get(key) != Some(it));
+        let mut file = match misplaced {
+            Some((old, _)) => files[old].clone(),
+            None => directory.join(format!("pepper.{}", key.epoch)),
+        };
+        if check_of(&file)? != Some(check) {
+            let mut name = format!("pepper.{key}");
+            // Another pepper is never overwritten, because a conflicting version may name it.
+            while check_of(&directory.join(&name))?.is_some_and(|it| it != check) {
+                name = format!("{name}.{}", hex(&check.0[..4]));
+            }
+            file = directory.join(name);
         }
-        wanted.push(Wanted { epoch, check, file: directory.join(name) });
+        wanted.push(Wanted { key, check, file });
     }
     Ok(wanted)
 }
@@ -175,6 +192,13 @@ async fn fetch(
     if found.len() < wanted.len() {
         for response in responses {
             say(&format!("{}: its node did not provide the pepper", response.from));
+            let merged = charters.clone().with_all(response.from.as_str(), &response.charters);
+            if merged.is_ok_and(|it| it.newest().id() != charters.newest().id()) {
+                say(&format!(
+                    "{0} has a newer charter version. If your node cannot start, replace its charter file with the output of `interlock charter export` at {0}, and run this again",
+                    response.from
+                ));
+            }
         }
         for failure in failed {
             say(&format!("{}: {}", failure.member, printable(&failure.why)));
@@ -185,8 +209,9 @@ async fn fetch(
 
 impl Wanted {
     fn find_in(&self, response: &JoinResponse) -> Option<Secret> {
-        let pepper = response.peppers.as_ref()?.get(&self.epoch)?;
-        (pepper.check() == self.check).then(|| Zeroizing::new(*pepper.reveal()))
+        let (_, pepper) =
+            response.peppers.as_ref()?.iter().find(|(_, it)| it.check() == self.check)?;
+        Some(Zeroizing::new(*pepper.reveal()))
     }
 }
 
@@ -198,7 +223,7 @@ impl fmt::Display for Fetched {
         }
         for epoch in &self.missing {
             lines.push(format!(
-                "no member provided the pepper of epoch {epoch}. Its proposer must first save it as pepper.{epoch} beside its configuration, run this command, and restart its node"
+                "no member provided the pepper of epoch {epoch}. Its proposer must first save it as pepper.{epoch} beside its configuration, run this command, and restart its node. If the pepper was superseded or displaced, and no member ever installed it, set unused_pepper_epochs = [{epoch}]"
             ));
         }
         if lines.is_empty() {
@@ -222,9 +247,9 @@ mod tests {
     #[test]
     fn a_pepper_that_the_charter_does_not_name_is_ignored() {
         let check = Pepper::from_bytes([1; 32]).check();
-        let wanted = Wanted { epoch: 2, check, file: PathBuf::new() };
+        let wanted = Wanted { key: PepperKey::scheduled(2), check, file: PathBuf::new() };
         let found = [1, 9].map(|byte| {
-            let peppers = Some(BTreeMap::from([(2, Pepper::from_bytes([byte; 32]))]));
+            let peppers = Some(vec![(2, Pepper::from_bytes([byte; 32]))]);
             let from = "acme".parse().expect("a member id");
             wanted.find_in(&JoinResponse { from, charters: Vec::new(), peppers }).is_some()
         });

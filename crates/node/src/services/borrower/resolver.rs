@@ -96,7 +96,7 @@ impl ReadContext {
             names,
             spellings: OnceLock::new(),
             foreign_numbers: OnceLock::new(),
-            missing_pepper: self.peppers.missing_before(epoch, &charters).pop(),
+            missing_pepper: self.peppers.missing_old(&charters, now).pop(),
             customers,
         })
     }

@@ -185,7 +185,7 @@ impl Propose {
             next.add_member(&request.member)?;
         }
         self.members.apply(&mut next, &ends)?;
-        self.common.apply(&previous, &mut next)?;
+        self.common.apply(&known, &mut next)?;
         let text = next.text();
         let charter = Charter::parse("the draft", &text).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {}", error.message))
@@ -332,7 +332,7 @@ impl MemberChanges {
 }
 
 impl CommonChanges {
-    fn apply(&self, previous: &Charter, next: &mut NextDocument) -> anyhow::Result<()> {
+    fn apply(&self, known: &CharterFile, next: &mut NextDocument) -> anyhow::Result<()> {
         if let Some(file) = &self.policy {
             let text = read_text(file)?;
             // Read as a policy first: its errors have the lines of its own file.
@@ -344,7 +344,10 @@ impl CommonChanges {
         }
         if let Some(file) = &self.pepper {
             let pepper = Pepper::from_bytes(*read_secret(file)?);
-            next.set("pepper_epoch", value(i64::from(previous.pepper_epoch) + 1));
+            let last = schedule::displaced_pepper_epoch(known)
+                .unwrap_or(0)
+                .max(known.newest().pepper_epoch);
+            next.set("pepper_epoch", value(i64::from(last) + 1));
             next.set("pepper_check", value(pepper.check().to_string()));
         }
         let numbers =

@@ -93,9 +93,26 @@ pub(super) fn superseding(
     }
 }
 
+/// The highest epoch of a pepper that only unresolved versions with rules 4 name.
+pub(super) fn displaced_pepper_epoch(known: &CharterFile) -> Option<u32> {
+    let CharterFile::Chain(chain) = known else { return None };
+    let mut displaced = chain.charters.unresolved();
+    displaced.retain(|it| it.rules >= SUPERSEDE_RULES);
+    displaced.retain(|it| {
+        chain.charters.chain().iter().all(|held| held.pepper_check != it.pepper_check)
+    });
+    displaced.iter().map(|it| it.pepper_epoch).max()
+}
+
 /// Refuses an attempt to cancel a pending pepper, and says what a draft means for the pepper.
 pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
     let (previous, epoch) = (known.newest(), next.pepper_epoch);
+    // Nodes record only the epoch of a customer's tags, so only a new one shows who is outdated.
+    if !next.resolves.is_empty() && displaced_pepper_epoch(known).is_some_and(|it| it >= epoch) {
+        return Err(Failure::bad_input(
+            "--resolves: a displaced version names another pepper, under which members may have imported their customers. Add --pepper to start a new epoch",
+        ));
+    }
     let is_superseding = next.effective_from <= previous.effective_from;
     let mut earlier = scheduled(known);
     earlier.retain(|it| it.effective_from < next.effective_from);
@@ -108,6 +125,12 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
         say(&format!(
             "note: keep the pepper as pepper.{epoch} beside your node's configuration. Once this version is applied, you and then every other member run `interlock key fetch-pepper` and restart, before it takes effect"
         ));
+        let replaced = previous.pepper_epoch;
+        if is_superseding && earlier.last().is_some_and(|it| it.pepper_epoch < replaced) {
+            say(&format!(
+                "warning: nodes still need the superseded pepper of epoch {replaced}, because one may use it before this version arrives. If no member has installed it, each sets unused_pepper_epochs = [{replaced}]"
+            ));
+        }
     } else if is_superseding && earlier.last().is_some_and(|it| it.pepper_epoch < epoch) {
         say(&format!(
             "warning: the pepper of epoch {epoch} still takes effect, because a rotation cannot be cancelled. To replace that pepper, add --pepper"

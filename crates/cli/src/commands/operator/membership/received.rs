@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use interlock_node::custody::peppers::PepperKey;
 use interlock_node::peers::joining::JoinResponse;
 use zeroize::Zeroizing;
 
@@ -18,6 +19,7 @@ pub(super) fn secrets(
     chain: &Chain,
 ) -> anyhow::Result<Option<Vec<(u32, Secret)>>> {
     let Some(peppers) = &welcome.peppers else { return Ok(None) };
+    let peppers: BTreeMap<u32, _> = peppers.iter().map(|(epoch, it)| (*epoch, it)).collect();
     for charter in chain.charters.chain() {
         let pepper = peppers.get(&charter.pepper_epoch);
         if pepper.is_some_and(|pepper| pepper.check() != charter.pepper_check) {
@@ -51,7 +53,7 @@ pub(super) fn keep_peppers(
         if !path.exists() {
             replace(files, &path, |path| write_secret(path, pepper))?;
         }
-        paths.insert(*epoch, path);
+        paths.insert(PepperKey::scheduled(*epoch), path);
     }
     set_peppers(&files.config(), &paths)
 }

@@ -135,6 +135,15 @@ fn a_late_version_that_raises_the_rules_displaces_neither_a_longer_branch_nor_a_
 }
 
 #[test]
+fn a_displaced_version_may_have_been_used_unless_it_was_resolved_before_its_date() {
+    let base = extended(&charters(), 5, with_rules(4));
+    let known = taken(&extended(&base, 10, removing_d), &sign(next(&base, 30, same), "abc"));
+    assert_eq!(known.discarded().len(), 1);
+    let resolved = [29, 30].map(|secs| extended(&known, secs, resolving(&known.next_resolves())));
+    assert_eq!(resolved.map(|it| it.discarded().len()), [0, 1]);
+}
+
+#[test]
 fn a_fork_that_release_0_3_resolved_stays_resolved_with_its_longer_branch() {
     let base = charters();
     let long = [10, 11, 12].into_iter().fold(base.clone(), |it, secs| extended(&it, secs, same));
@@ -143,6 +152,7 @@ fn a_fork_that_release_0_3_resolved_stays_resolved_with_its_longer_branch() {
     let resolved = extended(&forked, 14, resolving(&rivals));
     assert_eq!((resolved.newest().version, resolved.unresolved().len()), (2, 0));
     assert_eq!(taken(&resolved, &sign(next(&long, 15, same), "abc")).unresolved().len(), 1);
+    assert_eq!(resolved.discarded().len(), 0);
     let raised = extended(&resolved, 15, with_rules(4));
     assert_eq!((resolved.may_advance_to(&raised), raised.unresolved().len()), (Ok(()), 0));
 }

@@ -21,7 +21,7 @@ use tokio_postgres::types::ToSql;
 use tokio_postgres::{AsyncMessage, Client, NoTls, Row, SimpleQueryMessage, Statement};
 
 use crate::Error;
-use crate::error::{describe, is_session_swapped};
+use crate::error::describe;
 use crate::servers::Servers;
 use crate::settings::{Address, Server};
 use crate::socket::Socket;
@@ -108,7 +108,7 @@ impl Session {
     }
 
     /// Runs one statement in a transaction of its own, and returns once that has been committed.
-    /// After the first use on a connection, this takes one round trip.
+    /// After the first use on a connection, this takes one round trip. A write that must last needs [`crate::durable!`].
     ///
     /// # Errors
     /// When the statement fails or times out.
@@ -163,13 +163,7 @@ impl Session {
             let before = connection.received_bytes.load(Relaxed);
             match timeout(TIMEOUT, &mut call).await {
                 Ok(Ok(answer)) => return Ok(answer),
-                Ok(Err(cause)) => {
-                    let error = Error::from_driver(&cause);
-                    if cause.code().is_some_and(is_session_swapped) {
-                        self.servers.note_pooler(error.clone());
-                    }
-                    break error;
-                }
+                Ok(Err(cause)) => break Error::from_driver(&cause),
                 Err(_) => {}
             }
             if connection.received_bytes.load(Relaxed).wrapping_sub(before) < MIN_PROGRESS_BYTES {

@@ -11,7 +11,7 @@ use tokio_postgres::types::FromSql;
 use crate::connection::{Parameters, Session};
 use crate::keys::random;
 use crate::servers::Servers;
-use crate::{Error, Head, Keys, Position, Settings};
+use crate::{Error, Head, Keys, Position, Settings, durable};
 
 pub(crate) const SCHEMA_VERSION: i32 = 1;
 
@@ -23,22 +23,27 @@ const HEAD: &str = "
         halted
     FROM interlock_head WHERE id = 1";
 
-const HALT: &str = "
-    UPDATE interlock_head
+const HALT: &str = concat!(
+    "UPDATE interlock_head
     SET halted = coalesce(halted, $2), leader = NULL, token = NULL, successor = NULL,
         version = version + 1
-    WHERE id = 1 AND cluster = $1 RETURNING id";
+    WHERE id = 1 AND cluster = $1 AND ",
+    durable!(),
+    " RETURNING id"
+);
 
 /// Halts a log that certainly lacks the position `$3`, `$4`. The test is a part of the statement, which
 /// may reach another server than the one that was found to lack it.
-pub(crate) const HALT_IF_LACKING: &str = "
-    UPDATE interlock_head
+pub(crate) const HALT_IF_LACKING: &str = concat!(
+    "UPDATE interlock_head
     SET halted = coalesce(halted, $2), leader = NULL, token = NULL, successor = NULL,
         version = version + 1
     WHERE id = 1 AND cluster = $1 AND (
         step < $3 OR (step = $3 AND hash <> $4)
-        OR EXISTS (SELECT FROM interlock_steps WHERE step = $3 + 1 AND previous_hash <> $4))
-    RETURNING id";
+        OR EXISTS (SELECT FROM interlock_steps WHERE step = $3 + 1 AND previous_hash <> $4)) AND ",
+    durable!(),
+    " RETURNING id"
+);
 
 /// Has a row if the log certainly lacks the position `$2`, `$3`.
 pub(crate) const LACKS: &str = "
@@ -47,8 +52,10 @@ pub(crate) const LACKS: &str = "
         step < $2 OR (step = $2 AND hash <> $3)
         OR EXISTS (SELECT FROM interlock_steps WHERE step = $2 + 1 AND previous_hash <> $3))";
 
-const AMEND_HALT: &str =
-    "UPDATE interlock_head SET halted = $3 WHERE id = 1 AND cluster = $1 AND halted = $2";
+const AMEND_HALT: &str = concat!(
+    "UPDATE interlock_head SET halted = $3 WHERE id = 1 AND cluster = $1 AND halted = $2 AND ",
+    durable!()
+);
 
 /// The size of a trial step. It needs new pages, so that it fails on a full disk.
 const TRIAL_BYTES: usize = 32 << 10;
@@ -106,13 +113,11 @@ impl Database {
     }
 
     /// Finds out whether the log would take a step, by inserting one and rolling back. Needs no lease.
-    /// It also fails for a while after any statement has shown signs of a transaction pooler, and
-    /// while another server has a cluster that has replaced this one.
+    /// It also fails while another server has a cluster that has replaced this one.
     ///
     /// # Errors
     /// [`Error::Refused`], [`Error::Unavailable`] or [`Error::NotInitialised`].
     pub async fn check_writable(&self) -> Result<(), Error> {
-        self.servers.check_no_pooler()?;
         self.servers.check_not_replaced()?;
         // A number of its own, so that it waits for no other node's trial.
         let step = -1 - i64::from(u32::from_be_bytes(random()));
@@ -147,12 +152,13 @@ impl Database {
         let start = Position::start(keys.cluster());
         let epoch = keys.oldest_epoch();
         let script = format!(
-            "{drop}{schema}
+            "SELECT {durable};{drop}{schema}
             INSERT INTO interlock_head
                 (id, schema_version, cluster, hash, epoch, oldest_epoch, state_epoch)
             VALUES (1, {SCHEMA_VERSION}, decode('{cluster}', 'hex'), decode('{hash}', 'hex'),
                 {epoch}, {epoch}, {epoch});
             INSERT INTO interlock_epochs (epoch) VALUES ({epoch})",
+            durable = durable!(),
             drop = if replace { DROP } else { "" },
             schema = include_str!("schema.sql"),
             cluster = hex(&start.cluster),

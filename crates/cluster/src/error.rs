@@ -79,18 +79,13 @@ fn is_outage(code: &SqlState) -> bool {
         || [SqlState::READ_ONLY_SQL_TRANSACTION, SqlState::LOCK_NOT_AVAILABLE].contains(code)
 }
 
-/// Whether the code shows that a statement has reached another session than the one that prepared it.
-pub(crate) fn is_session_swapped(code: &SqlState) -> bool {
-    [SqlState::INVALID_SQL_STATEMENT_NAME, SqlState::DUPLICATE_PSTATEMENT].contains(code)
-}
-
 /// The driver's error with its causes, but without the server's details, which may quote rows.
 pub(crate) fn describe(error: &tokio_postgres::Error) -> String {
     if let Some(error) = error.as_db_error() {
         let hint = match *error.code() {
             SqlState::LOCK_NOT_AVAILABLE => " (is a commit waiting for a synchronous standby?)",
-            ref code if is_session_swapped(code) => {
-                " (is cluster.database a transaction pooler? Connect directly, or use session pooling)"
+            SqlState::INVALID_SQL_STATEMENT_NAME | SqlState::DUPLICATE_PSTATEMENT => {
+                " (is the database behind a transaction pooler? Connect directly, or use session pooling)"
             }
             _ => "",
         };

@@ -10,7 +10,7 @@ use crate::connection::{Parameters, Session};
 use crate::database::{SCHEMA_VERSION, bigint, column, unsigned};
 use crate::keys::random;
 use crate::log::open_state;
-use crate::{Database, Error, Head, Keys, Position};
+use crate::{Database, Error, Head, Keys, Position, durable};
 
 /// How long a node must see the same [`Head::version`] before it takes over.
 pub const LEASE: Duration = Duration::from_secs(3);
@@ -24,37 +24,46 @@ pub const MAX_STATE_BYTES: usize = 1 << 20;
 /// The holder regards its lease as over this much earlier, because clocks run at different rates.
 const MARGIN: Duration = Duration::from_millis(250);
 
-const ACQUIRE: &str = "
-    UPDATE interlock_head
+const ACQUIRE: &str = concat!(
+    "UPDATE interlock_head
     SET term = term + 1, version = version + 1, leader = $5, token = $6, successor = NULL,
         continuous = server IS NOT DISTINCT FROM here.name, server = here.name,
         epoch = greatest(epoch, $7)
     FROM (SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()),
         pg_relation_filepath('interlock_head')) AS name) here
     WHERE id = 1 AND cluster = $1 AND version = $2 AND hash = $3 AND schema_version = $4
-        AND halted IS NULL
-    RETURNING term, continuous, epoch, state_epoch, state";
+        AND halted IS NULL AND ",
+    durable!(),
+    " RETURNING term, continuous, epoch, state_epoch, state"
+);
 
-const APPEND: &str = "
-    WITH head AS (
+const APPEND: &str = concat!(
+    "WITH head AS (
         UPDATE interlock_head
         SET step = step + 1, version = version + 1, state_epoch = $6, state = $7, hash = $8
-        WHERE id = 1 AND cluster = $1 AND term = $2 AND token = $3 AND step = $4 AND hash = $5
-        RETURNING step, epoch
+        WHERE id = 1 AND cluster = $1 AND term = $2 AND token = $3 AND step = $4 AND hash = $5 AND ",
+    durable!(),
+    " RETURNING step, epoch
     ), appended AS (
         INSERT INTO interlock_steps (step, term, epoch, previous_hash, payload)
         SELECT step, $2, $6, $5, $9::bytea FROM head
     )
-    SELECT epoch FROM head";
+    SELECT epoch FROM head"
+);
 
-const RENEW: &str = "
-    UPDATE interlock_head SET version = version + 1, state_epoch = $6, state = $7
-    WHERE id = 1 AND cluster = $1 AND term = $2 AND token = $3 AND step = $4 AND hash = $5
-    RETURNING epoch";
+const RENEW: &str = concat!(
+    "UPDATE interlock_head SET version = version + 1, state_epoch = $6, state = $7
+    WHERE id = 1 AND cluster = $1 AND term = $2 AND token = $3 AND step = $4 AND hash = $5 AND ",
+    durable!(),
+    " RETURNING epoch"
+);
 
-const RELEASE: &str = "
-    UPDATE interlock_head SET version = version + 1, leader = NULL, token = NULL, successor = $4
-    WHERE id = 1 AND cluster = $1 AND term = $2 AND token = $3 RETURNING id";
+const RELEASE: &str = concat!(
+    "UPDATE interlock_head SET version = version + 1, leader = NULL, token = NULL, successor = $4
+    WHERE id = 1 AND cluster = $1 AND term = $2 AND token = $3 AND ",
+    durable!(),
+    " RETURNING id"
+);
 
 /// The right to append to the log, for one term.
 pub struct Lease {

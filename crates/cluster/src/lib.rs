@@ -8,6 +8,7 @@
 mod certificate;
 mod connection;
 mod database;
+mod durable;
 mod error;
 mod keys;
 mod lease;

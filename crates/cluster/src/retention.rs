@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use interlock_record::Time;
 
 use crate::database::column;
-use crate::{Database, Error};
+use crate::{Database, Error, durable};
 
 /// An epoch is due slightly more often than 24 times per retention period, so that a caller with
 /// that interval never misses one.
@@ -17,8 +17,8 @@ const MAX_DELETE_TIME: Duration = Duration::from_secs(10);
 /// An epoch has expired once its successor is older than the retention period. The epoch of the
 /// leader's last write never expires, because the leader may still encrypt under it. The head is
 /// locked only if it changes.
-const ADVANCE: &str = "
-    WITH due AS (
+const ADVANCE: &str = concat!(
+    "WITH due AS (
         SELECT coalesce(max(started_at) <= now() - make_interval(secs => $1), true)::integer AS new,
             coalesce(max(epoch) FILTER (WHERE started_at <= now() - make_interval(secs => $2)), 0)
                 AS oldest
@@ -29,23 +29,27 @@ const ADVANCE: &str = "
             oldest_epoch = greatest(oldest_epoch, least(due.oldest, state_epoch))
         FROM due
         WHERE id = 1 AND halted IS NULL
-            AND (due.new = 1 OR least(due.oldest, state_epoch) > oldest_epoch)
-        RETURNING epoch, oldest_epoch, due.new
+            AND (due.new = 1 OR least(due.oldest, state_epoch) > oldest_epoch) AND ",
+    durable!(),
+    " RETURNING epoch, oldest_epoch, due.new
     ), expired AS (
         DELETE FROM interlock_epochs WHERE epoch < (SELECT oldest_epoch FROM head)
     )
-    INSERT INTO interlock_epochs (epoch) SELECT epoch FROM head WHERE new = 1";
+    INSERT INTO interlock_epochs (epoch) SELECT epoch FROM head WHERE new = 1"
+);
 
 /// Epochs never decrease along the log, so this deletes a prefix.
-const DELETE: &str = "
-    WITH deleted AS (
+const DELETE: &str = concat!(
+    "WITH deleted AS (
         DELETE FROM interlock_steps
         WHERE step >= (SELECT min(step) FROM interlock_steps)
             AND step < (SELECT min(step) FROM interlock_steps) + $1::bigint
-            AND epoch < (SELECT oldest_epoch FROM interlock_head WHERE id = 1)
-        RETURNING step
+            AND epoch < (SELECT oldest_epoch FROM interlock_head WHERE id = 1) AND ",
+    durable!(),
+    " RETURNING step
     )
-    SELECT count(*) FROM deleted";
+    SELECT count(*) FROM deleted"
+);
 
 const STARTED_AT: &str =
     "SELECT (extract(epoch FROM min(started_at)) * 1e6)::bigint AS micros FROM interlock_epochs";

@@ -7,17 +7,19 @@ use tokio_postgres::Row;
 
 use crate::connection::Parameters;
 use crate::database::{bigint, column, unsigned};
-use crate::{Database, Error};
+use crate::{Database, Error, durable};
 
-const REGISTER: &str = "
-    WITH expired AS (
+const REGISTER: &str = concat!(
+    "WITH expired AS (
         DELETE FROM interlock_nodes WHERE name <> $1 AND registered_at < now() - interval '30 days'
     )
-    INSERT INTO interlock_nodes (name, address, version, step, eligible) VALUES ($1, $2, $3, $4, $5)
-    ON CONFLICT (name) DO UPDATE
-    SET address = $2, version = $3, step = $4, eligible = $5, registered_at = now()";
+    INSERT INTO interlock_nodes (name, address, version, step, eligible) SELECT $1, $2, $3, $4, $5 WHERE ",
+    durable!(),
+    " ON CONFLICT (name) DO UPDATE
+    SET address = $2, version = $3, step = $4, eligible = $5, registered_at = now()"
+);
 
-const REMOVE: &str = "DELETE FROM interlock_nodes WHERE name = $1";
+const REMOVE: &str = concat!("DELETE FROM interlock_nodes WHERE name = $1 AND ", durable!());
 
 /// One row per node, or a single row without a node. The head's `server` is the start time of the
 /// process and the table's file. `VACUUM FULL` and `TRUNCATE` change that file too, but unlike a new

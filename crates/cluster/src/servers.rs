@@ -7,7 +7,7 @@
 
 use std::cmp::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::runtime::Handle;
 use tokio::task::JoinSet;
@@ -23,9 +23,6 @@ const COMPARE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// How long the halt of another server may take. It is a part of the comparison.
 const HALT_TIMEOUT: Duration = Duration::from_millis(200);
-
-/// How long a sign of a transaction pooler counts. Most statements get through one by chance.
-const POOLER_SUSPECTED_FOR: Duration = Duration::from_secs(30);
 
 const PROGRESS: &str = "
     SELECT cluster, step, hash, term, version, halted IS NOT NULL AS is_halted,
@@ -58,8 +55,6 @@ struct State {
     position: Option<Position>,
     /// Grows when the primary falls silent or changes. Older connections are not used again.
     generation: usize,
-    /// The last error that a transaction pooler has caused, and when.
-    pooler: Option<(Error, Instant)>,
     /// Whether the last comparison found a cluster on another server that has replaced the primary's.
     is_replaced: bool,
 }
@@ -94,7 +89,6 @@ impl Servers {
             primary: None,
             position: None,
             generation: 0,
-            pooler: None,
             is_replaced: false,
         };
         Ok(Arc::new(Self { reload, runtime, state: Mutex::new(state) }))
@@ -115,17 +109,6 @@ impl Servers {
         if previous.is_none_or(|it| it.cluster != position.cluster) && state.list.len() > 1 {
             (state.primary, state.generation) = (None, state.generation + 1);
         }
-    }
-
-    pub(crate) fn note_pooler(&self, error: Error) {
-        self.state().pooler = Some((error, Instant::now()));
-    }
-
-    /// Fails if a transaction pooler has recently broken a statement.
-    pub(crate) fn check_no_pooler(&self) -> Result<(), Error> {
-        let recent =
-            self.state().pooler.clone().filter(|(_, at)| at.elapsed() < POOLER_SUSPECTED_FOR);
-        recent.map_or(Ok(()), |(error, _)| Err(error))
     }
 
     /// Fails if the primary's cluster has been replaced. Leading it too could fork the member's feed.

@@ -35,6 +35,22 @@ wal_keep_size = 256MB
 wal_retrieve_retry_interval = 100ms
 ";
 
+const LOSE_SESSION_SETTINGS: &str = "
+CREATE FUNCTION require_durable() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+    level text := current_setting('synchronous_commit');
+BEGIN
+    ASSERT level <> 'off', 'this commit is not durable: ' || current_query();
+    PERFORM set_config('synchronous_commit', 'off', false), set_config('synchronous_commit', level, true);
+    RETURN NULL;
+END $$;
+DO $$ DECLARE name text; BEGIN
+    FOR name IN SELECT tablename FROM pg_tables WHERE schemaname = 'public' LOOP
+        EXECUTE format('CREATE CONSTRAINT TRIGGER require_durable AFTER INSERT OR UPDATE OR DELETE ON %I
+            INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION require_durable()', name);
+    END LOOP;
+END $$";
+
 /// Whether a primary's commits wait for a standby.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Replication {
@@ -155,6 +171,12 @@ impl Postgres {
         let value = value.replace('\'', "''");
         self.sql("postgres", &format!("ALTER SYSTEM SET {name} = '{value}'"))?;
         self.sql("postgres", "SELECT pg_reload_conf()").map(drop)
+    }
+
+    /// Imitates a transaction pooler: after each write to one of the existing tables, the session has
+    /// `synchronous_commit = off`. A commit with that setting fails.
+    pub fn lose_session_settings(&self, database: &str) -> io::Result<()> {
+        self.sql(database, LOSE_SESSION_SETTINGS).map(drop)
     }
 
     /// Writes a file into the data directory that only the server can read.

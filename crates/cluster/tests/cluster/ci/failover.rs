@@ -196,14 +196,10 @@ async fn a_trial_step_leaves_nothing_and_a_pooler_is_named() -> Outcome {
         CREATE TRIGGER pooled BEFORE INSERT ON interlock_steps EXECUTE FUNCTION refuse()",
     )?;
     let appended = it.lead("a").await?.append(b"", b"").await.map(drop);
-    // That the next statement would get through is no reason to elect a leader.
-    it.sql("DROP TRIGGER pooled ON interlock_steps")?;
-    for result in [appended, it.database.check_writable().await] {
-        assert!(
-            matches!(&result, Err(Error::Refused(why)) if why.contains("transaction pooler")),
-            "{result:?}"
-        );
-    }
+    assert!(
+        matches!(&appended, Err(Error::Refused(why)) if why.contains("transaction pooler")),
+        "{appended:?}"
+    );
     Ok(())
 }
 

@@ -2,6 +2,7 @@
 
 mod certificates;
 mod connecting;
+mod durability;
 mod failover;
 mod fencing;
 mod log;

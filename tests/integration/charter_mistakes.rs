@@ -46,16 +46,6 @@ async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_beh
 }
 
 #[tokio::test]
-async fn raising_the_rules_warns_of_what_is_not_checked() {
-    let consortium = Consortium::start_governed(&["acme"], 1).await;
-    let acme = &consortium.nodes[0];
-    let (draft, proposed) = consortium.propose(acme, &["--rules", "4"]);
-    assert_eq!(proposed["newer_rules"]["not_checked"][1], "the counter");
-    let applied = consortium.apply(acme, &draft, &["acme"]);
-    assert!(applied.stderr.contains("standbys and the counter are not checked"), "{applied:?}");
-}
-
-#[tokio::test]
 async fn a_late_replacement_is_refused_and_raises_the_alarm_if_a_peer_sends_it() {
     let members = ["acme", "bolt"];
     let consortium = Consortium::found_governed(&members, |_| String::new());

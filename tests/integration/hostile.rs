@@ -172,7 +172,7 @@ pub(crate) fn reason(status: &Status) -> String {
 /// An open stream to a node.
 pub(crate) struct Stream {
     frames: mpsc::Sender<peer::PushFrame>,
-    answers: Streaming<peer::ReplyFrame>,
+    pub(crate) answers: Streaming<peer::ReplyFrame>,
 }
 
 impl Stream {

@@ -11,7 +11,7 @@ use interlock_wire::v1::{self, Severity};
 use tonic::Code;
 
 use crate::calls::{flag, raising, tag};
-use crate::consortium::Consortium;
+use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::hostile::reason;
 use crate::node::{Node, program};
@@ -185,6 +185,8 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     .await;
     let status = acme.platform().await.raise_flags(keyed(2)).await.expect_err("there is no room");
     assert_eq!((status.code(), reason(&status).as_str()), (Code::ResourceExhausted, "DISK_FULL"));
+    let person = format!("--id-number {}", crate::importing::person(1));
+    acme.ask(&format!("activity check {person} --case-ref A-1 --allow-unrecorded")).success();
     bolt.raise(flag(tag(3), Severity::High)).await;
     assert_eq!(acme.decision(tag(1)).await.announced(), v1::Measure::Review, "it answers");
     assert_eq!(acme.decision(tag(3)).await.announced(), v1::Measure::None);
@@ -196,4 +198,8 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     assert!(!raise(acme, keyed(2)).await.repeated_request);
     consortium.agreed().await;
     assert_eq!(acme.decision(tag(3)).await.announced(), v1::Measure::Review);
+    assert!(
+        run(&["export", "checks", "--node", &acme.api()]).contains("A-1"),
+        "the check has waited"
+    );
 }

@@ -69,6 +69,8 @@ mod ci {
         #[ignore = "needs PostgreSQL"]
         cluster: "guides/cluster" "guides/cluster-recovery";
         #[ignore = "needs PostgreSQL"]
+        counter_charter: "guides/counter-charter";
+        #[ignore = "needs PostgreSQL"]
         running_a_counter: "guides/running-a-counter";
     }
 
@@ -107,6 +109,7 @@ $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
     fn check_with_database(names: &[&str]) {
         let directory = tempfile::tempdir().expect("a temporary directory can be created");
         let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
+        postgres.set("fsync", "on").expect("the setting exists");
         super::check_edited(names, |text| text.replace(DATABASE, &postgres.url("postgres")));
     }
 }

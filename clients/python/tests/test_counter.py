@@ -55,6 +55,7 @@ def test_a_ring_is_checked_explained_and_disputed(sandbox: str) -> None:
     with Client(sandbox, deadline=30) as client:
         answer = client.check_application([*RING, phone("+99900000099")], "A-1")
         assert (answer.apply, answer.counts_unknown) == (Measure.REVIEW, False)
+        assert (answer.counts_partial, answer.counts_recovering) == (False, False)
         shared = {it.index: (it.id_type, it.review, it.windows[180]) for it in answer.shared_identifiers}
         assert shared[1] == (IdType.DEVICE, True, SharedCounts(29, 4, 8, capped=False))
         assert shared[2] == (IdType.PHONE, False, None)

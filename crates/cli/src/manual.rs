@@ -32,6 +32,7 @@ sections! {
     UPGRADE = "guides/upgrade.md", "Upgrade a node";
     NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";
     CHARTER_FORK = "reference/governance.md", "Conflicting charter versions";
+    COUNTER_IN_CHARTER = "guides/counter-charter.md", "Name the counter in the charter";
     COMMON_CHANGES = "guides/governance.md", "Common changes";
     LOST_FEED_KEY = "guides/feed-key.md", "If the key is lost or stolen";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
@@ -41,6 +42,8 @@ sections! {
     CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";
     CLUSTER_DATABASE = "guides/postgresql.md", "Replication";
     CLUSTER_SNAPSHOTS = "guides/postgresql.md", "Open snapshots";
+    DATABASE_DURABILITY = "guides/postgresql.md", "Durability";
+    DATABASE_POOLERS = "guides/postgresql.md", "Connections and poolers";
     CLUSTER_BALANCER = "guides/cluster.md", "HAProxy";
     CLUSTER_UPGRADES = "guides/cluster.md", "Upgrades and settings";
     CLUSTER_OUTAGES = "guides/cluster.md", "Outages";

@@ -29,8 +29,12 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::LoanRepaymentUnmatched => msg!(node_loan_repayment_unmatched),
         Code::MeasureInterrupted => msg!(node_measure_interrupted),
         Code::ReviewNoCustomers => msg!(node_review_no_customers),
+        Code::ReviewUnjudgedApplicants => {
+            msg!(node_review_unjudged, number = diagnostic.arg("count")?)
+        }
         Code::ReviewSimulated => msg!(node_review_simulated),
         Code::ReviewNewPepper => msg!(node_review_new_pepper),
+        Code::ReviewNewCounter => msg!(node_review_new_counter),
         Code::ReviewCounter => msg!(node_review_counter),
         Code::ReviewRecordsMissing => msg!(node_review_records_missing),
         Code::FlagNotRestored => msg!(node_flag_not_restored),

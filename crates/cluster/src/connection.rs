@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpStream, UnixStream, lookup_host};
 use tokio::runtime::Handle;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, OnceCell};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::timeout;
 use tokio_postgres::error::SqlState;
@@ -54,12 +54,14 @@ const SESSION: &str = "
             THEN set_config('synchronous_commit', 'on', false) END,
         extract(epoch FROM pg_postmaster_start_time())";
 
-pub(crate) type Parameters<'a> = &'a [&'a (dyn ToSql + Sync)];
+/// The parameters of a statement.
+pub type Parameters<'a> = &'a [&'a (dyn ToSql + Sync)];
 
 /// One connection, opened when it is first needed and again after a failure.
 pub struct Session {
     servers: Arc<Servers>,
     current: Mutex<Option<(usize, Arc<Connection>)>>,
+    pub(crate) is_pooled: OnceCell<bool>,
 }
 
 pub(crate) struct Connection {
@@ -98,7 +100,7 @@ impl From<Failure> for Error {
 
 impl Session {
     pub(crate) fn new(servers: &Arc<Servers>) -> Self {
-        Self { servers: Arc::clone(servers), current: Mutex::new(None) }
+        Self { servers: Arc::clone(servers), current: Mutex::new(None), is_pooled: OnceCell::new() }
     }
 
     /// Another connection to the same servers.

@@ -6,6 +6,7 @@
 //! takeover is attempted. Every write is a single statement, so a frozen node holds no lock.
 
 mod certificate;
+mod checks;
 mod connection;
 mod database;
 mod durable;
@@ -19,7 +20,8 @@ mod servers;
 mod settings;
 mod socket;
 
-pub use connection::Session;
+pub use checks::DatabaseChecks;
+pub use connection::{Parameters, Session};
 pub use database::Database;
 pub use error::Error;
 pub use keys::Keys;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tokio_postgres::Row;
 
+use crate::checks::server_columns;
 use crate::connection::Parameters;
 use crate::database::{bigint, column, unsigned};
 use crate::{Database, Error, durable};
@@ -23,24 +24,21 @@ const REMOVE: &str = concat!("DELETE FROM interlock_nodes WHERE name = $1 AND ",
 
 /// One row per node, or a single row without a node. The head's `server` is the start time of the
 /// process and the table's file. `VACUUM FULL` and `TRUNCATE` change that file too, but unlike a new
-/// table they leave one that is not named after the table's oid. Aurora replicates its storage instead
-/// of using standbys.
-const ROSTER: &str = "
-    SELECT synchronous, is_restarted, is_restored, snapshot_age,
+/// table they leave one that is not named after the table's oid.
+const ROSTER: &str = concat!(
+    "SELECT synchronous, is_restarted, is_restored, snapshot_age,
         (extract(epoch FROM now()) * 1000)::bigint AS now_ms, name, address, version, step, eligible,
         greatest(0, extract(epoch FROM now() - registered_at) * 1000)::bigint AS idle_ms
     FROM (
-        SELECT current_setting('synchronous_standby_names') <> ''
-                OR to_regproc('aurora_version') IS NOT NULL AS synchronous,
-            split_part(server, ' ', 1) <> extract(epoch FROM pg_postmaster_start_time())::text
+        SELECT split_part(server, ' ', 1) <> extract(epoch FROM pg_postmaster_start_time())::text
                 OR split_part(server, ' ', 2) <> pg_relation_filepath(tableoid) AS is_restarted,
             split_part(server, ' ', 2) <> pg_relation_filepath(tableoid)
-                AND pg_relation_filenode(tableoid) = tableoid AS is_restored,
-            (SELECT coalesce(max(greatest(age(backend_xmin), 0)), 0)::bigint FROM pg_stat_activity
-                WHERE datname IS NULL OR datname = current_database()) AS snapshot_age
-        FROM interlock_head WHERE id = 1
+                AND pg_relation_filenode(tableoid) = tableoid AS is_restored, ",
+    server_columns!(),
+    " FROM interlock_head WHERE id = 1
     ) server LEFT JOIN interlock_nodes ON registered_at >= now() - interval '30 days'
-    ORDER BY name";
+    ORDER BY name"
+);
 
 /// A node as it last registered itself.
 #[derive(Debug, Clone, PartialEq, Eq)]

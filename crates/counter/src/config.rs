@@ -14,11 +14,11 @@ use interlock_node::system::clock::Clock;
 use interlock_record::{Digest, MemberId, SigningKey, Span};
 use serde::Deserialize;
 
-use crate::server::{Limits, Options};
+use crate::options::{Limits, Options, read_charters};
 use crate::store::Store;
-use crate::worker::read_charters;
 
 const MIN_LOG_RETENTION: Span = Span::from_days(1);
+const MAX_RECOVERY_WINDOW: Span = Span::from_days(1);
 
 /// The settings in `counter.toml`. Paths are relative to the file.
 #[derive(Deserialize)]
@@ -41,6 +41,12 @@ pub struct Config {
     #[serde(default)]
     budgets: BTreeMap<MemberId, u64>,
     log_retention: Option<Span>,
+    dispute_allowance: Option<u64>,
+    #[serde(default)]
+    history: bool,
+    recovery_window: Option<Span>,
+    #[serde(default)]
+    accept_unproven: bool,
     /// Where metrics and probes are served.
     pub metrics: Option<MetricsConfig>,
 }
@@ -101,6 +107,11 @@ impl Config {
                 daily_entries: self.daily_entries.unwrap_or(defaults.daily_entries),
                 budgets: self.budgets.clone(),
                 log_retention: self.log_retention.unwrap_or(defaults.log_retention),
+                dispute_allowance: self.dispute_allowance.unwrap_or(defaults.dispute_allowance),
+                history: self.history,
+                recovery_window: self.recovery_window.unwrap_or(defaults.recovery_window),
+                accept_unproven: self.accept_unproven,
+                empty_grace: defaults.empty_grace,
             },
             clock: Clock::system(),
         })
@@ -114,6 +125,10 @@ impl Config {
         ensure!(
             self.log_retention.is_none_or(|it| it >= MIN_LOG_RETENTION),
             "log_retention: expected at least {MIN_LOG_RETENTION}"
+        );
+        ensure!(
+            self.recovery_window.is_none_or(|it| it <= MAX_RECOVERY_WINDOW),
+            "recovery_window: expected at most {MAX_RECOVERY_WINDOW}"
         );
         self.metrics.as_ref().map_or(Ok(()), MetricsConfig::check)
     }

@@ -1,7 +1,7 @@
 //! The counts in the answer to a check: lenders by the engine's rules, and the users of shared identifiers.
 
-use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::slice::from_ref;
 
 use interlock_engine::evidence::{Activity, Evidence};
 use interlock_engine::timeline::{
@@ -9,7 +9,7 @@ use interlock_engine::timeline::{
 };
 use interlock_record::{IdType, MemberId, Position, Span, hex};
 use interlock_wire::counter::{
-    Answer, Entry, Identifier, LinkRow, MAX_PEOPLE, MIN_PEOPLE, MetRule, time,
+    Answer, Entry, Identifier, LinkRow, MAX_PEOPLE, MIN_PEOPLE, MetRule, WINDOW_DAYS, time,
 };
 use interlock_wire::v1;
 use prost::Message as _;
@@ -18,8 +18,7 @@ use crate::index;
 use crate::store::{Query, Range};
 use crate::transaction::Transaction;
 
-const WINDOW_DAYS: [u16; 4] = [1, 7, 30, 180];
-/// How many of an identifier's links are read. The next limit applies if these have too few people.
+/// How many of an identifier's links are read: at first, if it has more, and if those are of too few people.
 pub(crate) const LINKS_READ: [usize; 3] = [MAX_PEOPLE as usize + 2, 128, 1_024];
 
 /// One of the people who have used an identifier.
@@ -61,7 +60,10 @@ impl Transaction {
         }
         let counted =
             self.evidence(person.iter().filter(|it| it.is_counted).flat_map(|it| &it.pseudonyms));
-        let coverage = Coverage { flags: at, activities: time(self.consortium.created_at) };
+        // A database that was set up again gets the earlier entries back from the nodes.
+        let created_at = time(self.consortium.created_at);
+        let activities = charters.counter().map_or(created_at, |it| it.from.min(created_at));
+        let coverage = Coverage { flags: at, activities };
         let attributes = attributes(&setting, &[&self.evidence(documents(person))], coverage, at);
         Answer {
             exempt: Vec::new(),
@@ -70,20 +72,37 @@ impl Transaction {
             rules,
             attributes: Some(v1::Attributes { overdue: Vec::new(), ..attributes.into() }),
             shared: shared.iter().map(|index| self.shared_identifier(person, *index)).collect(),
+            ..Answer::default()
         }
     }
 
     /// Asks for as many of an identifier's links as it takes to count its users.
     pub(crate) fn want_links(&self, person: &[Identifier], index: u32, query: &mut Query) {
-        for limit in LINKS_READ {
-            let ranges = link_ranges(&person[index as usize], limit);
-            let is_enough = ranges.iter().all(|it| self.cut_at(it).is_none())
-                || self.other_users(person, &ranges).len() == MAX_PEOPLE as usize;
-            query.ranges.extend(ranges);
-            if is_enough {
-                break;
+        query.ranges.extend(self.counted_ranges(person, &person[index as usize]));
+    }
+
+    /// The ranges to count, as far as those read so far show. Each pepper's links, and those with
+    /// defaults, have limits of their own, so that none displace others.
+    fn counted_ranges(&self, person: &[Identifier], identifier: &Identifier) -> Vec<Range> {
+        let [first, more, most] = LINKS_READ;
+        let mut ranges = Vec::new();
+        for pseudonym in &identifier.pseudonyms {
+            let newest = index::links(pseudonym, first);
+            if self.cut_at(&newest).is_some() {
+                for range in
+                    [index::links(pseudonym, more), index::defaulted_links(pseudonym, more)]
+                {
+                    if self.cut_at(&range).is_some()
+                        && self.other_users(person, from_ref(&range)).len() < MAX_PEOPLE as usize
+                    {
+                        ranges.push(Range { limit: most, ..range.clone() });
+                    }
+                    ranges.push(range);
+                }
             }
+            ranges.push(newest);
         }
+        ranges
     }
 
     fn evidence<'a>(&self, subjects: impl Iterator<Item = &'a Vec<u8>>) -> Evidence {
@@ -95,10 +114,7 @@ impl Transaction {
     fn shared_identifier(&self, person: &[Identifier], index: u32) -> v1::SharedIdentifier {
         let (identifier, policy) =
             (&person[index as usize], self.consortium.charters.policy_at(time(self.now)));
-        let mut read = LINKS_READ.into_iter().map(|limit| link_ranges(identifier, limit));
-        let ranges =
-            read.rfind(|ranges| ranges.iter().all(|it| self.has_read(it))).unwrap_or_default();
-        let users = self.other_users(person, &ranges);
+        let users = self.other_users(person, &self.counted_ranges(person, identifier));
         let windows = WINDOW_DAYS.map(|days| {
             let is_recent =
                 |(_, at): &&(MemberId, i64)| self.now - at < Span::from_days(days).micros();
@@ -108,6 +124,7 @@ impl Transaction {
             let [people, lenders, defaulted] =
                 [users().count(), lenders.len(), users().filter(|it| it.has_defaulted).count()]
                     .map(|count| u32::try_from(count).unwrap_or(MAX_PEOPLE));
+            let [people, defaulted] = [people, defaulted].map(|it| it.min(MAX_PEOPLE));
             let counts =
                 v1::SharedCounts { people, lenders, defaulted, capped: people == MAX_PEOPLE };
             v1::SharedWindow { days: days.into(), counts: (people >= MIN_PEOPLE).then_some(counts) }
@@ -120,13 +137,16 @@ impl Transaction {
         }
     }
 
-    /// The most recent users other than `person`. Documents are joined only within the lender that sent
+    /// The users other than `person`. Documents are joined only within the lender that sent
     /// them together, so that one lender cannot merge the people whom others have seen.
     fn other_users(&self, person: &[Identifier], ranges: &[Range]) -> Vec<User> {
         let policy = self.consortium.charters.policy_at(time(self.now));
         let trusted = |member: &str| member.parse().ok().filter(|it| policy.trust_in(*it) > 0);
         let mut by_lender: Vec<User> = Vec::new();
-        for (_, value) in ranges.iter().flat_map(|it| self.range(it)) {
+        // A link may be in several ranges, under keys that differ at most in their first byte.
+        let rows = ranges.iter().flat_map(|it| self.range(it));
+        let links: BTreeMap<_, _> = rows.map(|(key, value)| (&key[1..], value)).collect();
+        for value in links.into_values() {
             let link = LinkRow::decode(index::split(value).1).unwrap_or_default();
             let Some(member) = trusted(&link.member) else { continue };
             let has_defaulted = link.defaults.iter().any(|it| trusted(it).is_some());
@@ -155,8 +175,6 @@ impl Transaction {
                 None => users.push(user),
             }
         }
-        users.sort_by_key(|it| Reverse(it.uses.iter().map(|(_, at)| *at).max()));
-        users.truncate(MAX_PEOPLE as usize);
         users
     }
 }

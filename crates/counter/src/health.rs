@@ -5,11 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use interlock_record::MemberId;
+use interlock_cluster::DatabaseChecks;
+use interlock_record::{MemberId, Time};
 use interlock_wire::counter::time;
 use tokio::sync::watch;
 
-use crate::server::{InstanceState, Options};
+use crate::options::Options;
+use crate::server::InstanceState;
 use crate::store::{Commit, Query, Store, StoreError};
 use crate::transaction::{Consortium, Transaction};
 
@@ -18,14 +20,20 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// The state of a database that accepts commits.
 #[derive(Debug, Clone)]
 pub struct Health {
-    /// Whether commits wait for a standby.
-    pub is_synchronous: bool,
+    /// How PostgreSQL is set up; `None` for a store in memory.
+    pub database: Option<DatabaseChecks>,
     /// Whether the policy in force is one that a counter can apply.
     pub has_supported_policy: bool,
     /// How many groups of members have asked a question in the last 30 days.
     pub groups: u32,
     /// How much of its budget each member of the charter has used today.
     pub used: BTreeMap<MemberId, u64>,
+    /// The database's schema. Members can restore their entries from 2 on.
+    pub schema: u8,
+    /// When answers stop being incomplete at the latest, if they are.
+    pub recovering_until: Option<Time>,
+    /// The members that have not confirmed their entries since a recent loss.
+    pub awaited: Vec<String>,
 }
 
 impl Options {
@@ -48,10 +56,13 @@ async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, S
     let charters = &rows.consortium.charters;
     let members = charters.member_ids().iter();
     Ok(Health {
-        is_synchronous: store.is_synchronous().await?,
+        database: store.checks().await?,
         has_supported_policy: charters.policy_at(time(rows.now)).has_case_disputes(),
         groups: rows.reporting_groups(),
         used: members.map(|it| (*it, rows.used(it.as_str()).unsigned_abs())).collect(),
+        schema: rows.consortium.schema,
+        recovering_until: rows.recovering_until().map(time),
+        awaited: rows.awaited().to_vec(),
     })
 }
 

@@ -4,15 +4,19 @@
 use std::collections::BTreeMap;
 
 use interlock_wire::counter::{Entry, LinkRow, SubjectRow};
-use interlock_wire::v1::ActivityKind;
+use interlock_wire::v1::{ActivityKind, DisputeGround, IdType, Outcome, WithdrawCause};
 use prost::Message as _;
 
+use crate::retention;
 use crate::store::Range;
 
 /// The length of a pseudonym or an entry's id.
 pub(crate) const HASH_BYTES: usize = 32;
 /// Under how many other pseudonyms a default is noted, for each of the loan's documents.
 const MAX_JOINED: usize = 8;
+/// From this layout on, a thief's device keeps its links, and links with defaults have a second row.
+/// Older rows must give the keys that 0.3.0 has stored for them.
+const RING_LAYOUT: u32 = 1;
 
 /// The lists of one member.
 #[derive(Debug, Clone, Copy)]
@@ -49,6 +53,11 @@ pub(crate) fn joined(member: &str, document: &[u8]) -> Range {
 /// The most recently used links of a phone, card or device.
 pub(crate) fn links(identifier: &[u8], limit: usize) -> Range {
     Range { prefix: [b"l", identifier].concat(), from: Vec::new(), limit }
+}
+
+/// Those of [`links`] whose user has since defaulted.
+pub(crate) fn defaulted_links(identifier: &[u8], limit: usize) -> Range {
+    Range { prefix: [b"f", identifier].concat(), from: Vec::new(), limit }
 }
 
 /// The id at the end of a key.
@@ -94,8 +103,12 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
         rows.extend(keys.into_iter().map(|key| (key, subject.to_vec())));
         if let Some(link) = link_row(entry, row) {
             let key =
-                [&links(&entry.linked, 0).prefix[..], &(!link.used_at).to_be_bytes(), id].concat();
-            rows.insert(key, [subject, &link.encode_to_vec()].concat());
+                |range: Range| [&range.prefix[..], &(!link.used_at).to_be_bytes(), id].concat();
+            let value = [subject, &link.encode_to_vec()].concat();
+            if row.layout >= RING_LAYOUT && !link.defaults.is_empty() {
+                rows.insert(key(defaulted_links(&entry.linked, 0)), value.clone());
+            }
+            rows.insert(key(links(&entry.linked, 0)), value);
         }
     }
     for dispute in row.disputes.iter().flat_map(|it| &it.dispute) {
@@ -106,15 +119,31 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
 
 /// The applications that a link rests on, if the entry is a link that counts.
 fn uses<'a>(link: &'a Entry, row: &'a SubjectRow) -> impl Iterator<Item = &'a Entry> {
-    let counts = |it: &Entry| it.is_true(row.updated_at) && it.member == link.member;
-    let entries = if link.is_link() && counts(link) { &row.entries[..] } else { &[] };
-    entries.iter().filter(move |it| counts(it) && link.applications.contains(&it.id))
+    let now = row.updated_at;
+    let keeps_stolen = row.layout >= RING_LAYOUT && link.id_type() == IdType::Device;
+    let entries = if link.is_link() && link.is_true(now) { &row.entries[..] } else { &[] };
+    entries
+        .iter()
+        .filter(move |it| it.member == link.member && link.applications.contains(&it.id))
+        .filter(move |it| it.is_true(now) || (keeps_stolen && is_stolen(it)))
+}
+
+/// Whether its lender has agreed that somebody else made an application in this person's name.
+fn is_stolen(application: &Entry) -> bool {
+    // The upheld NOT_MINE dispute of a flag closes the application with the same case number.
+    let is_conceded = application.cause() == WithdrawCause::DisputeUpheld;
+    application.dispute.as_ref().map_or(is_conceded, |dispute| {
+        let is_upheld = dispute.outcome() == Outcome::Upheld && !application.is_retracted();
+        dispute.ground() == DisputeGround::NotMine && (is_upheld || is_conceded)
+    })
 }
 
 /// `None` unless the entry is a link that counts.
 fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
-    let times = || uses(link, row).map(|it| if link.is_added { link } else { it }.observed_at);
-    let first = times().min()?;
+    let time_of = |it: &Entry| if link.is_added { link.observed_at } else { it.observed_at };
+    let used_at = uses(link, row).map(time_of).max()?;
+    // A victim's defaults say nothing about the thief's device.
+    let first = uses(link, row).filter(|it| it.is_true(row.updated_at)).map(time_of).min();
     let mut documents: Vec<_> =
         uses(link, row).flat_map(|it| &it.documents).map(|it| short(it)).collect();
     documents.sort_unstable();
@@ -122,12 +151,52 @@ fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
     Some(LinkRow {
         member: link.member.clone(),
         documents,
-        used_at: times().max()?,
-        defaults: row
-            .defaults
-            .iter()
-            .filter(|it| it.at >= first)
+        used_at,
+        defaults: retention::defaults(row)
+            .filter(|it| first.is_some_and(|first| it.at >= first))
             .map(|it| it.member.clone())
             .collect(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::counter::LoanDefault;
+
+    use super::*;
+
+    /// An application with a device, and a default under another document that it names.
+    fn ring_member(layout: u32) -> SubjectRow {
+        let (kind, id_type) = (ActivityKind::Applied.into(), IdType::Device.into());
+        let entries = vec![
+            Entry { id: vec![1], kind, documents: vec![vec![9]], ..Entry::default() },
+            Entry { id: vec![2], id_type, applications: vec![vec![1]], ..Entry::default() },
+        ];
+        let defaults = vec![LoanDefault { until: 10, via: vec![vec![9]], ..Default::default() }];
+        SubjectRow { entries, defaults, layout, ..SubjectRow::default() }
+    }
+
+    fn prefixes(row: &SubjectRow) -> String {
+        derive(&[0], row).keys().map(|key| char::from(key[0])).collect()
+    }
+
+    #[test]
+    fn rows_of_the_released_layout_keep_their_keys() {
+        for (layout, defaulted, stolen) in [(0, "ejl", "e"), (RING_LAYOUT, "efjl", "el")] {
+            let mut row = ring_member(layout);
+            assert_eq!(prefixes(&row), defaulted);
+            row.entries[0].set_cause(WithdrawCause::DisputeUpheld);
+            assert_eq!(prefixes(&row), stolen);
+        }
+    }
+
+    #[test]
+    fn a_default_waits_for_the_application_that_joins_its_documents() {
+        let mut row = ring_member(RING_LAYOUT);
+        let restored_later = std::mem::take(&mut row.entries);
+        retention::apply(&mut row, 1, |_| ());
+        assert_eq!(retention::defaults(&row).count(), 0);
+        row.entries = restored_later;
+        assert_eq!(prefixes(&row), "efjl");
+    }
 }

@@ -20,6 +20,9 @@ pub(crate) struct Meters {
     calls: Family<Labels, Counter>,
     durations: Family<[(&'static str, &'static str); 1], Histogram>,
     refused_connections: Family<[(&'static str, &'static str); 1], Counter>,
+    losses: Counter,
+    restored: Family<Labels, Counter>,
+    rejected: Family<Labels, Counter>,
 }
 
 /// Counts a call when dropped, so that it also counts if the node has stopped waiting.
@@ -33,8 +36,15 @@ pub(crate) struct MeteredCall<'a> {
 
 impl Meters {
     pub(crate) fn new() -> Self {
-        let (calls, refused_connections) = Default::default();
-        Self { calls, durations: Family::new_with_constructor(durations), refused_connections }
+        let (calls, refused_connections, losses, restored, rejected) = Default::default();
+        Self {
+            calls,
+            durations: Family::new_with_constructor(durations),
+            refused_connections,
+            losses,
+            restored,
+            rejected,
+        }
     }
 
     pub(crate) fn begin(&self, member: MemberId, operation: Option<&Operation>) -> MeteredCall<'_> {
@@ -47,13 +57,33 @@ impl Meters {
             Operation::Read(_) => "Read",
             Operation::Undo(_) => "Undo",
             Operation::Offer(_) => "Offer",
+            Operation::Sync(_) => "Sync",
+            Operation::Fetch(_) => "Fetch",
+            Operation::Resend(_) => "Resend",
+            Operation::CopyFrom(_) => "CopyFrom",
         });
         MeteredCall { meters: self, member, operation, started_at: Instant::now(), result: None }
+    }
+
+    pub(crate) fn count_loss(&self) {
+        self.losses.inc();
+    }
+
+    pub(crate) fn count_restored(&self, member: MemberId, entries: u64) {
+        self.restored.get_or_create(&label(member)).inc_by(entries);
+    }
+
+    pub(crate) fn count_rejected(&self, member: MemberId, copies: u64) {
+        self.rejected.get_or_create(&label(member)).inc_by(copies);
     }
 
     pub(crate) fn refuse_connection(&self, reason: &'static str) {
         self.refused_connections.get_or_create(&[("reason", reason)]).inc();
     }
+}
+
+fn label(member: MemberId) -> Labels {
+    vec![("member", member.to_string())]
 }
 
 impl MeteredCall<'_> {
@@ -90,7 +120,16 @@ impl Endpoint for Monitor {
 
     async fn text(&self) -> anyhow::Result<String> {
         let (mut to, health) = (MetricsBuilder::default(), self.health());
-        let Meters { calls, durations, refused_connections } = &self.shared.meters;
+        let meters = &self.shared.meters;
+        let Meters { calls, durations, refused_connections, losses, restored, rejected } = meters;
+        // Prometheus misses the first increase of a series that did not start at zero.
+        for member in health.iter().flat_map(|it| it.used.keys()) {
+            meters.count_restored(*member, 0);
+            meters.count_rejected(*member, 0);
+        }
+        to.registry.register("counter_losses", "Detected losses of commits", losses.clone());
+        to.registry.register("counter_restored_entries", "Entries from copies", restored.clone());
+        to.registry.register("counter_rejected_copies", "Unproven copies", rejected.clone());
         to.registry.register("counter_calls", "Finished calls", calls.clone());
         to.registry.register("counter_call_seconds", "Time to answer a call", durations.clone());
         to.registry.register(
@@ -105,14 +144,19 @@ impl Endpoint for Monitor {
         );
         if let Ok(health) = health {
             let help = "1 while commits wait for a standby";
-            to.gauge("counter_database_synchronous", help, health.is_synchronous.into());
+            let is_synchronous = health.database.as_ref().is_some_and(|it| it.is_synchronous);
+            to.gauge("counter_database_synchronous", help, is_synchronous.into());
             let help = "Groups that have asked a question in the last 30 days";
             to.gauge("counter_groups", help, health.groups.into());
-            let label = |member: &MemberId| vec![("member", member.to_string())];
+            to.gauge("counter_schema", "The database's schema", health.schema.into());
+            let help = "1 while answers are incomplete after a loss";
+            to.gauge("counter_recovering", help, health.recovering_until.is_some().into());
+            let help = "Members that have not confirmed their entries since a loss";
+            to.gauge("counter_awaited_members", help, health.awaited.len() as u64);
             let limits = &self.shared.options.limits;
-            let budgets = health.used.keys().map(|it| (label(it), limits.budget_of(*it)));
+            let budgets = health.used.keys().map(|it| (label(*it), limits.budget_of(*it)));
             to.gauges("counter_member_budget", "Identifiers allowed per day", budgets);
-            let used = health.used.iter().map(|(member, used)| (label(member), *used));
+            let used = health.used.iter().map(|(member, used)| (label(*member), *used));
             to.gauges(
                 "counter_member_budget_used",
                 "Identifiers asked about since midnight UTC",

@@ -12,7 +12,7 @@ use interlock_record::{
 use interlock_wire::counter::{self, EntryDispute, SubjectRow, time};
 use serde::Serialize;
 
-use crate::server::Options;
+use crate::options::Options;
 use crate::store::{Query, SHARED_SUFFIX, StoreError};
 use crate::transaction::Transaction;
 use crate::{index, retention};
@@ -82,7 +82,7 @@ pub struct Entry {
     pub cause: Option<WithdrawCause>,
     /// When a dispute ended it.
     pub disproved_at: Option<Time>,
-    /// When the counter learnt of the loan's default.
+    /// When the loan went into default.
     pub defaulted_at: Option<Time>,
     /// The answer to its last check, if that is one of the lender's latest checks of the person.
     pub answer: Option<Answer>,
@@ -102,7 +102,7 @@ pub struct Answer {
 /// A loan that was written off or 90 days overdue.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct LoanDefault {
-    /// When the counter learnt of it.
+    /// When the loan went into default.
     pub at: Time,
     /// The loan's lender.
     pub lender: Lender,
@@ -165,7 +165,7 @@ impl Options {
         let mut calls = BTreeMap::<Question, usize>::new();
         for subject in &own {
             let mut row = rows.row(&subject.0).cloned().unwrap_or_default();
-            retention::expire(&mut row, rows.now);
+            retention::apply(&mut row, rows.now, |_| ());
             let is_document = borrower.documents.contains(subject);
             // The log outlives a phone's entries and links.
             let logged = self.store.questions(&subject.0).await?;

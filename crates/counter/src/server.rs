@@ -2,24 +2,23 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_node::config::MetricsConfig;
 use interlock_node::custody::TransportKeys;
-use interlock_node::system::clock::Clock;
 use interlock_node::system::shutdown::{Shutdown, ShutdownTrigger};
 use interlock_node::transport::{
     API_CONNECTION_WINDOW, API_MAX_STREAMS, Credentials, Network as _, PeerConnection,
     PeerIdentity, Refusals, RefusedConnection, Roster, Tcp, Transport, with_limits,
 };
-use interlock_record::{ConsortiumId, Digest, FeedId, MemberId, PublicKey, Signer, Span};
+use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::counter_server::{self, CounterServer};
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::{self, CallRequest, CallResponse, List, MAX_MESSAGE_BYTES};
+use interlock_wire::counter::{self, CallRequest, CallResponse, List, MAX_MESSAGE_BYTES, Mark};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
@@ -30,12 +29,13 @@ use tonic::{Request, Response, Status};
 use crate::health::Monitor;
 use crate::metrics::Meters;
 use crate::operations::{Call, offer};
-use crate::store::{Query, Settings, Store, StoreError};
+use crate::options::Options;
+use crate::proof::ProofKey;
+use crate::store::StoreError;
 use crate::transaction::Consortium;
 use crate::validate;
-use crate::worker::{Queued, Worker, read_charters, verify};
+use crate::worker::{Queued, Worker};
 
-const SCHEMA_VERSION: u8 = 1;
 /// How many checks wait at most, and how many share a commit.
 const CHECKS: (usize, usize) = (2_048, 128);
 /// The same for other calls, which may be large. They have their own queue, so that they delay no check.
@@ -46,103 +46,6 @@ const MAX_WAITING_REFUSALS: usize = 16;
 /// How long running calls may take when an instance stops.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(3);
 
-/// What an instance is started from.
-#[derive(Clone)]
-pub struct Options {
-    /// The text of the consortium's charter file. Nodes offer the later versions.
-    pub charter: String,
-    /// The check value of the lenders' counter key.
-    pub key_check: Digest,
-    /// The key by which nodes recognise the counter.
-    pub signer: Arc<dyn Signer>,
-    /// The store, which all instances share.
-    pub store: Store,
-    /// Budgets and retention.
-    pub limits: Limits,
-    /// The clock for certificates. Entries get the store's time, unless this clock is stepped.
-    pub clock: Clock,
-}
-
-/// The limits that the operator sets.
-#[derive(Debug, Clone)]
-pub struct Limits {
-    /// How many identifiers a member may ask about in a day.
-    pub daily_budget: u64,
-    /// The members that have another budget.
-    pub budgets: BTreeMap<MemberId, u64>,
-    /// How many entries a member may add in a day, apart from checks.
-    pub daily_entries: u64,
-    /// How long questions stay in the log.
-    pub log_retention: Span,
-}
-
-impl Default for Limits {
-    fn default() -> Self {
-        Self {
-            daily_budget: 20_000,
-            budgets: BTreeMap::new(),
-            daily_entries: 50_000_000,
-            log_retention: Span::from_days(1_095),
-        }
-    }
-}
-
-impl Limits {
-    /// A member's daily budget.
-    pub fn budget_of(&self, member: MemberId) -> u64 {
-        self.budgets.get(&member).copied().unwrap_or(self.daily_budget)
-    }
-}
-
-impl Options {
-    /// Creates the tables, unless this counter's exist. An instance never does, because an empty database
-    /// in place of the right one would answer every check with zero.
-    ///
-    /// # Errors
-    /// When the charter is invalid, the store fails, or it holds another counter.
-    pub async fn initialise(&self) -> anyhow::Result<()> {
-        if !self.is_initialised().await? {
-            let (created_at, charters) = (self.clock.now().micros(), self.charter.clone());
-            self.store
-                .initialise(Settings {
-                    revision: 1,
-                    created_at,
-                    identity: self.identity()?,
-                    charters,
-                })
-                .await?;
-        }
-        Ok(self.stored().await.map(drop)?)
-    }
-
-    /// Whether this counter's tables exist.
-    ///
-    /// # Errors
-    /// When the store fails, or holds another counter.
-    pub async fn is_initialised(&self) -> Result<bool, StoreError> {
-        match self.stored().await {
-            Err(StoreError::NotInitialised) => Ok(false),
-            stored => stored.map(|_| true),
-        }
-    }
-
-    pub(crate) async fn stored(&self) -> Result<Consortium, StoreError> {
-        verify(
-            self.store.read(&Query::default()).await?.settings.ok_or(StoreError::NotInitialised)?,
-            self,
-        )
-    }
-
-    pub(crate) fn identity(&self) -> anyhow::Result<Vec<u8>> {
-        Ok([
-            &[SCHEMA_VERSION][..],
-            &read_charters(&self.charter)?.consortium().0,
-            &self.key_check.0,
-        ]
-        .concat())
-    }
-}
-
 /// What the tasks of an instance share.
 pub(crate) struct InstanceState {
     pub options: Options,
@@ -152,6 +55,7 @@ pub(crate) struct InstanceState {
     /// Whether the monitor's last commit has failed, which reads do not show.
     pub commits_fail: AtomicBool,
     pub meters: Meters,
+    unverified_marks: Mutex<Vec<(String, Mark)>>,
 }
 
 impl InstanceState {
@@ -177,6 +81,16 @@ impl InstanceState {
             self.meters.refuse_connection(refused.code());
             tracing::warn!(remote = %refused.remote, why = %refused.why, "refused a connection");
         }
+    }
+
+    /// The marks of this instance's commits that the sweeper has yet to look for, with their members.
+    pub(crate) fn unverified_marks(&self) -> MutexGuard<'_, Vec<(String, Mark)>> {
+        self.unverified_marks.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn note_loss(&self) {
+        self.meters.count_loss();
+        tracing::error!("the database has lost commits; waiting for the members' entries");
     }
 
     pub(crate) fn note_database(&self, error: Option<&StoreError>) {
@@ -225,11 +139,17 @@ impl Counter {
             problem,
             commits_fail: false.into(),
             meters,
+            unverified_marks: Mutex::default(),
         });
         let sweeper = Worker::new(&shared);
-        while sweeper.attempt(|_, _| (), |rows| offer(&charter, rows)).await?.transpose()?.is_none()
-        {
+        loop {
+            if let Some((offered, _)) =
+                sweeper.attempt(|_, _| (), |rows| offer(&charter, rows)).await?
+            {
+                break offered?;
+            }
         }
+        let proofs = ProofKey::new(&*signer, shared.consortium())?;
 
         let keys = TransportKeys {
             consortium: shared.consortium(),
@@ -259,7 +179,8 @@ impl Counter {
         tasks.spawn(sweeper.sweep_forever());
         tasks.spawn(keys.keep_valid(credentials, shutdown.clone()));
         tasks.spawn(shared.clone().log_refusals(refusals));
-        let service = CounterServer::new(Service { shared: shared.clone(), checks, others });
+        let service =
+            CounterServer::new(Service { shared: shared.clone(), proofs, checks, others });
         let serving = with_limits(Server::builder())
             .max_concurrent_streams(API_MAX_STREAMS)
             .initial_connection_window_size(API_CONNECTION_WINDOW)
@@ -318,6 +239,7 @@ impl Drop for Counter {
 
 struct Service {
     shared: Arc<InstanceState>,
+    proofs: ProofKey,
     checks: mpsc::Sender<Queued>,
     others: mpsc::Sender<Queued>,
 }
@@ -337,7 +259,7 @@ impl counter_server::Counter for Service {
 
 impl Service {
     async fn answer(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse, Status> {
-        let (CallRequest { key_check, charter, charters, operation }, options) =
+        let (CallRequest { key_check, charter, charters, operation, keeps_copies }, options) =
             (request, &self.shared.options);
         if key_check != options.key_check.0 {
             return Err(refusal(
@@ -345,9 +267,10 @@ impl Service {
                 "this node's counter.key is not the consortium's",
             ));
         }
-        let operation = operation
+        let mut operation = operation
             .ok_or_else(|| Status::unimplemented("the counter does not know this operation"))?;
-        validate::operation(&operation)?;
+        let (member, limits) = (feed.member.as_str(), &options.limits);
+        validate::operation(&operation, member)?;
         // Nodes judge an instance by this call, which only reads.
         let is_poll = matches!(operation, Operation::List(List { of: Some(Of::Disputed(_)), .. }));
         if is_poll && self.shared.commits_fail.load(Relaxed) {
@@ -356,15 +279,32 @@ impl Service {
                 "the counter cannot use its database",
             ));
         }
-        let queue =
-            if matches!(operation, Operation::Check(_)) { &self.checks } else { &self.others };
-        let call = Call {
-            feed,
-            budget: options.limits.budget_of(feed.member),
-            daily_entries: options.limits.daily_entries,
-            charters: (charter, charters as usize),
-            operation,
+        self.proofs.backdate_unproven_marks(member, &mut operation);
+        let rejected = if limits.accept_unproven {
+            0
+        } else {
+            self.proofs.reject_copies(member, &mut operation)
         };
+        if rejected > 0 {
+            self.shared.meters.count_rejected(feed.member, rejected.into());
+            tracing::warn!(member, rejected, "skipped copies with a wrong proof");
+        }
+        let call = Call::new(feed, options, (charter, charters as usize), operation);
+        let is_check = matches!(call.operation, Operation::Check(_));
+        let mut response =
+            Self::run(if is_check { &self.checks } else { &self.others }, call).await?;
+        if keeps_copies {
+            self.proofs.prove(member, &mut response);
+            Ok(CallResponse { rejected, ..response })
+        } else if is_check && response.answer.as_ref().is_some_and(|it| it.is_recovering) {
+            // A node of 0.3.0 would pass these counts on as complete.
+            Err(refusal(ErrorReason::CounterUnavailable, "the counter is recovering lost entries"))
+        } else {
+            Ok(CallResponse { copies: None, mark: None, ..response })
+        }
+    }
+
+    async fn run(queue: &mpsc::Sender<Queued>, call: Call) -> Result<CallResponse, Status> {
         let (caller, answer) = oneshot::channel();
         let unavailable =
             || refusal(ErrorReason::CounterUnavailable, "the counter is overloaded or stopping");

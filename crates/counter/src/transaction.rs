@@ -4,21 +4,35 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use interlock_engine::charter::Charters;
-use interlock_record::Span;
-use interlock_wire::counter::SubjectRow;
+use interlock_node::system::clock::random;
+use interlock_record::{MemberId, Span};
+use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow};
 use prost::Message as _;
 
-use crate::store::{Commit, Pseudonym, Query, Range, Snapshot, StoreError};
+use crate::changes::Touched;
+use crate::store::{
+    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, Pseudonym, Query, RECOVERY_KEY,
+    Range, Snapshot, Stamps, StoreError,
+};
 use crate::{index, retention};
 
 /// The stored settings, verified.
 #[derive(Debug)]
 pub(crate) struct Consortium {
+    pub schema: u8,
     pub revision: i64,
     pub created_at: i64,
     pub charters: Charters,
     /// The file that `charters` was read from.
     pub file: String,
+    pub recovery: Recovery,
+}
+
+impl Consortium {
+    /// Whether members get copies and marks. Otherwise nothing is written that 0.3.0 would mishandle.
+    pub(crate) const fn keeps_history(&self) -> bool {
+        self.schema >= HISTORY_SCHEMA
+    }
 }
 
 pub(crate) struct Transaction {
@@ -26,6 +40,13 @@ pub(crate) struct Transaction {
     pub consortium: Arc<Consortium>,
     pub usage: BTreeMap<String, (i64, i64)>,
     pub commit: Commit,
+    pub recovery: Recovery,
+    pub histories: BTreeMap<HistoryQuery, History>,
+    pub touched: Touched,
+    /// How many entries each member's copies have added or changed.
+    pub restored: BTreeMap<MemberId, u64>,
+    pub stamps: Stamps,
+    changes: BTreeMap<String, Changes>,
     subjects: BTreeMap<Pseudonym, Subject>,
     ranges: BTreeMap<Range, BTreeMap<Vec<u8>, Vec<u8>>>,
 }
@@ -41,7 +62,22 @@ struct Subject {
 impl Transaction {
     pub(crate) fn new(consortium: Arc<Consortium>) -> Self {
         let (usage, commit, subjects, ranges) = Default::default();
-        Self { now: 0, consortium, usage, commit, subjects, ranges }
+        let (histories, touched, restored, stamps, changes) = Default::default();
+        let recovery = consortium.recovery.clone();
+        Self {
+            now: 0,
+            consortium,
+            usage,
+            commit,
+            recovery,
+            histories,
+            touched,
+            restored,
+            stamps,
+            changes,
+            subjects,
+            ranges,
+        }
     }
 
     /// Adds what the store has returned for a query.
@@ -56,6 +92,7 @@ impl Transaction {
             self.subjects.entry(subject).or_default();
         }
         self.ranges.extend(query.ranges.into_iter().zip(snapshot.ranges));
+        self.histories.extend(query.histories.into_iter().zip(snapshot.histories));
         Ok(())
     }
 
@@ -63,6 +100,7 @@ impl Transaction {
     pub(crate) fn skip_loaded(&self, query: &mut Query) {
         query.subjects.retain(|it| !self.subjects.contains_key(it));
         query.ranges.retain(|it| !self.ranges.contains_key(it));
+        query.histories.retain(|it| !self.histories.contains_key(it));
     }
 
     pub(crate) fn subjects(&self) -> Vec<Pseudonym> {
@@ -72,6 +110,10 @@ impl Transaction {
     /// A subject's row, if it has been read.
     pub(crate) fn row(&self, subject: &[u8]) -> Option<&SubjectRow> {
         self.subjects.get(subject).map(|it| &it.row)
+    }
+
+    pub(crate) fn entry(&self, member: &str, subject: &[u8], id: &[u8]) -> Option<&Entry> {
+        self.row(subject)?.entries.iter().find(|it| it.id == id && it.member == member)
     }
 
     /// The keys and values in a range, in order. Rows that this batch has added may exceed its limit.
@@ -92,28 +134,35 @@ impl Transaction {
         rows
     }
 
-    pub(crate) fn has_read(&self, range: &Range) -> bool {
-        self.ranges.contains_key(range)
-    }
-
     /// The last key that was read of a range, if the store may have more.
     pub(crate) fn cut_at(&self, range: &Range) -> Option<&[u8]> {
         Some(self.ranges.get(range).filter(|rows| rows.len() == range.limit)?.last_key_value()?.0)
     }
 
-    /// Changes a row that has been read, and its index rows.
-    pub(crate) fn update(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
+    /// Changes a row that has been read, and its index rows. Unlike [`Self::update`], it tells no owner.
+    pub(crate) fn rewrite(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
         let Subject { row, due_at, .. } =
             self.subjects.get_mut(subject).expect("the operation has asked for the row");
         let mut old = index::derive(subject, row);
-        change(row);
-        *due_at = Some(retention::expire(row, self.now));
+        *due_at = Some(retention::apply(row, self.now, change));
+        // Set afterwards, because the change may replace the whole row.
+        row.layout = self.consortium.keeps_history().into();
         for (key, value) in index::derive(subject, row) {
             if old.remove(&key).as_ref() != Some(&value) {
                 self.commit.index.insert(key, Some(value));
             }
         }
         self.commit.index.extend(old.into_keys().map(|key| (key, None)));
+    }
+
+    /// The current time, made later than every earlier stamp and than the last detected loss.
+    pub(crate) fn stamp(&self) -> i64 {
+        self.stamps.next(self.now.max(self.recovery.detected_at + 1))
+    }
+
+    /// The row that the commit adds to a member's list of changes. Even an empty one gets a mark.
+    pub(crate) fn changes_of(&mut self, member: &str) -> &mut Changes {
+        self.changes.entry(member.to_owned()).or_default()
     }
 
     /// The number of the current day in UTC.
@@ -134,18 +183,32 @@ impl Transaction {
             [amount as u64, limit].map(|it| i64::try_from(it).unwrap_or(i64::MAX));
         let fits = self.used(account) + amount <= limit;
         if fits {
-            self.commit.charges.entry(account.to_owned()).or_insert((0, limit)).0 += amount;
+            let charge = self.commit.charges.entry(account.to_owned()).or_default();
+            *charge = (charge.0 + amount, limit);
         }
         fits
     }
 
     /// `None` if nothing has changed.
     pub(crate) fn finish(self) -> Option<Commit> {
+        let changes = self.consortium.keeps_history().then(|| ChangeRows {
+            token: u64::from_be_bytes(random().expect("the system provides random bytes")),
+            at: self.stamp(),
+            by_member: self
+                .changes
+                .iter()
+                .map(|(member, it)| (member.clone(), it.encode_to_vec()))
+                .collect(),
+        });
         let mut commit =
-            Commit { day: self.day(), revision: self.consortium.revision, ..self.commit };
+            Commit { day: self.day(), revision: self.consortium.revision, changes, ..self.commit };
+        if self.recovery != self.consortium.recovery {
+            commit.index.insert(RECOVERY_KEY.to_vec(), Some(self.recovery.encode_to_vec()));
+        }
         for (subject, Subject { version, row, due_at }) in self.subjects {
             if let Some(due_at) = due_at {
-                let is_empty = row.entries.is_empty() && row.disputes.is_empty();
+                let is_empty =
+                    row.entries.is_empty() && row.disputes.is_empty() && row.defaults.is_empty();
                 commit.subjects.push((
                     subject.clone(),
                     (!is_empty).then(|| row.encode_to_vec()),
@@ -154,7 +217,15 @@ impl Transaction {
             }
             commit.read.push((subject, version));
         }
-        (!commit.subjects.is_empty() || !commit.questions.is_empty() || commit.charters.is_some())
-            .then_some(commit)
+        if commit.subjects.is_empty()
+            && commit.index.is_empty()
+            && commit.questions.is_empty()
+            && commit.charters.is_none()
+        {
+            // A batch that only needs marks must not conflict with every check of the people that it has read.
+            commit.read.clear();
+            return (!self.changes.is_empty()).then_some(commit);
+        }
+        Some(commit)
     }
 }

@@ -1,10 +1,12 @@
 //! The limits on a call. Operations rely on what is checked here.
 
-use interlock_record::IdType;
+use interlock_record::{IdType, MemberId, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Draft, Identifier, MAX_BATCH, MAX_IDENTIFIERS, MAX_IDS, Update};
+use interlock_wire::counter::{
+    Copies, Draft, Entry, Identifier, MAX_BATCH, MAX_IDENTIFIERS, MAX_IDS, MAX_MARKS, Update,
+};
 use interlock_wire::v1::{self, ActivityKind};
 use tonic::Status;
 
@@ -14,11 +16,12 @@ use crate::operations::identifiers;
 const MAX_SEALED_BYTES: usize = 256;
 /// The most pseudonyms of one identifier.
 const MAX_PEPPERS: usize = 64;
+const MAX_TOMBSTONES: usize = MAX_BATCH * MAX_IDENTIFIERS;
 const MAX_PAGE_TOKEN_BYTES: usize = 64;
 
 type Checked = Result<(), Status>;
 
-pub(crate) fn operation(operation: &Operation) -> Checked {
+pub(crate) fn operation(operation: &Operation, member: &str) -> Checked {
     match operation {
         Operation::Check(check) => {
             let identifiers = identifiers(check.person.as_ref());
@@ -38,6 +41,7 @@ pub(crate) fn operation(operation: &Operation) -> Checked {
         Operation::Read(read) => person(&read.identifiers, &[]),
         Operation::Put(put) => {
             require(put.updates.len() <= MAX_BATCH, "at most 256 updates")?;
+            put.held.iter().try_for_each(|it| copies(it, member))?;
             put.updates.iter().try_for_each(update)
         }
         Operation::Get(get) => hashes(&get.ids, MAX_IDS),
@@ -50,7 +54,31 @@ pub(crate) fn operation(operation: &Operation) -> Checked {
         }
         Operation::Undo(undo) => require(undo.repeats.len() <= MAX_IDS, "at most 2048 repeats"),
         Operation::Offer(_) => Ok(()),
+        Operation::Sync(sync) => require(sync.marks.len() <= MAX_MARKS, "at most 4096 marks"),
+        Operation::Fetch(fetch) => hashes(&fetch.subjects, MAX_BATCH),
+        Operation::Resend(resent) => copies(resent, member),
+        Operation::CopyFrom(token) => require(token.len() <= MAX_PAGE_TOKEN_BYTES, "a page token"),
     }
+}
+
+/// With `accept_unproven`, nothing else examines a copy.
+fn copies(Copies { entries, tombstones }: &Copies, member: &str) -> Checked {
+    require(tombstones.len() <= MAX_TOMBSTONES, "fewer tombstones")?;
+    let are_valid = tombstones.iter().all(|it| it.id.len() == HASH_BYTES && it.at >= 0);
+    require(are_valid, "tombstones with an id and a time")?;
+    let are_own = entries.iter().all(|copy| {
+        copy.subject.len() == HASH_BYTES
+            && copy.read().is_some_and(|it| it.member == member && is_well_formed(&it))
+    });
+    require(are_own, "copies of the caller's entries")
+}
+
+fn is_well_formed(entry: &Entry) -> bool {
+    let mut hashes = entry.documents.iter().chain(&entry.joined).chain([&entry.id]);
+    let mut times = [entry.observed_at, entry.changed_at].into_iter().chain(entry.defaulted_at);
+    hashes.all(|it| it.len() == HASH_BYTES)
+        && entry.is_link() == (entry.linked.len() == HASH_BYTES)
+        && times.all(|it| Time::from_micros(it).is_some())
 }
 
 fn person(identifiers: &[Identifier], shared: &[u32]) -> Checked {
@@ -85,6 +113,9 @@ fn update(update: &Update) -> Checked {
         Some(Action::Close(cause)) => *cause != 0 && v1::WithdrawCause::try_from(*cause).is_ok(),
         Some(Action::Resolve(outcome)) => *outcome != 0 && v1::Outcome::try_from(*outcome).is_ok(),
         Some(Action::Dispute(_) | Action::Erase(_)) => true,
+        Some(Action::Carry(it)) => {
+            it.member.parse::<MemberId>().is_ok() && (0..=it.deadline).contains(&it.since)
+        }
         None => false,
     };
     require(is_valid && update.id.len() == HASH_BYTES, "a known action, and an id of 32 bytes")

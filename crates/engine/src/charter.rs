@@ -5,6 +5,7 @@
 
 mod chain;
 mod conflicts;
+mod counter;
 mod difference;
 mod effect;
 pub mod file;
@@ -22,6 +23,7 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
+pub use counter::{COUNTER_RULES, CounterTerms};
 pub use difference::KeyChange;
 pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
@@ -93,6 +95,8 @@ pub struct Charter {
     pub pepper_epoch: u32,
     /// What [`interlock_record::Pepper::check`] returns for the right pepper.
     pub pepper_check: Digest,
+    /// The counter that it names. [`Charters::counter`] says which terms apply.
+    pub counter: Option<CounterTerms>,
     /// When it was written, by its author's clock; none for the first version.
     pub issued_at: Option<Time>,
     /// From which record time its policy and limits are in force, never before `issued_at`; none

@@ -199,6 +199,7 @@ notice_check = When we checked your application on { $date }, a program found th
 # $identifier is notice_identifier.
 notice_check_shared = The { $identifier } in your application has also been used in applications by other people. If it is not yours, or they should not have used it, tell us: we will dispute it with all lenders concerned.
 notice_check_unknown = This notice does not cover the checks of your applications, which we cannot retrieve at the moment. Please ask us again later.
+notice_disputes_unknown = This notice does not cover any disputes of your applications and loans, which we cannot retrieve at the moment. Please ask us again later.
 notice_identifier_disputed = On { $since }, you disputed the use of a { $identifier }. After { $deadline }, those uses count only if their lenders have confirmed them.
 notice_how_to_dispute_activity = If an application or a loan is not yours, tell us: we will dispute it with all of these lenders at once.
 # $contact is notice_contact.
@@ -371,7 +372,7 @@ explain_end_cause =
 
 explain_note = note: { $note }
 # $problem is in English.
-explain_note_counter = applications, loans and the last check are unknown: { $problem }
+explain_note_counter = applications and loans are unknown, and the last check may be missing: { $problem }
 # Empty, and then not shown, in a language whose name for the reason already says this.
 explain_note_suspicion = FRAUD_SUSPECTED is a suspicious application to verify, not proof
 # $effective is known if it differs from $measure.
@@ -832,6 +833,11 @@ report_loan_status =
     }
 report_overdue = { $days } past due
 report_activities = Applications and loans shared by this lender
+report_checks = Application checks by this lender
+report_check_own = By our own flags alone
+report_check_rebuilt = Unknown: rebuilt from the counter
+report_check_incomplete = The answer was incomplete.
+report_check_counts = Lenders applied to: { $lenders }; running loans: { $loans }
 report_other_activities = Other lenders' records are only counted, including closed ones. Applications: { $applications }. Loans: { $loans }.
 report_activity =
     { $kind ->
@@ -914,9 +920,11 @@ node_import_removes_customer = a customer who is not in the file is removed
 node_import_moves_loan = a loan was reported for another borrower before, and those reports are withdrawn as mistakes
 node_measure_interrupted = a measure ends and is announced again, so its notice delay restarts, and a manual measure must be confirmed again
 node_review_no_customers = no customers are registered, so only the figures for all borrowers show the effect
+node_review_unjudged = applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: { $number }
 node_review_simulated = this node applies nothing in simulated mode, so only the figures for all borrowers show the effect
 node_review_new_pepper = flags under the new pepper will reach only the customers that you import after installing it
-node_review_counter = the figures leave out the applications and loans that are kept at the counter
+node_review_new_counter = once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back
+node_review_counter = with a counter, the figures cover applications and loans only for your own applicants, as counted at their last check
 node_review_records_missing = the draft may make records count that this node has not accepted yet, and the figures leave those out
 node_flag_not_restored = an earlier flag is not restored, because it has ended or a newer flag has superseded it
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
@@ -1181,19 +1189,31 @@ doctor_feeds = applications and loans that you share go through the feeds
 doctor_feeds_why = every member can read from its own store who your customers are
 doctor_feeds_fix = use a counter: { $see }
 doctor_counter_restart_fix = restart the node, which has not read [counter] yet
+doctor_counter_unnamed = the charter does not name the counter
+doctor_counter_unnamed_why = a member without [counter], such as a new one, publishes its applicants and misses yours
+doctor_counter_waits = the node has [counter], and waits for a charter version to name the counter
+doctor_counter_starts = the node switches to the counter at { $from }
+doctor_counter_unprepared = the counter starts at { $from }, but the running node lacks [counter] or the charter's counter key
+doctor_counter_unprepared_why = from then on, it refuses application checks
+doctor_counts_partial = some members use the counter, and others the feeds
+doctor_counts_partial_why = each side misses the other's applications and loans, so counts are too low
+doctor_counter_cannot_recover = the counter keeps no history of changes
+doctor_counter_cannot_recover_why = if its database is restored, this node cannot notice that and send its entries again
+doctor_counter_cannot_recover_fix = ask its operator to upgrade every instance, and to set history = true
+doctor_counter_instance_up = the counter's instance at { $address } answers
+doctor_counter_instance_down = the node cannot use the counter's instance at { $address }
 doctor_counter_private = with a counter, look-ups, explanations and watchers do not show current applications and loans
 doctor_counter_private_why = only an application check asks the counter about other lenders
 doctor_counter_private_fix = call CheckApplication for every application
 doctor_counter_missing = [counter] is missing from the configuration
 doctor_counter_key = the counter key cannot be read
-doctor_counter_key_fix = get the file from another lender over a secure channel. Do not generate a new key
+doctor_counter_key_fix = run interlock key fetch-counter-key if the charter names the counter, or else get the file from another lender over a secure channel. Do not generate a new key
 doctor_counter_single = [counter] has only one address
 doctor_counter_single_why = application checks fail while that instance restarts
 doctor_counter_single_fix = list every instance in counter.addresses, unless this is a load balancer
 doctor_counter_simulated = a node in simulated mode does not call the counter
 doctor_counter_simulated_fix = remove local.simulated when the trial is over
 doctor_counter_up = the counter is available
-doctor_counter_others = only the instance in use was checked, not the other addresses in [counter]
 doctor_counter_down = the node cannot use the counter (unsent writes: { $unsent })
 doctor_counter_down_why = application checks fail, or have no counts
 doctor_counter_policy = a counter needs rules = 3 and policy version 3
@@ -1201,6 +1221,9 @@ doctor_counter_policy_fix = adopt a charter version that has both: { $see }
 doctor_counter_groups = groups of members that used the counter in the last 30 days: { $groups }
 doctor_counter_groups_why = with fewer than five, a count can reveal where a borrower has applied
 doctor_counter_groups_fix = make sure that all members have switched to the counter, and that they accept this risk
+doctor_copies_resent = the counter has lost data, and members are sending their entries again
+doctor_copies_resent_why = until they have finished, counts may be wrong, and checks say so
+doctor_copies_resent_fix = keep the node running; the recovery needs no action
 doctor_counter_budget = { $member } has used { $used } of its daily budget of { $budget } identifiers
 doctor_counter_budget_why = once it is used up, the counter refuses the member's checks and disputes until midnight UTC
 doctor_instance_why = this instance cannot answer application checks
@@ -1265,6 +1288,11 @@ doctor_awaited_nodes = no leader is elected until these nodes run: { $nodes }
 doctor_awaited_nodes_why = the database was restored or restarted, and may lack commits that they have
 doctor_old_snapshot = a snapshot in PostgreSQL has been open for { $transactions } transactions
 doctor_old_snapshot_why = it keeps old rows from being removed, which slows every write and look-up
+doctor_no_fsync = PostgreSQL runs with fsync = off
+doctor_no_fsync_why = a power failure can lose acknowledged writes and corrupt the database
+doctor_pooler = PostgreSQL is behind a transaction pooler
+doctor_pooler_why = it drops the session's settings, so statements can be slow or fail
+doctor_database_skipped = PostgreSQL's settings were not checked, because this command cannot read the cluster's log
 doctor_country_unset = country is not set, and the time zone is not China's
 doctor_country_unset_why = identity numbers and phones without a country are read as Chinese
 doctor_country_unset_fix = set country in node.toml, to "CN" if that is right

@@ -202,6 +202,7 @@ notice_check = 我们于 { $date } 核查您的借款申请时，系统发现以
 # $identifier is notice_identifier.
 notice_check_shared = 您申请时使用的{ $identifier }也曾被他人用于申请借款。如该{ $identifier }并非您本人所有，或他人无权使用，请告诉我们，我们会代您向相关机构提出异议。
 notice_check_unknown = 借款申请的核查结果暂时无法查询，本告知书不含该部分内容，请稍后再向我们查询。
+notice_disputes_unknown = 借款申请和借款记录的异议情况暂时无法查询，本告知书不含该部分内容，请稍后再向我们查询。
 notice_identifier_disputed = 您已于 { $since } 对{ $identifier }的使用记录提出异议。{ $deadline } 之后，仅经相关机构确认的记录继续有效。
 notice_how_to_dispute_activity = 如有申请或借款并非您本人办理，请告诉我们，我们会代您向相关机构提出异议。
 # $contact is notice_contact.
@@ -379,7 +380,7 @@ explain_end_cause =
 
 explain_note = 注意：{ $note }
 # $problem is in English.
-explain_note_counter = 计数服务不可用，申请、借款及最近一次核查的情况未知（{ $problem }）
+explain_note_counter = 计数服务不可用，申请和借款情况未知，最近一次核查可能缺失（{ $problem }）
 # Empty, and then not shown, in a language whose name for the reason already says this.
 explain_note_suspicion = { "" }
 # $effective is known if it differs from $measure.
@@ -812,6 +813,11 @@ report_loan_status =
     }
 report_overdue = 逾期 { $days }
 report_activities = 本机构共享的申请和放款记录
+report_checks = 本机构的申请核查记录
+report_check_own = 仅按本机构标记
+report_check_rebuilt = 未知（根据计数服务重建）
+report_check_incomplete = 核查结果不完整。
+report_check_counts = 申请机构 { $lenders } 家，在贷 { $loans } 笔
 report_other_activities = 其他机构的记录只列数量（含已结束的）：申请 { $applications } 次，放款 { $loans } 笔。
 report_activity =
     { $kind ->
@@ -894,9 +900,11 @@ node_import_removes_customer = 不在文件中的客户将被移除
 node_import_moves_loan = 贷款此前报送在另一借款人名下，原报送将按错误撤回
 node_measure_interrupted = 措施将先解除再重新发出，预告期重新计算，需人工确认的措施须重新确认
 node_review_no_customers = 尚未登记客户，请以全部借款人的数据判断影响
+node_review_unjudged = 有 { $number } 名申请人无法根据已保存的计数判断是否触发多头规则，仅按其标记计算
 node_review_simulated = 本节点处于模拟模式，不执行任何措施，请以全部借款人的数据判断影响
 node_review_new_pepper = 安装新一期密钥（pepper）后须重新导入客户，否则新的标记不会关联到这些客户
-node_review_counter = 以上数据不含保存在计数服务中的申请和借款
+node_review_new_counter = 计数服务启用后，只有申请核查会统计新的申请和贷款，查询及其属性、解释和订阅均不再包含这些信息。届时在模拟模式下或计数服务不可用时，申请核查会失败，且任何机构都无法改回
+node_review_counter = 使用计数服务时，申请和借款仅涵盖本机构的申请人，且以其最近一次核查的计数为准
 node_review_records_missing = 该草案可能使本节点尚未接收的记录生效，以上数据不含这些记录
 node_flag_not_restored = 旧标记已失效或已被更新的标记取代，不会重新报送
 node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机构答复前，异议仍处于待处理状态
@@ -1152,19 +1160,31 @@ doctor_feeds = 本机构共享的申请和贷款通过记录链发送
 doctor_feeds_why = 每家机构都能从自己的存储中得知本机构有哪些客户
 doctor_feeds_fix = 建议使用计数服务：{ $see }
 doctor_counter_restart_fix = 节点尚未读取 [counter]，请重启节点
+doctor_counter_unnamed = 章程未指定计数服务
+doctor_counter_unnamed_why = 未配置 [counter] 的机构（如新加入的机构）会公开其申请人，也看不到本机构的申请
+doctor_counter_waits = 节点已配置 [counter]，正在等待章程指定计数服务
+doctor_counter_starts = 节点将于 { $from } 改用计数服务
+doctor_counter_unprepared = 计数服务将于 { $from } 启用，但运行中的节点缺少 [counter] 或章程指定的计数密钥
+doctor_counter_unprepared_why = 届时节点将拒绝申请核查
+doctor_counts_partial = 部分机构使用计数服务，其余机构仍使用记录链
+doctor_counts_partial_why = 双方都看不到对方的申请和贷款，因此计数偏低
+doctor_counter_cannot_recover = 计数服务未保留变更历史
+doctor_counter_cannot_recover_why = 如其数据库从备份恢复，本节点无法察觉，也无法重新发送条目
+doctor_counter_cannot_recover_fix = 请其运营方升级所有实例，并设置 history = true
+doctor_counter_instance_up = 计数服务实例 { $address } 响应正常
+doctor_counter_instance_down = 节点无法使用计数服务实例 { $address }
 doctor_counter_private = 使用计数服务后，查询、解释和订阅不再反映当前的申请和贷款
 doctor_counter_private_why = 只有申请核查会向计数服务询问其他机构的情况
 doctor_counter_private_fix = 请对每笔申请调用 CheckApplication
 doctor_counter_missing = 配置中缺少 [counter]
 doctor_counter_key = 无法读取计数密钥
-doctor_counter_key_fix = 请通过安全渠道向其他机构索取该文件，不要重新生成密钥
+doctor_counter_key_fix = 如章程已指定计数服务，请运行 interlock key fetch-counter-key；否则请通过安全渠道向其他机构索取该文件，不要重新生成密钥
 doctor_counter_single = [counter] 只有一个地址
 doctor_counter_single_why = 该实例重启期间，申请核查会失败
 doctor_counter_single_fix = 除非该地址是负载均衡器，否则请在 counter.addresses 中列出所有实例
 doctor_counter_simulated = 模拟模式下的节点不会调用计数服务
 doctor_counter_simulated_fix = 试运行结束后，请删除 local.simulated
 doctor_counter_up = 计数服务可用
-doctor_counter_others = 仅检查了正在使用的实例，未检查 [counter] 中的其他地址
 doctor_counter_down = 节点无法使用计数服务（待发送的写入：{ $unsent }）
 doctor_counter_down_why = 申请核查会失败，或不含计数
 doctor_counter_policy = 计数服务需要 rules = 3 和第 3 版策略
@@ -1172,6 +1192,9 @@ doctor_counter_policy_fix = 请通过满足这两项要求的章程版本：{ $s
 doctor_counter_groups = 最近 30 天使用计数服务的集团数：{ $groups }
 doctor_counter_groups_why = 少于五个集团时，从计数可能推断出借款人在哪家机构申请过
 doctor_counter_groups_fix = 请确认所有机构都已改用计数服务，并接受这一风险
+doctor_copies_resent = 计数服务丢失了数据，各机构正在重新发送条目
+doctor_copies_resent_why = 完成之前，计数可能有误，核查结果会注明这一点
+doctor_copies_resent_fix = 保持节点运行即可，恢复无需人工操作
 doctor_counter_budget = { $member } 的每日额度为 { $budget } 个标识，已用 { $used } 个
 doctor_counter_budget_why = 额度用完后，计数服务将拒绝该机构的核查和异议，直到 UTC 零点
 doctor_instance_why = 本实例无法响应申请核查
@@ -1236,6 +1259,11 @@ doctor_awaited_nodes = 以下节点启动之前不会选出主节点：{ $nodes 
 doctor_awaited_nodes_why = 数据库已恢复或重启，可能缺少这些节点已有的提交
 doctor_old_snapshot = PostgreSQL 中有一个快照已持续 { $transactions } 个事务
 doctor_old_snapshot_why = 旧数据行因此无法清理，每次写入和查询都会变慢
+doctor_no_fsync = PostgreSQL 的设置为 fsync = off
+doctor_no_fsync_why = 断电可能导致已确认的写入丢失，并损坏数据库
+doctor_pooler = PostgreSQL 前面有事务级连接池
+doctor_pooler_why = 连接池会丢弃会话设置，语句可能变慢或失败
+doctor_database_skipped = 本命令无法读取集群的日志，因此未检查 PostgreSQL 的设置
 doctor_country_unset = 未设置 country，而时区不是中国时区
 doctor_country_unset_why = 未注明国家的证件号和电话号码将按中国号码处理
 doctor_country_unset_fix = 在 node.toml 中设置 country；如确为中国，请设为 "CN"

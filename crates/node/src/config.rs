@@ -38,6 +38,7 @@ pub use address::required_host_and_port;
 pub use api::ApiConfig;
 pub(crate) use api::ApiTlsFiles;
 pub use cluster::{ClusterConfig, Reads};
+pub(crate) use counter::create_counter_marker;
 pub use counter::{CounterConfig, MISSING_COUNTER};
 pub use database::DatabaseConfig;
 pub use environment::{DEFAULT_COUNTER_PATH, DEFAULT_PATH, Environment};

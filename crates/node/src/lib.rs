@@ -4,6 +4,7 @@
 //! channels. [`run`](run()) starts all parts and ends them.
 
 mod access;
+mod checks;
 pub mod cluster;
 pub mod config;
 mod counter;
@@ -28,5 +29,5 @@ pub use runtime::handles::NodeHandles;
 pub use runtime::run::{FirstSignature, run};
 pub use runtime::start_fault::StartFailureKind;
 pub use storage::backup::{RestoreOptions, restore};
-pub use storage::store_files::{check_store, repair_store};
+pub use storage::store_files::{check_store, forget_checks, repair_store};
 pub use writer::charter_watch::CharterWatch;

@@ -9,10 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::{Column, end_of_prefix};
+use interlock_engine::ledger::{APPLICANT_ROWS, Column, Ledger as _, end_of_prefix};
 use rocksdb::properties::NUM_RUNNING_COMPACTIONS;
 use rocksdb::{
-    BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile,
+    BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile, WriteBatch,
 };
 
 use crate::{Store, StoreError};
@@ -83,6 +83,28 @@ impl Store {
             by_column.entry(*column).or_default().0.insert(key.clone());
         }
         self.purge(by_column)
+    }
+
+    /// Destroys all [`APPLICANT_ROWS`], and returns their number. No node may be using the store.
+    ///
+    /// # Errors
+    /// [`StoreError`]; the caller must try again.
+    pub fn destroy_applicant_rows(&self) -> Result<usize, StoreError> {
+        const PAGE_ROWS: usize = 16_384;
+        let (mut from, mut count) = (APPLICANT_ROWS.start.to_vec(), 0);
+        loop {
+            let rows = self.range(Column::Retention, &from, APPLICANT_ROWS.end, PAGE_ROWS);
+            let rows = rows.map_err(StoreError::Unreadable)?;
+            let Some((last, _)) = rows.last() else { break };
+            from.clone_from(last);
+            count += rows.len();
+            let mut batch = WriteBatch::default();
+            for (key, _) in rows {
+                batch.delete_cf(self.handle(Column::Retention), key);
+            }
+            self.write(batch)?;
+        }
+        self.destroy(&[(Column::Retention, Vec::new())]).map(|_| count)
     }
 
     /// Compacts every column, which drops old versions. Takes long.

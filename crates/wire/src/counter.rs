@@ -1,5 +1,7 @@
 //! The counter's protocol, with the limits and the states of entries that both ends must agree on.
 
+mod merge;
+
 use interlock_record::{FeedId, FeedNumber, Span, Time};
 
 pub use crate::generated::counter::v1::*;
@@ -9,6 +11,10 @@ use crate::v1::{ActivityKind, IdType, Outcome, WithdrawCause};
 pub const MAX_BATCH: usize = 256;
 /// The most ids in one `Get`, or for one entry.
 pub const MAX_IDS: usize = 2_048;
+/// The most marks in one `Sync`.
+pub const MAX_MARKS: usize = 4_096;
+/// An entry that is closed and resumed more often keeps only its latest disputes.
+pub const MAX_EARLIER_DISPUTES: usize = 8;
 /// The most identifiers of one person, including the registered ones.
 pub const MAX_IDENTIFIERS: usize = 128;
 /// The largest request or response.
@@ -17,6 +23,8 @@ pub const MAX_MESSAGE_BYTES: usize = 16 << 20;
 pub const MIN_PEOPLE: u32 = 3;
 /// The number at which counts of other users stop.
 pub const MAX_PEOPLE: u32 = 30;
+/// The periods for which other users are counted.
+pub const WINDOW_DAYS: [u16; 4] = [1, 7, 30, 180];
 /// How long a link between a person and an identifier lasts.
 pub const LINK_LIFE: Span = Span::from_days(180);
 
@@ -107,6 +115,36 @@ impl Entry {
     /// The pseudonyms under which a loan's default is noted.
     pub fn default_subjects(&self) -> impl Iterator<Item = Vec<u8>> {
         self.documents.iter().chain(&self.joined).cloned()
+    }
+}
+
+/// When the entries under one pseudonym expire. A link extends the life of its applications.
+#[derive(Debug)]
+pub struct Expiry {
+    /// Each application with a link, and when a later check last added one.
+    linked: std::collections::BTreeMap<Vec<u8>, i64>,
+}
+
+impl Expiry {
+    /// For a row with these entries.
+    pub fn new<'a>(entries: impl IntoIterator<Item = &'a Entry>) -> Self {
+        let mut expiry = Self { linked: [].into() };
+        for link in entries {
+            for id in &link.applications {
+                let added_at = expiry.linked.entry(id.clone()).or_default();
+                *added_at = (*added_at).max(if link.is_added { link.observed_at } else { 0 });
+            }
+        }
+        expiry
+    }
+
+    /// When one of them expires.
+    pub fn of(&self, entry: &Entry) -> i64 {
+        let (from, life) = match (entry.kind().try_into(), self.linked.get(&entry.id)) {
+            (Ok(kind), None) => (entry.observed_at, interlock_engine::replica::activity_kept(kind)),
+            (_, added_at) => (entry.observed_at.max(added_at.map_or(0, |it| *it)), LINK_LIFE),
+        };
+        from.saturating_add(life.micros())
     }
 }
 

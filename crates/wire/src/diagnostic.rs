@@ -123,9 +123,11 @@ impl Diagnose for ReviewCaveat {
     fn diagnostic(&self) -> Diagnostic {
         match self {
             Self::NoCustomers => Code::ReviewNoCustomers.into(),
+            Self::UnjudgedApplicants(count) => Code::ReviewUnjudgedApplicants.with("count", count),
             Self::Simulated => Code::ReviewSimulated.into(),
             Self::NewPepper => Code::ReviewNewPepper.into(),
             Self::Counter => Code::ReviewCounter.into(),
+            Self::NewCounter => Code::ReviewNewCounter.into(),
             Self::RecordsMissing => Code::ReviewRecordsMissing.into(),
         }
     }

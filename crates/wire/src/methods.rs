@@ -132,6 +132,7 @@ impl Method {
             Self::DisputeActivity    => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),
             Self::PreviewActivity    => (Read,    Leader,        Safe,   Unaudited, Roles(&[Apply])),
             Self::ListActivity       => (Read,    Leader,        Safe,   Unaudited, Roles(&[Apply])),
+            Self::MoveActivity       => (Write,   Leader,        Safe,   Audited,   Roles(&[Operate])),
 
             Self::ReportLoans        => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Flag])),
             Self::PreviewLoans       => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag])),
@@ -207,6 +208,7 @@ impl Method {
             Self::ExportDecisions    => (Read,    Leader,        Safe,   Audited,   Roles(&[Watch])),
             Self::ExportFlags        => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportStaleLoans   => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
+            Self::ExportChecks       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
             Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ExportLookups      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),

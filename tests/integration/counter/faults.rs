@@ -239,6 +239,7 @@ mod ci {
         cluster.nodes[old].ask(&format!("cluster step-down --to {name}")).success();
         report(&cluster.nodes[new], 2, "CURRENT");
         let tag = check(&cluster.nodes[new], 1, &[]).await.identifiers.remove(0).subject;
+        assert_eq!(cluster.nodes[old].status().await.cluster_rules, Some(4));
         cluster.nodes[new].terminate().await;
         cluster.nodes[old]
             .reports("another node leads", |it| !it.leader.is_empty() && it.leader != name)

@@ -179,13 +179,8 @@ async fn random_histories_give_the_answers_of_the_feeds(backing: Backing) {
     }
 }
 
-async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
-    let (mut rig, device) =
-        (Rig::new(found(2), backing).run().await, [(IdType::Device, "tablet-7")]);
-    for who in 1..=3 {
-        check(rig.node(0), who, &device).await;
-    }
-    report(rig.node(0), 1, "CURRENT");
+/// Brings a second pepper into force at two members.
+pub(super) async fn rotate_pepper(rig: &mut Rig) {
     let (pepper, consortium) = (rig.consortium.path("pepper-2.key"), &mut rig.consortium);
     run(&["keygen", "--pepper", word(&pepper)]);
     for index in 0..2 {
@@ -201,7 +196,18 @@ async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
     );
     all_at(&[acme, bolt], 2).await;
     comes(from).await;
+}
 
+async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
+    let (mut rig, device) =
+        (Rig::new(found(2), backing).run().await, [(IdType::Device, "tablet-7")]);
+    for who in 1..=3 {
+        check(rig.node(0), who, &device).await;
+    }
+    report(rig.node(0), 1, "CURRENT");
+    rotate_pepper(&mut rig).await;
+
+    let (acme, bolt) = (rig.node(0), rig.node(1));
     assert!(check(acme, 1, &device).await.known);
     assert_eq!(check(bolt, 1, &device).await.apply(), v1::Measure::Review);
     report(acme, 1, "WRITTEN_OFF --applied-measure LOCK");

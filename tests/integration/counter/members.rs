@@ -6,7 +6,9 @@ use interlock_node::CounterKey;
 use interlock_node::custody::TransportKeys;
 use interlock_node::custody::key_file::KeyFile;
 use interlock_node::system::clock::Clock;
-use interlock_node::transport::{Credentials, Dial as _, Refusals, Roster, Tcp, Transport};
+use interlock_node::transport::{
+    Credentials, Dial as _, Dialled, Refusals, Roster, Tcp, Transport,
+};
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, PublicKey, Signer, SigningKey, hex};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::counter_client::CounterClient;
@@ -19,8 +21,8 @@ use interlock_wire::v1::{self, IdType, Measure};
 use tonic::{Code, Request, Response, Status};
 
 use super::{
-    Backing, KEY, Rig, about, check, counts, found, on_both_stores, open_disputes, refusal, report,
-    write_secret,
+    Backing, KEY, LENDERS, Rig, about, check, counts, found, on_both_stores, open_disputes,
+    refusal, report, write_secret,
 };
 use crate::doctoring::doctor_output;
 use crate::eventually;
@@ -57,6 +59,41 @@ fn transport(
     Transport { network: Tcp, credentials, roster: Arc::new(roster), clock: keys.clock }
 }
 
+/// Calls the first instance with a member's key, in place of its node.
+pub(super) struct Caller {
+    dialled: Dialled,
+    /// What every call has besides its operation.
+    pub request: CallRequest,
+}
+
+impl Caller {
+    pub(super) async fn connect(rig: &Rig, index: usize) -> Self {
+        let Ok(KeyFile::Plain(seed)) = KeyFile::read(&rig.node(index).path("feed.key")) else {
+            panic!("a plain key")
+        };
+        let feed =
+            FeedId { member: LENDERS[index].parse().expect("a member"), number: FeedNumber(1) };
+        let roster = OnlyKey(rig.consortium.id(), rig.options.signer.public());
+        let transport = transport(feed, Arc::new(SigningKey::from_seed(*seed)), roster);
+        let dialled = transport.dial(&rig.addresses[0], counter::feed().member).await;
+        let request = CallRequest {
+            key_check: CounterKey::new(&KEY).check().0.to_vec(),
+            charter: rig.consortium.id().0.to_vec(),
+            charters: 1,
+            keeps_copies: true,
+            operation: None,
+        };
+        Self { dialled: dialled.expect("it connects"), request }
+    }
+
+    pub(super) async fn try_call(&self, operation: Operation) -> Result<CallResponse, Status> {
+        let request = CallRequest { operation: Some(operation), ..self.request.clone() };
+        let mut client = CounterClient::new(self.dialled.channel.clone())
+            .max_decoding_message_size(counter::MAX_MESSAGE_BYTES);
+        Box::pin(client.call(request)).await.map(Response::into_inner)
+    }
+}
+
 async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(backing: Backing) {
     let mut rig = Rig::new(found(3), backing).stepped();
     rig.options.limits.budgets.insert("acme".parse().expect("a member"), 3);
@@ -83,7 +120,7 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     );
     all_at(&[acme, bolt], 2).await;
     assert_eq!(counts(acme, 1).await.1, 1, "its entries still count");
-    eventually("doctor admits that it has not tried both instances", async || {
+    eventually("doctor reports on each instance", async || {
         let (_, lines) = doctor_output(acme);
         lines.contains("COUNTER_INSTANCES").then_some(()).ok_or(lines)
     })
@@ -98,6 +135,7 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     desk.ask("activity check --case-ref A-1 --device tablet-7").fails_with("NOT_ENTITLED");
     desk.ask("activity record --kind GRANTED --case-ref L-2 --device tablet-7")
         .fails_with("NOT_ENTITLED");
+    desk.ask("activity switch").fails_with("NOT_ENTITLED");
     about(&desk, 1, "activity close --case-ref L-1");
     assert_eq!(counts(acme, 1).await.1, 0);
     desk.signs().await;
@@ -112,25 +150,11 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
     about(acme, 1, "activity dispute");
     bolt.ask(&format!("flag withdraw {} --cause ERROR", hex(&id))).fails_with("UNKNOWN_STATEMENT");
 
-    let Ok(KeyFile::Plain(seed)) = KeyFile::read(&bolt.path("feed.key")) else {
-        panic!("a plain key")
-    };
-    let feed = FeedId { member: "bolt".parse().expect("a member"), number: FeedNumber(1) };
-    let transport = transport(
-        feed,
-        Arc::new(SigningKey::from_seed(*seed)),
-        OnlyKey(rig.consortium.id(), rig.options.signer.public()),
-    );
-    let connection =
-        transport.dial(&rig.addresses[0], counter::feed().member).await.expect("it connects");
-    let call = async |operation| {
-        let (key_check, charter) =
-            (CounterKey::new(&KEY).check().0.to_vec(), rig.consortium.id().0.to_vec());
-        let request = CallRequest { key_check, charter, charters: 1, operation: Some(operation) };
-        CounterClient::new(connection.channel.clone()).call(request).await.map(Response::into_inner)
-    };
+    let caller = Caller::connect(&rig, 1).await;
+    let call = async |operation| caller.try_call(operation).await;
     let put = |actions: Vec<Action>| {
         Operation::Put(Put {
+            held: None,
             updates: actions
                 .into_iter()
                 .map(|it| Update { id: id.clone(), action: Some(it) })
@@ -192,6 +216,17 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
         put(vec![Action::Record(counter::Draft::default())]),
         put(vec![Action::Loan(counter::Loan::default())]),
         put(vec![Action::Erase(true); 257]),
+        put(vec![Action::Carry(counter::EntryDispute::default())]),
+        Operation::Fetch(counter::Fetch { subjects: vec![Vec::new()] }),
+        Operation::CopyFrom(vec![0; 65]),
+        Operation::Sync(counter::Sync {
+            marks: vec![counter::Mark::default(); 4_097],
+            ..Default::default()
+        }),
+        Operation::Resend(counter::Copies {
+            entries: Vec::new(),
+            tombstones: vec![counter::Tombstone::default()],
+        }),
     ] {
         assert_eq!(call(operation).await.expect_err("it is refused").code(), Code::InvalidArgument);
     }

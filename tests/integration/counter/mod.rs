@@ -1,9 +1,15 @@
 //! Real nodes with a counter. Each test of the suite runs on both stores.
 
+mod checks;
 mod faults;
+mod from_feeds;
 mod histories;
+mod losses;
 mod members;
+mod naming;
+mod protocol;
 mod redress;
+mod ring_evidence;
 mod rings;
 
 use std::os::unix::fs::PermissionsExt as _;

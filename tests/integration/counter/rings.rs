@@ -5,6 +5,7 @@ use interlock_record::{Span, hex};
 use interlock_wire::timestamp;
 use interlock_wire::v1::{self, IdType, Measure, Outcome};
 
+use super::ring_evidence::access_report;
 use super::{
     Backing, Rig, about, application, borrower, check, document, found, identifier, on_both_stores,
     open_disputes, report, resolve, try_check,
@@ -28,18 +29,18 @@ on_both_stores! {
         a_corrected_application_gets_a_link_of_its_own;
 }
 
-const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
-const PHONE: [(IdType, &str); 1] = [(IdType::Phone, "13912345671")];
-const WRITTEN_OFF: &str = "WRITTEN_OFF --applied-measure LOCK";
+pub(super) const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
+pub(super) const PHONE: [(IdType, &str); 1] = [(IdType::Phone, "13912345671")];
+pub(super) const WRITTEN_OFF: &str = "WRITTEN_OFF --applied-measure LOCK";
 
 /// People, lenders and defaults in each window of the first shared identifier.
-fn windows(answer: &v1::CheckApplicationResponse) -> Vec<Option<(u32, u32, u32)>> {
+pub(super) fn windows(answer: &v1::CheckApplicationResponse) -> Vec<Option<(u32, u32, u32)>> {
     let counts = answer.shared_identifiers[0].windows.iter().map(|it| it.counts);
     counts.map(|it| it.map(|it| (it.people, it.lenders, it.defaulted))).collect()
 }
 
 /// What person 0 is told about the device's last 180 days.
-async fn users(node: &Node) -> Option<(u32, u32, u32)> {
+pub(super) async fn users(node: &Node) -> Option<(u32, u32, u32)> {
     windows(&check(node, 0, &DEVICE).await)[3]
 }
 
@@ -349,6 +350,10 @@ async fn a_default_follows_the_documents_that_its_lender_checked_together(backin
     }
     about(acme, 1, "activity close --case-ref A-1 --cause ERROR");
     assert_eq!(users(acme).await, Some((3, 1, 0)));
+    let tag = check(bolt, 1, &[]).await.identifiers.remove(0).subject;
+    assert!(access_report(&rig, &tag).await.defaults.is_empty(), "it is deleted");
+    bolt.ask("activity dispute --passport DE:C01X00T47").success();
+    assert!(access_report(&rig, &tag).await.defaults.is_empty(), "a change does not restore it");
 }
 
 async fn the_default_of_a_loan_too_old_to_keep_does_not_count(backing: Backing) {

@@ -33,6 +33,7 @@ const PHONE: &str = "--phone 13800138077";
 fn with_database(members: &[&str]) -> (TempDir, Postgres, Site) {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let postgres = Postgres::start(dir.path()).expect("PostgreSQL starts");
+    postgres.set("fsync", "on").expect("the setting exists");
     let site = Site::new(Consortium::found_with(members, POLICY), &postgres.url("postgres"));
     (dir, postgres, site)
 }
@@ -97,6 +98,12 @@ async fn only_init_creates_tables_and_a_counter_keeps_its_keys() {
     let empty = [("INTERLOCK__DATABASE", &*postgres.url("empty"))];
     assert_fails(site.command("run").envs(empty), 3, "interlock counter init");
     assert_eq!(site.doctor(&empty), json!(["COUNTER_DATABASE", "RUNNING", 1]));
+    let mut recover = site.command("init");
+    recover.env("INTERLOCK__HISTORY", "false");
+    assert_fails(recover.arg("--recover").envs(empty), 3, "needs history = true");
+    assert_eq!(stdout(recover.env("INTERLOCK__HISTORY", "true")), table);
+    let awaited = "SELECT position('acme' IN value) > 0 FROM counter_index WHERE key = 'r'";
+    assert_eq!(postgres.sql("empty", awaited).expect("it answers"), "t");
     for name in ["init", "run"] {
         assert_fails(
             site.command(name).env("INTERLOCK__KEY_CHECK", "ab".repeat(32)),
@@ -127,6 +134,8 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
     let mut standby = postgres.standby(dir.path(), Replication::Synchronous).expect("it follows");
     site.shows("database_synchronous", "1").await;
     assert_eq!(site.doctor(&[]), json!(["COUNTER_GROUPS", 0]));
+    postgres.set("fsync", "off").expect("the setting exists");
+    assert_eq!(site.doctor(&[]), json!(["DATABASE_FSYNC", "COUNTER_GROUPS", 0]));
     standby.stop();
     site.shows("database_up", "0").await;
     assert_eq!([site.probe("/healthz").await, site.probe("/readyz").await], ["200", "503"]);

@@ -102,6 +102,7 @@ fn a_wrong_setting_exits_with_3_and_an_outage_with_8() {
     let site = Site::without_database(Consortium::found(&["acme"]));
     assert_fails(&mut site.command("init"), 8, "the database is unavailable");
     assert_fails(&mut site.command("run"), 3, "signing_key: cannot read");
+    assert_fails(site.command("init").arg("--recover"), 3, "signing_key: cannot read");
     run(&["keygen", "--pepper", word(&site.consortium.path("signing.key"))]);
     assert_fails(&mut site.command("run"), 8, "the database is unavailable");
     for (name, value, message) in [
@@ -110,6 +111,7 @@ fn a_wrong_setting_exits_with_3_and_an_outage_with_8() {
         ("LISTEN", "7500", "INTERLOCK__LISTEN"),
         ("BUDGETS__ACME", "-1", "invalid value"),
         ("LOG_RETENTION", "1h", "at least 1d"),
+        ("RECOVERY_WINDOW", "2d", "at most 1d"),
         ("METRICS__LISTEN", "0.0.0.0:0", "allow_remote"),
         ("CHARTER", "counter.toml", "cannot read the charter"),
         ("PASSWORD_FILE", "missing", "cannot read password_file"),

@@ -162,6 +162,8 @@ fn of_the_program(path: &str) -> bool {
         .contains(&path)
         || path.ends_with("/hints")
         || path.ends_with("/counter/problem")
+        // An upgraded node also queues the dates of its defaults. `counter_data` checks the outbox.
+        || path.ends_with("/counter/unsent")
         || path.ends_with("--borrower --lang zh/text")
 }
 

@@ -18,6 +18,7 @@ const BOOKKEEPING: &[Method] = &[
     Method::ConfirmClock,
     Method::MarkRemedied,
     Method::MarkTold,
+    Method::MoveActivity,
     Method::PublishDraft,
     Method::VoteForDraft,
     Method::WithdrawDraft,

@@ -49,6 +49,9 @@ class ApplicationAnswer(ApplicantAnswer):
     the application may not be recorded, so check it again later.
 
     Only a counter's answer has `met_rules` and `shared_identifiers`. With `counts_unknown` they are empty, but unknown.
+
+    With `counts_partial`, some lenders' applications and loans may be missing from the counts. With
+    `counts_recovering`, the counter is restoring lost entries, and `complete` is False: check again in a few minutes.
     """
 
     counts: ActivityCounts | None = None
@@ -56,6 +59,8 @@ class ApplicationAnswer(ApplicantAnswer):
     is_repeated: bool = False
     met_rules: tuple[MetRule, ...] = ()
     shared_identifiers: tuple[SharedIdentifier, ...] = ()
+    counts_partial: bool = False
+    counts_recovering: bool = False
 
     @property
     def counts_unknown(self) -> bool:
@@ -280,6 +285,8 @@ def _application_answer(answer: activity_pb2.CheckApplicationResponse) -> Applic
         shared_identifiers=tuple(read_shared(it, it.index) for it in answer.shared_identifiers),
         activity=answer.activity or None,
         is_repeated=answer.known,
+        counts_partial=answer.counts_partial,
+        counts_recovering=answer.counts_recovering,
         fallback=Fallback(reason, "the node could not record the application") if reason else None,
     )
 

@@ -40,10 +40,13 @@ impl<'a> Deployment<'a> {
             std::fs::write(home.join(file), hex(&secret))?;
             std::fs::set_permissions(home.join(file), std::fs::Permissions::from_mode(0o600))?;
         }
+        // The program may be 0.3.0, which does not know the setting.
+        let help = process::run(program::command(&site.interlock).args(["counter", "init", "-h"]))?;
+        let history = if help.contains("--recover") { "history = true" } else { "" };
         let (url, key_check) = (database.create(name)?, CounterKey::new(&COUNTER_KEY).check());
         let config = format!(
             "charter = 'charter.json'\nsigning_key = 'signing.key'\nkey_check = '{key_check}'\n\
-             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\n"
+             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\n{history}"
         );
         std::fs::write(home.join("counter.toml"), config)?;
         let config = format!(

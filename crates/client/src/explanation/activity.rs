@@ -49,9 +49,9 @@ impl Writer<'_> {
     }
 
     pub(super) fn check_counts(&self) -> Option<(Message, Body)> {
-        let counter = self.account.counter.as_ref().filter(|it| it.problem.is_none())?;
+        let counter = self.account.counter.as_ref()?;
         let Some(check) = &counter.last_check else {
-            return Some((msg!(explain_no_check), Body::Empty));
+            return counter.problem.is_none().then(|| (msg!(explain_no_check), Body::Empty));
         };
         let SeenView { lenders, within, loans } = check.seen?;
         let (time, lenders) = (self.minute_or_dash(check.at), msg!(lenders, count = lenders));

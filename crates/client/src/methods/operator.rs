@@ -119,7 +119,7 @@ impl Client {
         let mut newest: BTreeMap<String, u32> =
             peers.map(|peer| (peer.member, peer.newest_rules)).collect();
         // An older program does not say it, and knows the first rules only.
-        newest.insert(status.member, status.newest_rules.max(1));
+        newest.insert(status.member, status.cluster_rules.unwrap_or(status.newest_rules).max(1));
         Ok(KnownRules { consortium: status.consortium, newest })
     }
 

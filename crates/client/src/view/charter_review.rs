@@ -86,6 +86,15 @@ pub struct ReviewCaveatView {
     pub message_diagnostic: Option<DiagnosticView>,
 }
 
+impl From<v1::ReviewCaveat> for ReviewCaveatView {
+    fn from(caveat: v1::ReviewCaveat) -> Self {
+        Self {
+            message: caveat.message,
+            message_diagnostic: DiagnosticView::from_wire(caveat.message_diagnostic),
+        }
+    }
+}
+
 /// What a draft would do if its policy took effect now, before today's flags have decayed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
@@ -155,10 +164,6 @@ impl From<v1::CharterReview> for CharterReviewView {
             repaid_loans: it.repaid_loans,
             partial: it.partial,
         };
-        let caveat = |it: v1::ReviewCaveat| ReviewCaveatView {
-            message: it.message,
-            message_diagnostic: DiagnosticView::from_wire(it.message_diagnostic),
-        };
         Self {
             changes: review.changes.into_iter().map(change).collect(),
             policy_warnings: review.policy_warnings,
@@ -175,7 +180,7 @@ impl From<v1::CharterReview> for CharterReviewView {
                 borrowers: move_views(it.borrowers),
                 borrowers_kept: move_views(it.borrowers_kept),
             }),
-            caveats: review.caveats.into_iter().map(caveat).collect(),
+            caveats: review.caveats.into_iter().map(Into::into).collect(),
             readiness: review.readiness.unwrap_or_default().into(),
         }
     }

@@ -45,7 +45,7 @@ pub struct SharedCountsView {
 /// What an explanation shows of the counter.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct CounterPartView {
-    /// Why the counter could not be asked, in English. If set, `last_check` is unknown.
+    /// Why the counter could not be asked, in English. If set, `last_check` may be missing or outdated.
     pub problem: Option<String>,
     /// The answer to this member's latest check of the borrower, if there is one.
     pub last_check: Option<LastCheckView>,

@@ -6,7 +6,7 @@ use interlock_record::{Measure, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{ReadinessView, Term, time};
+use super::{ReadinessView, ReviewCaveatView, Term, time};
 
 /// How the consortium's measures would change under a proposed policy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -34,6 +34,9 @@ pub struct PolicyEffectView {
     pub borrowers_kept: Vec<MoveView>,
     /// The same for this member's customers.
     pub customers_kept: Vec<MoveView>,
+    /// What the figures do not cover.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub caveats: Vec<ReviewCaveatView>,
 }
 
 /// Those who go from one measure to another, or keep theirs.
@@ -88,6 +91,7 @@ impl From<v1::PreviewPolicyResponse> for PolicyEffectView {
         Self {
             borrowers_kept: move_views(std::mem::take(&mut last.borrowers_kept)),
             customers_kept: move_views(std::mem::take(&mut last.customers_kept)),
+            caveats: last.caveats.drain(..).map(Into::into).collect(),
             preview: last.into(),
         }
     }

@@ -42,7 +42,9 @@ impl Call {
                 }
             });
         }
-        let answer = rows.answer(person, &check.shared);
+        let is_recovering = rows.recovering_until().is_some();
+        let is_partial = !is_recovering && !rows.awaited().is_empty();
+        let answer = Answer { is_recovering, is_partial, ..rows.answer(person, &check.shared) };
         let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
         rows.update(&subject, |row| {
             let own = row.entries.iter_mut().filter(|it| it.member == self.member());
@@ -59,6 +61,14 @@ impl Call {
                 }
             }
         });
+        if is_known {
+            // The caller may have missed the response to an earlier attempt.
+            let own = self.entries_under(&subject, rows);
+            let named = own
+                .filter(|it| it.id == application.id || it.applications.contains(&application.id));
+            let named: Vec<_> = named.map(|it| (it.id.clone(), subject.clone())).collect();
+            rows.touched.shown.extend(named);
+        }
         (response.answer, response.known, response.id) = (Some(answer), is_known, application.id);
         Ok(())
     }

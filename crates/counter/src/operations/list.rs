@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_record::MemberId;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{
@@ -141,6 +142,9 @@ impl Call {
             used: rows.used(self.member()).unsigned_abs(),
             budget: self.budget,
             groups: rows.reporting_groups(),
+            newest_rules: NEWEST_CHARTER_RULES,
+            keeps_history: rows.consortium.keeps_history(),
+            recovering_until: rows.recovering_until(),
         }
     }
 }

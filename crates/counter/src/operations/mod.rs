@@ -2,22 +2,29 @@
 //! is repeated until all of them have been read.
 
 mod check;
+mod copy;
 mod dispute;
 mod list;
 mod put;
+mod restore;
 
 use std::collections::BTreeSet;
+use std::slice::from_ref;
 
 use interlock_engine::charter::SignedCharter;
 use interlock_engine::charter::file::{self, ChainFile};
-use interlock_record::{FeedId, IdType};
+use interlock_record::{Digest, FeedId, IdType, Span};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{CallResponse, Entry, Identifier, MAX_BATCH, Person, Put, time};
+use interlock_wire::counter::{
+    CallResponse, Entry, Identifier, Loan, MAX_BATCH, Person, Update, time,
+};
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
+use self::restore::Held;
 use crate::index;
+use crate::options::Options;
 use crate::store::{Pseudonym, Query, Question, SHARED_SUFFIX};
 use crate::transaction::Transaction;
 
@@ -28,16 +35,49 @@ pub(crate) struct Call {
     pub budget: u64,
     /// How many entries it may add in a day, apart from checks.
     pub daily_entries: u64,
+    /// How many identifiers it may name in disputes beyond its budget.
+    pub dispute_allowance: u64,
+    pub recovery_window: Span,
+    /// The check value of the caller's counter key.
+    pub key_check: Digest,
     /// The id of the caller's newest charter version, and how many versions it knows.
     pub charters: (Vec<u8>, usize),
     pub operation: Operation,
+    /// The copies that were taken out of `operation`.
+    held: Held,
 }
 
 /// An entry, and the pseudonym that it is stored under.
 type Found<'a> = (&'a [u8], &'a Entry);
 
 impl Call {
+    pub(crate) fn new(
+        feed: FeedId,
+        options: &Options,
+        charters: (Vec<u8>, usize),
+        mut operation: Operation,
+    ) -> Self {
+        let held = match &mut operation {
+            Operation::Put(put) => put.held.take().unwrap_or_default().into(),
+            Operation::Resend(copies) => std::mem::take(copies).into(),
+            _ => Held::default(),
+        };
+        let Options { limits, key_check, .. } = options;
+        Self {
+            feed,
+            budget: limits.budget_of(feed.member),
+            daily_entries: limits.daily_entries,
+            dispute_allowance: limits.dispute_allowance,
+            recovery_window: limits.recovery_window,
+            key_check: *key_check,
+            charters,
+            operation,
+            held,
+        }
+    }
+
     pub(crate) fn want(&self, rows: &Transaction, query: &mut Query) {
+        self.want_held(rows, query);
         let mut want_person = |person| query.subjects.extend(pseudonyms(identifiers(person)));
         match &self.operation {
             Operation::Check(check) => {
@@ -57,7 +97,12 @@ impl Call {
             Operation::Get(get) => self.want_entries(&get.ids, rows, query),
             Operation::List(list) => list::want(self.page(list), rows, query),
             Operation::Undo(undo) => list::want(self.imported(undo.sender), rows, query),
-            Operation::Offer(_) => {}
+            Operation::Sync(sync) if rows.consortium.keeps_history() => {
+                query.histories.insert(self.history_query(sync));
+            }
+            Operation::Fetch(fetch) => query.subjects.extend(fetch.subjects.iter().cloned()),
+            Operation::CopyFrom(token) => self.want_page(token, rows, query),
+            Operation::Offer(_) | Operation::Sync(_) | Operation::Resend(_) => {}
         }
     }
 
@@ -75,10 +120,7 @@ impl Call {
             Operation::Check(check) => self.check(check, rows, &mut response)?,
             Operation::Dispute(dispute) => self.dispute(dispute, rows, &mut response)?,
             Operation::Read(person) => self.read(&person.identifiers, rows, &mut response),
-            Operation::Put(put) => {
-                self.admit_entries(put, rows)?;
-                put.updates.iter().for_each(|it| self.update(it, rows));
-            }
+            Operation::Put(put) => self.apply_updates(&put.updates, rows)?,
             Operation::Get(get) => {
                 response.entries.extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
             }
@@ -87,10 +129,50 @@ impl Call {
             Operation::Offer(file) => {
                 offer(file, rows).map_err(|it| Status::invalid_argument(it.to_string()))?;
             }
+            _ if !rows.consortium.keeps_history() => {
+                return Err(refusal(
+                    ErrorReason::CounterUnavailable,
+                    "the counter keeps no history",
+                ));
+            }
+            Operation::Sync(sync) => response.synced = Some(self.sync(sync, rows)),
+            Operation::Fetch(fetch) => {
+                let unserved = self.fetch(&fetch.subjects, rows, &mut response);
+                response.next = unserved.map(|it| fetch.subjects[it].clone()).unwrap_or_default();
+            }
+            Operation::Resend(_) => self.apply_updates(&[], rows)?,
+            Operation::CopyFrom(token) => self.copy_page(token, rows, &mut response),
+        }
+        if rows.consortium.keeps_history() {
+            self.report_changes(rows, &mut response);
         }
         // The order within a row depends on other members' entries.
         response.entries.sort_by(|a, b| (a.recorded_at, &a.id).cmp(&(b.recorded_at, &b.id)));
         Ok(response)
+    }
+
+    /// Merges the held copies first, so that the updates are right even before a loss is detected.
+    fn apply_updates(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
+        self.admit_entries(updates, rows)?;
+        if rows.consortium.keeps_history() {
+            self.restore(rows);
+        }
+        for update in updates {
+            self.update(update, rows);
+            // The caller may have missed the response to an earlier attempt.
+            let ids = match &update.action {
+                Some(Action::Record(draft) | Action::Loan(Loan { draft: Some(draft), .. })) => {
+                    &draft.ids[..]
+                }
+                _ => from_ref(&update.id),
+            };
+            let named: Vec<_> = self
+                .find(ids, rows)
+                .map(|(subject, it)| (it.id.clone(), subject.to_vec()))
+                .collect();
+            rows.touched.shown.extend(named);
+        }
+        Ok(())
     }
 
     fn authorise(&self, rows: &Transaction) -> Result<(), Status> {
@@ -105,6 +187,12 @@ impl Call {
             return Err(refusal(
                 ErrorReason::NeedsRules,
                 "a counter needs rules = 3 and policy version 3",
+            ));
+        }
+        if charters.counter_at(time(rows.now)).is_some_and(|it| it.key_check != self.key_check) {
+            return Err(refusal(
+                ErrorReason::CounterWrongKey,
+                "this counter's key_check is not the one in the charter",
             ));
         }
         if feed.trustee.is_some()
@@ -131,7 +219,10 @@ impl Call {
             rows.consortium.charters.chain().iter().map(|it| it.pepper_epoch).collect();
         let cost = person.iter().map(|it| it.pseudonyms.len().div_ceil(epochs.len() + 1)).sum();
         let (member, budget, at) = (self.member(), self.budget, rows.now);
-        if !rows.charge(member, cost, budget) {
+        let is_admitted = rows.charge(member, cost, budget)
+            || (matches!(self.operation, Operation::Dispute(_))
+                && rows.charge(&format!("{member}/allowance"), cost, self.dispute_allowance));
+        if !is_admitted {
             let why = format!(
                 "{member} has used its daily budget of {budget} identifiers at the counter; it is renewed at midnight UTC"
             );
@@ -151,16 +242,20 @@ impl Call {
         Ok(())
     }
 
-    /// Limits new entries, so that no member can fill the database.
-    fn admit_entries(&self, put: &Put, rows: &mut Transaction) -> Result<(), Status> {
-        let drafts = put.updates.iter().filter_map(|it| match it.action.as_ref()? {
+    /// Limits new entries and tombstones, so that no member can fill the database.
+    fn admit_entries(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
+        let drafts = updates.iter().filter_map(|it| match it.action.as_ref()? {
             Action::Record(draft) => Some(draft),
             Action::Loan(loan) => loan.draft.as_ref().filter(|_| loan.has_run),
             _ => None,
         });
-        let count = drafts.filter(|it| self.find(&it.ids, rows).next().is_none()).count();
+        let held = self.held.ids();
+        let new = drafts.filter(|it| {
+            self.find(&it.ids, rows).next().is_none() && !it.ids.iter().any(|id| held.contains(id))
+        });
+        let count = new.count() + self.new_tombstones(rows).len();
         // A whole batch must fit, or the node would repeat it indefinitely.
-        let limit = self.daily_entries.max(MAX_BATCH as u64);
+        let limit = self.daily_entries.max(MAX_BATCH.max(count) as u64);
         if count == 0 || rows.charge(&format!("{}/entries", self.member()), count, limit) {
             return Ok(());
         }
@@ -191,7 +286,17 @@ impl Call {
     }
 
     fn entry<'a>(&self, subject: &[u8], id: &[u8], rows: &'a Transaction) -> Option<&'a Entry> {
-        rows.row(subject)?.entries.iter().find(|it| it.id == id && it.member == self.member())
+        rows.entry(self.member(), subject, id)
+    }
+
+    /// The caller's entries under a pseudonym.
+    fn entries_under<'a>(
+        &'a self,
+        subject: &[u8],
+        rows: &'a Transaction,
+    ) -> impl Iterator<Item = &'a Entry> + use<'a> {
+        let all = rows.row(subject).into_iter().flat_map(|row| &row.entries);
+        all.filter(move |it| it.member == self.member())
     }
 }
 
@@ -211,6 +316,7 @@ pub(crate) fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()>
     if later.len() > known {
         later.insert(0, SignedCharter { document: first.text, signatures: Vec::new() });
         rows.commit.charters = Some(serde_json::to_string(&ChainFile::of(&later))?);
+        rows.await_members_of(&charters);
     }
     Ok(())
 }

@@ -7,19 +7,19 @@ use std::slice::from_ref;
 use interlock_engine::replica::activity_kept;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, Undo, Update,
+    CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, MAX_EARLIER_DISPUTES,
+    Undo, Update,
 };
 use interlock_wire::v1::{ActivityKind, WithdrawCause};
 
 use super::{Call, list, owned};
 use crate::index;
+use crate::retention::is_persons;
 use crate::store::{Pseudonym, Query};
 use crate::transaction::Transaction;
 
 /// An entry that more imports than this have sent stays when they are undone.
 const MAX_SENDERS: usize = 8;
-/// An entry that is closed and resumed more often keeps only its latest disputes.
-const MAX_EARLIER_DISPUTES: usize = 8;
 
 impl Call {
     pub(super) fn want_update(&self, update: &Update, rows: &Transaction, query: &mut Query) {
@@ -88,6 +88,7 @@ impl Call {
                 );
             }
             Some(Action::Loan(loan)) => self.follow_loan(loan, rows),
+            Some(Action::Carry(it)) => self.carry(id, it, rows),
             None => {}
         }
     }
@@ -216,9 +217,17 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     let is_older = loan.as_of < entry.as_of || (is_closed_by_call && loan.as_of == entry.as_of);
     let overrules =
         if is_closed_by_call { loan.is_correction || !is_running } else { loan.overrules };
+    // Nodes of 0.3.0 send no date.
+    let date = loan.defaulted_at.map(|at| at.max(0).min(now)).or(entry.defaulted_at);
+    let defaulted_at = loan.has_defaulted.then_some(date.unwrap_or(now));
     if is_older && !overrules {
-        // A default can be withdrawn without a new report.
-        return entry.defaulted_at.take_if(|_| is_closed_by_call && !loan.has_defaulted).is_some();
+        // A default can be withdrawn or get another date without a new report.
+        let is_corrected =
+            is_closed_by_call && entry.defaulted_at.is_some() && entry.defaulted_at != defaulted_at;
+        if is_corrected {
+            entry.defaulted_at = defaulted_at;
+        }
+        return is_corrected;
     }
     // A node that was restored from a backup may have forgotten the request to share the loan.
     if entry.is_reported && loan.overrules && loan.draft.iter().all(|it| it.subject.is_empty()) {
@@ -240,7 +249,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     entry.is_closed_by_report = entry.closed_at.is_some() && !(is_running && is_closed_by_call);
     entry.is_reported |= is_shared;
     entry.as_of = loan.as_of;
-    entry.defaulted_at = loan.has_defaulted.then(|| entry.defaulted_at.unwrap_or(now));
+    entry.defaulted_at = defaulted_at;
     true
 }
 
@@ -259,20 +268,27 @@ fn close(entry: &mut Entry, cause: WithdrawCause, now: i64) {
 }
 
 impl Transaction {
-    /// Stores an entry, and notes a loan's default under each of the borrower's documents.
+    /// Stores an entry, with its default.
     pub(super) fn put(&mut self, subject: &[u8], entry: &Entry) {
-        let Entry { id, member, documents, .. } = entry;
-        let is_same = |it: &Entry| it.id == *id && it.member == *member;
+        let is_same = |it: &Entry| it.id == entry.id && it.member == entry.member;
         let old = self.row(subject).and_then(|row| row.entries.iter().find(|it| is_same(it)));
         if old == Some(entry) {
             return;
         }
-        let defaulted = old.into_iter().chain([entry]).filter(|it| it.defaulted_at.is_some());
-        let noted: Vec<_> = defaulted.flat_map(Entry::default_subjects).collect();
+        let old = old.cloned();
         self.update(subject, |row| {
             row.entries.retain(|it| !is_same(it));
             row.entries.push(entry.clone());
         });
+        self.note_default(old.as_ref(), entry);
+    }
+
+    /// Replaces a loan's default under each of the borrower's documents. Empty rows get it too, because
+    /// an earlier application may still arrive.
+    pub(super) fn note_default(&mut self, old: Option<&Entry>, entry: &Entry) {
+        let Entry { id, member, documents, .. } = entry;
+        let defaulted = old.into_iter().chain([entry]).filter(|it| it.defaulted_at.is_some());
+        let noted: BTreeSet<_> = defaulted.flat_map(Entry::default_subjects).collect();
         // Without its entry, nobody could correct a default.
         let expires_at =
             entry.observed_at + activity_kept(interlock_record::ActivityKind::Granted).micros();
@@ -288,14 +304,22 @@ impl Transaction {
             via: Vec::new(),
         });
         for document in noted {
-            if self.row(&document).is_some_and(|row| !row.entries.is_empty()) {
+            if self.row(&document).is_some() {
                 self.update(&document, |row| {
-                    row.defaults.retain(|it| it.id != *id || it.member != *member);
+                    let is_other = |it: &LoanDefault| it.id != *id || it.member != *member;
+                    // The loan still names a pseudonym whose joining application has been removed.
+                    let was_removed = old.is_some_and(|it| it.joined.contains(&document))
+                        && row.defaults.iter().all(is_other);
+                    row.defaults.retain(is_other);
                     if documents.contains(&document) {
                         row.defaults.extend(default.clone());
                     } else if entry.joined.contains(&document) {
                         let via = documents.clone();
-                        row.defaults.extend(default.clone().map(|it| LoanDefault { via, ..it }));
+                        let joined =
+                            default.clone().map(|it| LoanDefault { via, ..it }).filter(|it| {
+                                !was_removed || is_persons(it, &row.entries, row.updated_at)
+                            });
+                        row.defaults.extend(joined);
                     }
                 });
             }

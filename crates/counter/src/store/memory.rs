@@ -4,14 +4,21 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_node::system::clock;
+use interlock_wire::counter::Mark;
 
-use super::{Commit, Pseudonym, Query, Question, Settings, Snapshot, StoreError};
+use super::{
+    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
+    Marks, Pseudonym, Query, Question, RECOVERY_KEY, Settings, Snapshot, Stamps, StoreError, mark,
+};
 
 /// A store in memory. Clones share it.
 #[derive(Debug, Clone, Default)]
-pub struct Memory(Arc<Mutex<Tables>>);
+pub struct Memory {
+    tables: Arc<Mutex<Tables>>,
+    pub(super) stamps: Stamps,
+}
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 struct Tables {
     settings: Option<Settings>,
     last_version: i64,
@@ -19,9 +26,13 @@ struct Tables {
     index: BTreeMap<Vec<u8>, Vec<u8>>,
     log: Vec<Question>,
     usage: BTreeMap<String, (i64, i64)>,
+    changes: BTreeMap<String, ChangeList>,
 }
 
-#[derive(Debug)]
+/// A member's changes by number.
+type ChangeList = BTreeMap<u64, (Mark, Vec<u8>)>;
+
+#[derive(Debug, Clone)]
 struct Row {
     version: i64,
     due_at: i64,
@@ -29,8 +40,36 @@ struct Row {
 }
 
 impl Memory {
+    /// A backup, for [`Self::restore`].
+    #[must_use]
+    pub fn dump(&self) -> Self {
+        Self { tables: Arc::new(Mutex::new(self.tables().clone())), stamps: self.stamps.clone() }
+    }
+
+    /// Replaces the contents with those of a backup. A new store in its place leaves this one empty.
+    pub fn restore(&self, dump: &Self) {
+        let restored = dump.tables().clone();
+        let mut tables = self.tables();
+        *tables =
+            Tables { last_version: tables.last_version.max(restored.last_version), ..restored };
+    }
+
     pub(super) fn initialise(&self, settings: Settings) {
-        self.tables().settings.get_or_insert(settings);
+        let mut tables = self.tables();
+        let revision = tables.next_version();
+        tables.settings.get_or_insert(Settings { revision, ..settings });
+    }
+
+    pub(super) fn has_tables(&self) -> bool {
+        self.tables().settings.is_some()
+    }
+
+    pub(super) fn add_history(&self) {
+        let mut tables = self.tables();
+        let revision = tables.next_version();
+        if let Some(settings) = &mut tables.settings {
+            (settings.identity[0], settings.revision) = (HISTORY_SCHEMA, revision);
+        }
     }
 
     pub(super) fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
@@ -51,15 +90,17 @@ impl Memory {
                 .map(|(key, row)| (key.clone(), (row.version, row.value.clone())))
                 .collect(),
             ranges: ranges.collect(),
+            histories: query.histories.iter().map(|it| tables.history(it)).collect(),
             usage: tables.usage.clone(),
         })
     }
 
-    pub(super) fn commit(&self, mut commit: Commit) -> bool {
-        let Tables { settings: Some(settings), last_version, subjects, index, log, usage } =
-            &mut *self.tables()
+    pub(super) fn commit(&self, mut commit: Commit) -> Option<Marks> {
+        let mut tables = self.tables();
+        let version = tables.next_version();
+        let Tables { settings: Some(settings), subjects, index, log, usage, .. } = &mut *tables
         else {
-            return false;
+            return None;
         };
         for (account, (amount, _)) in &mut commit.charges {
             *amount +=
@@ -72,12 +113,17 @@ impl Memory {
                 .any(|(key, read)| subjects.get(key).map_or(0, |it| it.version) != *read)
             || commit.charges.values().any(|(total, limit)| total > limit)
         {
-            return false;
+            return None;
         }
-        *last_version += 1;
+        if commit.changes_settings() {
+            settings.revision = version;
+        }
+        if let Some(recovery) = commit.index.remove(RECOVERY_KEY) {
+            settings.recovery = recovery;
+        }
         for (key, value, due_at) in commit.subjects {
             match value {
-                Some(value) => subjects.insert(key, Row { version: *last_version, due_at, value }),
+                Some(value) => subjects.insert(key, Row { version, due_at, value }),
                 None => subjects.remove(&key),
             };
         }
@@ -92,9 +138,9 @@ impl Memory {
             commit.charges.into_iter().map(|(account, (total, _))| (account, (commit.day, total))),
         );
         if let Some(charters) = commit.charters {
-            (settings.charters, settings.revision) = (charters, settings.revision + 1);
+            settings.charters = charters;
         }
-        true
+        Some(commit.changes.map(|it| tables.append(it)).unwrap_or_default())
     }
 
     pub(super) fn questions(&self, subject: &[u8]) -> Vec<Question> {
@@ -105,7 +151,54 @@ impl Memory {
         self.tables().log.retain(|it| it.at >= before);
     }
 
+    pub(super) fn trim_changes(&self, before: i64) {
+        for list in self.tables().changes.values_mut() {
+            let old = list.values().take_while(|(mark, _)| mark.at < before);
+            if let Some(last) = old.last().map(|(mark, _)| mark.clone()) {
+                *list = list.split_off(&last.number);
+                list.insert(last.number, (last, Vec::new()));
+            }
+        }
+    }
+
     fn tables(&self) -> MutexGuard<'_, Tables> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.tables.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Tables {
+    const fn next_version(&mut self) -> i64 {
+        self.last_version += 1;
+        self.last_version
+    }
+
+    fn append(&mut self, ChangeRows { token, at, by_member }: ChangeRows) -> Marks {
+        let mut marks = Marks::new();
+        for (member, changes) in by_member {
+            let list = self.changes.entry(member.clone()).or_default();
+            let number = list.last_key_value().map_or(1, |(last, _)| last + 1);
+            list.insert(number, (mark(number, token, at), changes));
+            marks.insert(member, mark(number, token, at));
+        }
+        marks
+    }
+
+    fn history(&self, HistoryQuery { member, numbers, after }: &HistoryQuery) -> History {
+        let Some(list) = self.changes.get(member) else { return History::default() };
+        let (mut page, mut bytes) = (BTreeMap::new(), 0);
+        let later = after.iter().flat_map(|it| list.range(it.saturating_add(1)..));
+        for (number, (_, changes)) in later.take(MAX_PAGE_ROWS) {
+            if bytes < MAX_PAGE_BYTES {
+                page.insert(*number, changes.clone());
+            }
+            bytes += changes.len();
+        }
+        let named = numbers.iter().chain(page.keys()).filter_map(|it| list.get(it));
+        History {
+            oldest: list.first_key_value().map_or(0, |(number, _)| *number),
+            newest: list.last_key_value().map_or(0, |(number, _)| *number),
+            marks: named.map(|(mark, _)| (mark.number, mark.clone())).collect(),
+            page,
+        }
     }
 }

@@ -4,14 +4,26 @@ mod memory;
 mod postgres;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 
+use interlock_cluster::DatabaseChecks;
 use interlock_record::Time;
+use interlock_wire::counter::Mark;
 
 pub use self::memory::Memory;
 pub use self::postgres::Postgres;
 
 /// A keyed hash of a tag.
 pub(crate) type Pseudonym = Vec<u8>;
+
+/// The schema that adds the members' lists of changes to the first.
+pub(crate) const HISTORY_SCHEMA: u8 = 2;
+/// The key of the index row that is read with the settings. Writing it changes their revision.
+pub(crate) const RECOVERY_KEY: &[u8] = b"r";
+/// A page of changes ends after this many rows or bytes.
+const MAX_PAGE_ROWS: usize = 256;
+const MAX_PAGE_BYTES: usize = 192 << 10;
 
 /// Why a store has failed.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -20,7 +32,9 @@ pub enum StoreError {
     #[error(transparent)]
     Database(interlock_cluster::Error),
     /// The tables do not exist.
-    #[error("the database holds no counter: run `interlock counter init`")]
+    #[error(
+        "the database holds no counter: check `database`, or restore a backup; without one, run `interlock counter init --recover`, and omit `--recover` only for a new counter"
+    )]
     NotInitialised,
     /// The rows are damaged, or not this counter's. Nothing has changed.
     #[error("cannot use the database: {0}")]
@@ -66,11 +80,44 @@ impl Range {
     }
 }
 
-/// What to read in one round trip.
+/// Asks about a member's list of changes.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct HistoryQuery {
+    pub member: String,
+    /// The rows whose marks to read.
+    pub numbers: Vec<u64>,
+    /// The row after which to read a page.
+    pub after: Option<u64>,
+}
+
+/// The answer to a [`HistoryQuery`], as of one instant.
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    /// The numbers of the member's first and last rows; 0 if it has none.
+    pub oldest: u64,
+    pub newest: u64,
+    /// The marks of the named rows and of the page, without proofs.
+    pub marks: BTreeMap<u64, Mark>,
+    pub page: BTreeMap<u64, Vec<u8>>,
+}
+
+/// Gives out times that increase even if the clock stands still. Clones share the last one.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Stamps(Arc<AtomicI64>);
+
+impl Stamps {
+    pub(crate) fn next(&self, now: i64) -> i64 {
+        self.0.fetch_max(now, Relaxed);
+        self.0.fetch_add(1, Relaxed)
+    }
+}
+
+/// What to read in one round trip, and one more for each history.
 #[derive(Debug, Default)]
 pub(crate) struct Query {
     pub subjects: BTreeSet<Pseudonym>,
     pub ranges: BTreeSet<Range>,
+    pub histories: BTreeSet<HistoryQuery>,
     /// How many of the rows that are due to read as well.
     pub due: usize,
     /// The revision of the settings that the reader has.
@@ -89,6 +136,8 @@ pub(crate) struct Snapshot {
     pub subjects: BTreeMap<Pseudonym, (i64, Vec<u8>)>,
     /// The keys and values in each range, in the query's order.
     pub ranges: Vec<BTreeMap<Vec<u8>, Vec<u8>>>,
+    /// In the query's order. They may be missing if the settings have changed.
+    pub histories: Vec<History>,
     /// The last day on which each account was charged, and the total of that day.
     pub usage: BTreeMap<String, (i64, i64)>,
 }
@@ -102,6 +151,8 @@ pub(crate) struct Settings {
     pub identity: Vec<u8>,
     /// A charter file.
     pub charters: String,
+    /// The value under [`RECOVERY_KEY`].
+    pub recovery: Option<Vec<u8>>,
 }
 
 /// Follows the name of a logged call whose subject is a phone, card or device.
@@ -130,6 +181,29 @@ pub(crate) struct Commit {
     /// The amount to charge to each account, and its daily limit.
     pub charges: BTreeMap<String, (i64, i64)>,
     pub charters: Option<String>,
+    /// Set under [`HISTORY_SCHEMA`].
+    pub changes: Option<ChangeRows>,
+}
+
+impl Commit {
+    fn changes_settings(&self) -> bool {
+        self.charters.is_some() || self.index.contains_key(RECOVERY_KEY)
+    }
+}
+
+/// The rows that a commit adds to the members' lists of changes.
+#[derive(Debug, Default)]
+pub(crate) struct ChangeRows {
+    pub token: u64,
+    pub at: i64,
+    pub by_member: BTreeMap<String, Vec<u8>>,
+}
+
+/// The marks of a commit by member, without proofs.
+pub(crate) type Marks = BTreeMap<String, Mark>;
+
+const fn mark(number: u64, token: u64, at: i64) -> Mark {
+    Mark { number, token, at, proof: Vec::new() }
 }
 
 impl Store {
@@ -139,6 +213,30 @@ impl Store {
             Self::Memory(it) => Self::Memory(it.clone()),
             Self::Postgres(it) => Self::Postgres(it.reconnected()),
         }
+    }
+
+    pub(crate) const fn stamps(&self) -> &Stamps {
+        match self {
+            Self::Memory(it) => &it.stamps,
+            Self::Postgres(it) => &it.stamps,
+        }
+    }
+
+    /// Whether any table exists, even without settings.
+    pub(crate) async fn has_tables(&self) -> Result<bool, StoreError> {
+        match self {
+            Self::Memory(it) => Ok(it.has_tables()),
+            Self::Postgres(it) => it.has_tables().await,
+        }
+    }
+
+    /// Raises the first schema to [`HISTORY_SCHEMA`].
+    pub(crate) async fn add_history(&self) -> Result<(), StoreError> {
+        match self {
+            Self::Memory(it) => it.add_history(),
+            Self::Postgres(it) => it.add_history().await?,
+        }
+        Ok(())
     }
 
     /// Stores the first settings, unless there are some.
@@ -157,8 +255,8 @@ impl Store {
         }
     }
 
-    /// Returns false after a conflict, which changes nothing.
-    pub(crate) async fn commit(&self, commit: Commit) -> Result<bool, StoreError> {
+    /// Returns `None` after a conflict, which changes nothing.
+    pub(crate) async fn commit(&self, commit: Commit) -> Result<Option<Marks>, StoreError> {
         match self {
             Self::Memory(it) => Ok(it.commit(commit)),
             Self::Postgres(it) => it.commit(&commit).await,
@@ -173,12 +271,25 @@ impl Store {
         }
     }
 
-    /// Whether commits wait for a standby.
-    pub(crate) async fn is_synchronous(&self) -> Result<bool, StoreError> {
+    pub(crate) async fn checks(&self) -> Result<Option<DatabaseChecks>, StoreError> {
         match self {
-            Self::Memory(_) => Ok(false),
-            Self::Postgres(it) => it.is_synchronous().await,
+            Self::Memory(_) => Ok(None),
+            Self::Postgres(it) => it.checks().await.map(Some),
         }
+    }
+
+    /// Deletes some of the changes from before a time. The last of a member's stays as an empty row,
+    /// because its cursor may name it.
+    pub(crate) async fn trim_changes(
+        &self,
+        members: &[String],
+        before: i64,
+    ) -> Result<(), StoreError> {
+        match self {
+            Self::Memory(it) => it.trim_changes(before),
+            Self::Postgres(it) => it.trim_changes(members, before).await?,
+        }
+        Ok(())
     }
 
     /// Deletes some of the questions that were asked before a time.

@@ -3,18 +3,23 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_cluster::{Error, Session};
-use interlock_record::Time;
+use interlock_cluster::{DatabaseChecks, Error, Parameters, Session, durable};
+use interlock_record::{Time, hex};
 
-use super::{Commit, Query, Question, Range, Settings, Snapshot, StoreError};
+use super::{
+    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
+    Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, Stamps, StoreError, mark,
+};
 
 /// The first column names the part of the snapshot that a row belongs to.
 const READ: &str = "
     WITH clock AS (
         SELECT coalesce($1::bigint, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint) AS now)
-    SELECT 'now', now, 0::bigint, ''::bytea, ''::bytea FROM clock
+    SELECT 'now', now, (SELECT count(*) FROM counter_settings WHERE id = 1), ''::bytea, ''::bytea FROM clock
     UNION ALL SELECT 'settings', revision, created_at, identity, charters
         FROM counter_settings WHERE id = 1 AND revision <> $2
+    UNION ALL SELECT 'recovery', 0, 0, key, value FROM counter_index
+        WHERE key = $8 AND (SELECT revision <> $2 FROM counter_settings WHERE id = 1)
     UNION ALL SELECT 'usage', day, used, convert_to(account, 'UTF8'), '' FROM counter_usage
     UNION ALL SELECT 'subject', version, 0, subject, value FROM counter_subjects WHERE subject = ANY ($3)
     UNION ALL (SELECT 'subject', version, 0, subject, value FROM counter_subjects
@@ -23,10 +28,34 @@ const READ: &str = "
         FROM unnest($5::bytea[], $6::bytea[], $7::bigint[]) WITH ORDINALITY AS r (low, high, most, number),
         LATERAL (SELECT * FROM counter_index WHERE key >= r.low AND key < r.high ORDER BY key LIMIT r.most) i";
 
-const COMMIT: &str = "SELECT counter_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17)";
+/// A member's first and last numbers, its marks with the numbers `$2`, and the page after `$3`.
+const HISTORY: &str = "
+    SELECT 'bounds', coalesce(min(number), 0), coalesce(max(number), 0), 0::bigint, NULL::bytea
+        FROM counter_changes WHERE member = $1
+    UNION ALL SELECT 'row', number, token, at, NULL FROM unnest($2::bigint[]) AS named (wanted),
+        LATERAL (SELECT * FROM counter_changes WHERE member = $1 AND number = wanted LIMIT 1) found
+    UNION ALL SELECT 'row', number, token, at, changes FROM (
+        SELECT *, sum(length(changes)) OVER (ORDER BY number) - length(changes) AS earlier_bytes
+        FROM (SELECT * FROM counter_changes WHERE member = $1 AND number > $3 ORDER BY number LIMIT $4) later
+    ) page WHERE earlier_bytes < $5";
 
-const INITIALISE: &str =
-    "INSERT INTO counter_settings VALUES (1, $1, $2, $3, $4) ON CONFLICT DO NOTHING";
+const COMMIT: &str = concat!(
+    "SELECT CASE WHEN counter_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17)
+    THEN '{}'::bigint[] END WHERE ",
+    durable!()
+);
+
+const COMMIT_WITH_HISTORY: &str = concat!(
+    "SELECT counter_commit_2($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17,
+    $18, $19, $20, $21, $22) WHERE ",
+    durable!()
+);
+
+const CREATE: &str = concat!("SELECT ", durable!(), ";", include_str!("schema.sql"));
+const ADD_HISTORY: &str = concat!("SELECT ", durable!(), ";", include_str!("history.sql"));
+
+const HAS_TABLES: &str =
+    "SELECT coalesce(to_regclass('counter_settings'), to_regclass('counter_subjects')) IS NOT NULL";
 
 /// Probes the index once for each hour that has questions. `OFFSET 0` keeps the planner from scanning the table.
 const QUESTIONS: &str = "
@@ -38,9 +67,23 @@ const QUESTIONS: &str = "
         LATERAL (SELECT * FROM counter_log WHERE at / 3600000000 = number AND subject = $1 OFFSET 0) found
     ORDER BY at";
 
-/// Aurora replicates its storage instead of using standbys.
-const SYNCHRONOUS: &str = "
-    SELECT current_setting('synchronous_standby_names') <> '' OR to_regproc('aurora_version') IS NOT NULL";
+/// It reads only the old rows and one more for each member. The lock keeps two instances from deadlocking.
+const TRIM_CHANGES: &str = "
+    WITH RECURSIVE walk (member, number, place) AS (
+        SELECT member, number, ctid FROM unnest($1::text[]) AS members (name),
+            LATERAL (SELECT *, ctid FROM counter_changes WHERE member = name ORDER BY number LIMIT 1) oldest
+        WHERE at < $2 AND (SELECT pg_try_advisory_xact_lock('counter_changes'::regclass::oid::bigint))
+        UNION ALL SELECT later.member, later.number, later.ctid FROM walk,
+            LATERAL (SELECT *, ctid FROM counter_changes c
+                WHERE c.member = walk.member AND c.number = walk.number + 1 LIMIT 1) later
+        WHERE at < $2),
+    expired AS (
+        SELECT place, number = max(number) OVER (PARTITION BY member) AS is_last
+        FROM (SELECT * FROM walk LIMIT 10000) walked),
+    emptied AS (
+        UPDATE counter_changes SET changes = ''
+        WHERE ctid = ANY (ARRAY(SELECT place FROM expired WHERE is_last)) AND changes <> '')
+    DELETE FROM counter_changes WHERE ctid = ANY (ARRAY(SELECT place FROM expired WHERE NOT is_last))";
 
 const TRIM_LOG: &str = "
     DELETE FROM counter_log WHERE ctid = ANY (ARRAY(
@@ -49,7 +92,10 @@ const TRIM_LOG: &str = "
 
 /// A connection to the primary, which is opened when needed. Clones share it.
 #[derive(Clone)]
-pub struct Postgres(Arc<Session>);
+pub struct Postgres {
+    session: Arc<Session>,
+    pub(super) stamps: Stamps,
+}
 
 impl From<Error> for StoreError {
     fn from(error: Error) -> Self {
@@ -59,47 +105,72 @@ impl From<Error> for StoreError {
 
 impl From<Session> for Postgres {
     fn from(session: Session) -> Self {
-        Self(Arc::new(session))
+        Self { session: Arc::new(session), stamps: Stamps::default() }
     }
 }
 
 impl Postgres {
     pub(super) fn reconnected(&self) -> Self {
-        self.0.another().into()
+        Self { session: Arc::new(self.session.another()), stamps: self.stamps.clone() }
     }
 
+    /// One transaction does all of it, so that no instance answers before it sees the recovery.
     pub(super) async fn initialise(&self, settings: &Settings) -> Result<(), StoreError> {
-        let Settings { revision, created_at, identity, charters } = settings;
-        self.0.script(include_str!("schema.sql")).await?;
-        self.0.query(INITIALISE, &[revision, created_at, identity, &charters.as_bytes()]).await?;
-        Ok(())
+        let Settings { revision, created_at, identity, charters, recovery } = settings;
+        let history = if identity[0] == HISTORY_SCHEMA { ADD_HISTORY } else { "" };
+        let recovery = recovery.as_deref().unwrap_or_default();
+        let [identity, charters, key, recovery] =
+            [&identity[..], charters.as_bytes(), RECOVERY_KEY, recovery]
+                .map(|it| format!("decode('{}', 'hex')", hex(it)));
+        let script = format!(
+            "{CREATE}
+            WITH created AS (
+                INSERT INTO counter_settings
+                VALUES (1, {revision}, {created_at}, set_byte({identity}, 0, 1), {charters})
+                ON CONFLICT DO NOTHING RETURNING id)
+            INSERT INTO counter_index SELECT {key}, {recovery} FROM created WHERE {recovery} <> ''
+            ON CONFLICT (key) DO UPDATE SET value = excluded.value;
+            {history}"
+        );
+        Ok(self.session.script(&script).await?)
+    }
+
+    pub(super) async fn add_history(&self) -> Result<(), StoreError> {
+        Ok(self.session.script(ADD_HISTORY).await?)
+    }
+
+    pub(super) async fn has_tables(&self) -> Result<bool, StoreError> {
+        Ok(self.session.query(HAS_TABLES, &[]).await?.iter().any(|row| row.get(0)))
     }
 
     pub(super) async fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
-        let Query { subjects, ranges, due, revision, now } = query;
-        let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        let Query { subjects, ranges, histories, due, revision, now } = query;
         let rows = self
-            .0
+            .session
             .query(
                 READ,
                 &[
                     &now.map(Time::micros),
                     revision,
                     &column(subjects, |it| it),
-                    &number(*due),
+                    &bigint(*due),
                     &column(ranges, Range::start),
                     &column(ranges, Range::end),
-                    &column(ranges, |it| number(it.limit)),
+                    &column(ranges, |it| bigint(it.limit)),
+                    &RECOVERY_KEY,
                 ],
             )
             .await?;
         let mut snapshot =
             Snapshot { ranges: vec![BTreeMap::new(); ranges.len()], ..Snapshot::default() };
+        let mut recovery = None;
         for row in rows {
             let (first, second): (i64, i64) = (row.get(1), row.get(2));
             let (key, value): (Vec<u8>, Vec<u8>) = (row.get(3), row.get(4));
             match row.get(0) {
+                "now" if second == 0 => return Err(StoreError::NotInitialised),
                 "now" => snapshot.now = first,
+                "recovery" => recovery = Some(value),
                 "settings" => {
                     let charters = String::from_utf8_lossy(&value).into_owned();
                     snapshot.settings = Some(Settings {
@@ -107,6 +178,7 @@ impl Postgres {
                         created_at: second,
                         identity: key,
                         charters,
+                        recovery: None,
                     });
                 }
                 "usage" => {
@@ -121,41 +193,78 @@ impl Postgres {
                 }
             }
         }
+        if let Some(settings) = &mut snapshot.settings {
+            settings.recovery = recovery;
+        } else {
+            for query in histories {
+                snapshot.histories.push(self.history(query).await?);
+            }
+        }
         Ok(snapshot)
     }
 
-    pub(super) async fn commit(&self, commit: &Commit) -> Result<bool, StoreError> {
-        let Commit { day, revision, read, subjects, index, questions, charges, charters } = commit;
+    async fn history(&self, query: &HistoryQuery) -> Result<History, StoreError> {
+        let numbers = column(&query.numbers, |it| it.cast_signed());
+        let after = query.after.map(u64::cast_signed);
+        let [most_rows, most_bytes] = [MAX_PAGE_ROWS, MAX_PAGE_BYTES].map(bigint);
         let rows = self
-            .0
-            .query(
-                COMMIT,
-                &[
-                    day,
-                    revision,
-                    &charters.as_ref().map(String::as_bytes),
-                    &column(read, |(subject, _)| subject),
-                    &column(read, |(_, version)| version),
-                    &column(subjects, |(subject, ..)| subject),
-                    &column(subjects, |(_, value, _)| value),
-                    &column(subjects, |(.., due_at)| due_at),
-                    &column(index, |(key, _)| key),
-                    &column(index, |(_, value)| value),
-                    &column(questions, |it| it.at),
-                    &column(questions, |it| &it.member),
-                    &column(questions, |it| &it.call),
-                    &column(questions, |it| &it.subject),
-                    &column(charges, |(account, _)| account),
-                    &column(charges, |(_, (amount, _))| amount),
-                    &column(charges, |(_, (_, limit))| limit),
-                ],
-            )
+            .session
+            .query(HISTORY, &[&query.member, &numbers, &after, &most_rows, &most_bytes])
             .await?;
-        Ok(rows.iter().any(|row| row.get(0)))
+        let mut history = History::default();
+        for row in rows {
+            let [first, second] = [row.get(1), row.get(2)].map(i64::cast_unsigned);
+            if row.get::<_, &str>(0) == "bounds" {
+                (history.oldest, history.newest) = (first, second);
+            } else {
+                history.marks.insert(first, mark(first, second, row.get(3)));
+                history.page.extend(row.get::<_, Option<Vec<u8>>>(4).map(|it| (first, it)));
+            }
+        }
+        Ok(history)
+    }
+
+    pub(super) async fn commit(&self, commit: &Commit) -> Result<Option<Marks>, StoreError> {
+        let Commit { day, revision, read, subjects, index, questions, charges, charters, changes } =
+            commit;
+        let none = ChangeRows::default();
+        let ChangeRows { token, at, by_member } = changes.as_ref().unwrap_or(&none);
+        let parameters: Parameters<'_> = &[
+            day,
+            revision,
+            &charters.as_ref().map(String::as_bytes),
+            &column(read, |(subject, _)| subject),
+            &column(read, |(_, version)| version),
+            &column(subjects, |(subject, ..)| subject),
+            &column(subjects, |(_, value, _)| value),
+            &column(subjects, |(.., due_at)| due_at),
+            &column(index, |(key, _)| key),
+            &column(index, |(_, value)| value),
+            &column(questions, |it| it.at),
+            &column(questions, |it| &it.member),
+            &column(questions, |it| &it.call),
+            &column(questions, |it| &it.subject),
+            &column(charges, |(account, _)| account),
+            &column(charges, |(_, (amount, _))| amount),
+            &column(charges, |(_, (_, limit))| limit),
+            &token.cast_signed(),
+            at,
+            &column(by_member, |(member, _)| member),
+            &column(by_member, |(_, changes)| changes),
+            &commit.changes_settings(),
+        ];
+        let (statement, count) =
+            if changes.is_some() { (COMMIT_WITH_HISTORY, parameters.len()) } else { (COMMIT, 17) };
+        let rows = self.session.query(statement, &parameters[..count]).await?;
+        let numbers: Option<Vec<i64>> = rows.first().and_then(|row| row.get(0));
+        Ok(numbers.map(|numbers| {
+            let marks = numbers.into_iter().map(|it| mark(it.cast_unsigned(), *token, *at));
+            by_member.keys().cloned().zip(marks).collect()
+        }))
     }
 
     pub(super) async fn questions(&self, subject: &[u8]) -> Result<Vec<Question>, StoreError> {
-        let rows = self.0.query(QUESTIONS, &[&subject]).await?;
+        let rows = self.session.query(QUESTIONS, &[&subject]).await?;
         Ok(column(rows, |row| Question {
             at: row.get(0),
             member: row.get(1),
@@ -164,14 +273,27 @@ impl Postgres {
         }))
     }
 
-    pub(super) async fn is_synchronous(&self) -> Result<bool, StoreError> {
-        Ok(self.0.query(SYNCHRONOUS, &[]).await?.iter().any(|row| row.get(0)))
+    pub(super) async fn checks(&self) -> Result<DatabaseChecks, StoreError> {
+        Ok(self.session.checks().await?)
+    }
+
+    pub(super) async fn trim_changes(
+        &self,
+        members: &[String],
+        before: i64,
+    ) -> Result<(), StoreError> {
+        self.session.query(TRIM_CHANGES, &[&members, &before]).await?;
+        Ok(())
     }
 
     pub(super) async fn trim_log(&self, before: i64) -> Result<(), StoreError> {
-        self.0.query(TRIM_LOG, &[&before]).await?;
+        self.session.query(TRIM_LOG, &[&before]).await?;
         Ok(())
     }
+}
+
+fn bigint(count: usize) -> i64 {
+    i64::try_from(count).unwrap_or(i64::MAX)
 }
 
 fn column<R, T>(rows: impl IntoIterator<Item = R>, field: impl Fn(R) -> T) -> Vec<T> {

@@ -14,8 +14,8 @@ use sha2::{Digest as _, Sha256};
 use super::conflicts::{ancestry, successor};
 use super::sign::MAX_SIGNATURES;
 use super::{
-    Allowance, BadCharter, Charter, Feed, Limits, Member, NEWEST_CHARTER_RULES, NotASuccessor,
-    Quota, SignedCharter, Status, UnreadableCharter, sign, succession,
+    Allowance, BadCharter, Charter, CounterTerms, Feed, Limits, Member, NEWEST_CHARTER_RULES,
+    NotASuccessor, Quota, SignedCharter, Status, UnreadableCharter, sign, succession,
 };
 use crate::limits::MAX_POLICIES;
 use crate::policy::{Policy, Schedule};
@@ -45,6 +45,8 @@ pub struct Charters {
     scheduled: Vec<Arc<Charter>>,
     /// The result of [`Self::find_discarded`], which every look-up needs.
     discarded: Vec<Arc<Charter>>,
+    /// The result of [`Self::find_counter`].
+    pub(super) counter: Option<CounterTerms>,
     rivals: Option<ConflictingCharters>,
     policies: Schedule,
     /// Every member that any version lists: members stay listed for good.
@@ -57,7 +59,7 @@ impl Charters {
         let policies = Schedule::constant(charter.policy.clone());
         let charter = Arc::new(charter);
         let known = BTreeMap::from([(charter.id(), charter.clone())]);
-        let members = charter.member_ids();
+        let (members, counter) = (charter.member_ids(), charter.counter);
         let chain = vec![charter];
         let scheduled = chain.clone();
         Self {
@@ -66,6 +68,7 @@ impl Charters {
             chain,
             scheduled,
             discarded: Vec::new(),
+            counter,
             rivals: None,
             policies,
             members,
@@ -103,6 +106,7 @@ impl Charters {
             release_k: 1,
             pepper_epoch,
             pepper_check: Digest([0; 32]),
+            counter: None,
             issued_at: None,
             effective_from: None,
             resolves: BTreeSet::new(),
@@ -211,8 +215,18 @@ impl Charters {
         };
         let members = chain[chain.len() - 1].member_ids();
         let (digest, discarded) = (digest(known.keys()), Vec::new());
-        let chosen = Self { known, digest, chain, scheduled, discarded, rivals, policies, members };
-        Self { discarded: chosen.find_discarded(), ..chosen }
+        let chosen = Self {
+            known,
+            digest,
+            chain,
+            scheduled,
+            discarded,
+            counter: None,
+            rivals,
+            policies,
+            members,
+        };
+        Self { discarded: chosen.find_discarded(), counter: chosen.find_counter(), ..chosen }
     }
 
     /// The consortium: the hash of its first charter.

@@ -49,6 +49,8 @@ fn has_same_terms(old: &Charter, new: &Charter) -> bool {
             version: _,
             previous: _,
             pepper_check: _,
+            // It changes what a node publishes, and not how records are read.
+            counter: _,
             issued_at: _,
             effective_from: _,
             resolves: _,

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Digest, FeedNumber, MemberId, PublicKey, RecordId, Span, Time};
 
 use super::{
-    Allowance, BORROWER_CONTACT_RULES, CHARTER_FORMAT, Charter, DEFAULT_RELEASE_K, Feed, LastHead,
-    Limits, Member, NEWEST_CHARTER_RULES, NOTICE_MARGIN, Quota, Status, id_of,
+    Allowance, BORROWER_CONTACT_RULES, CHARTER_FORMAT, Charter, CounterTerms, DEFAULT_RELEASE_K,
+    Feed, LastHead, Limits, Member, NEWEST_CHARTER_RULES, NOTICE_MARGIN, Quota, Status, id_of,
 };
 use crate::limits::{MAX_MEMBERS, MAX_THRESHOLD};
 use crate::policy::Policy;
@@ -75,6 +75,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
         )));
     }
     policy.release_k = release_k;
+    let counter = table.optional("counter", |item| CounterTerms::read(item, rules, &policy))?;
     Ok(Charter {
         id: id_of(text),
         text: text.to_owned(),
@@ -86,6 +87,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
         release_k,
         pepper_epoch,
         pepper_check,
+        counter,
         issued_at,
         effective_from,
         resolves,

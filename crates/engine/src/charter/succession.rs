@@ -54,6 +54,9 @@ pub enum NotASuccessor {
     /// The pepper changed without a new epoch, or the epoch without a new pepper.
     #[error("pepper_check: expected another pepper with another pepper_epoch, and only then")]
     Pepper,
+    /// It removes the counter or moves its start, after that start.
+    #[error("the counter has started, so it can be neither cancelled nor moved")]
+    CounterStarted,
     /// A member is no longer named. Ids are never used again, so those that are gone stay named.
     #[error("member {0} is missing: whoever leaves stays named, with status = \"removed\"")]
     MemberMissing(MemberId),
@@ -101,6 +104,9 @@ pub(super) fn check(previous: &Charter, next: &Charter) -> Result<(), NotASucces
     let same_epoch = next.pepper_epoch == previous.pepper_epoch;
     if same_epoch != (next.pepper_check == previous.pepper_check) {
         return Err(NotASuccessor::Pepper);
+    }
+    if next.issued_at.is_some_and(|at| previous.counter_is_undone_by(next, at)) {
+        return Err(NotASuccessor::CounterStarted);
     }
     previous.members.keys().try_for_each(|id| check_member(*id, previous, next))
 }

@@ -188,6 +188,11 @@ pub const fn retracts(cause: WithdrawCause) -> bool {
     )
 }
 
+/// Whether a withdrawal says that its target should never have been recorded.
+pub const fn is_mistake(cause: WithdrawCause) -> bool {
+    matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault)
+}
+
 /// When a statement was first withdrawn, and first retracted.
 #[derive(Debug, Clone, Copy, Default)]
 struct Withdrawal {

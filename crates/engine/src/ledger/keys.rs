@@ -214,6 +214,10 @@ pub fn approval_key(id: u64) -> Vec<u8> {
 pub const LOANS: &[u8] = &[0xff, 1];
 /// The key prefix of the purge queue in the column `retention`.
 pub const PURGES: &[u8] = &[0xff, 3];
+/// The key prefix of application checks in the column `retention`.
+pub const CHECKS: &[u8] = &[0xff, 5];
+/// The keys of checks and of the copies of entries at the counter. Like activities, they are in no backup.
+pub const APPLICANT_ROWS: std::ops::Range<&[u8]> = CHECKS..[0xff, 9].as_slice();
 
 /// The key prefix of a feed's statements that retention has yet to erase, in the column `retention`.
 pub(crate) fn retained_prefix(feed: FeedId) -> Vec<u8> {

@@ -3,10 +3,12 @@
 
 mod approvals;
 mod changes;
+mod checks;
 mod compact;
 mod customers;
 mod decisions;
 mod effects;
+mod entry_copies;
 mod evidence;
 mod imports;
 mod journal;
@@ -23,12 +25,14 @@ use prost::Message;
 
 pub use approvals::{ApprovalRow, UnapprovedRow};
 pub use changes::{AnswerRow, ChangeRow, DraftRow, PendingChangeRow, RegistrationRow, ReportRow};
+pub use checks::{CheckPage, CheckRow, CheckSummary, LenderRange};
 pub use customers::{
     BrakeAnswerRow, BrakeRow, BrakeWindowRow, CustomerCountsRow, CustomerRow, IdentifierRow,
     MembershipRow,
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use effects::{AuditLinkRow, EffectLimit, EffectRow};
+pub use entry_copies::{CopyChanges, CopyKey};
 pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };
@@ -44,7 +48,10 @@ pub use local::{
     ActRow, AuditFacts, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow,
     NoticeRow, QueueRow, SealedRow, SettingsRow,
 };
-pub use outbox::{CountedLoanRow, CounterWrite, CounterWriteItem, OutboxItem, OutboxRow};
+pub use outbox::{
+    CountedLoanRow, CounterWrite, CounterWriteItem, FeedActivityRef, MovedActivity, OutboxItem,
+    OutboxRow,
+};
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
 pub use trust::{
@@ -109,6 +116,7 @@ macro_rules! stored {
 
 stored! {
     IndexRow => Index,
+    CheckRow => Retention,
     HeadRow => Heads,
     JournalRow => Journal,
     RequestRow => Requests,

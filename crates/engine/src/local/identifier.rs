@@ -25,6 +25,13 @@ pub struct IdentifierTags {
 }
 
 impl IdentifierTags {
+    /// Drops phones, cards and devices if there is a document: what is stored under them may be a stranger's.
+    pub fn retain_personal(identifiers: &mut Vec<Self>) {
+        if identifiers.iter().any(Self::is_document) {
+            identifiers.retain(Self::may_be_document);
+        }
+    }
+
     /// An identifier of which only one tag is known.
     pub fn of_tag(tag: SubjectTag, id_type: Option<IdType>) -> Self {
         Self { id_type, current: tag, all: vec![tag] }

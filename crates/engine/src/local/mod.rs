@@ -35,4 +35,6 @@ pub use profile::{Profile, TagRows};
 pub use registration::{
     ActionFate, ActionMove, ActionMoves, Registration, RegistrationKind, RegistrationWarning,
 };
-pub use settings::{BrakeSettings, LoanSettings, LocalSettings, Mode, RetentionSettings};
+pub use settings::{
+    BrakeSettings, CounterUse, LoanSettings, LocalSettings, Mode, RetentionSettings,
+};

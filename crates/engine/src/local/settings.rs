@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Digest, Measure, Reason, Span};
+use interlock_record::{Digest, Measure, Reason, Span, Time};
 use jiff::tz::TimeZone;
 use sha2::{Digest as _, Sha256};
 
 use super::Overlay;
+use crate::charter::Charters;
 use crate::ledger::rows::MembershipRow;
 use crate::policy::{Policy, Schedule};
 
@@ -29,10 +30,39 @@ pub struct LocalSettings {
     pub strict_four_eyes: bool,
     /// How long the journal and idempotency keys are kept.
     pub retention: RetentionSettings,
-    /// Whether activity goes to a counter instead of the feed. A ledger keeps this permanently.
+    /// Whether activity goes to a counter instead of the feed. A replica updates this at each step,
+    /// from `counter_use` and the charter. Setting it beforehand means [`CounterUse::Permanent`].
     pub uses_counter: bool,
+    /// When the member switches to its configured counter.
+    pub counter_use: CounterUse,
     /// How loan reports are applied.
     pub loans: LoanSettings,
+}
+
+/// When a member switches to its configured counter.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum CounterUse {
+    /// It has none. It publishes no activity while the charter forbids that, but commits to nothing.
+    #[default]
+    Unconfigured,
+    /// At the charter's starting time.
+    AwaitsCharter,
+    /// The same if any charter version has named a counter, and otherwise at once.
+    Configured,
+    /// It has switched, and no charter changes that.
+    Permanent,
+}
+
+impl CounterUse {
+    /// Whether the member has switched by `now`.
+    pub fn has_switched(self, charters: &Charters, now: Time) -> bool {
+        match self {
+            Self::Unconfigured => false,
+            Self::AwaitsCharter => charters.counter_at(now).is_some(),
+            Self::Configured => charters.counter_at(now).is_some() || !charters.has_named_counter(),
+            Self::Permanent => true,
+        }
+    }
 }
 
 /// How loan reports are applied.

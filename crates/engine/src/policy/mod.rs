@@ -143,6 +143,13 @@ pub struct ActivityRule {
     pub measure: Measure,
 }
 
+impl ActivityRule {
+    /// Whether the policy's ceilings let it count activity under an identifier of this type.
+    pub fn covers(&self, id_type: IdType, policy: &Policy) -> bool {
+        policy.id_type_ceilings.get(&id_type).is_none_or(|ceiling| *ceiling >= self.measure)
+    }
+}
+
 /// What a cure does to flags before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CurePolicy {

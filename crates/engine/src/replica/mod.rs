@@ -26,7 +26,7 @@ pub use evidence::known::{EvidenceReader, is_case, is_history_of};
 pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
-pub use member::loans::{CountedLoan, LoanReplay, ReplayError, StoredLoan};
+pub use member::loans::{CountedLoan, FeedActivity, LoanReplay, ReplayError, StoredLoan};
 pub use member::outbox::counter_disputes;
 pub use member::trim::MAX_TRIMMED_PER_STEP;
 pub use member::writes::UndoPage;
@@ -90,7 +90,7 @@ use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 use crate::charter::Charter;
 use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Changes, Column, Feature, Ledger, LedgerError, MetaKey};
-use crate::local::{AuditEntry, append_audit};
+use crate::local::{AuditEntry, CounterUse, append_audit};
 use decide::{Decisions, MeasureCounts};
 use member::loans::DefaultWatch;
 use member::mailbox::StoredMailbox;
@@ -167,6 +167,7 @@ impl Replica {
         self.loss.journal(&mut work);
         self.feeds.save_charters(&mut work)?;
         self.decisions.note_settings(&mut work)?;
+        self.follow_counter_terms(&mut work)?;
         let own = self.feeds.heads.sequence(self.feeds.own);
         let mut requests = Requests::default();
         for input in inputs {
@@ -192,7 +193,6 @@ impl Replica {
         executor.run(Phase::Isolated, &mut writes)?;
         let Self { feeds, decisions, publisher, trimmer, .. } = self;
         if work.uses_counter {
-            work.draft.add_feature(Feature::Counter)?;
             self.defaults.step(ticks, feeds, &mut work)?;
         }
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
@@ -259,6 +259,8 @@ impl Replica {
             Input::LookedUp(subject) => {
                 requests.looked_up.insert(subject);
             }
+            Input::Checks(rows) => feeds.erasures.checks.store(&rows, work),
+            Input::ForgetChecks(applications) => erasure::forget_checks(&applications, work)?,
             Input::Heard(peer) => feeds.gossip.heard(peer, work.now),
             Input::Unheard(peer) => feeds.gossip.unheard(peer),
             Input::Dialled(peer) => {
@@ -313,6 +315,8 @@ impl Replica {
             Input::SentToCounter(last) => {
                 requests.ticks |= self.write_timers.note_sent(last, work)?;
             }
+            Input::MoveActivity(moved) => member::loans::move_activity(moved, feeds, work)?,
+            Input::CounterCopies(changes) => outbox::store_copies(changes, work)?,
             Input::CounterDisputes(rows) => outbox::replace_disputes(rows, feeds.own.member, work)?,
             Input::Destroyed(number) => erasure::destruction_done(number, work)?,
             Input::Retained(mark) => erasure::advance_mark(&mark, work)?,
@@ -345,7 +349,26 @@ impl Replica {
         if !self.feeds.charters.decides_like(&previous, &own_policies) {
             revisit_all(RevisitCause::Charter, work)?;
         }
-        self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
+        self.loss.note_voided(
+            self.feeds.own.member,
+            (&previous, newest),
+            &self.feeds.heads,
+            work,
+        )?;
+        self.follow_counter_terms(work)
+    }
+
+    /// Decides whether the rest of this step shares activity through a counter.
+    fn follow_counter_terms(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        let (settings, charters) = (&mut self.decisions.settings, &self.feeds.charters);
+        let has_switched = settings.counter_use.has_switched(charters, work.now);
+        if has_switched {
+            settings.counter_use = CounterUse::Permanent;
+            work.draft.add_feature(Feature::Counter)?;
+        }
+        settings.uses_counter = has_switched || charters.counter_at(work.now).is_some();
+        work.uses_counter = settings.uses_counter;
+        Ok(())
     }
 
     const fn executor<'a, 'w>(&'a mut self, work: &'a mut Work<'w>) -> Executor<'a, 'w> {

@@ -262,10 +262,9 @@ impl<'a> Activities<'a> {
 
 /// Whether a rule counts an activity of this kind and origin.
 fn suits(activity: &Activity, rule: &ActivityRule, policy: &Policy) -> bool {
-    let ceiling = policy.id_type_ceilings.get(&activity.id_type);
     activity.kind == rule.kind
         && policy.trust_in(activity.position.member) > 0
-        && ceiling.is_none_or(|ceiling| *ceiling >= rule.measure)
+        && rule.covers(activity.id_type, policy)
 }
 
 fn lender<'a>(activity: &'a Activity, policy: &Policy) -> Lender<'a> {

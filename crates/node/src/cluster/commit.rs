@@ -17,6 +17,7 @@ use super::local_copy::{SharedCopy, Source};
 use super::state::{self, RECONNECT_GRACE};
 use super::step::group;
 use crate::access::TokenStore;
+use crate::counter::monitor::CounterMonitor;
 use crate::metrics::WriterMeters;
 use crate::readiness::Readiness;
 use crate::writer::commit::Disk;
@@ -135,6 +136,7 @@ pub(super) struct States {
     pub feed: FeedId,
     /// The verdict on the term's own writer and peers.
     pub readiness: Arc<Readiness>,
+    pub counter_monitor: Arc<CounterMonitor>,
     pub fresh: Freshness,
     pub report: Arc<Report>,
     /// The last one that was written, or else one with only the term and the settings.
@@ -160,6 +162,7 @@ impl States {
             term: self.last.term,
             beat: self.last.beat + 1,
             settings: self.last.settings.clone(),
+            counts_partial: self.counter_monitor.counts_are_partial(),
             ..state::encode(self.feed, &self.fresh, &self.report, degraded)
         };
         if let Some(previous) = &self.previous

@@ -1,14 +1,16 @@
-//! The few inputs for the writer that arise outside a term: from look-ups, backups and the destroyer.
+//! The few inputs for the writer that arise outside a term: from look-ups, checks, backups and the destroyer.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_engine::ledger::rows::CheckRow;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::Input;
 use interlock_record::{Digest, SubjectTag};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::submit_request::Input as Submitted;
 use interlock_wire::sibling::{BackupMade, BackupStarted, SubmitRequest};
+use prost::Message as _;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
@@ -72,6 +74,9 @@ async fn submit(cluster: &Cluster, request: SubmitRequest) -> Option<()> {
 fn request_for(input: Input) -> Option<SubmitRequest> {
     let input = match input {
         Input::LookedUp(subject) => Submitted::LookedUp(subject.0.to_vec()),
+        Input::Checks(rows) => Submitted::Checks(
+            rows.iter().flat_map(CheckRow::encode_length_delimited_to_vec).collect(),
+        ),
         Input::Audit { person, act: BACKUP_ACT, detail, .. } => {
             let (account, uid) = (person.by().to_owned(), person.uid());
             Submitted::BackupStarted(BackupStarted { account, uid, detail: detail.text })
@@ -88,10 +93,19 @@ fn request_for(input: Input) -> Option<SubmitRequest> {
 pub(crate) fn submitted_input(request: SubmitRequest) -> Option<Input> {
     Some(match request.input? {
         Submitted::LookedUp(subject) => Input::LookedUp(SubjectTag::from_slice(&subject)?),
+        Submitted::Checks(bytes) => {
+            let (mut rest, mut rows) = (bytes.as_slice(), Vec::new());
+            while !rest.is_empty() {
+                rows.push(CheckRow::decode_length_delimited(&mut rest).ok()?);
+            }
+            Input::Checks(rows)
+        }
         Submitted::BackupStarted(BackupStarted { account, uid, detail }) => {
             let person = Actor::account(account, uid);
             Input::Audit { person, act: BACKUP_ACT, subject: None, detail: detail.into() }
         }
+        // The service passes these to the buffer of copies.
+        Submitted::CounterCopies(_) => return None,
         Submitted::BackupMade(BackupMade { sha256, records }) => {
             Input::BackedUp { backup: Digest::from_slice(&sha256)?, records }
         }

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use interlock_cluster::Node;
+use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_record::{Digest, FeedId, hex};
 use interlock_wire::v1::DegradedReason;
 use jiff::civil::date;
@@ -15,6 +16,9 @@ use jiff::tz::TimeZone;
 use super::{Cluster, Leader};
 use crate::custody::peppers::Peppers;
 use crate::runtime::handles::NodeHandles;
+
+/// The newest charter rules of releases 0.2.0 and 0.3.0, which do not register them.
+const UNLABELLED_RULES: u32 = 3;
 
 /// The result of the comparison.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -51,7 +55,18 @@ struct Facts<'a> {
 /// What a node registers about its configuration. A pepper's check is no secret: the charter has it too.
 pub(super) fn labels(feed: FeedId, peppers: &Peppers, zone: &TimeZone) -> BTreeSet<String> {
     let peppers = peppers.all().map(|(epoch, pepper)| pepper_label(epoch, pepper.check()));
-    peppers.chain([format!("feed-{}", feed.number.0), zone_label(zone)]).collect()
+    let rules = format!("rules-{NEWEST_CHARTER_RULES}");
+    peppers.chain([format!("feed-{}", feed.number.0), zone_label(zone), rules]).collect()
+}
+
+/// The newest charter rules that both this program and all these nodes can read.
+pub(super) fn lowest_rules<'a>(nodes: impl Iterator<Item = &'a Node>) -> u32 {
+    nodes
+        .map(|node| {
+            node.labels.iter().find_map(|it| it.strip_prefix("rules-")?.parse::<u32>().ok())
+        })
+        .map(|rules| rules.unwrap_or(UNLABELLED_RULES))
+        .fold(NEWEST_CHARTER_RULES, u32::min)
 }
 
 /// The number of the feed whose key a node uses, if it says so.
@@ -230,6 +245,13 @@ mod tests {
         ] {
             assert_eq!(verdict(own, &leader, epoch), expected, "{case}");
         }
+    }
+
+    #[test]
+    fn a_cluster_reads_only_the_rules_of_its_oldest_node() {
+        let nodes = [node("feed-1 rules-99", true), node("feed-1", false)];
+        assert_eq!(lowest_rules(nodes[..1].iter()), NEWEST_CHARTER_RULES);
+        assert_eq!(lowest_rules(nodes.iter()), 3);
     }
 
     #[test]

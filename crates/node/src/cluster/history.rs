@@ -14,7 +14,7 @@ use interlock_engine::ledger::rows::{
     AuditHeadRow, AuditRow, CountersRow, JournalRow, PackedLoanRow, SealedRow, StoredRow,
 };
 use interlock_engine::ledger::{
-    CUSTOMER_CHANGES, Column, LOANS, Ledger as _, MetaKey, Row, number_key,
+    CUSTOMER_CHANGES, Column, LOANS, Ledger as _, MetaKey, PURGES, Row, number_key,
 };
 use interlock_record::Time;
 use interlock_store::Store;
@@ -195,7 +195,7 @@ pub(super) fn latest_loans(store: &Store) -> anyhow::Result<BTreeSet<(Time, Vec<
         if latest.len() > MAX_TAIL {
             latest.pop_first();
         }
-        true
+        key < PURGES
     })?;
     Ok(latest)
 }

@@ -150,6 +150,7 @@ impl LocalCopy {
             view.inherited_from = (state.term, new_at);
             view.settings_differ = !state.settings.is_empty() && state.settings != self.settings;
             view.is_mistimed = is_mistimed;
+            view.counts_partial = state.counts_partial;
         }
         self.mirror.publish(fresh, report);
         self.state = Some((state, seen_at));

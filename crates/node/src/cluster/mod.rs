@@ -33,6 +33,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::{Duration, Instant};
 
+pub use interlock_cluster::DatabaseChecks;
 use interlock_cluster::{Database, Keys, Roster};
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::operator_server::Operator as _;
@@ -300,6 +301,14 @@ impl ClusterNode for Cluster {
 
     fn has_leader(&self) -> bool {
         self.view().has_leader()
+    }
+
+    fn lowest_rules(&self) -> u32 {
+        fitness::lowest_rules(self.view().nodes().iter().filter(|node| node.name != self.name))
+    }
+
+    fn counts_are_partial(&self) -> bool {
+        self.view().counts_partial
     }
 
     fn siblings(&self) -> Vec<(String, Channel)> {

@@ -41,6 +41,8 @@ use crate::writer::{self, Report, WriterSide};
 const SETTLE_TIMEOUT: Duration = RENEW_EVERY.saturating_mul(4);
 /// How long a stopping node waits for its term to end.
 const RESIGN_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long it waits for a leader to store its last application checks.
+const CHECKS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs a node of a cluster until `stop` is done.
 pub(crate) async fn run<N: Network>(
@@ -113,6 +115,8 @@ pub(crate) async fn run<N: Network>(
         ended = &mut candidate => (Ok(()), Some(ended)),
         () = membership.run() => (Ok(()), None),
     };
+    // Once this node has resigned, there may be no leader to store them.
+    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read)).await;
     resign.shut_down();
     let mut leader = cluster.leader.subscribe();
     let _ = timeout(RESIGN_TIMEOUT, leader.wait_for(|it| !matches!(it, Leader::Local(_)))).await;
@@ -120,6 +124,7 @@ pub(crate) async fn run<N: Network>(
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
     handles.read.lookup_log.flush().await;
+    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read)).await;
     stop_following.shut_down();
     let ended = match failed {
         Some(ended) => ended,

@@ -90,6 +90,12 @@ impl Sibling for SiblingService {
         call: Request<sibling::SubmitRequest>,
     ) -> Reply<sibling::SubmitResponse> {
         let term = self.cluster.leading().ok_or_else(|| no_leader("the node no longer leads"))?;
+        if let Some(sibling::submit_request::Input::CounterCopies(batch)) = &call.get_ref().input
+            && let Some(counter) = &self.read.configured_counter
+        {
+            counter.buffer.push_forwarded(batch)?;
+            return Ok(Response::new(sibling::SubmitResponse {}));
+        }
         let input = submitted_input(call.into_inner());
         let input = input.ok_or_else(|| Status::invalid_argument("an unknown input"))?;
         term.writer.commit(input).await.map_err(|_| shutting_down())?;

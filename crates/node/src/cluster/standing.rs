@@ -1,7 +1,7 @@
-//! What the database says about a stopped node, for `interlock node doctor`.
+//! What the database says about a node, for `interlock node doctor`.
 
 use anyhow::Context as _;
-use interlock_cluster::{Database, Error, Keys};
+use interlock_cluster::{Database, DatabaseChecks, Error, Keys};
 
 use crate::config::Config;
 
@@ -19,10 +19,7 @@ pub enum MembershipState {
     /// The log is halted or unreadable, for this reason.
     Diverged(String),
     /// The node belongs to the cluster.
-    Member {
-        /// Whether the database waits for a standby before it acknowledges a commit.
-        synchronous_replication: bool,
-    },
+    Member(DatabaseChecks),
 }
 
 /// Compares a node's cluster keys with its database. Changes nothing, and does not open the store.
@@ -50,6 +47,5 @@ async fn read(database: &Database, keys: Option<Keys>) -> Result<MembershipState
     }
     // This fails if the log is halted.
     database.fetch(head.position, &keys).await?;
-    let synchronous_replication = database.roster().await?.synchronous_replication;
-    Ok(MembershipState::Member { synchronous_replication })
+    Ok(MembershipState::Member(database.session().checks().await?))
 }

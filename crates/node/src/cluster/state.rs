@@ -76,6 +76,7 @@ pub(super) fn carry_over(state: &mut LeaderState, previous: &LeaderState) {
     let about_peers = [DegradedReason::Behind, DegradedReason::Isolated].map(i32::from);
     state.degraded.retain(|it| !about_peers.contains(it) || previous.degraded.contains(it));
     state.unheard.retain(|member| previous.unheard.contains(member));
+    state.counts_partial |= previous.counts_partial;
     state.is_catching_up &= previous.is_catching_up;
 }
 

@@ -20,6 +20,7 @@ use super::commit::{LogDisk, States, TermLease};
 use super::election::Candidate;
 use super::{fitness, state};
 use crate::counter::keep_in_step;
+use crate::counter::monitor::compare_members;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
@@ -178,6 +179,7 @@ impl<N: Network> Candidate<N> {
             states: States {
                 feed: self.node.feed,
                 readiness: readiness.clone(),
+                counter_monitor: handles.read.counter_monitor.clone(),
                 fresh: writer.freshness(),
                 report: writer.last_report(),
                 last: LeaderState { term: number, settings, ..LeaderState::default() },
@@ -194,6 +196,7 @@ impl<N: Network> Candidate<N> {
         };
         let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
+        tasks.spawn(compare_members(handles.read.clone(), handles.links.clone()));
         tasks.spawn(keep_in_step(handles.clone()));
         let routes = handles.member_routes().routes().prepare();
         let term = Arc::new(Term { handles, routes, calls: RwLock::default() });

@@ -1,11 +1,13 @@
 //! The `[counter]` table: applications and loans go to the consortium's counter instead of the feeds.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::{Feature, Ledger};
-use interlock_record::{PublicKey, Span};
+use interlock_engine::local::CounterUse;
+use interlock_engine::replica::signed_charters;
+use interlock_record::{PublicKey, Span, Time};
 use interlock_wire::counter::{MAX_PEOPLE, MIN_PEOPLE};
 use interlock_wire::v1::{IdType, SharedIdentifier};
 use serde::Deserialize;
@@ -32,6 +34,9 @@ pub struct CounterConfig {
     pub public_key: PublicKey,
     /// The file with the lenders' counter key, which the counter's operator must never get.
     pub key: PathBuf,
+    /// Whether to keep using the feeds even if no charter version names a counter yet. Default: false.
+    #[serde(default)]
+    pub wait_for_charter: bool,
     /// How long a check waits for the counter. Default: 200ms.
     pub timeout: Option<Span>,
     /// From how many other users of a phone, card or device a check gives REVIEW; 0 for never. Default: 6.
@@ -93,13 +98,24 @@ impl Config {
         self.last_signed.with_file_name(format!("{}.uses-counter", self.member))
     }
 
+    pub(super) fn counter_use(&self) -> CounterUse {
+        match &self.counter {
+            None => CounterUse::Unconfigured,
+            Some(_) if self.counter_marker().exists() => CounterUse::Permanent,
+            Some(counter) if counter.wait_for_charter => CounterUse::AwaitsCharter,
+            Some(_) => CounterUse::Configured,
+        }
+    }
+
     /// Remembers that the node uses a counter, or refuses to start without the one that it has used.
-    pub(crate) fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
+    pub(crate) fn keep_counter(&self, store: &dyn Ledger, now: Time) -> anyhow::Result<()> {
         let marker = self.counter_marker();
         if self.counter.is_some() && !marker.exists() {
-            std::fs::File::create(&marker)
-                .and_then(|it| it.sync_all())
-                .with_context(|| format!("cannot create {}", marker.display()))?;
+            // Opening the replica reports stored versions that do not verify.
+            let known = self.charters()?.2.with_all("charter", &signed_charters(store, 2)?);
+            if known.is_ok_and(|it| self.counter_use().has_switched(&it, now)) {
+                create_counter_marker(&marker)?;
+            }
         }
         ensure!(
             self.counter.is_some() || !(marker.exists() || Feature::Counter.is_used_by(store)?),
@@ -107,6 +123,13 @@ impl Config {
         );
         Ok(())
     }
+}
+
+/// Creates the file that [`Config::counter_marker`] names.
+pub(crate) fn create_counter_marker(marker: &Path) -> anyhow::Result<()> {
+    std::fs::File::create(marker)
+        .and_then(|it| it.sync_all())
+        .with_context(|| format!("cannot create {}", marker.display()))
 }
 
 /// The error of a node that has lost its `[counter]`.

@@ -64,7 +64,7 @@ impl Config {
         let settings = LocalSettings {
             brake,
             retention,
-            uses_counter: counter_key.is_some(),
+            counter_use: self.counter_use(),
             loans: self.loans.settings(self.time_zone()?),
             ..self.local.settings()?
         };

@@ -6,10 +6,12 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use interlock_engine::ledger::rows::ImportRow;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::IdentifierTags;
+use interlock_engine::replica::FeedActivity;
 use interlock_record::{Activity, ActivityKind, Digest, MemberId, StatementId, SubjectTag};
 use interlock_wire::counter::{Draft, Entry, Identifier, MAX_IDENTIFIERS, MAX_IDS, Person, Undo};
 use interlock_wire::v1;
 use sha2::{Digest as _, Sha256};
+use zeroize::Zeroizing;
 
 const NONCE_BYTES: usize = 24;
 /// Sealed texts are padded to a multiple of this, which hides the length of usual case numbers.
@@ -18,6 +20,7 @@ const PADDING: usize = 96;
 /// The secret with which lenders turn tags into pseudonyms.
 #[derive(Clone)]
 pub struct CounterKey {
+    secret: Zeroizing<[u8; 32]>,
     mac: Hmac<Sha256>,
     check: Digest,
 }
@@ -34,6 +37,7 @@ impl CounterKey {
     #[expect(clippy::missing_panics_doc, reason = "HMAC takes keys of any length")]
     pub fn new(secret: &[u8; 32]) -> Self {
         let key = Self {
+            secret: Zeroizing::new(*secret),
             mac: Hmac::new_from_slice(secret).expect("HMAC takes keys of any length"),
             check: Digest([0; 32]),
         };
@@ -43,6 +47,11 @@ impl CounterKey {
     /// The public value by which the counter knows that all members have the same key.
     pub const fn check(&self) -> Digest {
         self.check
+    }
+
+    /// The secret itself, for a member that lacks it.
+    pub fn reveal(&self) -> &[u8; 32] {
+        &self.secret
     }
 
     /// The name of a tag at the counter.
@@ -99,6 +108,17 @@ impl CounterKey {
             sealed: self.seal(member, *subject, case_ref.as_deref().unwrap_or_default()),
             documents: documents.take(MAX_IDENTIFIERS).map(|tag| self.pseudonym(*tag)).collect(),
             sender: 0,
+        }
+    }
+
+    /// The entry for an activity in the feeds, under the tag that it has there.
+    pub(crate) fn moved_draft(&self, member: MemberId, moved: &FeedActivity) -> Draft {
+        let (activity, unique) = (&moved.activity, format!("\0{}", moved.id));
+        let case = activity.case_ref.as_deref().unwrap_or(&unique);
+        let borrower = [IdentifierTags::of_tag(activity.subject, Some(activity.id_type))];
+        Draft {
+            ids: self.ids(member, activity.kind, case, moved.tags.iter().copied()),
+            ..self.draft(member, activity, &borrower, &unique)
         }
     }
 

@@ -1,16 +1,22 @@
 //! The node's side of the counter: `keys` hides what is sent, this module makes the calls, and `outbox`
 //! sends what the replica has queued. `services/activities` decides whether any of it is used.
 
+mod buffer;
+mod copies;
+mod held;
 mod keys;
+mod mode;
+pub(crate) mod monitor;
 mod outbox;
+mod progress;
+mod reconcile;
 
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use interlock_engine::charter::SignedCharter;
 use interlock_engine::charter::file::ChainFile;
-use interlock_engine::ledger::Feature;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::Mode;
 use interlock_engine::replica::signed_charters;
@@ -19,7 +25,7 @@ use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::counter_client::CounterClient;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{
-    self, CallRequest, CallResponse, Entry, Ids, List, MAX_IDS, MAX_MESSAGE_BYTES, Usage,
+    self, CallRequest, CallResponse, Entry, List, MAX_IDS, MAX_MESSAGE_BYTES, Usage,
 };
 use interlock_wire::{ErrorReason, refusal, v1};
 use tokio::sync::{Mutex, Notify, watch};
@@ -28,10 +34,13 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
+use self::buffer::CopyBuffer;
+pub(crate) use self::buffer::{CopyWriter, forward_copies};
 pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 pub(crate) use self::outbox::{keep_connected, keep_in_step};
-use crate::config::{CounterConfig, MISSING_COUNTER};
+pub(crate) use self::progress::Stage;
+use crate::config::CounterConfig;
 use crate::runtime::startup::Node;
 use crate::services::{ReadContext, read_for_stream};
 use crate::transport::{Credentials, Network, Roster, Transport};
@@ -55,6 +64,13 @@ pub(crate) struct Counter {
     has_work: Notify,
     /// Keeps an older list of disputes from replacing a newer one.
     copying_disputes: Mutex<()>,
+    pub buffer: Arc<CopyBuffer>,
+    /// Held from reading copies until their changes are committed. It stays true if that is interrupted.
+    updating_copies: Mutex<bool>,
+    /// Held while the cursor or the progress of resending changes.
+    reconciling: Mutex<()>,
+    /// How many copies have been sent again.
+    resent: AtomicU64,
 }
 
 /// Admits the counter's key and no member's. That key must never be in the peers' roster.
@@ -71,29 +87,6 @@ impl Roster for OnlyCounter {
 }
 
 impl ReadContext {
-    /// The counter, if this member shares its activity through one instead of the feeds.
-    ///
-    /// # Errors
-    /// When its cluster uses one, but this node has none configured.
-    pub(crate) fn counter(&self) -> Result<Option<&Arc<Counter>>, Status> {
-        let configured = self.configured_counter.as_ref();
-        if self.cluster.is_none() || configured.is_some_and(|it| it.is_active()) {
-            return Ok(configured);
-        }
-        if !Feature::Counter
-            .is_used_by(&self.store)
-            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
-        {
-            return Ok(None);
-        }
-        configured.ok_or_else(|| unavailable(MISSING_COUNTER))?.is_active.store(true, Relaxed);
-        Ok(configured)
-    }
-
-    pub(crate) fn uses_counter(&self) -> bool {
-        !matches!(self.counter(), Ok(None))
-    }
-
     /// `None` if the member shares through the feeds.
     pub(crate) fn counter_status(&self) -> Option<v1::CounterStatus> {
         let health = match self.counter() {
@@ -102,6 +95,7 @@ impl ReadContext {
                     if self.writer.is_mirror() { Ok(0) } else { counter.sent.borrow().clone() };
                 counter.health.borrow().clone().and_then(|usage| sent.and(Ok(usage)))
             }
+            Ok(None) if self.awaits_counter_start() => return None,
             Ok(None) => Err(self.configured_counter.as_ref().map(|_| {
                 unavailable(
                     "the cluster's leader has no [counter], and still shares through the feeds",
@@ -111,13 +105,13 @@ impl ReadContext {
         };
         let unsent = OutboxRow::read(&self.store).map_or(0, |it| it.last - it.sent);
         Some(match health {
-            Ok(Usage { used, budget, groups }) => {
-                v1::CounterStatus { unsent, used, budget, groups, ..Default::default() }
+            Ok(Usage { used, budget, groups, .. }) => {
+                v1::CounterStatus { unsent, used, budget, groups, ..self.recovery_status() }
             }
             Err(error) => v1::CounterStatus {
                 unsent,
                 problem: error.message().to_owned(),
-                ..Default::default()
+                ..self.recovery_status()
             },
         })
     }
@@ -135,6 +129,10 @@ impl Counter {
             sent: watch::Sender::new(Ok(0)),
             has_work: Notify::new(),
             copying_disputes: Mutex::new(()),
+            buffer: Arc::default(),
+            updating_copies: Mutex::new(false),
+            reconciling: Mutex::new(()),
+            resent: AtomicU64::new(0),
         }
     }
 
@@ -212,12 +210,18 @@ impl Counter {
             charter: charters.newest().id().0.to_vec(),
             charters: u32::try_from(charters.known().count()).unwrap_or(u32::MAX),
             operation: Some(operation),
+            keeps_copies: true,
         };
         let mut client =
             CounterClient::new(channel.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
         for _ in 0..2 {
-            let response = client.call(request(operation.clone())).await?.into_inner();
+            let mut response = client.call(request(operation.clone())).await?.into_inner();
             if !response.needs_charters {
+                if matches!(operation, Operation::Check(_)) {
+                    self.buffer.push_unless_full(&mut response);
+                } else {
+                    self.buffer.push(&mut response);
+                }
                 return Ok(response);
             }
             let store = node.store.clone();
@@ -245,10 +249,20 @@ impl Counter {
         self.flush(node).await?;
         let mut entries = Vec::new();
         for ids in ids.chunks(MAX_IDS) {
-            entries
-                .extend(self.call(node, Operation::Get(Ids { ids: ids.to_vec() })).await?.entries);
+            entries.extend(Box::pin(self.get_current(node, ids)).await?);
         }
         Ok(entries)
+    }
+
+    /// Whether the counter takes copies back. One that did not at the last poll is asked again.
+    async fn keeps_history(&self, node: &ReadContext) -> Result<bool, Status> {
+        let is_known = self.health.borrow().as_ref().is_ok_and(|it| it.keeps_history);
+        Ok(is_known || self.usage(node).await?.keeps_history)
+    }
+
+    async fn usage(&self, node: &ReadContext) -> Result<Usage, Status> {
+        let past_the_end = vec![u8::MAX];
+        Ok(self.list(node, Of::Disputed(true), past_the_end, 1).await?.usage.unwrap_or_default())
     }
 
     /// Joins at most `pages` pages of a list.

@@ -1,32 +1,44 @@
 //! The background work for a counter: sending the outbox in order, and copying the open disputes.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{DisputeRow, ImportRow, LoanRow, OutboxItem, OutboxRow};
+use interlock_engine::ledger::rows::{
+    DisputeRow, FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow,
+};
 use interlock_engine::ledger::{LedgerError, row};
-use interlock_engine::replica::{CountedLoan, Input, counter_disputes};
-use interlock_record::{Activity, ActivityKind, MemberId, SubjectTag};
+use interlock_engine::replica::{CountedLoan, EvidenceReader, Input, counter_disputes};
+use interlock_record::{Activity, ActivityKind, MemberId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Draft, Entry, Loan, MAX_BATCH, Put, Update};
+use interlock_wire::counter::{
+    Draft, Entry, EntryDispute, Loan, MAX_BATCH, MAX_IDS, Put, Undo, Update,
+};
 use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
 use tokio::time::{sleep, timeout};
 use tonic::Status;
 
+use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
-use super::{Counter, SLOW_TIMEOUT, unavailable, undo_of};
+use super::{Counter, SLOW_TIMEOUT, Stage, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
-const POLL_EVERY: Duration = Duration::from_secs(2);
+pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.
 const SEND_EVERY: Duration = Duration::from_millis(250);
 /// The queue shows this many pages of the counter's disputes, those with the earliest deadlines.
 const MAX_DISPUTE_PAGES: usize = 16;
+
+/// The calls for some consecutive items of the outbox.
+struct Batch {
+    puts: Vec<Put>,
+    undo: Option<Undo>,
+}
 
 /// Runs on every node: finds a working instance before a check needs it, and offers new charter versions.
 pub(crate) async fn keep_connected(node: ReadContext) {
@@ -35,11 +47,7 @@ pub(crate) async fn keep_connected(node: ReadContext) {
         loop {
             // The router learns from this that the cluster has switched.
             node.uses_counter();
-            let past_the_end = vec![u8::MAX];
-            let health = counter
-                .list(&node, Of::Disputed(true), past_the_end, 1)
-                .await
-                .map(|it| it.usage.unwrap_or_default());
+            let health = counter.usage(&node).await;
             match (counter.health.send_replace(health.clone()), health) {
                 (Err(_), Ok(_)) => tracing::info!("connected to the counter"),
                 (before, Err(error))
@@ -61,9 +69,10 @@ pub(crate) async fn keep_connected(node: ReadContext) {
 /// Runs beside the writer.
 pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHandles) {
     let Some(counter) = &node.configured_counter else { return };
+    let copies = CopyWriter { counter, node: &node, writer: &writer };
     let send = async {
         loop {
-            match counter.send_next(&node, &writer).await {
+            match Box::pin(counter.send_next(copies)).await {
                 Ok(true) => {}
                 Ok(false) => _ = timeout(SEND_EVERY, counter.has_work.notified()).await,
                 Err(error) => {
@@ -87,7 +96,9 @@ pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHan
         () = node.shutdown.begun() => {}
         () = send => {}
         () = copy => {}
+        () = Box::pin(copies.run()) => {}
     }
+    let _ = timeout(STORE_TIMEOUT, copies.store_buffer()).await;
 }
 
 impl Counter {
@@ -125,12 +136,22 @@ impl Counter {
         writer: &WriterHandle,
     ) -> Result<(), Status> {
         let _copying = self.copying_disputes.lock().await;
-        let listed = self.list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES).await?;
+        let mut listed = self.list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES).await?;
+        let store = node.store.clone();
+        let queued = read_for_stream(move || counter_disputes(&store)).await?;
+        // A dispute may be missing only because the counter has lost it.
+        let ids: BTreeSet<_> = listed.entries.iter().map(|it| it.id.clone()).collect();
+        let missing: Vec<_> =
+            queued.values().map(|it| it.flag.clone()).filter(|id| !ids.contains(id)).collect();
+        for ids in missing.chunks(MAX_IDS) {
+            let mut found = Box::pin(self.get_current(node, ids)).await?;
+            found.retain(|it| it.open_dispute(listed.at).is_some());
+            listed.entries.extend(found);
+        }
         let mut open: Vec<_> =
             listed.entries.iter().filter_map(|it| self.dispute_row(node.me, it)).collect();
         open.sort_by_key(|it| (it.deadline, it.subject.clone(), it.flag.clone()));
-        let store = node.store.clone();
-        if read_for_stream(move || counter_disputes(&store)).await?.values().ne(&open) {
+        if queued.values().ne(&open) {
             writer.commit(Input::CounterDisputes(open)).await.map_err(|_| shutting_down())?;
         }
         Ok(())
@@ -150,28 +171,38 @@ impl Counter {
     }
 
     /// Sends the oldest items. Returns whether there were any.
-    async fn send_next(
-        self: &Arc<Self>,
-        node: &ReadContext,
-        writer: &WriterHandle,
-    ) -> Result<bool, Status> {
-        let (this, reader) = (self.clone(), node.clone());
-        let (last, operations) = read_for_stream(move || this.next_operations(&reader)).await?;
-        for operation in operations.iter().flatten() {
-            while !self.call(node, operation.clone()).await?.next.is_empty() {}
+    async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
+        let (node, this, reader) = (copies.node, self.clone(), copies.node.clone());
+        let (last, batch) = read_for_stream(move || this.next_batch(&reader)).await?;
+        let Some(Batch { puts, undo }) = batch else {
+            self.sent.send_modify(|it| *it = Ok(last));
+            return Ok(false);
+        };
+        for mut put in puts {
+            // An older counter would refuse the whole batch, and so block the outbox.
+            let has_disputes = put.updates.iter().any(carries_dispute);
+            if has_disputes && !self.keeps_history(node).await? {
+                put.updates.retain(|it| !carries_dispute(it));
+            }
+            self.call(node, Operation::Put(put)).await?;
+        }
+        if let Some(undo) = undo {
+            // An undo names no entries, so the counter must have all of them.
+            copies.reconcile(Stage::Copy).await?;
+            while !self.call(node, Operation::Undo(undo.clone())).await?.next.is_empty() {}
+            // Unlike other writes, a repeated undo does not return the tombstones of the first attempt.
+            copies.reconcile(Stage::Copy).await?;
         }
         self.sent.send_modify(|it| *it = Ok(last));
-        if operations.is_some() {
-            writer.commit(Input::SentToCounter(last)).await.map_err(|_| shutting_down())?;
-        }
-        Ok(operations.is_some())
+        let acknowledge = copies.update(move |draft| {
+            draft.sent = Some(last);
+            Ok(true)
+        });
+        acknowledge.await
     }
 
-    /// The number of the last item in the next batch, and its operations unless the outbox is empty. Blocks.
-    fn next_operations(
-        &self,
-        node: &ReadContext,
-    ) -> Result<(u64, Option<Vec<Operation>>), LedgerError> {
+    /// The number of the last item in the next batch, and that batch unless the outbox is empty. Blocks.
+    fn next_batch(&self, node: &ReadContext) -> Result<(u64, Option<Batch>), LedgerError> {
         let (store, outbox) = (&node.store, OutboxRow::read(&node.store)?);
         let (mut last, mut updates, mut undo) = (outbox.sent, Vec::new(), None);
         while last < outbox.last && updates.len() < MAX_BATCH && undo.is_none() {
@@ -195,15 +226,47 @@ impl Counter {
                     action: Some(Action::Close(v1::WithdrawCause::DisputeUpheld.into())),
                 }));
             }
+            if let Some(named) = &item.followed {
+                updates.extend(self.follow(node, named)?);
+            }
             undo = item.undo.map(|id| ImportRow::find(store, id)).transpose()?.flatten();
         }
         let undo = undo.map(|it| undo_of(&it, store)).transpose()?;
-        let puts = updates.chunks(MAX_BATCH).map(|it| Operation::Put(Put { updates: it.to_vec() }));
-        Ok((last, (last > outbox.sent).then(|| puts.chain(undo.map(Operation::Undo)).collect())))
+        let puts = self.buffer.puts(store, &updates)?;
+        Ok((last, (last > outbox.sent).then_some(Batch { puts, undo })))
+    }
+
+    /// The updates that give an entry the dispute and the end of its activity in the feeds.
+    fn follow(
+        &self,
+        node: &ReadContext,
+        named: &FeedActivityRef,
+    ) -> Result<Vec<Update>, LedgerError> {
+        let (charters, now) = (node.charters.now(), node.clock.now());
+        let reader =
+            EvidenceReader { ledger: &node.store, charters: &charters, member: node.me, now };
+        let Some(state) = reader.feed_activity(named)? else { return Ok(Vec::new()) };
+        let dispute = state.dispute.map(|(dispute, opener, ground)| match dispute.answer {
+            Some((_, outcome)) => Action::Resolve(outcome.number().into()),
+            None => Action::Carry(EntryDispute {
+                member: opener.to_string(),
+                ground: ground.map_or(0, |it| it.number().into()),
+                since: dispute.since.micros(),
+                deadline: dispute.deadline.micros(),
+                ..EntryDispute::default()
+            }),
+        });
+        let close = state.end.map(|it| Action::Close(v1::WithdrawCause::from(it).into()));
+        let mut updates = Vec::new();
+        for id in self.key.moved_draft(node.me, &state).ids {
+            let actions = dispute.iter().chain(&close).cloned();
+            updates.extend(actions.map(|it| Update { id: id.clone(), action: Some(it) }));
+        }
+        Ok(updates)
     }
 
     fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
-        let (CountedLoan { borrower, granted_at, has_run, end, has_defaulted }, kind) =
+        let (CountedLoan { borrower, granted_at, has_run, end, has_defaulted, defaulted_at }, kind) =
             (row.counted(), ActivityKind::Granted);
         let shared = borrower.first().zip(granted_at).and_then(|(preferred, observed_at)| {
             let (subject, id_type, case_ref) =
@@ -236,8 +299,13 @@ impl Counter {
             end: end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
             has_run,
             has_defaulted,
+            defaulted_at: defaulted_at.map(Time::micros),
         }
     }
+}
+
+const fn carries_dispute(update: &Update) -> bool {
+    matches!(update.action, Some(Action::Carry(_)))
 }
 
 fn stored(tags: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {

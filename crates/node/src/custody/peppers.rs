@@ -1,15 +1,15 @@
 //! The consortium's peppers, one for each epoch. A person has a different tag in each epoch, so
 //! look-ups use the tags of all epochs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use anyhow::ensure;
 use interlock_engine::charter::{Charter, Charters};
-use interlock_record::{Digest, Pepper, Time};
+use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
 
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
@@ -24,6 +24,7 @@ pub struct Peppers {
     held: BTreeMap<PepperKey, (Pepper, Digest)>,
     /// The setting `unused_pepper_epochs`.
     unused_epochs: Vec<u32>,
+    hashed_placeholders: OnceLock<BTreeSet<SubjectTag>>,
 }
 
 /// A key of the setting `pepper`: an epoch such as `2`, or `2-5f0c9a1e` for the pepper of a
@@ -104,7 +105,16 @@ impl Peppers {
             let check = pepper.check();
             (key, (pepper, check))
         });
-        Self { held: checked.collect(), unused_epochs }
+        Self { held: checked.collect(), unused_epochs, hashed_placeholders: OnceLock::new() }
+    }
+
+    /// Whether it is the tag of one of [`Placeholders::hashed`]. Registered customers have only tags.
+    pub(crate) fn is_hashed_placeholder(&self, subject: SubjectTag) -> bool {
+        let tags = self.hashed_placeholders.get_or_init(|| {
+            let peppers = self.all().map(|(_, pepper)| pepper);
+            peppers.flat_map(|it| Placeholders::hashed().map(move |id| tag(it, &id))).collect()
+        });
+        tags.contains(&subject)
     }
 
     /// Checks the peppers against every scheduled charter version that names their epoch.

@@ -10,6 +10,7 @@ use interlock_wire::v1::{ClusterStatus, CounterStatus, DegradedReason};
 use super::builder::MetricsBuilder;
 use super::leader::LeaderScrape;
 use super::{Endpoint, Probe, WriterMeters, cluster, counter};
+use crate::checks::CheckCounts;
 use crate::listeners::ApiCertificate;
 use crate::metrics::last_backup::EarlierBackup;
 use crate::readiness::cluster::ClusterNode as _;
@@ -41,6 +42,7 @@ struct Scrape {
     verdict: Verdict,
     calls: Vec<((&'static str, String, &'static str), u64)>,
     lookup_log: LookupLogState,
+    checks: CheckCounts,
     store_bytes: u64,
     disk: DiskSpace,
     /// When the API's certificate ends.
@@ -96,6 +98,7 @@ impl Endpoint for Source {
             verdict: read.readiness.verdict(),
             calls: access.counts().all(),
             lookup_log: read.lookup_log.state(),
+            checks: read.checks.counts(),
             store_bytes,
             disk: disk.now(),
             certificate_ends,
@@ -159,6 +162,9 @@ impl Scrape {
         let LookupLogState { waiting, missing } = self.lookup_log;
         to.gauge("lookup_log_waiting", "Look-ups waiting to be logged, at most 200,000", waiting);
         to.counter("lookup_log_missing", "Answered look-ups that could not be logged", missing);
+        let CheckCounts { stored, dropped } = self.checks;
+        to.counter("checks_stored", "Application checks stored with their answers", stored);
+        to.counter("checks_dropped", "Answered checks that could not be stored", dropped);
         to.gauge("store_bytes", "Size of the store on disk", self.store_bytes);
         to.gauge("disk_free_bytes", "Free space on the store's disk", self.disk.free);
         to.gauge("disk_bytes", "Size of the store's disk", self.disk.total);

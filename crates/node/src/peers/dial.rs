@@ -251,6 +251,7 @@ async fn push_until_closed(
                 context.links.admission.pace(member).await;
                 match frame.kind {
                     Some(reply_frame::Kind::Hello(hello)) => {
+                        context.links.greeted(member, &hello);
                         let _ = context.writer.submit(charter_named(member, &hello)).await;
                     }
                     Some(reply_frame::Kind::Refused(peer::Refused { reason, detail }))

@@ -11,6 +11,7 @@ use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};
 use tonic::Code;
 
+use crate::CounterKey;
 use crate::custody::TransportKeys;
 use crate::peers::MAX_CHARTER_MESSAGE_BYTES;
 use crate::system::clock::Clock;
@@ -27,6 +28,8 @@ pub struct JoinResponse {
     pub charters: Vec<SignedCharter>,
     /// The peppers by epoch, a discarded one before the other of its epoch; none: its program is too old to give them.
     pub peppers: Option<Vec<(u32, Pepper)>>,
+    /// The lenders' counter key, if it sent one. It has not been checked against the charter.
+    pub counter_key: Option<CounterKey>,
 }
 
 /// Why a member did not answer.
@@ -115,18 +118,22 @@ async fn welcome(
         charters.push(SignedCharter::try_from(version).map_err(bad_answer)?);
     }
     let mut client = PeppersClient::new(dialled.channel.clone());
-    let peppers = match client.fetch_peppers(FetchPeppersRequest { consortium }).await {
-        Ok(answer) => {
-            let peppers = answer.into_inner().peppers.into_iter().map(|it| {
-                let secret = <[u8; 32]>::try_from(it.pepper.as_slice()).map_err(bad_answer)?;
-                Ok((it.epoch, Pepper::from_bytes(secret)))
-            });
-            Some(peppers.collect::<Result<_, tonic::Status>>()?)
-        }
-        Err(status) if status.code() == Code::Unimplemented => None,
-        Err(status) => return Err(status),
-    };
-    Ok(JoinResponse { from, charters, peppers })
+    let (peppers, counter_key) =
+        match client.fetch_peppers(FetchPeppersRequest { consortium }).await {
+            Ok(answer) => {
+                let answer = answer.into_inner();
+                let counter_key =
+                    <&[u8; 32]>::try_from(answer.counter_key.as_slice()).ok().map(CounterKey::new);
+                let peppers = answer.peppers.into_iter().map(|it| {
+                    let secret = <[u8; 32]>::try_from(it.pepper.as_slice()).map_err(bad_answer)?;
+                    Ok((it.epoch, Pepper::from_bytes(secret)))
+                });
+                (Some(peppers.collect::<Result<_, tonic::Status>>()?), counter_key)
+            }
+            Err(status) if status.code() == Code::Unimplemented => (None, None),
+            Err(status) => return Err(status),
+        };
+    Ok(JoinResponse { from, charters, peppers, counter_key })
 }
 
 fn bad_answer(error: impl std::fmt::Display) -> tonic::Status {

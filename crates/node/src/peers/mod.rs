@@ -28,7 +28,6 @@ pub(crate) mod withholding;
 
 use std::sync::Arc;
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_engine::replica::BatchLimits;
 use interlock_record::{ConsortiumId, FeedId, MemberId};
 use interlock_store::Store;
@@ -41,6 +40,7 @@ pub use push::{Links, PeerEffects};
 pub use serve_peppers::PepperService;
 pub use service::{PeerServer, PeerService};
 
+use crate::CounterKey;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Dial, DialError, Dialled, Roster};
@@ -56,6 +56,15 @@ pub const MAX_CHARTER_MESSAGE_BYTES: usize = 2 * 1_024 * 1_024;
 /// The version of the protocol.
 pub const PROTOCOL: u32 = 1;
 
+/// What a member says about itself in its hello.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Capabilities {
+    /// The newest charter rules that all its nodes can read.
+    pub newest_rules: u32,
+    /// Whether it shares activity through a counter; `None` if it does not say.
+    pub uses_counter: Option<bool>,
+}
+
 /// What the tasks that talk to peers share. Cheap to clone.
 #[derive(Clone)]
 pub struct PeerContext {
@@ -65,6 +74,8 @@ pub struct PeerContext {
     pub feed: FeedId,
     /// The accounts of retired keys. They are separate so that a stolen key cannot spend its member's.
     pub retired_admission: Arc<admission::Admission>,
+    /// The lenders' counter key, for members that lack it.
+    pub counter_key: Option<Arc<CounterKey>>,
     /// The current charters.
     pub charters: CharterWatch,
     /// The consortium.
@@ -93,13 +104,15 @@ impl PeerContext {
     /// The first frame on a stream, in both directions.
     fn hello(&self) -> Hello {
         let charters = self.charters.now();
+        let Capabilities { newest_rules, uses_counter } = *self.links.announced.borrow();
         Hello {
             protocol: PROTOCOL,
             consortium: self.consortium.0.to_vec(),
             member: self.me.to_string(),
             charter_version: charters.newest().version,
             charters: charters.known_digest().0.to_vec(),
-            newest_rules: NEWEST_CHARTER_RULES,
+            newest_rules,
+            uses_counter,
             takes_drafts: true,
             ..Hello::default()
         }

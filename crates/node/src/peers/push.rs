@@ -12,6 +12,7 @@ use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::{Notify, mpsc, watch};
 
+use super::Capabilities;
 use super::admission::Admission;
 use super::budget::{Cost, refusal_cost};
 use super::callback::Callbacks;
@@ -36,6 +37,10 @@ pub struct Links {
     pub(crate) callbacks: Callbacks,
     /// The replica's mailbox, as of its last committed step.
     pub(crate) mailbox: watch::Sender<Arc<Mailbox>>,
+    /// This member's capabilities. Peers get a new hello when they change.
+    pub(super) announced: watch::Sender<Capabilities>,
+    /// Notified when a peer's capabilities change.
+    pub(crate) greeting: Notify,
     /// Admits peers, and charges them for what they send.
     pub admission: Arc<Admission>,
 }
@@ -46,8 +51,8 @@ struct LinkState {
     push: BTreeMap<FeedId, PushQueue>,
     /// Why a peer is not connected.
     errors: BTreeMap<MemberId, LinkError>,
-    /// The newest version of the charter's rules that each peer's program knew when it last said hello.
-    newest_rules: BTreeMap<MemberId, u32>,
+    /// Each peer's capabilities, from its last hello.
+    capabilities: BTreeMap<MemberId, Capabilities>,
     refusals: BTreeMap<&'static str, u64>,
     /// Why this node does not listen where the charter says it is.
     not_listening: Option<NotListening>,
@@ -216,13 +221,27 @@ impl Links {
     /// A peer has said hello, on a stream in either direction.
     pub(super) fn greeted(&self, peer: MemberId, hello: &peer::Hello) {
         // An older program does not say it, and knows the first rules only.
-        self.state().newest_rules.insert(peer, hello.newest_rules.max(1));
+        let newest_rules = hello.newest_rules.max(1);
+        let theirs = Capabilities { newest_rules, uses_counter: hello.uses_counter };
+        if self.state().capabilities.insert(peer, theirs) != Some(theirs) {
+            self.greeting.notify_one();
+        }
+    }
+
+    /// Sets what this member's hellos say.
+    pub(crate) fn announce(&self, own: Capabilities) {
+        self.announced.send_if_modified(|it| std::mem::replace(it, own) != own);
+    }
+
+    /// Whether a peer uses a counter, if it has said so since this node's start.
+    pub(crate) fn uses_counter(&self, peer: MemberId) -> Option<bool> {
+        self.state().capabilities.get(&peer)?.uses_counter
     }
 
     /// The newest version of the charter's rules that a peer's program knows, as it last said; none: it
     /// has said nothing since this node's start.
     pub fn newest_rules(&self, peer: MemberId) -> Option<u32> {
-        self.state().newest_rules.get(&peer).copied()
+        self.state().capabilities.get(&peer).map(|it| it.newest_rules)
     }
 
     /// Why this node does not listen where the charter says it is; none: it does.

@@ -1,4 +1,4 @@
-//! The consortium's peppers for a member that lacks them. Whoever can ask is a member: the connection proves it,
+//! The peppers and the counter key, for a member that lacks them. Whoever can ask is a member: the connection proves it,
 //! and encrypts the answer for the holder of that member's key.
 
 use std::sync::Arc;
@@ -38,15 +38,20 @@ impl PeppersService for PepperService {
         tracing::info!(peer = %member, "gives the consortium's peppers to a member");
         // A pepper is distributed before the version that names it, which may remove the caller.
         let charters = self.peers.context.charters.now();
+        // A displaced version's secrets are withheld from the feeds that it would have ended.
+        let versions: Vec<_> = charters
+            .known()
+            .filter(|it| it.feed(feed).is_none_or(|named| named.last.is_none()))
+            .collect();
+        let counter_key = self.peers.context.counter_key.as_ref().filter(|key| {
+            versions.iter().filter_map(|it| it.counter).any(|it| it.key_check == key.check())
+        });
+        let counter_key = counter_key.map(|it| it.reveal().to_vec()).unwrap_or_default();
         let peppers = self.peppers.all().filter(|(epoch, pepper)| {
-            // A displaced version's pepper is withheld from the feeds that it would have ended.
-            charters
-                .known()
-                .filter(|it| it.feed(feed).is_none_or(|named| named.last.is_none()))
-                .any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
+            versions.iter().any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
         });
         let peppers =
             peppers.map(|(epoch, pepper)| EpochPepper { epoch, pepper: pepper.reveal().to_vec() });
-        Ok(Response::new(FetchPeppersResponse { peppers: peppers.collect() }))
+        Ok(Response::new(FetchPeppersResponse { peppers: peppers.collect(), counter_key }))
     }
 }

@@ -9,7 +9,7 @@ use interlock_wire::peer::gossip_server::Gossip;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use interlock_wire::peer_refusal;
 use prost::Message as _;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::{Code, Request, Response, Status, Streaming};
@@ -21,7 +21,7 @@ use super::inbound::InboundStream;
 use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
-use super::{MAX_FRAME_BYTES, PROTOCOL, PeerContext};
+use super::{Capabilities, MAX_FRAME_BYTES, PROTOCOL, PeerContext};
 use crate::system::shutdown::Shutdown;
 use crate::transport::PeerIdentity;
 
@@ -71,6 +71,7 @@ impl Gossip for PeerService {
         }
         let times = Some(self.context.clock.times(identity.feed()));
         let callback = hello.callback();
+        let announced = self.context.links.announced.subscribe();
         let hello = reply_frame::Kind::Hello(peer::Hello { times, ..self.context.hello() });
         let _ = replies.try_send(peer::ReplyFrame { kind: Some(hello) });
         let stream = self.context.links.inbound.register(identity.feed(), callback, replies);
@@ -82,7 +83,7 @@ impl Gossip for PeerService {
         let context = self.context.clone();
         let (ended, end) = mpsc::channel(1);
         tokio::spawn(async move {
-            let status = receive_frames(&context, identity, &stream, frames).await;
+            let status = receive_frames(&context, identity, &stream, frames, announced).await;
             drop((stream, permit, open));
             let _ = ended.send(status).await;
         });
@@ -211,6 +212,7 @@ async fn receive_frames(
     identity: PeerIdentity,
     stream: &InboundStream,
     mut frames: Streaming<peer::PushFrame>,
+    mut announced: watch::Receiver<Capabilities>,
 ) -> Option<Status> {
     let shutting_down = || Some(Status::unavailable("the node is shutting down"));
     let member = identity.member();
@@ -229,20 +231,24 @@ async fn receive_frames(
             frames.next().await.transpose()
         };
         let frame = tokio::select! {
-                    () = charters.changed() => {
-                        if context.roster.key(identity.feed()).is_some() {
-                            // The peer may have no other way to learn of the new charter.
-        stream.reply(reply_frame::Kind::Hello(context.hello()));
-                            continue;
-                        }
-                        let detail = "the charter has ended this feed";
-                        break Some(peer_refusal(Code::PermissionDenied, "FEED_ENDED", detail));
-                    }
-                    frame = next => frame,
-                    shut_out = &mut shut_out => break Some(shut_out.into()),
-                    // Otherwise a peer that keeps its stream open would delay the end of the node.
-                    () = &mut shutdown => break shutting_down(),
-                };
+            () = charters.changed() => {
+                if context.roster.key(identity.feed()).is_some() {
+                    // The peer may have no other way to learn of the new charter.
+                    stream.reply(reply_frame::Kind::Hello(context.hello()));
+                    continue;
+                }
+                let detail = "the charter has ended this feed";
+                break Some(peer_refusal(Code::PermissionDenied, "FEED_ENDED", detail));
+            }
+            Ok(()) = announced.changed() => {
+                stream.reply(reply_frame::Kind::Hello(context.hello()));
+                continue;
+            }
+            frame = next => frame,
+            shut_out = &mut shut_out => break Some(shut_out.into()),
+            // Otherwise a peer that keeps its stream open would delay the end of the node.
+            () = &mut shutdown => break shutting_down(),
+        };
         let frame = match frame {
             Ok(Some(frame)) => frame,
             Ok(None) => break None,

@@ -22,6 +22,12 @@ pub(crate) trait ClusterNode: std::fmt::Debug + Send + Sync {
 
     fn has_leader(&self) -> bool;
 
+    /// The newest charter rules that all registered nodes can read.
+    fn lowest_rules(&self) -> u32;
+
+    /// Whether the leader has found that some members use a counter and others the feeds.
+    fn counts_are_partial(&self) -> bool;
+
     /// A channel to every other registered node, by name. It connects with its first call.
     fn siblings(&self) -> Vec<(String, Channel)>;
 

@@ -9,13 +9,14 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
 use crate::config::LoadedConfig;
+use crate::counter::monitor::compare_members;
 use crate::counter::{Counter, keep_in_step};
 use crate::custody::monitor_signer;
 use crate::metrics::{self, WriterMeters};
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
+use crate::services::ReadContext;
 use crate::storage::destroyer::{PurgeHandle, Scope};
-use crate::storage::lookup_log::LookupLog;
 use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::transport::Network;
 use crate::writer::WriterHandle;
@@ -90,21 +91,21 @@ pub async fn run(
         peers.spawn(monitor_signer(signer, keys, credentials.clone(), shutdown.clone()));
     }
     peers.spawn(node.transport_keys().keep_valid(credentials, shutdown));
+    peers.spawn(compare_members(handles.read.clone(), handles.links.clone()));
     peers.spawn(keep_in_step(handles.clone()));
     peers.spawn(earlier_backup.find(&handles));
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
     ready(&handles);
 
     let stop = handles.read.readiness.drain_after(stop, config.api.drain);
-    let lookup_log = handles.read.lookup_log.clone();
-    let tasks = Tasks { listeners, lookup_log, peers, writer, writer_ended };
+    let tasks = Tasks { listeners, read: handles.read.clone(), peers, writer, writer_ended };
     tasks.run_until(stop, &shutdown_trigger).await
 }
 
 /// What runs as long as the node does.
 struct Tasks {
     listeners: JoinSet<()>,
-    lookup_log: LookupLog,
+    read: ReadContext,
     peers: JoinSet<()>,
     writer: WriterHandle,
     writer_ended: oneshot::Receiver<anyhow::Result<()>>,
@@ -117,7 +118,7 @@ impl Tasks {
         stop: impl Future<Output = ()>,
         shutdown: &ShutdownTrigger,
     ) -> anyhow::Result<()> {
-        let Self { listeners, lookup_log, peers, writer, mut writer_ended } = self;
+        let Self { listeners, read, peers, writer, mut writer_ended } = self;
         // The writer ends by itself only when the disk fails; nothing can go on then.
         let failed = tokio::select! {
             () = stop => None,
@@ -126,7 +127,8 @@ impl Tasks {
         // In this order: listeners, peers, writer; the store closes with its last holder.
         shutdown.shut_down();
         close(listeners, "the listeners").await;
-        lookup_log.flush().await;
+        read.lookup_log.flush().await;
+        read.checks.flush(&read).await;
         close(peers, "the tasks for peers").await;
         writer.shutdown().await;
         let ended = match failed {

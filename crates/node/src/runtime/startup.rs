@@ -16,9 +16,11 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
 use crate::access::{Access, Sso};
+use crate::checks::{CheckLog, write_checks};
 use crate::cluster::Cluster;
 use crate::config::sandbox::Sandbox;
 use crate::config::{ClusterConfig, Config, LoadedConfig};
+use crate::counter::monitor::watch_counter;
 use crate::counter::{Counter, keep_connected};
 use crate::custody::TransportKeys;
 use crate::custody::external::ExternalSigner;
@@ -38,7 +40,7 @@ use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::start_fault::NeedsOperator;
-use crate::services::ReadState;
+use crate::services::{ReadContext, ReadState};
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
@@ -185,9 +187,11 @@ impl Node {
             placeholders: self.placeholders.clone(),
             store,
             lookup_log: LookupLog::open(config.lookups.as_ref())?,
+            checks: Arc::new(CheckLog::new(disk.clone())),
             writer: WriterView::clone(&side.writer),
             settings: self.settings.clone(),
             sandbox: self.sandbox.clone(),
+            counter_monitor: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
@@ -200,8 +204,10 @@ impl Node {
             strict_input: config.api.strict_input,
             shutdown: shutdown.clone(),
         };
+        let read = ReadContext::from(read);
+        watch_counter(&read, config.counter_marker(), tasks);
         Ok(NodeHandles {
-            read: read.into(),
+            read,
             writer: side.writer,
             cluster,
             access,
@@ -232,10 +238,12 @@ impl Node {
             roster: Arc::new(charters.clone()),
             clock: clock.clone(),
         };
+        links.announce(read.capabilities());
         let context = PeerContext {
             me,
             feed,
             retired_admission: Arc::default(),
+            counter_key: self.counter.as_ref().map(|it| Arc::new(it.key.clone())),
             consortium: self.consortium(),
             dialler: Arc::new(transport.clone()),
             roster: transport.roster.clone(),
@@ -332,8 +340,10 @@ pub(crate) fn spawn_local_tasks(
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
+    tasks.spawn(crate::counter::forward_copies(handles.clone()));
     tasks.spawn(maintain_tag_filter(store.clone(), shutdown.clone()));
     tasks.spawn(destroy_forever(destructions, store, content_keys, writer, shutdown));
+    tasks.spawn(write_checks(handles.read.clone()));
     Ok(())
 }
 
@@ -425,7 +435,7 @@ fn open_store(
     clock: &Clock,
 ) -> anyhow::Result<(Store, LastCommitFile)> {
     let mut store = config.open_store()?;
-    config.keep_counter(&store)?;
+    config.keep_counter(&store, clock.now())?;
     config.keep_country(&store, clock.now())?;
     let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
     if store.is_replicated()? {

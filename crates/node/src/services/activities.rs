@@ -4,6 +4,7 @@ mod check;
 mod counter;
 mod drafts;
 mod feeds;
+mod keeping;
 mod list;
 mod own;
 mod preview;
@@ -88,6 +89,15 @@ impl Activities for ActivitiesService {
         call: Call<v1::ListActivityRequest>,
     ) -> Reply<v1::ListActivityResponse> {
         Ok(Response::new(self.write.sharing()?.list(&call.into_inner().page_token).await?))
+    }
+
+    async fn move_activity(
+        &self,
+        call: Call<v1::MoveActivityRequest>,
+    ) -> Reply<v1::MoveActivityResponse> {
+        let origin = person::origin(&call, self.country)?;
+        let page_token = call.into_inner().page_token;
+        Box::pin(self.write.move_activity(&origin, &page_token)).await.map(Response::new)
     }
 
     async fn dispute_activity(

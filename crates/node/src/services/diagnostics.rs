@@ -231,7 +231,7 @@ impl Diagnose for ContainsIdentifier {
     }
 }
 
-/// Input that release c1959f6 accepted, but that is probably wrong. `api.strict_input` refuses all but a phone.
+/// Input that release c1959f6 accepted, but that is probably wrong. `api.strict_input` refuses the first two.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
 pub(super) enum Tolerated {
     #[error(
@@ -246,6 +246,10 @@ pub(super) enum Tolerated {
         "a phone without + is read as a landline in China, because the node has no `country`: set it in node.toml, to CN if that is right"
     )]
     LocalPhone,
+    #[error(
+        "a device id is a default value or the hash of one, so its other users are not counted: leave out the device if its id is unknown"
+    )]
+    HashedPlaceholder,
 }
 
 impl Diagnose for Tolerated {
@@ -253,6 +257,7 @@ impl Diagnose for Tolerated {
         match self {
             Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
             Self::UnsetTime => Code::TimeUnset.into(),
+            Self::HashedPlaceholder => Code::DeviceNotCounted.into(),
             Self::LocalPhone => IdentifierError::Country { id_type: IdType::Phone }.diagnostic(),
         }
     }

@@ -43,7 +43,7 @@ pub(crate) mod warning;
 mod write;
 
 use interlock_engine::ledger::rows::StoredRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, Row};
+use interlock_engine::ledger::{Column, KEYS_END, Ledger as _, LedgerError, Row, end_of_prefix};
 use interlock_engine::replica::Seed;
 use interlock_store::Store;
 use interlock_wire::{ErrorReason, refusal};
@@ -91,6 +91,7 @@ struct SubjectScan {
     rows_at_once: usize,
     /// The key to read on from; `None` at the end.
     from: Option<Vec<u8>>,
+    end: Vec<u8>,
 }
 
 impl SubjectScan {
@@ -98,15 +99,26 @@ impl SubjectScan {
         Self::from(store, column, &[], rows_at_once)
     }
 
+    /// Only the keys with this prefix.
+    fn prefixed(store: &Store, column: Column, prefix: &[u8], rows_at_once: usize) -> Self {
+        Self { end: end_of_prefix(prefix), ..Self::from(store, column, prefix, rows_at_once) }
+    }
+
     /// From this key on.
     fn from(store: &Store, column: Column, key: &[u8], rows_at_once: usize) -> Self {
-        Self { store: store.clone(), column, rows_at_once, from: Some(key.to_vec()) }
+        Self {
+            store: store.clone(),
+            column,
+            rows_at_once,
+            from: Some(key.to_vec()),
+            end: KEYS_END.to_vec(),
+        }
     }
 
     /// Reads the next rows; `None` at the end. Blocks.
     fn next(&mut self) -> Result<Option<Vec<Row>>, LedgerError> {
         let Some(from) = self.from.take() else { return Ok(None) };
-        let rows = self.store.range_from(self.column, &from, self.rows_at_once)?;
+        let rows = self.store.range(self.column, &from, &self.end, self.rows_at_once)?;
         if rows.len() == self.rows_at_once {
             // The least key that is greater than the last one.
             self.from = rows.last().map(|(key, _)| [key.as_slice(), &[0]].concat());

@@ -113,6 +113,9 @@ impl Operator for OperatorService {
             customers: self.customers_status(&report),
             brake: self.brake_status(&report),
             newest_rules: NEWEST_CHARTER_RULES,
+            cluster_rules: self.cluster.as_ref().map(|it| it.lowest_rules()),
+            configured_counter: self.configured_counter_status(),
+            counts_partial: self.counts_are_partial(),
             unreadable_charter: report
                 .unreadable_charter
                 .as_ref()
@@ -295,6 +298,8 @@ impl OperatorService {
             missing_old_peppers: own.missing_old_peppers,
             api_is_open: own.api_is_open,
             newest_rules: own.newest_rules,
+            cluster_rules: own.cluster_rules,
+            configured_counter: own.configured_counter,
             cluster,
             ..leaders
         }

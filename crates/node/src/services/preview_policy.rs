@@ -6,9 +6,9 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::local::Moves;
 use interlock_engine::policy::Policy;
-use interlock_engine::replica::{Announced, AnnouncedComparison, AnnouncedMoves};
+use interlock_engine::replica::{Announced, AnnouncedComparison, AnnouncedMoves, ReviewCaveat};
 use interlock_record::Time;
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
@@ -65,6 +65,7 @@ impl Preview {
         sender: &MessageSender<Message>,
     ) -> Result<(), Status> {
         let readiness = Some(self.context.readiness.verdict().into());
+        self.context.checks.flush(&self.context).await;
         loop {
             let has_more;
             (has_more, self) = read_for_stream(move || Ok((self.read_page()?, self))).await?;
@@ -83,6 +84,11 @@ impl Preview {
         for (reference, measures) in self.customers {
             customers.add(measures, &reference);
         }
+        let unjudged = self.comparison.borrowers.unjudged;
+        let caveats = [
+            self.context.uses_counter().then_some(ReviewCaveat::Counter),
+            (unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)),
+        ];
         let last = Message {
             subjects: self.comparison.subjects,
             at: Some(timestamp(self.at)),
@@ -91,6 +97,7 @@ impl Preview {
             borrowers_kept: policy_moves(&self.comparison.borrowers.kept, examples),
             customers_kept: policy_moves(&customers.kept, examples),
             readiness,
+            caveats: caveat_messages(caveats.iter().flatten()),
         };
         // The caller may have gone.
         let _ = sender.send(Ok(last)).await;
@@ -115,6 +122,16 @@ impl Preview {
 /// How many borrowers of each move the caller may see: `most`, or none.
 pub(super) fn examples_for_caller(most: usize) -> Result<usize, Status> {
     Ok(if Caller::require()?.may_look_up() { most } else { 0 })
+}
+
+pub(super) fn caveat_messages<'a>(
+    caveats: impl Iterator<Item = &'a ReviewCaveat>,
+) -> Vec<v1::ReviewCaveat> {
+    let messages = caveats.map(|it| v1::ReviewCaveat {
+        message: it.to_string(),
+        message_diagnostic: Some(it.diagnostic()),
+    });
+    messages.collect()
 }
 
 pub(super) fn policy_moves(moves: &Moves, examples: usize) -> Vec<v1::PolicyMove> {

@@ -17,8 +17,10 @@ use super::borrower::FirstRecord;
 use super::journal_stream::RecentPages;
 use super::responses::OwnViews;
 use super::{decode_row, responses};
+use crate::checks::CheckLog;
 use crate::config::sandbox::Sandbox;
 use crate::counter::Counter;
+use crate::counter::monitor::CounterMonitor;
 use crate::custody::external::ExternalSigner;
 use crate::custody::peppers::Peppers;
 use crate::peers::Links;
@@ -62,12 +64,16 @@ pub(crate) struct ReadState {
     pub external_signer: Option<Arc<ExternalSigner>>,
     /// The log of look-ups.
     pub lookup_log: LookupLog,
+    /// The application checks that wait to be stored.
+    pub checks: Arc<CheckLog>,
     /// The writer's state.
     pub writer: WriterView,
     /// The member's own settings.
     pub settings: Arc<LocalSettings>,
     /// What is different in a sandbox.
     pub sandbox: Arc<Sandbox>,
+    /// Which instances and members are ready for the counter.
+    pub counter_monitor: Arc<CounterMonitor>,
     /// The member's own view of decisions.
     pub views: Arc<OwnViews>,
     /// What those who follow the journal have read last.
@@ -127,7 +133,7 @@ impl ReadContext {
     }
 
     /// The time by which the node goes: that of its clock, unless that is known to be wrong.
-    pub(super) fn now(&self) -> Time {
+    pub(crate) fn now(&self) -> Time {
         self.writer.time(self.clock.now())
     }
 

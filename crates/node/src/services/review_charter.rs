@@ -8,7 +8,7 @@ use interlock_engine::local::MAX_MOVE_EXAMPLES;
 use interlock_engine::replica::{
     CharterReview, CustomerEffect, ReviewBudget, ReviewError, ReviewedNode,
 };
-use interlock_wire::{Diagnose as _, ErrorReason, refusal, timestamp, v1};
+use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
@@ -16,7 +16,7 @@ use tonic::Status;
 
 use super::governance::{charter_text, refused};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::preview_policy::{MAX_EXAMPLES, examples_for_caller, policy_moves};
+use super::preview_policy::{MAX_EXAMPLES, caveat_messages, examples_for_caller, policy_moves};
 use super::{ReadContext, read_store, read_store_in, shutting_down, turn};
 use crate::access::Caller;
 
@@ -40,6 +40,7 @@ impl ReadContext {
         let examples =
             examples_for_caller(if may_list { MAX_MOVE_EXAMPLES } else { MAX_EXAMPLES })?;
         let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
+        self.checks.flush(self).await;
         Ok(stream(MAX_WAITING, async move |sender| {
             let progress = sender.clone();
             let review = move || this.run_review(&draft, examples, &progress);
@@ -138,10 +139,6 @@ fn figures(review: &CharterReview, examples: usize) -> v1::CharterReview {
         repaid_loans: it.repaid_loans as u64,
         partial: it.is_partial,
     });
-    let caveats = review.caveats.iter().map(|it| v1::ReviewCaveat {
-        message: it.to_string(),
-        message_diagnostic: Some(it.diagnostic()),
-    });
     v1::CharterReview {
         voided: voided.collect(),
         accounts: review.accounts,
@@ -156,7 +153,7 @@ fn figures(review: &CharterReview, examples: usize) -> v1::CharterReview {
             borrowers: policy_moves(&it.borrowers.moves, 0),
             borrowers_kept: policy_moves(&it.borrowers.kept, 0),
         }),
-        caveats: caveats.collect(),
+        caveats: caveat_messages(review.caveats.iter()),
         ..Default::default()
     }
 }

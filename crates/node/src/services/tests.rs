@@ -22,6 +22,7 @@ use tonic_types::StatusExt as _;
 use super::person::origin;
 use super::{ReadState, ReviewService};
 use crate::access::{Access, Caller};
+use crate::checks::CheckLog;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
 use crate::custody::peppers::Peppers;
@@ -80,9 +81,11 @@ impl StoppedNode {
             placeholders: Arc::default(),
             store,
             lookup_log: LookupLog::default(),
+            checks: Arc::new(CheckLog::new(disk.clone())),
             writer: WriterView::clone(&writer),
             settings: Arc::default(),
             sandbox: Arc::default(),
+            counter_monitor: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),

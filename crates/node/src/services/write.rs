@@ -10,8 +10,8 @@ use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::{Actor, AuditDetail};
 use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, Oversight};
-use interlock_record::{Digest, SubjectTag, Time};
-use interlock_wire::methods::{Audit, Effect};
+use interlock_record::{Digest, StatementId, SubjectTag, Time};
+use interlock_wire::methods::{Audit, Effect, Method};
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;
 
@@ -19,6 +19,7 @@ pub(super) use self::engine::{Previewed, Submission};
 use super::person::Origin;
 use super::{ReadContext, deref_to_read_context, shutting_down};
 use crate::access::TokenError;
+use crate::counter::{CopyWriter, Counter, Stage};
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::check_charter;
@@ -102,6 +103,23 @@ impl WriteContext {
         Self { read, salts, handles: Arc::new(WriteHandles { writer, links, disk }) }
     }
 
+    /// Removes stored checks, on which no decision depends.
+    pub(super) async fn forget_checks(
+        &self,
+        applications: Vec<(SubjectTag, StatementId, Time)>,
+    ) -> Result<(), Status> {
+        if applications.is_empty() {
+            return Ok(());
+        }
+        self.handles.disk.check()?;
+        self.checks.flush(self).await;
+        self.handles
+            .writer
+            .commit(Input::ForgetChecks(applications))
+            .await
+            .map_err(|_| shutting_down())
+    }
+
     /// Performs a write for a call, and returns once it is on disk.
     ///
     /// # Errors
@@ -117,6 +135,10 @@ impl WriteContext {
         if class != (spec.effect, spec.audit) {
             tracing::error!(?method, ?class, "a write contradicts the method table");
             return Err(Status::internal("this call may not write that: see the node's log"));
+        }
+        // Readers would otherwise see the queued checks of an erased application until the next batch.
+        if matches!(method, Method::Erase) {
+            self.checks.flush(self).await;
         }
         let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
         let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
@@ -140,9 +162,16 @@ impl WriteContext {
     /// Fetches the disputes at the counter ahead of the next poll. During an outage, the last list stays.
     /// Returns whether the queue is up to date.
     pub(super) async fn refresh_disputes(&self) -> bool {
-        let Some(counter) = &self.configured_counter else { return !self.uses_counter() };
+        let Ok(Some(counter)) = self.counter() else { return !self.uses_counter() };
         let copy = Box::pin(counter.copy_disputes(self, &self.handles.writer));
         matches!(tokio::time::timeout(counter.config.timeout(), copy).await, Ok(Ok(())))
+    }
+
+    /// Runs [`CopyWriter::reconcile`] ahead of the next poll.
+    pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool, Status> {
+        CopyWriter { counter, node: &self.read, writer: &self.handles.writer }
+            .reconcile(Stage::Done)
+            .await
     }
 
     /// Fails as a write of statements would if the disk is full or the charter file is outdated.

@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::ledger::Changes;
+use interlock_engine::ledger::rows::CheckRow;
 use interlock_engine::replica::Input;
 use interlock_record::{SubjectTag, Time};
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::backlog::Backlog;
-use super::handle::{Command, WriterGone};
+use super::handle::{Command, WriterGone, WriterHandle};
 use super::progress::Progress;
 use super::queue::{QueueSender, Queued};
 use super::report::{Freshness, Report};
@@ -124,6 +125,11 @@ impl WriterView {
     /// How many writes were refused since the start because the writer had too much to do.
     pub fn refused(&self) -> u64 {
         self.backlog.refused()
+    }
+
+    /// Stores answered checks, on which no decision depends, and waits until they are on disk.
+    pub(crate) async fn store_checks(&self, rows: Vec<CheckRow>) -> Result<(), WriterGone> {
+        WriterHandle(self.clone()).commit(Input::Checks(rows)).await
     }
 
     /// Reports a look-up of a subject whose measure needs a review. It is dropped if the queue is full,

@@ -7,10 +7,11 @@ use std::str::FromStr as _;
 use zeroize::Zeroizing;
 
 use super::{Country, IdentifierError, Normalised, normalise_in};
-use crate::{IdType, UnknownTerm};
+use crate::{IdType, NEWEST_RULES, UnknownTerm};
 
 /// The program's own list.
 const LIST: &str = include_str!("placeholders.txt");
+const HASHED: &str = include_str!("hashed_placeholders.txt");
 
 /// Known placeholders.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,6 +56,14 @@ impl Placeholders {
             self.0.entry(id_type).or_default().insert(text);
         }
         Ok(())
+    }
+
+    /// The device ids that result when an app hashes a placeholder, and `default`. They are not among
+    /// the known placeholders, because released versions accept flags on them.
+    pub fn hashed() -> impl Iterator<Item = Normalised> {
+        let values =
+            HASHED.lines().flat_map(|it| it.split_whitespace().take_while(|it| *it != "#"));
+        values.filter_map(|it| normalise_in(Country::CHINA, IdType::Device, it, NEWEST_RULES).ok())
     }
 
     /// Whether an identifier is nobody's.
@@ -149,6 +158,18 @@ mod tests {
         ] {
             assert!(!is_nobody(id_type, text), "{text}");
         }
+    }
+
+    #[test]
+    fn every_listed_device_has_a_hash_that_calls_accept() {
+        use sha2::{Digest as _, Sha256};
+
+        let (known, hashed) = (Placeholders::default(), Placeholders::hashed().collect::<Vec<_>>());
+        for device in LIST.lines().filter_map(|it| it.strip_prefix("DEVICE ")) {
+            let hash = crate::hex(&Sha256::digest(device)[..]);
+            assert!(hashed.iter().any(|it| it.reveal() == hash), "{device}");
+        }
+        assert!(!hashed.iter().any(|it| known.contains(it)));
     }
 
     #[test]

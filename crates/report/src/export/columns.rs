@@ -9,6 +9,7 @@ use interlock_record::hex;
 use serde::Serialize;
 
 use crate::history::FlagHistory;
+use crate::person::Check;
 
 /// One field of a row.
 #[derive(Debug, Serialize)]
@@ -107,6 +108,26 @@ pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
     ("as_of", |it| time(view::time(it.as_of))),
     ("decays_at", |it| time(view::time(it.decays_at))),
     ("expires_at", |it| time(view::time(it.expires_at))),
+];
+
+pub(super) const CHECKS: &[Column<Check>] = &[
+    ("at", |it| time(it.at)),
+    ("case_ref", |it| text(&it.case_ref)),
+    ("apply", |it| it.apply.map_or(Value::Absent, measure)),
+    ("own_measure", |it| it.own_measure.map_or(Value::Absent, measure)),
+    ("complete", |it| it.complete.map_or(Value::Absent, Value::Bool)),
+    ("lenders", |it| it.lenders.map_or(Value::Absent, |it| Value::Number(it.into()))),
+    ("loans", |it| it.loans.map_or(Value::Absent, |it| Value::Number(it.into()))),
+    ("counts_partial", |it| Value::Bool(it.counts_partial)),
+    ("reasons", |it| {
+        let reasons = it.reasons.iter().flat_map(|it| {
+            let rules = it.activities.iter().map(|rule| rule.kind.to_string());
+            rules.chain(it.shared_id_types.iter().map(ToString::to_string))
+        });
+        Value::List(reasons.collect())
+    }),
+    ("expires_at", |it| time(it.expires_at)),
+    ("subject", |it| text(&it.subject)),
 ];
 
 /// An audit export without a filter keeps the columns that it had in 0.2.0.

@@ -1,4 +1,4 @@
-//! Exports of decisions, flags, stale loans and the logs, written row by row as they arrive.
+//! Exports of decisions, flags, stale loans, checks and the logs, written row by row as they arrive.
 
 mod columns;
 mod spreadsheet;
@@ -11,7 +11,7 @@ use interlock_client::{Client, Error, Language, v1};
 use serde::{Serialize, Serializer};
 
 use self::columns::{
-    AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS, STALE_LOANS,
+    AUDIT, CHECKS, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS, STALE_LOANS,
     UNFILTERED_AUDIT_COLUMNS,
 };
 use self::spreadsheet::Spreadsheet;
@@ -30,6 +30,8 @@ pub enum Request {
     Flags(v1::ExportFlagsRequest),
     /// This member's unpaid loans that need a new report.
     StaleLoans(v1::ExportStaleLoansRequest),
+    /// This member's application checks.
+    Checks(v1::ExportChecksRequest),
     /// The audit log.
     Audit(v1::ExportAuditRequest),
     /// The look-up log.
@@ -75,6 +77,7 @@ impl Export {
             Request::Decisions(request) => Parts::open(client, request).await,
             Request::Flags(request) => Parts::open(client, request).await,
             Request::StaleLoans(request) => Parts::open(client, request).await,
+            Request::Checks(request) => Parts::open(client, request).await,
             Request::Audit(request) => Parts::open(client, request).await,
             Request::Lookups(request) => Parts::open(client, request).await,
         }?;
@@ -108,6 +111,7 @@ impl Export {
             Request::StaleLoans(_) => {
                 self.write_rows(format, out, STALE_LOANS, |part| part.stale_loans).await
             }
+            Request::Checks(_) => self.write_rows(format, out, CHECKS, |part| part.checks).await,
             Request::Audit(request) => {
                 let columns = if request.filter.is_some() {
                     AUDIT

@@ -1,6 +1,6 @@
 //! The entries of a person report that no other call has a view for.
 
-use interlock_client::view::{AuditView, Term, time};
+use interlock_client::view::{Attributes, AuditView, CheckReasonsView, Term, time};
 use interlock_client::{ActivityKind, IdType, Measure, Time, v1};
 use interlock_record::{CureKind, hex};
 use serde::Serialize;
@@ -53,6 +53,35 @@ pub struct Activity {
     pub closed_at: Option<Time>,
 }
 
+/// An application check by this member.
+#[derive(Debug, Clone, Serialize)]
+pub struct Check {
+    /// The subject's tag.
+    pub subject: String,
+    /// The application's number; empty in the summary that a loan keeps.
+    pub case_ref: String,
+    /// When it was checked.
+    pub at: Option<Time>,
+    /// The answer; `None` if the check was rebuilt from the counter.
+    pub apply: Option<Term<Measure>>,
+    /// What this member's own flags alone called for.
+    pub own_measure: Option<Term<Measure>>,
+    /// Whether the answer was complete.
+    pub complete: Option<bool>,
+    /// The number of lenders applied to, if it was known.
+    pub lenders: Option<u32>,
+    /// The number of running loans, if it was known.
+    pub loans: Option<u32>,
+    /// Whether these counts may be too low.
+    pub counts_partial: bool,
+    /// Why the counts called for a measure.
+    pub reasons: Option<CheckReasonsView>,
+    /// The scorecard attributes, if the answer had them.
+    pub attributes: Option<Attributes>,
+    /// When the node deletes it.
+    pub expires_at: Option<Time>,
+}
+
 /// An audit entry about the person.
 #[derive(Debug, Clone, Serialize)]
 pub struct Action {
@@ -80,6 +109,25 @@ pub struct Lookup {
     pub subject: String,
     /// The answer.
     pub apply: Term<Measure>,
+}
+
+impl From<v1::RecordedCheck> for Check {
+    fn from(check: v1::RecordedCheck) -> Self {
+        Self {
+            subject: hex(&check.subject),
+            case_ref: check.case_ref,
+            at: time(check.at),
+            apply: check.apply.map(Term::from_wire),
+            own_measure: check.own_measure.map(Term::from_wire),
+            complete: check.complete,
+            lenders: check.lenders,
+            loans: check.loans,
+            counts_partial: check.counts_partial,
+            reasons: check.reasons.map(Into::into),
+            attributes: check.attributes.map(Into::into),
+            expires_at: time(check.expires_at),
+        }
+    }
 }
 
 impl From<v1::SearchedIdentifier> for Identifier {

@@ -1,11 +1,13 @@
 //! The person report as a page: the current measure first, then each kind of record.
 
 use interlock_client::explanation::activity_reason;
-use interlock_client::view::{AppliedBecause, DecisionChange, LoanStatus, LoanView, Term};
+use interlock_client::view::{
+    AppliedBecause, CheckReasonsView, DecisionChange, LoanStatus, LoanView, Term,
+};
 use interlock_client::{Language, Measure, Time};
 use interlock_i18n::{Message, msg};
 
-use super::{Action, FollowUp, Limitation, PersonReport};
+use super::{Action, Check, FollowUp, Limitation, PersonReport};
 use crate::document::{Cell, Document, Section, case, date, short};
 use crate::history::FlagHistory;
 
@@ -26,6 +28,7 @@ impl PersonReport {
             self.loans_section(),
             self.loan_states_section(),
             self.activities_section(),
+            self.checks_section(),
             self.disputes_section(),
             self.changes_section(),
             self.actions_section(),
@@ -97,11 +100,7 @@ impl PersonReport {
     /// Why the last application check called for a measure, without counts of other people.
     fn last_check(&self) -> Option<Cell> {
         let check = self.borrower.last_check.as_ref()?;
-        let shared = check
-            .shared_id_types
-            .iter()
-            .map(|id_type| msg!(ui_check_shared, identifier = msg!(notice_identifier, id_type)));
-        let reasons = listed(check.activities.iter().map(activity_reason).chain(shared))?;
+        let reasons = listed(check_reasons(check))?;
         Some(reasons.note(check.at.map(|at| Message::verbatim(self.date(at)))))
     }
 
@@ -231,6 +230,37 @@ impl PersonReport {
         )
         .note(others)
         .note(earlier.map(|count| msg!(report_before_counter, count)))
+    }
+
+    fn checks_section(&self) -> Section {
+        let answer = |it: &Check| {
+            it.apply.map_or_else(|| Cell::words(msg!(report_check_rebuilt)), Cell::measure).note(
+                (it.complete == Some(false) || it.counts_partial)
+                    .then(|| msg!(report_check_incomplete)),
+            )
+        };
+        let findings = |it: &Check| {
+            let counts = it
+                .lenders
+                .zip(it.loans)
+                .map(|(lenders, loans)| msg!(report_check_counts, lenders, loans));
+            let reasons = it.reasons.as_ref().and_then(|it| listed(check_reasons(it)));
+            reasons.unwrap_or_else(|| Cell::text("")).note(counts)
+        };
+        Section::table(
+            msg!(report_checks),
+            &self.checks,
+            &[
+                (msg!(report_time), &|it| self.time(it.at)),
+                (msg!(report_case), &|it| Cell::text(&it.case_ref)),
+                (msg!(report_answer), &answer),
+                (msg!(report_content), &findings),
+                (msg!(report_check_own), &|it| {
+                    it.own_measure.map_or_else(|| Cell::text(""), Cell::measure)
+                }),
+                (msg!(report_kept_until), &|it| self.time(it.expires_at)),
+            ],
+        )
     }
 
     fn pseudonyms_section(&self) -> Section {
@@ -375,6 +405,14 @@ impl Limitation {
             Self::AtCounter => msg!(report_at_counter),
         }
     }
+}
+
+fn check_reasons(check: &CheckReasonsView) -> impl Iterator<Item = Message> {
+    let shared = check
+        .shared_id_types
+        .iter()
+        .map(|id_type| msg!(ui_check_shared, identifier = msg!(notice_identifier, id_type)));
+    check.activities.iter().map(activity_reason).chain(shared)
 }
 
 fn loan_number(loan: &LoanView) -> Cell {

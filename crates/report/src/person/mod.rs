@@ -9,7 +9,7 @@ use interlock_client::view::{
 use interlock_client::{Client, Error, IdType, Time, v1};
 use serde::Serialize;
 
-pub use self::entries::{Action, Activity, FollowUp, Identifier, Lookup, LostPeriod};
+pub use self::entries::{Action, Activity, Check, FollowUp, Identifier, Lookup, LostPeriod};
 pub use self::html::NO_REASON;
 use crate::Source;
 use crate::history::{Dispute, FlagHistory};
@@ -39,6 +39,8 @@ pub struct PersonReport {
     pub loans: Vec<LoanView>,
     /// The applications and loans that this member has shared.
     pub activities: Vec<Activity>,
+    /// This member's checks of the person's applications.
+    pub checks: Vec<Check>,
     /// How many applications other lenders have recorded; unknown with a counter.
     pub other_applications: Option<u32>,
     /// How many loans other lenders have recorded; unknown with a counter.
@@ -106,6 +108,7 @@ impl PersonReport {
             all.disputes.extend(part.disputes);
             all.follow_ups.extend(part.follow_ups);
             all.activities.extend(part.activities);
+            all.checks.extend(part.checks);
             all.loans.extend(part.loans);
             all.changes.extend(part.changes);
             all.actions.extend(part.actions);
@@ -128,6 +131,7 @@ impl PersonReport {
             follow_ups: sorted(all.follow_ups, |it: &FollowUp| it.at),
             loans: sorted(all.loans, |it: &LoanView| it.as_of),
             activities: sorted(all.activities, |it: &Activity| it.observed_at),
+            checks: sorted(all.checks, |it: &Check| it.at),
             other_applications: (!state.uses_counter).then_some(state.other_applications),
             other_loans: (!state.uses_counter).then_some(state.other_loans),
             before_counter: state

@@ -71,7 +71,7 @@ impl Store {
                 Some(Err(error)) => failed = Some(error),
                 None => {}
             }
-            failed.is_none()
+            failed.is_none() && key < PURGES
         });
         scanned.and(failed.map_or(Ok(ids), Err)).map_err(StoreError::Unreadable)
     }

@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 
 use interlock_engine::ledger::rows::{LogRow, StoredRow};
 use interlock_engine::ledger::{
-    BASE_FORMAT, Column, LedgerError, MetaKey, Origin, format_of_backup,
+    APPLICANT_ROWS, BASE_FORMAT, Column, LedgerError, MetaKey, Origin, format_of_backup,
 };
 use interlock_record::{Digest, Entry, Statement, StatementId, Time, VerifiedRecord, statement_id};
 use prost::Message as _;
@@ -178,7 +178,9 @@ impl Backup<'_> {
         let (mut frame, mut bytes) = (Vec::new(), 0);
         for row in rows(self.store, snapshot, column) {
             let (key, value) = row.map_err(crate::fault)?;
-            if column == Column::Meta && !travels(&key) {
+            if (column == Column::Meta && !travels(&key))
+                || (column == Column::Retention && APPLICANT_ROWS.contains(&&*key))
+            {
                 continue;
             }
             bytes += key.len() + value.len();

@@ -102,8 +102,15 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
         })
         .await;
         found(&findings, "CLUSTER_SYNCHRONOUS");
+        found(&findings, "DATABASE_FSYNC");
         assert_eq!(doctor_output(node).1.contains("only the leader's is"), !leads, "whose clock");
     }
+    // The node may have database settings in its environment that the operator's shell lacks.
+    let elsewhere = format!("postgresql://interlock@{}/none", crate::process::reserve_address());
+    let mut command = crate::node::program();
+    command.args(["doctor", "-o", "json", "--config"]).arg(asked.path("node.toml"));
+    let output = command.env("INTERLOCK__CLUSTER__DATABASE", elsewhere).output().expect("it runs");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("DATABASE_SETTINGS"), "{output:?}");
     let status = cluster.nodes[second].online(&["cluster", "step-down"]).success();
     assert!(status["leader"].is_string() && status["leader"] != *name, "{status}");
     asked.raise(flag(tag(1), Severity::High)).await;

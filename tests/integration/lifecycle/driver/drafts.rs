@@ -115,7 +115,9 @@ impl Driver<'_> {
         self.collect_quorum(&wrong).await?;
         self.adopt(&wrong).await?;
         self.cluster.restart(&[proposer], 1).await;
-        let correction = self.propose_policy(proposer, thresholds, "--supersede --rules 4", now);
+        // The counter may have been down since the node started.
+        let options = "--supersede --rules 4 --allow-outdated";
+        let correction = self.propose_policy(proposer, thresholds, options, now);
         self.collect_quorum(&correction).await?;
         self.adopt_as_reviewed(&correction).await
     }

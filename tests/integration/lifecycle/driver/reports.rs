@@ -27,6 +27,7 @@ impl Driver<'_> {
     pub(super) async fn check_reports(&self, lender: Lender, person: Person) -> tonic::Result<()> {
         self.check_person_report(lender, person).await?;
         self.check_last_audit_entry(lender, "REPORT").await?;
+        self.check_stored_checks(lender, person).await?;
         self.check_exports(lender).await?;
         self.check_lookup_export(lender, person).await?;
         self.check_last_audit_entry(lender, "EXPORT").await
@@ -83,6 +84,23 @@ impl Driver<'_> {
             let got = if is_theirs { is_listed } else { is_named };
             self.compare(Check::Report, what("a loan"), &(loan, got), &(loan, is_theirs));
         }
+        Ok(())
+    }
+
+    /// The export has every check that the report lists in full, and none of an expired application.
+    async fn check_stored_checks(&self, lender: Lender, person: Person) -> tonic::Result<()> {
+        if self.cluster.target.is_released {
+            return Ok(());
+        }
+        let listed = self.report_person(lender, person).await?.into_iter().flat_map(|it| it.checks);
+        let mut client = ReportsClient::new(self.channel(lender));
+        let parts = all(client.export_checks(v1::ExportChecksRequest::default()).await?).await?;
+        let exported: Vec<_> = parts.into_iter().flat_map(|it| it.checks).collect();
+        let missing = listed
+            .filter(|it| it.apply.is_some() && !it.case_ref.is_empty() && !exported.contains(it));
+        let expired = exported.iter().filter(|it| time(it.expires_at) < self.model.now);
+        let what = format!("the (missing, expired) checks in the export of {lender:?}");
+        self.compare(Check::Report, what, &(missing.count(), expired.count()), &(0, 0));
         Ok(())
     }
 

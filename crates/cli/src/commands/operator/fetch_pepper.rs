@@ -162,7 +162,7 @@ fn wanted(
     Ok(wanted)
 }
 
-fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
+pub(super) fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
     let is_subprocess = config.signer.as_ref().is_some_and(|it| it.command.is_some());
     config.joining_signer().map_err(|error| {
         if is_subprocess {
@@ -251,7 +251,9 @@ mod tests {
         let found = [1, 9].map(|byte| {
             let peppers = Some(vec![(2, Pepper::from_bytes([byte; 32]))]);
             let from = "acme".parse().expect("a member id");
-            wanted.find_in(&JoinResponse { from, charters: Vec::new(), peppers }).is_some()
+            wanted
+                .find_in(&JoinResponse { from, charters: Vec::new(), peppers, counter_key: None })
+                .is_some()
         });
         assert_eq!(found, [true, false]);
     }

@@ -22,6 +22,7 @@ pub(crate) enum KeyCommand {
     Decrypt(Decrypt),
     Rotate(Box<super::rotate::Rotate>),
     FetchPepper(super::fetch_pepper::FetchPepper),
+    FetchCounterKey(super::fetch_counter_key::FetchCounterKey),
     Signer(super::signer::Signer),
 }
 
@@ -107,6 +108,7 @@ impl KeyCommand {
             Self::Rotate(command) => return block_on(command.run(output)),
             Self::Generate(command) => return command.run(output),
             Self::FetchPepper(command) => return command.run(output),
+            Self::FetchCounterKey(command) => return command.run(output),
             Self::Signer(command) => return command.run(output),
             Self::Show(Show { file }) => {
                 let read = KeyFile::read(&file);

@@ -7,6 +7,7 @@ mod config_args;
 mod config_edit;
 mod counter;
 mod doctor;
+mod fetch_counter_key;
 mod fetch_pepper;
 mod forks;
 mod journal;

@@ -50,6 +50,16 @@ Example:
         #[command(flatten)]
         common: ExportArgs,
     },
+    /// Export this member's application checks, with their answers.
+    #[command(after_help = "\
+Example:
+  interlock export checks --since 2026-03-01 --out checks.csv")]
+    Checks {
+        #[command(flatten)]
+        period: PeriodArgs,
+        #[command(flatten)]
+        common: ExportArgs,
+    },
     /// Export the audit log.
     #[command(after_help = "\
 Example:
@@ -110,6 +120,7 @@ impl ExportCommand {
         let (Self::Decisions { common, .. }
         | Self::Flags { common, .. }
         | Self::StaleLoans { common }
+        | Self::Checks { common, .. }
         | Self::Audit { common, .. }) = &self;
         let (by, why) = common.person.clone().into_fields();
         let request = match &self {
@@ -121,6 +132,10 @@ impl ExportCommand {
                 Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
             }
             Self::StaleLoans { .. } => Request::StaleLoans(v1::ExportStaleLoansRequest { by, why }),
+            Self::Checks { period, .. } => {
+                let (from, to) = period.bounds()?;
+                Request::Checks(v1::ExportChecksRequest { from, to, by, why })
+            }
             Self::Audit { period, all_columns, .. } => {
                 let filter = all_columns.then(v1::AuditFilter::default);
                 let (from, to) = period.bounds()?;

@@ -29,7 +29,7 @@ pub(crate) enum ReviewerCommand {
     /// Export or verify the proof of a decision.
     #[command(subcommand)]
     Proof(proof::ProofCommand),
-    /// Export decisions, flags, stale loans or the audit log.
+    /// Export decisions, flags, stale loans, checks or the audit log.
     #[command(subcommand)]
     Export(export::ExportCommand),
     /// Write a printable report on a borrower or a month.

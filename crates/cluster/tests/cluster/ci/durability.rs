@@ -62,3 +62,25 @@ async fn a_commit_raises_weaker_settings_and_keeps_a_stronger_one() -> Outcome {
     }
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn the_checks_find_a_pooler_and_need_no_spare_connection() -> Outcome {
+    let it = Fixture::new().await?;
+    let checks = it.database.session().checks().await?;
+    assert!(checks.keeps_session && !checks.has_fsync && !checks.is_synchronous, "{checks:?}");
+
+    it.sql("CREATE USER limited CONNECTION LIMIT 1")?;
+    let limited = super::connect(&it.server.url(DATABASE).replace("interlock@", "limited@"))?;
+    assert!(limited.session().checks().await?.keeps_session);
+
+    // An idle pooler gives every client the same process, and a busy one a different one each time.
+    it.sql("CREATE SEQUENCE ids; ALTER USER interlock SET search_path = public, pg_catalog")?;
+    for id in ["1", "nextval('ids')::int"] {
+        it.sql(&format!(
+            "CREATE OR REPLACE FUNCTION public.pg_backend_pid() RETURNS int LANGUAGE sql AS $$ SELECT {id} $$"
+        ))?;
+        assert!(!it.database.session().checks().await?.keeps_session, "{id}");
+    }
+    Ok(())
+}

@@ -15,6 +15,7 @@ use interlock_engine::text::{FileError, parse_toml};
 use interlock_i18n::{Message, msg};
 use toml_edit::{DocumentMut, Item};
 
+use super::drafts::effect::caveat;
 use super::moves::{Exception, Moves, Population};
 use super::warnings::Warnings;
 use super::{Changes, mistakes, table, wording};
@@ -53,6 +54,7 @@ pub(super) struct Mistake {
 struct Outcome {
     evaluated: Message,
     is_degraded: bool,
+    caveats: Vec<Message>,
     groups: [Moves; 2],
     changes: Changes,
     warnings: Warnings,
@@ -162,7 +164,7 @@ impl Outcome {
             client.policy_effect(text.to_owned(), |_| ())
         )
         .map_err(|error| problem::describe(&error))?;
-        let PolicyEffectView { preview, borrowers_kept, customers_kept, .. } = effect;
+        let PolicyEffectView { preview, borrowers_kept, customers_kept, caveats, .. } = effect;
         let PolicyPreviewView { at, subjects, borrowers, customers, readiness } = preview;
         let at = at.unwrap_or(staff.source.as_of);
         let current = charters.at(at);
@@ -179,6 +181,7 @@ impl Outcome {
                 time = staff.locale.time(at)
             ),
             is_degraded: !readiness.ready,
+            caveats: caveats.iter().map(caveat).collect(),
             groups: [
                 Moves::new(
                     msg!(ui_policy_borrowers),

@@ -279,6 +279,9 @@ pub struct LoanRow {
     /// The latest `as_of` of a state that was dropped as void, or `i64::MIN`. Releases up to 0.3.0 do not set it.
     #[prost(sint64, optional, tag = "24")]
     pub last_dropped: Option<i64>,
+    /// The application check that led to the loan. It outlasts the check's own row.
+    #[prost(message, optional, tag = "40")]
+    pub check: Option<super::CheckSummary>,
 }
 
 /// A document that a report has named.

@@ -15,7 +15,7 @@ pub struct OutboxRow {
     pub last: u64,
 }
 
-/// One write. Exactly one of the first four fields is set.
+/// One write. Exactly one of the first five fields is set.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct OutboxItem {
     /// An update in the counter's protocol.
@@ -30,6 +30,9 @@ pub struct OutboxItem {
     /// The import to undo.
     #[prost(uint64, optional, tag = "4")]
     pub undo: Option<u64>,
+    /// An activity in the feeds, whose dispute and end at the time of sending apply to its entry.
+    #[prost(message, optional, tag = "9")]
+    pub followed: Option<FeedActivityRef>,
     /// The borrower's tags, if there is no loan row that has them.
     #[prost(bytes = "vec", repeated, tag = "5")]
     pub tags: Vec<Vec<u8>>,
@@ -44,18 +47,47 @@ pub struct OutboxItem {
     pub is_correction: bool,
 }
 
+/// Names an application or loan in this member's feeds.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct FeedActivityRef {
+    /// The statement's id.
+    #[prost(bytes = "vec", tag = "1")]
+    pub id: Vec<u8>,
+    /// Its tag.
+    #[prost(bytes = "vec", tag = "2")]
+    pub subject: Vec<u8>,
+    /// Its case number, if this node has one.
+    #[prost(string, optional, tag = "3")]
+    pub number: Option<String>,
+}
+
+/// An activity to move from the feeds to the counter.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MovedActivity {
+    /// The activity.
+    pub named: FeedActivityRef,
+    /// The update that records it, unless it has an entry, or its loan's row will create one.
+    pub update: Option<Vec<u8>>,
+}
+
 /// What a loan's entry at the counter depends on, beside its reports.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
 pub struct CountedLoanRow {
     /// Whether an undisputed flag of the last 180 days says that it was written off or 90 days overdue.
     #[prost(bool, tag = "1")]
     pub has_defaulted: bool,
+    /// When that default began, µs.
+    #[prost(sint64, optional, tag = "5")]
+    pub defaulted_at: Option<i64>,
     /// Whether this member has agreed that it is not the borrower's.
     #[prost(bool, tag = "2")]
     pub is_disowned: bool,
     /// When a call last closed the entry, µs. Only a later report or a correction records it again.
     #[prost(sint64, optional, tag = "3")]
     pub closed_at: Option<i64>,
+    /// Whether the borrower has withdrawn consent to sharing it.
+    #[prost(bool, tag = "4")]
+    pub is_unshared: bool,
 }
 
 /// A call's changes of this member's entries at the counter.
@@ -73,6 +105,9 @@ pub struct CounterWrite {
     /// If it upholds the dispute of a loan: that dispute's deadline, µs.
     #[prost(sint64, optional, tag = "4")]
     pub upholds_until: Option<i64>,
+    /// Whether it erases entries because the borrower has withdrawn consent.
+    #[prost(bool, tag = "6")]
+    pub withdraws_consent: bool,
     /// Whether it closes entries.
     #[prost(bool, tag = "5")]
     pub closes: bool,
@@ -99,6 +134,9 @@ pub struct CounterWriteItem {
     /// Whether the entry was in that state already.
     #[prost(bool, tag = "6")]
     pub is_repeat: bool,
+    /// The application's number, if it deletes an application and thus its checks.
+    #[prost(string, optional, tag = "10")]
+    pub deleted_application: Option<String>,
 }
 
 impl OutboxRow {

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use interlock_record::{MemberId, StatementId, SubjectTag, Time};
 
-use crate::ledger::rows::{DisputeRow, OutboxItem, OutboxRow, StoredRow as _};
+use crate::ledger::rows::{
+    CopyChanges, DisputeRow, OutboxItem, OutboxRow, PackedLoanRow, StoredRow as _,
+};
 use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, dispute_key};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
@@ -26,13 +28,38 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
         let key = OutboxItem::key(outbox.sent);
         let item = work.draft.row::<OutboxItem>(&key)?.unwrap_or_default();
         undone.extend(item.undo);
-        if !item.tags.is_empty() || !item.former.is_empty() {
+        if !item.tags.is_empty() || !item.former.is_empty() || item.followed.is_some() {
             purge(Column::Meta, &key, work);
         }
         work.draft.remove(Column::Meta, key);
     }
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(undone)
+}
+
+pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    for (key, value) in changes.rows {
+        match value {
+            Some(value) => work.draft.put_bytes(Column::Retention, key, value),
+            None => work.draft.remove(Column::Retention, key),
+        }
+    }
+    for key in changes.purged {
+        purge(Column::Retention, &key, work);
+    }
+    for (key, at) in changes.deleted_loans {
+        if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
+            && row.reported_at < at
+            && let Some(counted) = &mut row.counted
+        {
+            counted.closed_at = Some(at);
+            work.draft.put(key, &row);
+        }
+    }
+    for key in changes.loans {
+        enqueue(&OutboxItem { loan: Some(key), ..OutboxItem::default() }, work)?;
+    }
+    Ok(())
 }
 
 /// The counter's disputes in this member's queue, by their keys.

@@ -1,13 +1,16 @@
-//! Compares the consortium's announced measures with and without a change, tag by tag.
+//! Compares the consortium's announced measures with and without a change, tag by tag. With a counter,
+//! the last stored check of each applicant stands in for their activity.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{Measure, SubjectTag, Time};
 
+use super::applicants::possible_measures;
 use crate::charter::Charters;
 use crate::evidence::Evidence;
-use crate::ledger::{Column, Ledger, LedgerError};
+use crate::ledger::rows::{CheckPage, CheckRow};
+use crate::ledger::{Column, Feature, Ledger, LedgerError};
 use crate::local::Moves;
 use crate::policy::{Policy, Schedule};
 use crate::replica::evidence::index::subject_evidence;
@@ -37,6 +40,8 @@ pub struct AnnouncedMoves {
     /// Those whom the change leaves with a measure only through `exit_percent`: by that measure, and
     /// the one that they would have otherwise.
     pub kept: Moves,
+    /// The applicants whose stored counts do not show whether an activity rule is met. Only their flags count.
+    pub unjudged: u64,
 }
 
 /// An announced measure.
@@ -49,6 +54,9 @@ pub struct Announced {
 
 /// A tag, with its measures without and with a change.
 pub type ComparedTag = (SubjectTag, [Announced; 2]);
+
+/// One check for each tag.
+type LastChecks = BTreeMap<Vec<u8>, CheckRow>;
 
 /// Evaluates evidence under one schedule of policies.
 #[derive(Debug)]
@@ -89,22 +97,61 @@ impl AnnouncedComparison {
         if let Some(changed) = changed {
             rows.extend(changed.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?);
         }
-        let keys: BTreeSet<Vec<u8>> = rows.into_iter().map(|(key, _)| key).collect();
-        self.next = keys.iter().nth(ROWS_PER_PAGE).cloned();
+        let (checks, next_checked) = self.last_checks(ledger, &from)?;
+        let keys = rows.into_iter().map(|(key, _)| key).chain(checks.keys().cloned());
+        let mut keys: BTreeSet<Vec<u8>> = keys.collect();
+        self.next = keys.iter().nth(ROWS_PER_PAGE).cloned().into_iter().chain(next_checked).min();
+        keys.retain(|key| self.next.as_ref().is_none_or(|next| key < next));
         let ([without, with], mut page) = (&self.evaluators, Vec::new());
         // Longer keys are further rows of the same subject.
-        for tag in keys.iter().take(ROWS_PER_PAGE).filter_map(|key| SubjectTag::from_slice(key)) {
+        for tag in keys.iter().filter_map(|key| SubjectTag::from_slice(key)) {
             self.subjects += 1;
             let old = without.evidence(ledger, tag)?;
             let new = changed.map(|changed| with.evidence(changed, tag)).transpose()?;
             let new = new.as_ref().unwrap_or(&old);
-            let pair = [without.announced(&old, self.at), with.announced(new, self.at)];
+            let mut pair = [without.announced(&old, self.at), with.announced(new, self.at)];
+            if let Some(check) = checks.get(tag.0.as_slice()) {
+                match self.with_check(pair, check) {
+                    Some(raised) => pair = raised,
+                    None => self.borrowers.unjudged += 1,
+                }
+            }
             if pair.iter().any(|it| it.measure > Measure::None) {
                 self.borrowers.add(pair, &tag);
                 page.push((tag, pair));
             }
         }
         Ok(Some(page))
+    }
+
+    /// The last check that the counter answered under each of the next tags, and where to read on.
+    fn last_checks(
+        &self,
+        ledger: &dyn Ledger,
+        from: &[u8],
+    ) -> Result<(LastChecks, Option<Vec<u8>>), LedgerError> {
+        if !Feature::Counter.is_used_by(ledger)? {
+            return Ok((LastChecks::new(), None));
+        }
+        let CheckPage { tags, next } = CheckPage::read(ledger, from)?;
+        let last = tags.into_iter().filter_map(|(tag, rows)| {
+            let mut rows = CheckRow::current(rows, self.at).into_iter();
+            Some((tag, rows.rfind(|it| !it.lender_ranges.is_empty())?))
+        });
+        Ok((last.collect(), next))
+    }
+
+    /// Raises both measures to those of a check; `None` if its counts leave one of them open.
+    fn with_check(&self, mut pair: [Announced; 2], check: &CheckRow) -> Option<[Announced; 2]> {
+        for (announced, side) in pair.iter_mut().zip(&self.evaluators) {
+            let [mildest, most_severe] =
+                possible_measures(check, side.policies.at(self.at), self.at);
+            *announced = announced.combined(Announced { measure: mildest, entered: mildest });
+            if announced.measure < most_severe {
+                return None;
+            }
+        }
+        Some(pair)
     }
 }
 

@@ -4,6 +4,7 @@
 //! adopts the draft. What happens in both, such as the decay of flags, is thus not the draft's effect.
 
 mod announced;
+mod applicants;
 mod customers;
 mod forecast;
 
@@ -96,6 +97,11 @@ pub enum ReviewCaveat {
     /// No customers are registered.
     #[error("no customers are registered, so only the figures for all borrowers show the effect")]
     NoCustomers,
+    /// See [`AnnouncedMoves::unjudged`].
+    #[error(
+        "applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: {0}"
+    )]
+    UnjudgedApplicants(u64),
     /// The node is in simulated mode.
     #[error(
         "this node applies nothing in simulated mode, so only the figures for all borrowers show the effect"
@@ -107,8 +113,15 @@ pub enum ReviewCaveat {
     )]
     NewPepper,
     /// Activity goes to a counter.
-    #[error("the figures leave out the applications and loans that are kept at the counter")]
+    #[error(
+        "with a counter, the figures cover applications and loans only for your own applicants, as counted at their last check"
+    )]
     Counter,
+    /// The draft names a counter, which this member does not use yet.
+    #[error(
+        "once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back"
+    )]
+    NewCounter,
     /// The draft resolves a conflict, or ends a feed at a record that this node lacks.
     #[error(
         "the draft may make records count that this node has not accepted yet, and the figures leave those out"
@@ -148,8 +161,12 @@ impl ReviewedNode<'_> {
         let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
         let without = Forecast::start(self, None, budget)?;
         let with = Forecast::start(self, Some(changed), budget)?;
-        let (accounts, caveats) = (with.replica.customers().values().sum(), self.caveats(&with)?);
+        let (accounts, mut caveats) =
+            (with.replica.customers().values().sum(), self.caveats(&with)?);
         let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
+        let today = if_effective_today.as_ref().map_or(0, |it| it.borrowers.unjudged);
+        let unjudged = borrowers.unjudged.max(today);
+        caveats.extend((unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)));
         let mut customers = CustomerComparison::new([without, with], budget)?;
         Ok(CharterReview {
             accounts,
@@ -217,13 +234,16 @@ impl ReviewedNode<'_> {
                 lacks_records |= !on_line(&with.ledger, feed, last, id)?;
             }
         }
-        let uses_counter =
-            self.settings.uses_counter || Feature::Counter.is_used_by(self.ledger)?;
+        let uses_counter = self.settings.uses_counter
+            || self.charters.counter_at(self.now).is_some()
+            || Feature::Counter.is_used_by(self.ledger)?;
+        let names_counter = draft.counter.is_some() && draft.counter != previous.counter;
         let caveats = [
             (ReviewCaveat::NoCustomers, !with.replica.decisions.has_customers()),
             (ReviewCaveat::Simulated, self.settings.mode == Mode::Simulated),
             (ReviewCaveat::NewPepper, draft.pepper_epoch != previous.pepper_epoch),
             (ReviewCaveat::Counter, uses_counter),
+            (ReviewCaveat::NewCounter, names_counter && !uses_counter),
             (ReviewCaveat::RecordsMissing, lacks_records),
         ];
         Ok(caveats.into_iter().filter_map(|(caveat, holds)| holds.then_some(caveat)).collect())

@@ -8,7 +8,7 @@ use interlock_record::{FeedId, Signer, SigningKey, Time};
 use crate::charter::{BadCharter, Charter, Charters, SignedCharter};
 use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
-use crate::local::LocalSettings;
+use crate::local::{CounterUse, LocalSettings};
 use crate::replica::Replica;
 use crate::replica::decide::Decisions;
 use crate::replica::member::loans::DefaultWatch;
@@ -200,6 +200,9 @@ impl Replica {
         mut settings: LocalSettings,
     ) -> Result<Self, OpenError> {
         settings.uses_counter |= Feature::Counter.is_used_by(ledger)?;
+        if settings.uses_counter {
+            settings.counter_use = CounterUse::Permanent;
+        }
         self.decisions.set_settings(ledger, settings)?;
         Ok(self)
     }

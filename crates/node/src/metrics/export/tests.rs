@@ -142,6 +142,7 @@ fn scrape(leading: Option<LeaderScrape>, cluster: Option<ClusterStatus>) -> Stri
         verdict: Verdict::default(),
         calls: vec![(("Lookup", "loans".to_owned(), "OK"), 34)],
         lookup_log: LookupLogState { waiting: 3, missing: 8 },
+        checks: crate::checks::CheckCounts { stored: 9, dropped: 2 },
         store_bytes: 1_000,
         disk: DiskSpace { free: 10_000, total: 20_000, state: DiskState::Enough },
         certificate_ends: Time::from_micros(2_000_000_000_000_000),

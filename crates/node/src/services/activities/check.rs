@@ -13,6 +13,7 @@ use super::super::requests::{Validated, non_empty};
 use super::super::responses::Detail;
 use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
+use super::keeping::FeedFindings;
 
 /// A validated application.
 pub(super) struct Application {
@@ -121,7 +122,13 @@ impl ActivitiesService {
         origin: &Origin,
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
-        let application = Application::read(&resolver, &mut request, self.latest_observation())?;
+        let mut application =
+            Application::read(&resolver, &mut request, self.latest_observation())?;
+        let (borrower, observed_at) =
+            (&application.applicant.borrower, application.activity.observed_at);
+        if let Some(tag) = self.backdated_tag(&resolver, borrower, observed_at) {
+            (application.activity.subject, application.recorded[0].current) = (tag, tag);
+        }
         resolver.check_audited(origin, &[])?;
         let tags: Vec<SubjectTag> = application.applicant.borrower.tags().collect();
         self.sandbox.disturb(&tags).await?;
@@ -151,7 +158,7 @@ impl ReadContext {
         count: impl Fn(&Self, &dyn Ledger, &Profile) -> Result<Option<v1::ActivityCounts>, LedgerError>
         + Send
         + 'static,
-    ) -> Result<ApplicantRows, Status> {
+    ) -> Result<(ApplicantRows, FeedFindings), Status> {
         let (borrower, wants_attributes) =
             (application.applicant.borrower.clone(), application.wants_attributes);
         self.read_memory_first(1, move |this, source| {
@@ -163,12 +170,9 @@ impl ReadContext {
             let profile = this.profile_in(ledger, &borrower)?;
             let attributes =
                 if wants_attributes { this.attributes(ledger, &profile, at)? } else { None };
-            Ok(ApplicantRows {
-                counts: count(this, ledger, &profile)?,
-                profile,
-                attributes,
-                freshness,
-            })
+            let counts = count(this, ledger, &profile)?;
+            let found = this.feed_findings(ledger, &profile, at)?;
+            Ok((ApplicantRows { profile, attributes, counts, freshness }, found))
         })
         .await
     }

@@ -1,5 +1,6 @@
 //! Sharing through the feeds: applications and loans are statements, which every member stores and counts.
 
+use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::ImportRow;
 use interlock_engine::local::{Actor, Mode};
@@ -22,6 +23,7 @@ use super::check::Application;
 use super::in_effect;
 use super::own::OwnCase;
 use super::sharing::{ActivityDispute, Sharing};
+use crate::checks::new_row;
 
 pub(super) struct FeedSharing<'a>(pub &'a WriteContext);
 
@@ -54,8 +56,8 @@ impl Sharing for FeedSharing<'_> {
         let read = node.read_applicant(&application, at, move |node, ledger, profile| {
             node.activity_counts(ledger, profile, subject, at).map(Some)
         });
-        let mut read = read.await?;
-        Ok(v1::CheckApplicationResponse {
+        let (mut read, mut found) = read.await?;
+        let response = v1::CheckApplicationResponse {
             // A simulated node records nothing, and counts the application for this answer only.
             counts: read.counts.map(|it| v1::ActivityCounts {
                 lenders: it.lenders + u32::from(is_simulated),
@@ -72,8 +74,19 @@ impl Sharing for FeedSharing<'_> {
             }),
             recorded: Some(written.is_some()),
             not_recorded_reason,
+            counts_partial: node.counts_are_partial(),
             ..node.decide_application(&application, read, at)
-        })
+        };
+        let findings = v1::LastCheck {
+            at: Some(timestamp(at)),
+            measure: found.met_rules.iter().map(|it| it.measure).max().unwrap_or_default(),
+            counts: response.counts,
+            activities: std::mem::take(&mut found.met_rules),
+            shared_identifiers: Vec::new(),
+        };
+        let row = new_row(at, Some(&findings), application.activity.observed_at);
+        node.keep_check(row, &application, &found, &response);
+        Ok(response)
     }
 
     async fn record(
@@ -93,6 +106,12 @@ impl Sharing for FeedSharing<'_> {
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
         let node = self.0.clone();
+        let is_mistaken =
+            |it: &&OwnCase| is_mistake(cause) && it.kind != Some(ActivityKind::Granted);
+        let mistaken: Vec<_> = cases.iter().filter(is_mistaken).cloned().collect();
+        if !mistaken.is_empty() {
+            node.checks.flush(&node).await;
+        }
         let (withdrawn, unknown) = read_store(move || {
             let (mut withdrawn, mut unknown) = (Vec::new(), Vec::new());
             for (index, case) in (0..).zip(cases) {
@@ -107,6 +126,7 @@ impl Sharing for FeedSharing<'_> {
             request.unknown.clone_from(&unknown);
         }
         let published = self.0.publish_some(origin, request, withdrawn, None).await?;
+        self.0.forget_unrecorded(mistaken).await?;
         let closed = published.as_ref().map_or(0, in_effect);
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
         Ok(v1::CloseActivityResponse {

@@ -8,6 +8,7 @@ mod attributes;
 mod decision;
 mod foreign;
 mod identifier;
+mod links;
 mod names;
 mod references;
 mod resolver;

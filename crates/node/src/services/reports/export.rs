@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::pin::pin;
 
-use interlock_engine::ledger::rows::{DecisionRow, LocalRow};
+use interlock_engine::ledger::rows::{CheckPage, CheckRow, DecisionRow, LocalRow};
 use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, reference_of_key};
 use interlock_record::SubjectTag;
 use interlock_wire::{ErrorReason, refusal, time, v1};
@@ -17,6 +17,7 @@ use super::super::{ReadContext, SubjectScan, decode_row, responses};
 use super::Period;
 use super::audit_search::AuditSearch;
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
+use crate::checks::recorded_check;
 
 type Part = v1::ExportResponse;
 
@@ -71,6 +72,21 @@ pub(super) async fn stale_loans(scanner: Scanner<Part>) -> Result<Part, Status> 
         let mut found = reader.stale_loans(rows)?;
         found.retain(|it| seen.insert(it.loan.clone()));
         Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
+    });
+    sent.await.map(|_| Part::default())
+}
+
+pub(super) async fn checks(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
+    scanner.context.checks.flush(&scanner.context).await;
+    let sent = scanner.repeat(Some(Vec::<u8>::new()), move |context, next| {
+        let page = CheckPage::read(&context.store, &next.take()?);
+        Some(page.map(|page| {
+            *next = page.next;
+            let rows = page.tags.into_values().flat_map(|it| CheckRow::current(it, context.now()));
+            let found =
+                rows.map(|it| recorded_check(&it)).filter(|it| is_within(it.at.as_ref(), period));
+            chunked(found.collect(), |part: &mut Part| &mut part.checks)
+        }))
     });
     sent.await.map(|_| Part::default())
 }

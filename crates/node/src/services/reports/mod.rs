@@ -52,6 +52,7 @@ impl Reports for ReportsService {
     type ExportDecisionsStream = Parts<v1::ExportResponse>;
     type ExportFlagsStream = Parts<v1::ExportResponse>;
     type ExportStaleLoansStream = Parts<v1::ExportResponse>;
+    type ExportChecksStream = Parts<v1::ExportResponse>;
     type ExportAuditStream = Parts<v1::ExportResponse>;
     type ExportLookupsStream = Parts<v1::ExportResponse>;
     type ReportPersonStream = Parts<v1::ReportPersonResponse>;
@@ -94,6 +95,19 @@ impl Reports for ReportsService {
         let requester = or_account(by, why, &origin)?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned()).await?;
         Ok(self.respond(export::stale_loans))
+    }
+
+    async fn export_checks(
+        &self,
+        call: Call<v1::ExportChecksRequest>,
+    ) -> Reply<Self::ExportChecksStream> {
+        let v1::ExportChecksRequest { from, to, by, why } = call.get_ref();
+        let origin = origin(&call, self.country)?;
+        let requester = or_account(by, why, &origin)?;
+        let period = Period::read(from.as_ref(), to.as_ref())?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("checks"))
+            .await?;
+        Ok(self.respond(move |scanner| export::checks(scanner, period)))
     }
 
     async fn export_audit(

@@ -4,7 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::assemble;
-use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, StatementRow};
+use interlock_engine::ledger::rows::{
+    CheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
+};
 use interlock_engine::ledger::{
     Column, LOANS, Ledger as _, LedgerError, Row, evidence_of, loan_key,
 };
@@ -26,6 +28,7 @@ use super::super::review::audit_entry;
 use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
 use super::losses::{affects_person, lost_period};
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
+use crate::checks::recorded_check;
 use crate::counter::CounterKey;
 
 type Part = v1::ReportPersonResponse;
@@ -43,6 +46,8 @@ pub(in crate::services) struct Search {
     loan_numbers: BTreeMap<Vec<u8>, String>,
     /// The numbers of the loans that run, if a counter has told.
     running: Option<Vec<String>>,
+    /// The times of the checks that are already listed.
+    checked_at: BTreeSet<i64>,
     /// The measure and end of manual actions, by their audit numbers.
     pub actions: BTreeMap<u64, (i32, Option<Timestamp>)>,
 }
@@ -62,9 +67,10 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     scanner.send(chunked(found.disputes, |part: &mut Part| &mut part.disputes)).await?;
     scanner.send(chunked(found.follow_ups, |part: &mut Part| &mut part.follow_ups)).await?;
     scanner.send(chunked(found.activities, |part: &mut Part| &mut part.activities)).await?;
+    scanner.send(chunked(found.checks, |part: &mut Part| &mut part.checks)).await?;
 
     let (store, writer) = (&scanner.context.store, &scanner.context.writer);
-    let loans = SubjectScan::from(store, Column::Retention, LOANS, ROWS_PER_STEP);
+    let loans = SubjectScan::prefixed(store, Column::Retention, LOANS, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
     let end = *writer.watch_journal().borrow() + 1;
     let search = scanner.journal(1..end, search, read_changes).await?;
@@ -78,11 +84,20 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
 }
 
 fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
-    let mut loans = Vec::new();
-    for (key, value) in rows.iter().filter(|(key, _)| key.starts_with(LOANS)) {
-        loans.extend(search.loan(context, key, value)?);
+    let (mut loans, mut checks) = (Vec::new(), Vec::new());
+    for (key, value) in rows {
+        let Some(loan) = search.loan(context, key, value)? else { continue };
+        let PackedLoanRow(row) = decode_row(value)?;
+        if let Some(summary) = row.check.filter(|it| search.checked_at.insert(it.at)) {
+            let check = CheckRow { summary, subject: loan.subject.clone(), ..CheckRow::default() };
+            checks
+                .push(v1::RecordedCheck { expires_at: loan.expires_at, ..recorded_check(&check) });
+        }
+        loans.push(loan);
     }
-    Ok(chunked(loans, |part: &mut Part| &mut part.loans))
+    let mut parts = chunked(loans, |part: &mut Part| &mut part.loans);
+    parts.extend(chunked(checks, |part: &mut Part| &mut part.checks));
+    Ok(parts)
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
@@ -256,7 +271,8 @@ impl ReportsService {
             void_statements: self.void_statements(&all)?,
         };
         let (found, search) = self.person_history(&profile, &person, &all, counted)?;
-        Ok(PersonFile { found: Part { state: Some(state), ..found }, search })
+        let checks = counted.checks.iter().map(recorded_check).collect();
+        Ok(PersonFile { found: Part { state: Some(state), checks, ..found }, search })
     }
 
     fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerError> {
@@ -308,6 +324,7 @@ impl ReadContext {
         let search = Search {
             tags: profile.subjects(),
             running: counted.running.clone(),
+            checked_at: counted.checks.iter().map(|it| it.summary.at).collect(),
             loan_numbers: cases.map(|case| (loan_key(case), case.clone())).collect(),
             // An answer to the brake applies to the person without naming them.
             actions: person.actions().iter().map(|it| (it.audit, (it.measure, it.until))).collect(),

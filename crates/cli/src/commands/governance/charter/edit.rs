@@ -41,6 +41,19 @@ impl NextDocument {
         Ok(())
     }
 
+    /// Replaces `[counter]` with these keys and values, or removes it.
+    pub(super) fn set_counter(&mut self, keys: Option<[(&str, String); 2]>) {
+        self.0.as_table_mut().remove("counter");
+        if let Some(keys) = keys {
+            let mut table = Table::new();
+            for (key, text) in keys {
+                table.insert(key, value(text));
+            }
+            apart(&mut table);
+            self.set("counter", Item::Table(table));
+        }
+    }
+
     /// Puts another policy in the place of the one there is.
     pub(in crate::commands) fn set_policy(&mut self, policy: &str) -> anyhow::Result<()> {
         let policy: DocumentMut = policy.parse()?;

@@ -1,15 +1,20 @@
 //! `interlock charter init`.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{CHARTER_FORMAT, Charter, DEFAULT_CHARTER_RULES};
+use interlock_engine::charter::{
+    CHARTER_FORMAT, COUNTER_RULES, Charter, CounterTerms, DEFAULT_CHARTER_RULES,
+};
 use interlock_engine::policy::Policy;
 use interlock_record::{Digest, Pepper, Span};
 use serde::Serialize;
 
+use super::counter::{read_key_check, table_of};
 use super::member::MemberLine;
+use crate::clock::now;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::Output;
@@ -40,6 +45,10 @@ pub(crate) struct Init {
     /// The consortium's pepper; the charter contains only its hash.
     #[arg(long, value_name = "FILE")]
     pepper: PathBuf,
+    /// Make all members use the counter with this key from the start. The charter contains only its
+    /// check value, and has rules 4.
+    #[arg(long, value_name = "FILE")]
+    counter_key: Option<PathBuf>,
     /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
     /// group=GROUP, name=NAME, contact=TEXT, `borrower_contact=TEXT`, quota=FLAGS/WINDOW,
     /// governance=KEY, recovery=KEY; may be repeated.
@@ -73,6 +82,8 @@ struct Document {
     release_k: Option<u32>,
     pepper_epoch: u32,
     pepper_check: Digest,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    counter: Option<BTreeMap<&'static str, String>>,
     limits: Limits,
     member: Vec<MemberLine>,
     policy: toml::Table,
@@ -92,6 +103,7 @@ const STATEMENTS_A_DAY: u64 = 3_000_000;
 /// The first charter of a consortium, without its policy.
 pub(in crate::commands) struct FirstCharter {
     name: String,
+    counter: Option<CounterTerms>,
     members: Vec<MemberLine>,
     quorum: Option<u32>,
     release_k: Option<u32>,
@@ -124,15 +136,17 @@ impl Init {
     fn document(self) -> anyhow::Result<String> {
         let policy = (self.policy.display().to_string(), read_text(&self.policy)?);
         let pepper = read_secret(&self.pepper)?;
+        let key_check = self.counter_key.as_deref().map(read_key_check).transpose()?;
+        let counter = key_check.map(|key_check| CounterTerms { key_check, from: now() });
         let Self { name, members, quorum, release_k, max_clock_skew, .. } = self;
-        FirstCharter { name, members, quorum, release_k, max_clock_skew }
+        FirstCharter { name, counter, members, quorum, release_k, max_clock_skew }
             .text((&policy.0, &policy.1), &pepper)
     }
 }
 
 impl FirstCharter {
     pub(in crate::commands) const fn new(name: String, members: Vec<MemberLine>) -> Self {
-        Self { name, members, quorum: None, release_k: None, max_clock_skew: None }
+        Self { name, counter: None, members, quorum: None, release_k: None, max_clock_skew: None }
     }
 
     /// The document, with the policy of this file and text.
@@ -154,12 +168,13 @@ impl FirstCharter {
             format: CHARTER_FORMAT,
             name: self.name,
             version: FIRST_VERSION,
-            rules: DEFAULT_CHARTER_RULES,
+            rules: if self.counter.is_some() { COUNTER_RULES } else { DEFAULT_CHARTER_RULES },
             nonce: Digest(nonce),
             quorum: self.quorum,
             release_k: self.release_k,
             pepper_epoch: FIRST_EPOCH,
             pepper_check: pepper.check(),
+            counter: self.counter.map(|it| BTreeMap::from(table_of(it))),
             limits: Limits {
                 max_clock_skew: self.max_clock_skew,
                 statements_a_day: STATEMENTS_A_DAY,
@@ -202,6 +217,7 @@ mod tests {
             name: "north".to_owned(),
             policy: policy_file,
             pepper,
+            counter_key: Some(dir.join("counter.key")).filter(|it| it.exists()),
             members: (1..).zip(members).map(member).collect(),
             quorum: None,
             release_k: Some(1),
@@ -220,6 +236,16 @@ mod tests {
         assert_eq!((charter.members.len(), charter.release_k), (3, 1));
         let again = init(dir.path(), POLICY, &members).expect("all is well");
         assert_ne!(text, again, "two consortia with the same members have ids of their own");
+    }
+
+    #[test]
+    fn a_first_charter_can_name_the_counter() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let key = dir.path().join("counter.key");
+        write_secret(&key, &Secret::new([7; 32])).expect("the directory is writable");
+        let text = init(dir.path(), "version = 3\n", &["a=h:1=K"]).expect("a valid policy");
+        let charter = Charter::parse("charter.toml", &text).expect("it is a charter");
+        assert_eq!(charter.counter.map(|it| it.key_check), read_key_check(&key).ok());
     }
 
     #[test]

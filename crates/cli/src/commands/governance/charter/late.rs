@@ -1,7 +1,7 @@
 //! What is too late: a version whose time has come before it was signed or applied.
 
 use clap::Args;
-use interlock_engine::charter::Charter;
+use interlock_engine::charter::{Charter, NotASuccessor};
 use interlock_record::Time;
 
 use crate::clock::now;
@@ -21,6 +21,23 @@ impl Late {
     /// Refuses a version whose time has come, unless that is meant.
     pub(super) fn check(self, charter: &Charter) -> Result<(), Failure> {
         self.check_at(charter.effective_from, now())
+    }
+
+    /// Refuses a version whose vote has outlasted the counter's old or new starting time.
+    pub(super) fn check_counter(self, previous: &Charter, next: &Charter) -> Result<(), Failure> {
+        let now = now();
+        if previous.counter_is_undone_by(next, now) {
+            return Err(Failure::bad_input(NotASuccessor::CounterStarted.to_string()));
+        }
+        let is_new =
+            |from: Time| Some(from) != previous.counter_from() && Some(from) >= next.issued_at;
+        match next.counter_from().filter(|from| is_new(*from) && *from < now && !self.late) {
+            None => Ok(()),
+            Some(from) => Err(Failure::bad_input(format!(
+                "the counter's starting time, {}, has passed: members without its settings would refuse application checks at once. Propose a later --counter-from, or use --late",
+                LocalTime(from)
+            ))),
+        }
     }
 
     fn check_at(self, from: Option<Time>, now: Time) -> Result<(), Failure> {

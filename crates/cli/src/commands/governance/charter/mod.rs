@@ -3,6 +3,7 @@
 
 mod apply;
 mod changes;
+mod counter;
 mod diff;
 mod draft_check;
 mod draft_effect;

@@ -5,25 +5,26 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::KnownRules;
+use interlock_client::{Client, KnownRules};
 use interlock_engine::charter::Charter;
 use interlock_record::{ConsortiumId, MemberId};
+use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::exit::{Failure, say};
+use super::counter;
+use crate::exit::Failure;
 use crate::times::LocalTime;
 use crate::view::or_dash;
 
 /// The first rules under which a device's identifier may count in small letters.
 const SMALL_LETTERS_FROM: u32 = 2;
-/// The first rules that a released counter or standby cannot read.
-const COUNTER_UPGRADE_FROM: u32 = 4;
 
 /// Whether members may be left behind.
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Outdated {
     /// Raise the rules version even if some members do not support it, or their support is unknown.
     /// Until they upgrade, they reject all records created under this version.
+    /// Also skips the check of the counter.
     #[arg(long)]
     allow_outdated: bool,
 }
@@ -41,33 +42,47 @@ pub(super) struct NewerRules {
     unheard: Vec<MemberId>,
     /// Why no node could be asked; none: one has answered.
     not_asked: Option<String>,
-    /// What else reads the charter and may be too old, but is not asked.
+    /// Why the counter may fail under the version.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    not_checked: Vec<&'static str>,
+    counter_problems: Vec<String>,
+}
+
+/// What a node knows about the programs that read the charter.
+pub(super) struct Support {
+    members: KnownRules,
+    status: Box<v1::GetStatusResponse>,
+}
+
+impl Support {
+    pub(super) async fn ask(node: &Client) -> Result<Self, Failure> {
+        let members = node.known_rules().await?;
+        Ok(Self { members, status: Box::new(node.call(&v1::GetStatusRequest {}).await?) })
+    }
 }
 
 impl NewerRules {
-    /// Who can follow `next`, as far as a node knows; none if `next` does not raise the rules.
+    /// Who can follow `next`, as far as a node knows; none if `next` neither raises the rules nor
+    /// names a new counter key.
     pub(super) async fn of(
         previous: &Charter,
         next: &Charter,
         consortium: Option<ConsortiumId>,
-        ask: impl AsyncFnOnce() -> Result<KnownRules, Failure>,
+        ask: impl AsyncFnOnce() -> Result<Support, Failure>,
     ) -> Option<Self> {
-        if next.rules <= previous.rules {
+        if next.rules <= previous.rules && !counter::has_new_key(previous, next) {
             return None;
         }
         let answer = ask().await.map_err(|failure| failure.to_string()).and_then(|known| {
-            let is_other = consortium.is_some_and(|id| known.consortium != id.0);
+            let is_other = consortium.is_some_and(|id| known.members.consortium != id.0);
             if is_other {
                 Err("the node belongs to another consortium".to_owned())
             } else {
                 Ok(known)
             }
         });
-        let (known, not_asked) = match answer {
-            Ok(known) => (known.newest, None),
-            Err(why) => (BTreeMap::new(), Some(why)),
+        let (known, counter_problems, not_asked) = match answer {
+            Ok(known) => (known.members.newest, counter::problems(next, &known.status), None),
+            Err(why) => (BTreeMap::new(), Vec::new(), Some(why)),
         };
         let mut this = Self {
             from: previous.rules,
@@ -76,11 +91,8 @@ impl NewerRules {
             outdated: BTreeMap::new(),
             unheard: Vec::new(),
             not_asked,
-            not_checked: Vec::new(),
+            counter_problems,
         };
-        if next.rules >= COUNTER_UPGRADE_FROM {
-            this.not_checked.extend(["cluster standbys", "the counter"]);
-        }
         for member in next.members.keys().filter(|member| next.has_active_feed(**member)) {
             match known.get(member.as_str()) {
                 Some(newest) if *newest >= next.rules => {}
@@ -91,19 +103,14 @@ impl NewerRules {
         Some(this)
     }
 
-    /// Warns of the programs that may be too old, but were not asked.
-    pub(super) fn warn_of_unchecked(&self) {
-        if !self.not_checked.is_empty() {
-            say(&format!(
-                "warning: {} are not checked. Have their operators upgrade them before this version is applied, or they cannot read the charter",
-                self.not_checked.join(" and ")
-            ));
-        }
-    }
-
     /// Refuses to leave members behind, unless that is meant.
     pub(super) fn check(&self, outdated: Outdated) -> Result<(), Failure> {
-        self.warn_of_unchecked();
+        if !outdated.allow_outdated && !self.counter_problems.is_empty() {
+            return Err(Failure::bad_input(format!(
+                "{}. Application checks may fail under this version: fix that first, or use --allow-outdated",
+                self.counter_problems.join("; ")
+            )));
+        }
         if outdated.allow_outdated || (self.outdated.is_empty() && self.unheard.is_empty()) {
             return Ok(());
         }
@@ -141,14 +148,9 @@ impl fmt::Display for NewerRules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let left_behind = self.left_behind();
         if left_behind.is_empty() {
-            let checked = if self.not_checked.is_empty() {
-                "every member's program"
-            } else {
-                "one node of each member"
-            };
-            writeln!(f, "rules {}: {checked} knows them", self.to)?;
+            writeln!(f, "rules {}: every member's program knows them", self.to)?;
         }
-        for part in left_behind {
+        for part in left_behind.iter().chain(&self.counter_problems) {
             writeln!(f, "rules {}: {part}", self.to)?;
         }
         if (self.from + 1..=self.to).contains(&SMALL_LETTERS_FROM) {
@@ -195,7 +197,9 @@ mod tests {
         let ask = async || {
             let heard = heard.map_err(Failure::bad_input)?;
             let newest = heard.iter().map(|(member, newest)| ((*member).to_owned(), *newest));
-            Ok(KnownRules { consortium: consortium.0.to_vec(), newest: newest.collect() })
+            let members =
+                KnownRules { consortium: consortium.0.to_vec(), newest: newest.collect() };
+            Ok(Support { members, status: Box::default() })
         };
         let raised = NewerRules::of(&previous, &next, Some(consortium), ask).await;
         raised.expect("the rules are newer")
@@ -241,12 +245,32 @@ mod tests {
         let previous = charter();
         let mut next = previous.clone();
         next.rules = 2;
-        let other = async || Ok(KnownRules { consortium: vec![7; 32], ..KnownRules::default() });
+        let members = KnownRules { consortium: vec![7; 32], ..KnownRules::default() };
+        let other = async || Ok(Support { members, status: Box::default() });
         let consortium = Some(ConsortiumId(previous.id().0));
         let raised = NewerRules::of(&previous, &next, consortium, other).await.expect("newer");
         assert_eq!(raised.unheard.len(), 3);
         let why = raised.not_asked.as_deref();
         assert_eq!(why, Some("the node belongs to another consortium"));
+    }
+
+    #[test]
+    fn an_outdated_counter_is_named_only_for_rules_that_it_lacks() {
+        let instance = |address: &str, newest_rules| v1::CounterInstance {
+            address: address.to_owned(),
+            newest_rules,
+            problem: String::new(),
+        };
+        let instances = vec![instance("new:1", 4), instance("old:1", 3)];
+        let status = v1::GetStatusResponse {
+            counter: Some(v1::CounterStatus::default()),
+            configured_counter: Some(v1::ConfiguredCounter { key_check: Vec::new(), instances }),
+            ..Default::default()
+        };
+        let mut next = charter();
+        assert_eq!(counter::problems(&next, &status).len(), 0);
+        next.rules = 4;
+        assert_eq!(counter::problems(&next, &status), ["the counter at old:1 knows only rules 3"]);
     }
 
     #[tokio::test]

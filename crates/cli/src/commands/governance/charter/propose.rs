@@ -14,9 +14,10 @@ use super::changes::{
     FeedAllowance, FeedQuota, Last, LimitChange, NewFeed, Of, Retirement, Trusteeship, of_key,
     of_text,
 };
+use super::counter::CounterChanges;
 use super::edit::{NextDocument, inline, last_item, quota_item};
 use super::member::MemberLine;
-use super::newer_rules::{NewerRules, Outdated};
+use super::newer_rules::{NewerRules, Outdated, Support};
 use super::proposed::Proposed;
 use super::publish::publish;
 use super::schedule;
@@ -55,6 +56,8 @@ pub(crate) struct Propose {
     effective_from: Option<Moment>,
     #[command(flatten)]
     members: MemberChanges,
+    #[command(flatten)]
+    counter: CounterChanges,
     #[command(flatten)]
     common: CommonChanges,
     #[command(flatten)]
@@ -186,6 +189,7 @@ impl Propose {
         }
         self.members.apply(&mut next, &ends)?;
         self.common.apply(&known, &mut next)?;
+        self.counter.apply(&known, issued_at, &mut next)?;
         let text = next.text();
         let charter = Charter::parse("the draft", &text).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {}", error.message))
@@ -194,7 +198,7 @@ impl Propose {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
         schedule::check_pepper(&known, &charter)?;
-        let ask = async || Ok(self.node.connect().await?.known_rules().await?);
+        let ask = async || Support::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         let node = if self.publish { Some(self.node.connect().await?) } else { None };

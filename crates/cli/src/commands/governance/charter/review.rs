@@ -16,7 +16,7 @@ use super::draft_effect;
 use super::draft_name::DraftName;
 use super::late::warn_if_late;
 use super::member::MemberLine;
-use super::newer_rules::NewerRules;
+use super::newer_rules::{NewerRules, Support};
 use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts, node_option};
 use super::schedule::warn_if_distant;
 use super::signature_file::with_swapped_line_endings;
@@ -104,12 +104,9 @@ impl Review {
         };
         let open = open.unwrap_or_default();
         let (previous, published) = (chain.charters.newest(), open.with_document(&draft.text));
-        let ask = async || Ok(node.known_rules().await?);
+        let ask = async || Support::ask(&node).await;
         let consortium = Some(chain.charters.consortium());
         let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;
-        if let Some(newer) = &newer_rules {
-            newer.warn_of_unchecked();
-        }
         let option = node_option(&self.node, &node);
         output.result(&Reviewed {
             version: draft.version,

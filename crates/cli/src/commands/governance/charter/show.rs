@@ -5,7 +5,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{Charter, LastHead, Member};
+use interlock_engine::charter::{Charter, CounterTerms, LastHead, Member};
 use interlock_record::MemberId;
 use serde::Serialize;
 
@@ -51,6 +51,8 @@ struct CharterView {
     release_k: u32,
     pepper_epoch: u32,
     pepper_check: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    counter: Option<CounterRow>,
     max_clock_skew: String,
     min_keep: String,
     retention: String,
@@ -62,6 +64,18 @@ struct CharterView {
     versions: Vec<VersionRow>,
     /// Rivals that keep the chain from going on.
     rivals: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+struct CounterRow {
+    key_check: String,
+    from: LocalTime,
+}
+
+impl From<CounterTerms> for CounterRow {
+    fn from(terms: CounterTerms) -> Self {
+        Self { key_check: terms.key_check.to_string(), from: LocalTime(terms.from) }
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -113,6 +127,7 @@ impl Show {
         let mut view = CharterView::of(file.newest());
         if let CharterFile::Chain(chain) = &file {
             view.consortium = Some(chain.charters.consortium().to_string());
+            view.counter = chain.charters.counter().map(Into::into);
             view.versions = versions(chain);
             let rivals = chain.charters.rivals();
             let rivals = rivals.map(|rivals| rivals.ids.iter().map(ToString::to_string).collect());
@@ -161,6 +176,7 @@ impl CharterView {
             release_k: charter.release_k,
             pepper_epoch: charter.pepper_epoch,
             pepper_check: charter.pepper_check.to_string(),
+            counter: charter.counter.map(Into::into),
             max_clock_skew: limits.max_clock_skew.to_string(),
             min_keep: limits.min_keep.to_string(),
             retention: limits.retention.to_string(),
@@ -248,6 +264,9 @@ impl fmt::Display for CharterView {
             self.release_k
         )?;
         writeln!(f, "pepper    epoch {}, check {}", self.pepper_epoch, short(&self.pepper_check))?;
+        if let Some(CounterRow { key_check, from }) = &self.counter {
+            writeln!(f, "counter   from {from}, key check {}", short(key_check))?;
+        }
         writeln!(
             f,
             "limits    clock skew {}, kept at least {} and {} after its end, {} statements and {} disputes a day",

@@ -4,6 +4,7 @@ use interlock_client::Client;
 use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES};
 use interlock_record::{MemberId, Time};
 
+use super::counter::note_counter;
 use super::diff::changes;
 use super::open_drafts::OpenDrafts;
 use super::schedule::scheduled;
@@ -16,6 +17,7 @@ use crate::view::{or_dash, short};
 pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
     note_superseding(known.newest(), next);
     warn_of_interim_policies(known, next);
+    note_counter(known.newest(), next);
     if let CharterFile::Chain(chain) = known {
         note_brought_forward(&chain.charters, next);
         warn_of_discarded(&chain.charters, next);

@@ -97,7 +97,7 @@ fn notes(entry: &Entry) -> String {
         entry.answer.as_ref().map(|it| {
             format!("answered: {}, {}", counted(it.lenders, "lender"), counted(it.loans, "loan"))
         }),
-        entry.defaulted_at.map(|at| format!("default reported {}", time(at))),
+        entry.defaulted_at.map(|at| format!("in default since {}", time(at))),
         entry
             .closed_at
             .map(|at| format!("closed {} ({})", time(at), or_dash(entry.cause.as_ref()))),

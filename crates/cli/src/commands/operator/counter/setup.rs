@@ -20,9 +20,9 @@ use crate::secret::{new_secret, write_secret};
 
 /// Generate the lenders' counter key, or show its check value.
 ///
-/// One lender generates the key and sends the file to the others over a secure channel, like a
-/// pepper. The counter's operator gets only the check value that this command prints, and must never
-/// get the file. The key cannot be rotated.
+/// One lender generates the key. Once the charter names it, the others get it with
+/// `interlock key fetch-counter-key`. The counter's operator gets only the check value that this
+/// command prints, and must never get the file. The key cannot be rotated.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("file").args(["out", "check"]).required(true)),
@@ -67,7 +67,7 @@ impl fmt::Display for KeyView {
 /// Create a counter's signing key and tables, and print the members' settings.
 ///
 /// Run it as the counter's user on one instance, and copy the signing key to the others. Running it
-/// again changes nothing.
+/// again changes nothing, except with `--recover`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -76,6 +76,9 @@ Example:
 pub(crate) struct Init {
     #[command(flatten)]
     counter: CounterArgs,
+    /// For an empty or restored database: mark answers as incomplete until the members have confirmed their entries.
+    #[arg(long)]
+    recover: bool,
 }
 
 /// The `[counter]` table of a member's `node.toml`.
@@ -88,11 +91,19 @@ struct MemberSettings {
 impl Init {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = self.counter.load()?;
+        // Only the old key can verify the members' copies.
         let options = match config.signing_key.try_exists() {
-            Ok(false) => create_key(&config).await?,
+            Ok(false) if !self.recover => create_key(&config).await?,
             _ => config.options().map_err(|error| bad_input(&error))?,
         };
-        options.initialise().await?;
+        if self.recover {
+            if !options.limits.history {
+                return Err(Failure::bad_input("--recover needs history = true".to_owned()).into());
+            }
+            options.initialise_after_loss().await?;
+        } else {
+            options.initialise().await?;
+        }
         let address = match config.listen.parse::<SocketAddr>() {
             Ok(any) if any.ip().is_unspecified() => format!("HOST:{}", any.port()),
             _ => config.listen,

@@ -8,6 +8,7 @@ use interlock_i18n::{Message, msg};
 use interlock_node::cluster::{self, MembershipState};
 use interlock_wire::v1;
 
+use super::database::{Database, check_settings};
 use super::finding::{Finding, State, see};
 use super::site::Site;
 use crate::manual;
@@ -17,12 +18,9 @@ use crate::view::seconds;
 /// The alert `InterlockClusterLagging` has the same limit.
 const MAX_LAG_MICROS: u64 = 5_000_000;
 
-/// Each step leaves an old version of the head's row, and this many make a statement several times slower.
-const MAX_SNAPSHOT_AGE: u64 = 10_000;
-
 /// Checks what a running node reports. Returns whether it can forward calls to a leader; if
 /// not, one finding says why.
-pub(super) fn check_running(
+pub(super) async fn check_running(
     site: &Site<'_>,
     cluster: &ClusterView,
     findings: &mut Vec<Finding>,
@@ -36,7 +34,9 @@ pub(super) fn check_running(
         return false;
     }
     findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
-    findings.extend(cluster.synchronous_replication.map(replication));
+    findings.extend(cluster.synchronous_replication.map(|it| Database::Cluster.replication(it)));
+    findings.extend(Database::Cluster.snapshot(cluster.snapshot_age));
+    check_database_settings(site, findings).await;
     let status = || {
         msg!(
             doctor_cluster_status_fix,
@@ -44,16 +44,6 @@ pub(super) fn check_running(
             see = see(manual::CLUSTER_OUTAGES)
         )
     };
-    if cluster.snapshot_age > MAX_SNAPSHOT_AGE {
-        let what = msg!(doctor_old_snapshot, transactions = cluster.snapshot_age);
-        let why = msg!(doctor_old_snapshot_why);
-        findings.push(Finding::warning(
-            "CLUSTER_SNAPSHOT",
-            what,
-            why,
-            see(manual::CLUSTER_SNAPSHOTS),
-        ));
-    }
     if !cluster.awaited_nodes.is_empty() {
         let what = msg!(doctor_awaited_nodes, nodes = cluster.awaited_nodes.join(", "));
         let why = msg!(doctor_awaited_nodes_why);
@@ -107,6 +97,14 @@ pub(super) fn check_running(
     true
 }
 
+/// Asks the database itself for what a running node does not report.
+async fn check_database_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
+    match Box::pin(cluster::standing(site.config)).await {
+        Ok(MembershipState::Member(checks)) => check_settings(&checks, findings),
+        _ => findings.push(Finding::skipped("DATABASE_SETTINGS", msg!(doctor_database_skipped))),
+    }
+}
+
 /// Warns if running nodes have different time zones. Nodes that do not report theirs are left out.
 pub(super) fn time_zones(status: &v1::ClusterStatus) -> Option<Finding> {
     let view = ClusterView::from(status.clone());
@@ -150,9 +148,9 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
             Finding::wrong("CLUSTER", what, why, command("join --replace"))
         }
         MembershipState::Diverged(why) => diverged(&why),
-        MembershipState::Member { synchronous_replication } => {
+        MembershipState::Member(checks) => {
             findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
-            replication(synchronous_replication)
+            return Database::Cluster.check(&checks, findings);
         }
     };
     findings.push(finding);
@@ -185,14 +183,6 @@ fn database_down(site: &Site<'_>, error: &str) -> Finding {
     let (what, why) = (msg!(doctor_database_down), msg!(doctor_database_down_why));
     let fix = msg!(doctor_database_down_fix, config = quoted(site.path));
     Finding::wrong("CLUSTER_DATABASE", what, why, fix).saying(&error)
-}
-
-fn replication(is_synchronous: bool) -> Finding {
-    if is_synchronous {
-        return Finding::good("CLUSTER_SYNCHRONOUS", msg!(doctor_synchronous));
-    }
-    let (what, why) = (msg!(doctor_not_synchronous), msg!(doctor_not_synchronous_why));
-    Finding::warning("CLUSTER_SYNCHRONOUS", what, why, see(manual::CLUSTER_DATABASE))
 }
 
 fn versions(cluster: &ClusterView) -> Option<Finding> {

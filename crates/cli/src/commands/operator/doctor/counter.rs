@@ -45,7 +45,7 @@ pub(super) async fn check_running(
 ) -> anyhow::Result<()> {
     let Some(counter) = &status.counter else {
         let (what, why) = (msg!(doctor_feeds), msg!(doctor_feeds_why));
-        findings.push(if site.config.counter.is_some() {
+        findings.push(if site.config.counter.is_some() && status.configured_counter.is_none() {
             Finding::wrong("COUNTER", what, why, msg!(doctor_counter_restart_fix))
         } else {
             Finding::note(
@@ -61,9 +61,6 @@ pub(super) async fn check_running(
     findings.push(Finding::note("ACTIVITY", what, why, msg!(doctor_counter_private_fix)));
     if counter.problem.is_empty() {
         findings.push(Finding::good("COUNTER", msg!(doctor_counter_up)));
-        if site.config.counter.as_ref().is_some_and(|it| it.addresses.len() > 1) {
-            findings.push(Finding::skipped("COUNTER_INSTANCES", msg!(doctor_counter_others)));
-        }
         findings.push(groups(counter.groups));
         if let Some(mut finding) = budget(&status.member, counter.used, counter.budget) {
             if counter.used >= counter.budget {
@@ -71,6 +68,7 @@ pub(super) async fn check_running(
             }
             findings.push(finding);
         }
+        findings.extend(recovery(counter));
     } else if !Chain::fetch(node).await?.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
@@ -80,6 +78,13 @@ pub(super) async fn check_running(
         findings.push(finding.saying(&counter.problem));
     }
     Ok(())
+}
+
+/// A warning, while the counter recovers from a loss.
+fn recovery(counter: &v1::CounterStatus) -> Option<Finding> {
+    let (what, why) = (msg!(doctor_copies_resent), msg!(doctor_copies_resent_why));
+    (counter.resending || counter.recovering_until.is_some())
+        .then(|| Finding::warning("COUNTER_COPIES", what, why, msg!(doctor_copies_resent_fix)))
 }
 
 pub(super) fn old_policy() -> Finding {

@@ -9,6 +9,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use super::counter::{budget, groups, old_policy};
+use super::database::Database;
 use super::files::source;
 use super::finding::{Finding, see};
 use crate::commands::operator::counter::CounterArgs;
@@ -76,12 +77,9 @@ impl CounterDoctor {
 
 fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
     findings.push(Finding::good("COUNTER_DATABASE", msg!(doctor_database_up)));
-    findings.push(if health.is_synchronous {
-        Finding::good("COUNTER_SYNCHRONOUS", msg!(doctor_synchronous))
-    } else {
-        let (what, why) = (msg!(doctor_not_synchronous), msg!(doctor_instance_asynchronous_why));
-        Finding::warning("COUNTER_SYNCHRONOUS", what, why, see(manual::COUNTER_INSTANCES))
-    });
+    if let Some(checks) = &health.database {
+        Database::Counter.check(checks, findings);
+    }
     findings.extend((!health.has_supported_policy).then(old_policy));
     findings.push(groups(health.groups));
     for (member, used) in &health.used {

@@ -8,7 +8,9 @@ mod cluster;
 mod contact;
 mod counter;
 mod counter_instance;
+mod counter_setup;
 mod country;
+mod database;
 mod expiry;
 mod files;
 mod finding;
@@ -150,7 +152,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     findings.push(running::running(&status));
     findings.extend(status.cluster.as_ref().and_then(cluster::time_zones));
     if let Some(view) = status.cluster.clone().map(ClusterView::from) {
-        if !cluster::check_running(&site, &view, &mut findings) {
+        if !cluster::check_running(&site, &view, &mut findings).await {
             // Only a leader could answer the remaining checks.
             return Ok((findings, status.readiness.map(ReadinessView::from)));
         }
@@ -168,6 +170,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     } else if !status.api_is_open {
         findings.push(Finding::skipped("TOKEN", msg!(doctor_tokens_skipped)));
     }
+    counter_setup::check(&node, &site, &status, &mut findings).await;
     counter::check_running(&node, &site, &status, &mut findings).await?;
     contact::check(&node, &site, &mut findings).await?;
     loans::check(&node, &site, &status, &mut findings).await?;

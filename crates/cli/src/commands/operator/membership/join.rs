@@ -34,8 +34,9 @@ const CONNECTS_WITHIN: Duration = Duration::from_secs(15);
 ///
 /// The first run needs the charter from any member: `charter.json` or the output of
 /// `charter export`. It creates the node's directory and a join request, which the members add to
-/// the charter. Then run it again: it fetches the charter and the pepper from them and shows the
-/// node's progress as it catches up. On a terminal it prompts for missing values.
+/// the charter. Then run it again: it fetches the charter, the pepper and any counter key from
+/// them, and shows the node's progress as it catches up. On a terminal it prompts for missing
+/// values.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -76,6 +77,7 @@ impl Join {
         let signer = Newcomer::read(&files)?.signer()?;
         block_on(async {
             let (step, is_done) = go_on(&files, signer, wait).await?;
+            Newcomer::read(&files)?.warn_of_counter();
             output.result(&step)?;
             Ok(if is_done { Exit::Done } else { Exit::TimedOut })
         })

@@ -17,9 +17,12 @@ use super::request::JoinRequest;
 use super::step::Step;
 use crate::chain::{Chain, write_charters};
 use crate::commands::governance::charter::{must_sign_beside, with_member};
-use crate::exit::Failure;
+use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file};
+use crate::exit::{Failure, say};
 use crate::manual;
-use crate::output::printable;
+use crate::output::{printable, quoted};
+use crate::secret::write_secret;
+use crate::times::LocalTime;
 
 /// What the machine of the member has.
 pub(super) struct Newcomer<'a> {
@@ -77,7 +80,8 @@ impl<'a> Newcomer<'a> {
                 || matches!(self.chain_in(it).and_then(|chain| secrets(it, &chain)), Ok(Some(_)))
         };
         let (mut responses, failed) =
-            ask_members(self.known.charters.clone(), self.feed, signer, Tcp, is_enough).await?;
+            ask_members(self.known.charters.clone(), self.feed, signer.clone(), Tcp, is_enough)
+                .await?;
         let Some(welcome) = responses.pop() else { return Ok(Err(self.not_yet(&member, &failed))) };
         let (from, chain) = (welcome.from, self.chain_in(&welcome)?);
         if chain.charters.feed(self.feed).is_none_or(|named| named.key != public) {
@@ -97,6 +101,12 @@ impl<'a> Newcomer<'a> {
             keep_peppers(self.files, pepper, &peppers)?;
         }
         replace(self.files, &self.config.charter, |path| write_charters(path, &chain.signed))?;
+        let key_file = key_file(&self.config, &self.files.config());
+        if !key_file.exists()
+            && let Some(key) = fetch_counter_key(&self.config, &chain.charters, signer).await?
+        {
+            replace(self.files, &key_file, |path| write_secret(path, &key))?;
+        }
         // The node may run already, where only the pepper was lost.
         let here = Self { known: chain, ..self };
         Ok(Ok(match here.running(member).await? {
@@ -105,6 +115,25 @@ impl<'a> Newcomer<'a> {
             }
             step => step,
         }))
+    }
+
+    /// Says what the node still needs for the charter's counter.
+    pub(super) fn warn_of_counter(&self) {
+        let Some(terms) = self.known.charters.counter() else { return };
+        let config = self.files.config();
+        if !key_file(&self.config, &config).exists() {
+            say(&format!(
+                "warning: the counter key is missing. Run: interlock key fetch-counter-key --config {}",
+                quoted(&config)
+            ));
+        }
+        if self.config.counter.is_none() {
+            say(&format!(
+                "warning: the consortium uses a counter from {} on. Add the [counter] table from its operator to {}, or the node refuses application checks",
+                LocalTime(terms.from),
+                config.display()
+            ));
+        }
     }
 
     /// Verifies the versions that a member has sent.

@@ -2,6 +2,7 @@
 
 mod acknowledge;
 mod check;
+mod forget_checks;
 mod repair;
 
 use clap::Subcommand;
@@ -19,6 +20,7 @@ pub(crate) enum StoreCommand {
     Check(check::Check),
     Repair(repair::Repair),
     Acknowledge(acknowledge::Acknowledge),
+    ForgetChecks(forget_checks::ForgetChecks),
 }
 
 impl StoreCommand {
@@ -28,6 +30,7 @@ impl StoreCommand {
             Self::Restore(command) => command.run(output),
             Self::Check(command) => command.run(output),
             Self::Repair(command) => command.run(output),
+            Self::ForgetChecks(command) => command.run(output),
             Self::Acknowledge(command) => block_on(command.run(output)),
         }
     }

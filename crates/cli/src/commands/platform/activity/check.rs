@@ -75,6 +75,10 @@ struct Answer {
     seen: Option<SeenView>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     counts_unknown: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    counts_partial: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    counts_recovering: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     activities: Vec<ActivityView>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -122,6 +126,7 @@ impl Check {
         let node = self.node.connect().await?;
         let mut response = node.call(&request).await?;
         let attributes = response.attributes.take().map(Scorecard::from);
+        let v1::CheckApplicationResponse { counts_partial, counts_recovering, .. } = response;
         let ApplicationView {
             applicant,
             counts: seen,
@@ -156,6 +161,8 @@ impl Check {
             decided_by,
             seen,
             counts_unknown: seen.is_none(),
+            counts_partial,
+            counts_recovering,
             activities,
             shared_identifiers: shared.collect(),
             complete,
@@ -184,6 +191,15 @@ impl fmt::Display for Answer {
         write!(f, "{}{}", self.activities.shown(), SharedTables(shared.collect()))?;
         if self.verify_identity {
             writeln!(f, "{}", Hint::VerifyIdentity)?;
+        }
+        if self.counts_partial {
+            writeln!(
+                f,
+                "the counts are partial: some lenders' applications and loans may be missing"
+            )?;
+        }
+        if self.counts_recovering {
+            writeln!(f, "the counter is recovering lost entries: check again in a few minutes")?;
         }
         if !self.complete {
             writeln!(f, "not everything could be looked up: the measure may be too mild")?;

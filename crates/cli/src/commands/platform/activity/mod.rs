@@ -5,6 +5,7 @@ mod close;
 mod dispute;
 mod import;
 mod record;
+mod switch;
 
 use clap::Subcommand;
 
@@ -19,6 +20,7 @@ pub(crate) enum ActivityCommand {
     Close(close::Close),
     Import(import::Import),
     Dispute(dispute::Dispute),
+    Switch(switch::Switch),
 }
 
 impl ActivityCommand {
@@ -29,6 +31,7 @@ impl ActivityCommand {
             Self::Close(command) => command.run(output).await,
             Self::Import(command) => command.run(output).await,
             Self::Dispute(command) => command.run(output).await,
+            Self::Switch(command) => command.run(output).await,
         }
     }
 }

@@ -11,7 +11,7 @@ use interlock_engine::policy::Policy;
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};
 use crate::file::read_text;
-use crate::output::{Output, counted};
+use crate::output::{Output, counted, printable};
 use crate::view::moves::{write_kept, write_moves};
 use crate::view::{Render, time_or_dash};
 
@@ -62,6 +62,9 @@ impl Render for PolicyEffectView {
             write!(f, "\n\n{whose}: {rise} rise, {fall} fall, {stay} keep their measure")?;
             write_moves(f, ["NOW", "PROPOSED"], moves, examples)?;
             write_kept(f, kept, examples)?;
+        }
+        for caveat in &self.caveats {
+            write!(f, "\n\nnote: {}", printable(&caveat.message))?;
         }
         Ok(())
     }

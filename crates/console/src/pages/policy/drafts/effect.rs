@@ -85,7 +85,7 @@ fn voided(voided: &VoidedFeedView) -> Message {
     if *partial { msg!(ui_draft_voided_partial, text) } else { text }
 }
 
-fn caveat(caveat: &ReviewCaveatView) -> Message {
+pub(in crate::pages::policy) fn caveat(caveat: &ReviewCaveatView) -> Message {
     let translated = caveat.message_diagnostic.as_ref().and_then(diagnostic::message);
     translated.unwrap_or_else(|| Message::verbatim(caveat.message.as_str()))
 }

@@ -1,6 +1,6 @@
 //! The open charter drafts. The console only shows them, because governance keys stay offline.
 
-mod effect;
+pub(super) mod effect;
 mod members;
 pub(super) mod review;
 mod stage;

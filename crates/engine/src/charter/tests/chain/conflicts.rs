@@ -1,6 +1,7 @@
 //! Late siblings and superseding versions, under rules 3 and 4.
 
 use super::*;
+use crate::local::CounterUse;
 
 fn extended(charters: &Charters, secs: u32, edit: impl Fn(String) -> String) -> Charters {
     taken(charters, &sign(next(charters, secs, edit), "abc"))
@@ -206,4 +207,61 @@ fn a_removal_survives_a_shorter_branch_and_the_removed_node_may_fetch_enough_to_
     assert_eq!(after.newest().members[&feed.member].status, Status::Removed);
     let last = [&base, &longer, &after].map(|it| it.last_version_for(feed));
     assert_eq!(last, [None, Some(3), Some(4)]);
+}
+
+/// Raises the rules and the policy's version, and sets or removes the counter's starting time.
+fn with_counter(from: Option<i64>) -> impl Fn(String) -> String {
+    move |text| {
+        let text = with_rules(4)(text).replace("[policy]\nversion = 1", "[policy]\nversion = 3");
+        let rest = text.split("[counter]").next().unwrap_or_default();
+        let table = from.map(|secs| {
+            format!("[counter]\nkey_check = \"{}\"\nfrom = \"{}\"\n", hex(&[6; 32]), at(secs))
+        });
+        format!("{rest}{}", table.unwrap_or_default())
+    }
+}
+
+#[test]
+fn a_counter_needs_rules_4_and_policy_3() {
+    let text = with_counter(Some(50))(first());
+    for (from, to, expected) in [
+        ("rules = 4", "rules = 3", "counter: needs rules = 4"),
+        ("version = 3", "version = 2", "counter: needs a policy of version 3"),
+    ] {
+        let error = Charter::parse("c.toml", &text.replace(from, to)).expect_err(expected);
+        assert!(error.message.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn a_counter_can_be_moved_or_cancelled_only_before_it_starts() {
+    let named = extended(&charters(), 10, with_counter(Some(50)));
+    assert_eq!([49, 50].map(|it| named.counter_at(at(it)).is_some()), [false, true]);
+    for from in [None, Some(70)] {
+        let changed = extended(&named, 49, with_counter(from));
+        assert_eq!(changed.counter().map(|it| it.from), from.map(at));
+        assert!(!CounterUse::Configured.has_switched(&changed, at(60)));
+        assert!(CounterUse::Permanent.has_switched(&changed, at(60)));
+        let error = refused(&named, &sign(next(&named, 50, with_counter(from)), "abc"));
+        assert!(matches!(error, BadCharter::NotASuccessor(NotASuccessor::CounterStarted)));
+    }
+    let corrected = extended(&named, 60, |text| text.replace(&hex(&[6; 32]), &hex(&[7; 32])));
+    assert_eq!(corrected.counter().map(|it| it.key_check), Some(Digest([7; 32])));
+    assert_eq!(extended(&named, 10, same).counter(), named.counter(), "superseding keeps it");
+}
+
+#[test]
+fn a_displaced_counter_applies_until_the_conflict_is_resolved() {
+    let base = extended(&charters(), 5, with_counter(None));
+    let naming = sign(next(&base, 10, with_counter(Some(50))), "abc");
+    let winning = sign(next(&base, 11, same), "abc");
+    for [one, other] in [[&naming, &winning], [&winning, &naming]] {
+        let both = taken(&taken(&base, one), other);
+        assert!(both.newest().counter.is_none() && both.counter().is_some());
+        assert_eq!(extended(&both, 20, resolving(&both.next_resolves())).counter(), None);
+    }
+    // A displaced version that merely inherited the terms does not undo their cancellation.
+    let named = taken(&base, &naming);
+    let cancelled = extended(&named, 21, with_counter(None));
+    assert_eq!(taken(&cancelled, &sign(next(&named, 20, same), "abc")).counter(), None);
 }

@@ -6,8 +6,7 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, DatedState, LoanRow, LoanStatus, OutboxItem, PackedLoanRow, RequestRow,
-    StoredRow as _,
+    CountedLoanRow, LoanRow, LoanStatus, OutboxItem, PackedLoanRow, RequestRow, StoredRow as _,
 };
 use crate::ledger::{
     Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
@@ -17,6 +16,7 @@ use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::{is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
@@ -24,9 +24,7 @@ use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::work::Work;
 use crate::timeline::scored_arrears;
 
-/// From this many days overdue, a loan is in default.
-const DEFAULT_DAYS: u32 = 90;
-const DEFAULT_SENT_FOR: Span = Span::from_days(180);
+const UPHELD: &str = "interlock/upheld/v1\0";
 /// How often all defaults are checked, and how many loans in one tick.
 const RECHECK: (Span, usize) = (Span::from_secs(3_600), 512);
 
@@ -43,6 +41,8 @@ pub struct CountedLoan {
     pub end: Option<WithdrawCause>,
     /// See [`CountedLoanRow::has_defaulted`].
     pub has_defaulted: bool,
+    /// See [`CountedLoanRow::defaulted_at`].
+    pub defaulted_at: Option<Time>,
 }
 
 impl CountedLoan {
@@ -55,7 +55,7 @@ impl CountedLoan {
 impl LoanRow {
     /// What the counter is told.
     pub fn counted(&self) -> CountedLoan {
-        let CountedLoanRow { has_defaulted, is_disowned, closed_at } =
+        let CountedLoanRow { has_defaulted, defaulted_at, is_disowned, closed_at, is_unshared } =
             self.counted.unwrap_or_default();
         let states =
             self.history.iter().map(|it| &it.state).skip_while(|it| it.granted_at.is_none());
@@ -63,6 +63,7 @@ impl LoanRow {
             states.chain([&self.latest]).filter(|it| self.has_latest() && !it.status().has_ended());
         let last_run = running.map(|it| it.as_of).max();
         let grant = self.grant.filter(|_| last_run.is_some() || self.voided_at.is_none());
+        let grant = grant.filter(|_| !is_unshared);
         CountedLoan {
             borrower: self.borrower(),
             granted_at: grant.map(|it| time(it.granted_at)),
@@ -74,15 +75,8 @@ impl LoanRow {
                 _ => None,
             },
             has_defaulted: has_defaulted && grant.is_some(),
+            defaulted_at: grant.and(defaulted_at).map(time),
         }
-    }
-
-    fn defaults(&self, now: Time) -> impl Iterator<Item = DatedState> {
-        let from = now.minus(DEFAULT_SENT_FOR).micros() + 1;
-        let candidates = self.history.iter().filter(|it| !it.state.status().is_paid());
-        candidates.flat_map(move |it| it.run_from(from)).filter(|DatedState { state, .. }| {
-            state.status() == LoanStatus::WrittenOff || state.days_overdue >= DEFAULT_DAYS
-        })
     }
 }
 
@@ -131,6 +125,7 @@ pub(super) fn queue(
     {
         return Ok(());
     }
+    loan.store_consent(number, row, work);
     let mut counted = reader(feeds, work).assess(number, row)?;
     counted.closed_at.take_if(|_| loan.is_correction || loan.borrower_corrected);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
@@ -152,9 +147,14 @@ pub(super) fn queue(
 /// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not
 /// exist yet, and forgets a borrower who is reported in error.
 pub(crate) fn keep_upheld(number: &str, tag: SubjectTag, work: &mut Work<'_>) {
+    keep_marker(marker_key(UPHELD, number, tag), work);
+}
+
+/// Stores the current time under `key`, for as long as a loan's entry can last.
+pub(super) fn keep_marker(key: Vec<u8>, work: &mut Work<'_>) {
     let kept_until = Some(work.now.plus(activity_kept(ActivityKind::Granted)).micros());
     let row = RequestRow { time: work.now.micros(), kept_until, ..RequestRow::default() };
-    work.draft.put(upheld_key(number, tag), &row);
+    work.draft.put(key, &row);
 }
 
 impl History<'_> {
@@ -169,7 +169,7 @@ impl History<'_> {
         let (ledger, mut latest) = (self.reader.ledger, None);
         if Feature::Counter.is_used_by(ledger)? {
             for on in &self.tags {
-                let kept = row::<RequestRow>(ledger, &upheld_key(number, on.tag))?;
+                let kept = row::<RequestRow>(ledger, &marker_key(UPHELD, number, on.tag))?;
                 latest = latest.max(kept.map(|it| time(it.time)));
             }
         }
@@ -178,16 +178,17 @@ impl History<'_> {
 }
 
 /// The row is found only with both the tag and the loan number.
-fn upheld_key(number: &str, tag: SubjectTag) -> Vec<u8> {
-    Sha256::digest([&b"interlock/upheld/v1\0"[..], &tag.0, number.as_bytes()].concat()).to_vec()
+pub(super) fn marker_key(domain: &str, number: &str, tag: SubjectTag) -> Vec<u8> {
+    Sha256::digest([domain.as_bytes(), &tag.0, number.as_bytes()].concat()).to_vec()
 }
 
-/// Keeps loans' entries in step with what happens to their flags.
+/// Keeps entries in step with what happens to their flags and activity in the feeds.
 #[derive(Debug, Default)]
 pub(crate) struct DefaultWatch {
     /// Where the current pass over all loans continues.
     from: Option<Vec<u8>>,
     began_at: Option<Time>,
+    first_step_at: Option<Time>,
 }
 
 impl DefaultWatch {
@@ -198,14 +199,22 @@ impl DefaultWatch {
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        for flag in std::mem::take(&mut work.contested) {
-            follow_flag(flag, feeds, work)?;
+        let since = *self.first_step_at.get_or_insert(work.now);
+        for id in std::mem::take(&mut work.contested) {
+            let own = target(&work.draft, id)?.filter(|it| it.position.member == feeds.own.member);
+            match own.map(|it| (it.kind, it.subject)) {
+                Some((TargetKind::Flag, Some(tag))) => follow_flag((id, tag), feeds, work)?,
+                Some((TargetKind::Activity, Some(tag))) => {
+                    follow_activity((id, tag), since, feeds, work)?;
+                }
+                _ => {}
+            }
         }
         let now = work.now;
         if self.from.is_none()
             && self.began_at.is_none_or(|at| !(at..at.plus(RECHECK.0)).contains(&now))
         {
-            *self = Self { from: Some(LOANS.to_vec()), began_at: Some(now) };
+            (self.from, self.began_at) = (Some(LOANS.to_vec()), Some(now));
         }
         let Some(from) = self.from.take_if(|_| ticks) else { return Ok(()) };
         let mut rows =
@@ -222,10 +231,11 @@ impl DefaultWatch {
     }
 }
 
-fn follow_flag(flag: StatementId, feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let own = target(&work.draft, flag)?
-        .filter(|it| it.kind == TargetKind::Flag && it.position.member == feeds.own.member);
-    let Some(tag) = own.and_then(|it| it.subject) else { return Ok(()) };
+fn follow_flag(
+    (flag, tag): (StatementId, SubjectTag),
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
     let Some(number) = own_case_number(&work.draft, flag)? else { return Ok(()) };
     let reader = reader(feeds, work);
     let (row, is_disowned) = (
@@ -245,7 +255,11 @@ fn follow_flag(flag: StatementId, feeds: &Feeds, work: &mut Work<'_>) -> Result<
     row.filter(|it| it.counted.is_some()).map_or(Ok(()), |row| reassess(row, feeds, work))
 }
 
-fn reassess(row: LoanRow, feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(super) fn reassess(
+    row: LoanRow,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
     let (key, counted) =
         (loan_key(row.number()), Some(reader(feeds, work).assess(row.number(), &row)?));
     if counted == row.counted {
@@ -274,14 +288,19 @@ impl EvidenceReader<'_> {
         let flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
         let defaults: Vec<_> = row.defaults(self.now).collect();
-        let is_default = |it: &KnownFlag<'_>| {
-            defaults.iter().any(|dated| dated.is_flagged_by(it.flag.observed_at))
-                && scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
-                    .iter()
-                    .any(|scored| scored.position == it.placed.position)
+        let scored_default = |it: &KnownFlag<'_>| {
+            let dated = defaults.iter().rfind(|dated| dated.is_flagged_by(it.flag.observed_at))?;
+            scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
+                .iter()
+                .any(|scored| scored.position == it.placed.position)
+                .then_some(dated.state.as_of)
         };
+        let mut newest_first: Vec<_> = flags.iter().collect();
+        newest_first.sort_by_key(|it| std::cmp::Reverse(it.flag.observed_at));
+        let latest = newest_first.into_iter().find_map(scored_default);
         Ok(CountedLoanRow {
-            has_defaulted: flags.iter().any(is_default),
+            has_defaulted: latest.is_some(),
+            defaulted_at: latest.and_then(|as_of| row.default_began(as_of)),
             is_disowned: flags.iter().any(KnownFlag::is_disowned)
                 || history.disproved_activity(ActivityKind::Granted, number).is_some(),
             ..row.counted.unwrap_or_default()

@@ -18,7 +18,7 @@ use crate::local::IdentifierTags;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 use self::borrower::is_same_person;
-pub(super) use self::states::upgrade;
+pub(super) use self::states::{MAX_STATES, upgrade};
 
 /// The most identifiers kept for a loan; the least preferred are dropped.
 const MAX_IDENTIFIERS: usize = 64;

@@ -5,7 +5,9 @@
 mod activity;
 mod adopt;
 mod audit;
+mod consent;
 mod counter;
+mod defaults;
 mod derive;
 mod disputes;
 mod documents;
@@ -20,13 +22,17 @@ mod recovery;
 mod renewal;
 mod replay;
 mod sale;
+mod switch;
 mod undo;
 mod waiting;
 
+pub(crate) use consent::withdraw_consent;
 pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use recovery::Recovery;
 pub use replay::{LoanReplay, ReplayError};
+pub use switch::FeedActivity;
+pub(crate) use switch::move_activity;
 pub(crate) use waiting::WaitingQueue;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
@@ -269,7 +275,7 @@ fn store(
         if let Some(previous) = work.draft.row::<LoanRow>(&key)? {
             destroy_loan(&key, &previous, work);
         }
-        row.content_id = seed.bytes::<32>().to_vec();
+        (row.content_id, row.check) = (seed.bytes::<32>().to_vec(), None);
     }
     if loan.stored.simulated {
         // The current flag is derived again, and so replaced.

@@ -9,7 +9,7 @@ use super::{Executor, Outcome};
 use crate::ledger::rows::{CounterWrite, CounterWriteItem, OutboxItem};
 use crate::ledger::{LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
-use crate::replica::member::loans::keep_upheld;
+use crate::replica::member::loans::{keep_upheld, withdraw_consent};
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::reader;
 use crate::replica::step::idempotency::{PriorRequest, remember};
@@ -53,6 +53,15 @@ impl Executor<'_, '_> {
                 append_audit(&mut self.work.draft, now, entry)?;
             }
             let stands = StatementId::from_slice(&item.id);
+            if let Some(case_ref) = item.deleted_application.as_deref()
+                && let Some(application) = SubjectTag::from_slice(&item.subject).zip(stands)
+            {
+                self.feeds.erasures.checks.delete_application(
+                    application,
+                    Some(case_ref),
+                    self.work,
+                )?;
+            }
             let why = if write.closes { NoEffect::TakenBack } else { NoEffect::Recorded };
             statements.push(stands.unwrap_or(StatementId([0; 32])));
             outcomes.push(if item.is_repeat {
@@ -87,6 +96,10 @@ impl Executor<'_, '_> {
         if let Some(tag) = write.upholds_until.and(SubjectTag::from_slice(&item.subject)) {
             keep_upheld(number, tag, self.work);
         }
+        if let Some(tag) = SubjectTag::from_slice(&item.subject).filter(|_| write.withdraws_consent)
+        {
+            withdraw_consent(number, tag, self.work);
+        }
         let (row, now) =
             (reader(self.feeds, self.work).loan_row(number)?, Some(self.work.now.micros()));
         if let Some(mut row) =
@@ -95,6 +108,7 @@ impl Executor<'_, '_> {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
             if let Some(counted) = row.counted.as_mut().filter(|_| write.closes) {
                 counted.closed_at = now;
+                counted.is_unshared |= write.withdraws_consent;
             }
             self.work.draft.put(loan_key(number), &row);
         }

@@ -7,6 +7,7 @@ use interlock_record::{
 };
 
 use crate::charter::Charters;
+use crate::evidence::is_mistake;
 use crate::ledger::rows::{
     AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow, StoredRow as _,
 };
@@ -114,6 +115,9 @@ impl Feeds {
             {
                 self.own_flags.raised(flag.subject, position.time);
             }
+            if feed.member == self.own.member && subject.is_none() {
+                self.forget_mistaken_checks(&statement, work)?;
+            }
             if erasure.is_some() {
                 update_erased(id, &charters, work)?;
                 self.erasures.request_check();
@@ -129,6 +133,22 @@ impl Feeds {
         }
         if feed.member != self.own.member {
             self.forks.note_unnamed(feed, &kinds, work.now);
+        }
+        Ok(())
+    }
+
+    /// Removes the checks of an application, if this member's statement withdraws it as a mistake.
+    fn forget_mistaken_checks(
+        &mut self,
+        statement: &Statement,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        if let Statement::Withdraw(it) = statement
+            && is_mistake(it.cause)
+            && let Some(target) = target(&work.draft, it.statement)?
+            && let (TargetKind::Activity, Some(subject)) = (target.kind, target.subject)
+        {
+            self.erasures.checks.delete_application((subject, it.statement), None, work)?;
         }
         Ok(())
     }

@@ -1,10 +1,11 @@
 //! Destroys loan rows, and drops their past states, once their retention has passed.
-//! The same scan unpacks the rows of a member that no longer packs them.
+//! The same scan unpacks the rows of a member that no longer packs them, and links new loans to their checks.
 
 use interlock_record::{Span, StatementId, Time};
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use crate::ledger::{Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix};
+use crate::replica::replication::erasure::checks::link_check;
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::work::Work;
 
@@ -50,7 +51,10 @@ impl LoanExpiry {
             let unpacks = self.unpacks && row.is_packed();
             if row.expires_at(retention) <= now {
                 self.expired.push(key.clone());
-            } else if row.drop_expired_states(retention, now) || unpacks {
+                continue;
+            }
+            let is_linked = link_check(key, &mut row, work)?;
+            if row.drop_expired_states(retention, now) || unpacks || is_linked {
                 row.unpack(|_| unpacks);
                 work.draft.put(key.clone(), &row);
             }

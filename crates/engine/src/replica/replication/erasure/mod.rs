@@ -21,6 +21,7 @@ use crate::replica::replication::forks::Forks;
 use crate::replica::step::work::Work;
 
 mod aged;
+mod checks;
 mod destroy;
 mod holes;
 mod loans;
@@ -31,6 +32,7 @@ mod revival;
 
 pub use aged::activity_kept;
 pub(crate) use aged::note_expiry;
+pub(crate) use checks::forget_checks;
 pub(crate) use holes::{Hole, Witnesses, close_hole, holes_of, note_holes};
 pub(crate) use loans::destroy_loan;
 pub use queue::{destruction_begun, has_unqueued_destruction};
@@ -54,6 +56,7 @@ pub(crate) struct Erasures {
     next_checked: Option<StatementId>,
     ageing: aged::Ageing,
     loans: loans::LoanExpiry,
+    pub checks: checks::StoredChecks,
 }
 
 impl Erasures {
@@ -69,15 +72,17 @@ impl Erasures {
             || self.pending.is_indexing()
             || self.ageing.is_running()
             || self.loans.is_running()
+            || self.checks.is_expiring()
     }
 
-    /// Destroys some of the activities and loan rows that are too old.
+    /// Destroys some of the activities, checks and loan rows that are too old.
     pub(crate) fn destroy_expired(
         &mut self,
         charters: &Charters,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         self.ageing.step(work)?;
+        self.checks.expire(work)?;
         self.loans.step(charters.limits_at(work.horizon()).retention, work)
     }
 

@@ -1,7 +1,8 @@
 //! The inputs of a replica.
 
 use interlock_record::{
-    Digest, FeedId, MemberId, SubjectTag, VerifiedFork, VerifiedHeader, VerifiedRecord,
+    Digest, FeedId, MemberId, StatementId, SubjectTag, Time, VerifiedFork, VerifiedHeader,
+    VerifiedRecord,
 };
 
 use crate::charter::SignedCharter;
@@ -85,6 +86,10 @@ pub enum Input {
     },
     /// The platform looked somebody up for whom a measure waits, and who is not in the queue.
     LookedUp(SubjectTag),
+    /// Application checks that this member has answered.
+    Checks(Vec<crate::ledger::rows::CheckRow>),
+    /// Applications that no longer exist, each with the time up to which its checks are removed.
+    ForgetChecks(Vec<(SubjectTag, StatementId, Time)>),
     /// Proofs of equivocation have arrived, verified.
     Forks {
         /// The peer that sent them.
@@ -147,6 +152,10 @@ pub enum Input {
     },
     /// The counter has the items of the outbox up to this number.
     SentToCounter(u64),
+    /// Queues applications and loans in this member's feeds for the counter.
+    MoveActivity(Vec<crate::ledger::rows::MovedActivity>),
+    /// Changes the copies of this member's entries at the counter.
+    CounterCopies(crate::ledger::rows::CopyChanges),
     /// The open disputes of this member's entries at the counter.
     CounterDisputes(Vec<crate::ledger::rows::DisputeRow>),
     /// An operator acknowledges that the ledger has lost commits, for this reason.

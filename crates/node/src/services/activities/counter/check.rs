@@ -3,18 +3,20 @@
 use interlock_engine::ledger::rows::ActRow;
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{Published, Write};
-use interlock_record::{Measure, Time};
+use interlock_record::{ActivityKind, Measure, StatementId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Answer, CallResponse, Check};
-use interlock_wire::{time, v1};
+use interlock_wire::{time, timestamp, v1};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
 use super::super::check::Application;
 use super::{CounterSharing, entries};
+use crate::checks::{counted_row, new_row};
 use crate::counter::{Counter, unavailable};
 use crate::services::borrower::{Applicant, is_counted};
 use crate::services::person::Origin;
+use crate::services::responses::measure_number;
 
 impl CounterSharing<'_> {
     pub(super) async fn answer(
@@ -23,28 +25,44 @@ impl CounterSharing<'_> {
         application: Application,
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let (node, at) = (self.node, self.node.now());
-        let mut read = node.read_applicant(&application, at, |_, _, _| Ok(None)).await?;
+        let activity = &application.activity;
+        let (mut read, mut found) =
+            node.read_applicant(&application, at, |_, _, _| Ok(None)).await?;
         let most = self.most_for_person(&read.profile, at);
         let asked = self.ask(origin, &application, &read.profile, most).await;
         let (response, mut answer) = match asked {
             Ok(answered) => answered,
             // Released clients always accept an unrecorded application, and read absent counts as zero.
             Err(error) if application.allows_unknown_counts => {
-                return Ok(v1::CheckApplicationResponse {
+                let response = v1::CheckApplicationResponse {
                     not_recorded_reason: error.get_details_error_info().ok_or(error)?.reason,
                     complete: false,
                     counts_unknown: true,
                     ..node.decide_application(&application, read, at)
-                });
+                };
+                node.keep_check(
+                    new_row(at, None, activity.observed_at),
+                    &application,
+                    &found,
+                    &response,
+                );
+                return Ok(response);
             }
             Err(error) => return Err(error),
         };
+        let row = counted_row(node, self.counter, &answer, activity.id_type, activity.observed_at);
+        if response.known {
+            found.applications = self.possible_ids(&application, &read.profile);
+        }
+        // The response also shows a REVIEW that an exemption lifts.
+        answer.exempt.clear();
         for (identifier, measure, until) in self.counter.measures(&mut answer) {
             let is_shared =
                 read.profile.identifiers.get(identifier).is_some_and(|it| !it.is_document());
             let measure = if is_shared && until.is_none() { measure.min(most) } else { measure };
             read.profile.raise(identifier, measure, (at, until));
         }
+        node.add_hashed_placeholders(&read.profile, &mut answer.shared);
         let counted = answer.attributes.unwrap_or_default();
         let shared = answer.shared.into_iter().filter_map(|it| {
             Some(v1::SharedIdentifier {
@@ -52,7 +70,7 @@ impl CounterSharing<'_> {
                 ..it
             })
         });
-        Ok(v1::CheckApplicationResponse {
+        let mut response = v1::CheckApplicationResponse {
             counts: answer.counts,
             activity: response.id,
             known: response.known,
@@ -66,8 +84,25 @@ impl CounterSharing<'_> {
             }),
             activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
             shared_identifiers: shared.collect(),
+            counts_partial: answer.is_partial || node.counts_are_partial(),
+            counts_recovering: answer.is_recovering,
             ..node.decide_application(&application, read, at)
-        })
+        };
+        response.complete &= !response.counts_recovering;
+        node.keep_check(row, &application, &found, &response);
+        Ok(response)
+    }
+
+    /// The id that the application would have under each of the applicant's tags.
+    fn possible_ids(
+        &self,
+        application: &Application,
+        profile: &Profile,
+    ) -> Vec<(StatementId, SubjectTag)> {
+        let case = application.activity.case_ref.as_deref().unwrap_or_default();
+        let tags = profile.tags.iter().map(|it| it.tag);
+        let ids = self.counter.key.ids(self.node.me, ActivityKind::Applied, case, tags.clone());
+        ids.iter().filter_map(|id| StatementId::from_slice(id)).zip(tags).collect()
     }
 
     /// What an override or exemption on the applicant's document leaves of a shared identifier's REVIEW.
@@ -115,8 +150,7 @@ impl CounterSharing<'_> {
         let (mut person, mut shared) = (counter.key.person(&profile.identifiers), Vec::new());
         for ((index, sent), known) in (0..).zip(&mut person.identifiers).zip(&profile.identifiers) {
             sent.is_counted = is_counted(profile, known, activity.subject);
-            if (index as usize) < profile.given && known.id_type.is_some_and(|it| !it.is_document())
-            {
+            if (index as usize) < profile.given && node.is_linkable(known) {
                 shared.push(index);
             }
         }
@@ -127,25 +161,36 @@ impl CounterSharing<'_> {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);
             own.min(most_for_person) < Measure::Review
         });
-        let mut response = counter
-            .call(
-                node,
-                Operation::Check(Check { person: Some(person), application, shared, exempt }),
-            )
-            .await?;
+        let check = Check { person: Some(person), application, shared, exempt: exempt.clone() };
+        let mut response = counter.call(node, Operation::Check(check)).await?;
         let answer =
             response.answer.take().filter(|it| it.counts.is_some() && it.attributes.is_some());
-        Ok((
-            response,
-            answer.ok_or_else(|| unavailable("the counter has answered without counts"))?,
-        ))
+        let answer =
+            answer.ok_or_else(|| unavailable("the counter has answered without counts"))?;
+        Ok((response, Answer { exempt, ..answer }))
     }
 }
 
 impl Counter {
+    /// What an answer calls for under this member's current settings.
+    pub(crate) fn findings(&self, mut answer: Answer) -> v1::LastCheck {
+        let measure = self.measures(&mut answer).into_iter().map(|(_, measure, _)| measure).max();
+        v1::LastCheck {
+            at: Some(timestamp(interlock_wire::counter::time(answer.at))),
+            measure: measure_number(measure.unwrap_or(Measure::None)),
+            counts: answer.counts,
+            activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
+            shared_identifiers: answer
+                .shared
+                .into_iter()
+                .map(|it| v1::SharedIdentifier { index: 0, ..it })
+                .collect(),
+        }
+    }
+
     /// Applies this member's limits to an answer. Returns the measures, each with the index of its
     /// identifier and its end. The counter is not trusted with more than `REDUCE_LIMIT`.
-    pub(super) fn measures(&self, answer: &mut Answer) -> Vec<(usize, Measure, Option<Time>)> {
+    fn measures(&self, answer: &mut Answer) -> Vec<(usize, Measure, Option<Time>)> {
         let mut measures = Vec::new();
         for rule in &mut answer.rules {
             let Some(account) = &mut rule.account else { continue };

@@ -1,10 +1,11 @@
 //! What other services need of this member's entries at the counter: writes that name one by its id,
 //! its place in the queue of disputes, whether a loan runs, and what an undo removes.
 
+use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::replica::IdempotencyKey;
-use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag, hex};
+use interlock_engine::replica::{IdempotencyKey, activities_of_case, subject_evidence};
+use interlock_record::{ActivityKind, EraseGround, Outcome, Statement, SubjectTag, hex};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Entry, Undo, Update, time};
@@ -14,7 +15,7 @@ use tokio::time::{Instant, timeout};
 use tonic::Status;
 
 use super::CounterSharing;
-use crate::counter::{UnsealedEntry, undo_of};
+use crate::counter::{Counter, UnsealedEntry, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
 pub(super) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
@@ -31,8 +32,17 @@ pub(super) fn only_audited(act: &str, subject: SubjectTag, detail: String) -> Co
 impl CounterSharing<'_> {
     pub(super) fn item(&self, entry: &Entry, action: Action, detail: &str) -> CounterWriteItem {
         let owned = self.counter.key.open(self.node.me, entry);
+        let deletes = match action {
+            Action::Close(cause) => v1::WithdrawCause::try_from(cause)
+                .is_ok_and(|it| it.try_into().is_ok_and(is_mistake)),
+            _ => matches!(action, Action::Erase(_)),
+        };
         CounterWriteItem {
             id: entry.id.clone(),
+            deleted_application: owned
+                .as_ref()
+                .filter(|_| deletes && entry.kind() == v1::ActivityKind::Applied)
+                .map(|it| it.case_ref.clone()),
             subject: owned.as_ref().map(|it| it.subject.0.to_vec()).unwrap_or_default(),
             is_repeat: matches!(action, Action::Close(cause) if !entry.is_closed_by(cause.try_into().unwrap_or_default())),
             update: Some(encoded(entry.id.clone(), action)),
@@ -52,6 +62,7 @@ impl WriteContext {
         let Some(id) = statement.target().filter(|it| it.is_of_counter()) else { return Ok(None) };
         let Some(counter) = self.counter()? else { return Ok(None) };
         let mut write = CounterWrite {
+            withdraws_consent: matches!(statement, Statement::Erase(it) if it.ground == EraseGround::ConsentWithdrawn),
             act: statement.kind().to_ascii_uppercase(),
             closes: matches!(statement, Statement::Withdraw(_) | Statement::Erase(_)),
             ..CounterWrite::default()
@@ -66,6 +77,7 @@ impl WriteContext {
                 format!("this member has no entry {id} at the counter"),
             )
         })?;
+        let is_answered = self.has_answer_from_feeds(counter, &entry, statement).await?;
         let (now, is_loan) = (self.now(), entry.kind() == v1::ActivityKind::Granted);
         let (action, detail) = match statement {
             Statement::Withdraw(it) => (
@@ -73,6 +85,9 @@ impl WriteContext {
                 format!("cause {}", it.cause),
             ),
             Statement::Erase(it) => (Action::Erase(true), format!("ground {}", it.ground)),
+            Statement::Resolve(it) if is_answered => {
+                (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
+            }
             Statement::Resolve(it) => {
                 let open = entry.open_dispute(now.micros()).ok_or_else(|| {
                     refusal(ErrorReason::NoSuchDispute, "no dispute of this entry is open")
@@ -94,6 +109,30 @@ impl WriteContext {
         };
         write.items.push(CounterSharing { node: self, counter }.item(&entry, action, &detail));
         Ok(Some(write))
+    }
+
+    /// Whether a statement repeats the answer of an entry that is also in the feeds. The queue lists both
+    /// disputes, and a caller may answer both, although the answer in the feeds settles the entry too.
+    async fn has_answer_from_feeds(
+        &self,
+        counter: &Counter,
+        entry: &Entry,
+        statement: &Statement,
+    ) -> Result<bool, Status> {
+        let (Statement::Resolve(answer), Some(dispute)) = (statement, &entry.dispute) else {
+            return Ok(false);
+        };
+        let is_same = dispute.outcome == i32::from(answer.outcome.number());
+        let Some(owned) = counter.key.open(self.me, entry).filter(|_| is_same) else {
+            return Ok(false);
+        };
+        let node = self.clone();
+        read_store(move || {
+            let known = subject_evidence(&node.store, &node.charters.now(), owned.subject)?;
+            let case = (owned.subject, owned.case_ref.as_str());
+            Ok(!activities_of_case(&known, node.me, case).is_empty())
+        })
+        .await
     }
 
     /// Whether the replica will answer a request from its earlier attempt.

@@ -5,6 +5,7 @@
 mod check;
 mod entries;
 mod person;
+mod switch;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -77,10 +78,9 @@ impl Sharing for CounterSharing<'_> {
         }
         let found = self.find(entries.iter().map(|(_, it)| it.ids.clone()).collect()).await?;
         let (mut items, mut added) = (Vec::new(), BTreeSet::new());
-        let disproved = self.disproved_copies(&drafts).await?;
-        for (((activity, draft), same), disproved) in entries.into_iter().zip(found).zip(disproved)
-        {
-            if let Some(id) = disproved {
+        let barred = self.barred(&drafts).await?;
+        for (((activity, draft), same), barred) in entries.into_iter().zip(found).zip(barred) {
+            if let Some(id) = barred {
                 items.push(CounterWriteItem {
                     id: id.0.to_vec(),
                     is_repeat: true,
@@ -98,7 +98,7 @@ impl Sharing for CounterSharing<'_> {
                 id,
                 subject: activity.subject.0.to_vec(),
                 update: is_news.then(|| encoded(Vec::new(), Action::Record(draft))),
-                loan: None,
+                ..CounterWriteItem::default()
             });
         }
         let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
@@ -146,7 +146,7 @@ impl Sharing for CounterSharing<'_> {
             act: "WITHDRAW".to_owned(),
             is_audited: cause == WithdrawCause::Error,
             closes: true,
-            upholds_until: None,
+            ..CounterWrite::default()
         };
         let (done, _) = self
             .node
@@ -282,15 +282,22 @@ impl CounterSharing<'_> {
             .collect())
     }
 
-    async fn disproved_copies(&self, drafts: &[Draft]) -> Result<Vec<Option<StatementId>>, Status> {
+    /// For each activity that a dispute in the feeds or withdrawn consent has ended, the id that it had.
+    async fn barred(&self, drafts: &[Draft]) -> Result<Vec<Option<StatementId>>, Status> {
         let named: Vec<_> =
             drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
-        let node = self.node.clone();
-        let find = move |(statement, tags)| match statement {
-            Statement::Activity(it) => {
-                node.evidence_reader(&node.charters.now()).disproved_copy(&it, tags)
+        let (node, key) = (self.node.clone(), self.counter.key.clone());
+        let find = move |(statement, tags): (Statement, Vec<_>)| {
+            let Statement::Activity(activity) = statement else { return Ok(None) };
+            let charters = node.charters.now();
+            let reader = node.evidence_reader(&charters);
+            if let (ActivityKind::Granted, Some(number)) = (activity.kind, &activity.case_ref)
+                && reader.lacks_consent(number, tags.iter().copied())?
+            {
+                let ids = key.ids(node.me, activity.kind, number, [activity.subject].into_iter());
+                return Ok(StatementId::from_slice(&ids[0]));
             }
-            _ => Ok(None),
+            reader.disproved_copy(&activity, tags)
         };
         read_store(move || named.into_iter().map(find).collect()).await
     }

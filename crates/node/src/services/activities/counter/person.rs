@@ -1,30 +1,36 @@
 //! What explanations, cases, notices and reports show of the counter: this member's own entries and
-//! disputes, and the answer that it last received. None of them asks about other lenders.
+//! disputes, and its stored checks, which it also has without a counter. None of them asks
+//! about other lenders.
 
 use std::collections::BTreeMap;
 
+use interlock_engine::ledger::rows::CheckRow;
 use interlock_engine::local::{IdentifierTags, Mode};
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::{Answer, CallResponse, DisputeTotal, Entry, time};
+use interlock_wire::counter::{CallResponse, DisputeTotal, Entry, time};
 use interlock_wire::{timestamp, v1};
 use tonic::Status;
 
+use crate::checks::{findings_of, reasons};
 use crate::counter::{Counter, UnsealedEntry, unavailable};
-use crate::services::ReadContext;
 use crate::services::borrower::Borrower;
-use crate::services::responses::measure_number;
+use crate::services::{ReadContext, read_store};
 
 /// How many pages of this member's disputes are read.
 const MAX_DISPUTE_PAGES: usize = 1_024;
 
-/// The default is what a member without a counter has.
+/// A member without a counter has only `checks`.
 #[derive(Debug, Default)]
 pub(in crate::services) struct CountedPerson {
-    /// Why the rest is unknown.
+    /// Why the counter's part is unknown.
     pub error: Option<Status>,
-    pub last_check: Option<v1::LastCheck>,
+    uses_counter: bool,
+    /// The stored checks, the oldest first.
+    pub checks: Vec<CheckRow>,
+    /// The counter's copy of the last answer, judged by today's settings. The node may lack that check.
+    last_answer: Option<v1::LastCheck>,
     pub activities: Vec<v1::RecordedActivity>,
     pub disputes: Vec<v1::DisputeHistory>,
     /// The numbers of the loans that run.
@@ -33,25 +39,30 @@ pub(in crate::services) struct CountedPerson {
 
 impl ReadContext {
     pub(in crate::services) async fn counted_person(&self, borrower: &Borrower) -> CountedPerson {
+        let (node, borrower, mut checks) = (self.clone(), borrower.clone(), Vec::new());
         let read = async {
+            let stored = read_store(move || {
+                let mut borrower = node.expand(borrower)?;
+                IdentifierTags::retain_personal(&mut borrower.identifiers);
+                let tags: Vec<_> = borrower.tags().collect();
+                Ok((borrower, node.checks.read(&node, &tags)?))
+            });
+            let (borrower, rows) = stored.await?;
+            checks = rows;
             let Some(counter) = self.counter()?.filter(|_| self.settings.mode != Mode::Simulated)
             else {
                 return Ok(CountedPerson::default());
             };
-            let mut borrower = self.with_customer(borrower.clone()).await?;
-            // Beside a document, what is stored under a phone, card or device may be a stranger's.
-            if borrower.identifiers.iter().any(IdentifierTags::is_document) {
-                borrower.identifiers.retain(|it| it.is_document() || it.id_type.is_none());
-            }
             let response = counter
                 .call(self, Operation::Read(counter.key.person(&borrower.identifiers)))
                 .await?;
             Ok(self.own_view_of(counter, borrower.preferred().current, response))
         };
-        Box::pin(read).await.unwrap_or_else(|error| CountedPerson {
+        let counted = Box::pin(read).await.unwrap_or_else(|error| CountedPerson {
             error: Some(error),
             ..CountedPerson::default()
-        })
+        });
+        CountedPerson { checks, uses_counter: self.uses_counter(), ..counted }
     }
 
     /// The disputes that this member has opened at the counter, by the borrower's pseudonym.
@@ -138,8 +149,8 @@ impl ReadContext {
                 closed_at: entry.closed_at.map(|at| timestamp(time(at))),
             });
         }
-        let last_check = answer.map(|it| last_check(counter, it));
-        CountedPerson { error: None, last_check, activities, disputes, running: Some(running) }
+        let (last_answer, running) = (answer.map(|it| counter.findings(it)), Some(running));
+        CountedPerson { last_answer, activities, disputes, running, ..CountedPerson::default() }
     }
 }
 
@@ -150,23 +161,45 @@ impl CountedPerson {
         explanation: &mut v1::ExplainResponse,
         at: Option<Time>,
     ) {
-        let is_known = |it: &v1::LastCheck| {
-            at.is_none_or(|at| it.at.and_then(|it| interlock_wire::time(&it).ok()) <= Some(at))
-        };
-        let Some(part) = &mut explanation.counter else { return };
-        part.problem = self.error.as_ref().map(|it| it.message().to_owned()).unwrap_or_default();
-        part.last_check = self.last_check.clone().filter(is_known);
-        if let Some(borrower) = &mut explanation.borrower {
-            borrower.last_check = part.last_check.as_ref().and_then(reasons);
-            if at.is_none() {
-                self.tell(borrower);
-            }
+        if let Some(part) = &mut explanation.counter {
+            part.problem =
+                self.error.as_ref().map(|it| it.message().to_owned()).unwrap_or_default();
+            part.last_check = self.last_check(at);
         }
+        match &mut explanation.borrower {
+            Some(borrower) if at.is_none() => self.tell(borrower),
+            Some(borrower) => borrower.last_check = self.check_reasons(borrower, at),
+            None => {}
+        }
+    }
+
+    /// The last stored check up to `at` that had counts.
+    fn last_row(&self, at: Option<Time>) -> Option<&CheckRow> {
+        let until = at.unwrap_or(Time::MAX).micros();
+        self.checks.iter().rfind(|it| it.findings.is_some() && it.summary.at <= until)
+    }
+
+    fn last_check(&self, at: Option<Time>) -> Option<v1::LastCheck> {
+        let stored = self.last_row(at);
+        let is_missing = |answer: &v1::LastCheck| {
+            let answered = answer.at.and_then(|it| interlock_wire::time(&it).ok());
+            stored.map(|it| time(it.summary.at)) < answered
+                && at.is_none_or(|at| answered <= Some(at))
+        };
+        self.last_answer.clone().filter(is_missing).or_else(|| findings_of(stored?))
+    }
+
+    fn check_reasons(&self, part: &v1::BorrowerPart, at: Option<Time>) -> Option<v1::CheckReasons> {
+        // Activity in the feeds restricts the account too, and the letter then gives that reason already.
+        let answered = self.last_row(at).and_then(|it| it.summary.measure);
+        let is_unexplained =
+            part.activities.is_empty() && answered > Some(part.measure.unsigned_abs());
+        reasons(&self.last_check(at).filter(|_| self.uses_counter || is_unexplained)?)
     }
 
     /// Adds what the borrower may see: the reasons, but not how many others have used an identifier.
     pub(in crate::services) fn tell(&self, part: &mut v1::BorrowerPart) {
-        part.last_check = self.last_check.as_ref().and_then(reasons);
+        part.last_check = self.check_reasons(part, None);
         if !self.activities.is_empty() {
             part.scored_history.get_or_insert_default().has_activity = true;
         }
@@ -180,38 +213,6 @@ impl CountedPerson {
             ..Default::default()
         }));
     }
-}
-
-fn last_check(counter: &Counter, mut answer: Answer) -> v1::LastCheck {
-    let measure = counter.measures(&mut answer).into_iter().map(|(_, measure, _)| measure).max();
-    v1::LastCheck {
-        at: Some(timestamp(time(answer.at))),
-        measure: measure_number(measure.unwrap_or(Measure::None)),
-        counts: answer.counts,
-        activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
-        shared_identifiers: answer
-            .shared
-            .into_iter()
-            .map(|it| v1::SharedIdentifier { index: 0, ..it })
-            .collect(),
-    }
-}
-
-fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
-    let mut shared_id_types: Vec<_> =
-        check.shared_identifiers.iter().filter(|it| it.review).map(|it| it.id_type).collect();
-    shared_id_types.sort_unstable();
-    shared_id_types.dedup();
-    (check.measure() != v1::Measure::None).then(|| v1::CheckReasons {
-        at: check.at,
-        activities: check
-            .activities
-            .iter()
-            .filter(|it| it.measure == check.measure)
-            .copied()
-            .collect(),
-        shared_id_types,
-    })
 }
 
 fn history(

@@ -348,12 +348,14 @@ impl ReadContext {
             explained.decision.unwrap_or_default();
         let mut text = text(&borrower, language, &self.time_zone);
         if let Some(error) = &counted.error {
-            text = format!("{text}\n{}", msg!(notice_check_unknown).text(language));
+            let (note, omitted) = if borrower.last_check.is_some() {
+                (msg!(notice_disputes_unknown), "disputes of applications and loans")
+            } else {
+                (msg!(notice_check_unknown), "the last application check")
+            };
+            text = format!("{text}\n{}", note.text(language));
             if warning.is_empty() {
-                warning = format!(
-                    "the notice omits the last application check, because {}",
-                    error.message()
-                );
+                warning = format!("the notice omits {omitted}, because {}", error.message());
             }
         }
         Ok(v1::GetNoticeResponse {

@@ -7,7 +7,7 @@ use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
 use crate::replica::step::interface::LoanReport;
 
 /// The most states kept for a loan, and the most hashes of past corrections. The oldest are dropped.
-const MAX_STATES: usize = 400;
+pub(in crate::replica::member::loans) const MAX_STATES: usize = 400;
 
 impl MergedLoan {
     /// Adds a report's state to the history. An existing state yields only to a correction, or to a

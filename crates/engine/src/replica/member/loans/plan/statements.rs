@@ -68,6 +68,9 @@ impl Planner<'_> {
             derived.statements.clear();
             derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
         }
+        if self.settings.uses_counter {
+            derived.caveat = derived.caveat.or(loan.follow_consent(number, self.reader)?);
+        }
         Ok((derived, simulated))
     }
 

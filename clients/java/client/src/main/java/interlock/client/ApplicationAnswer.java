@@ -72,6 +72,16 @@ public final class ApplicationAnswer extends ApplicantAnswer {
     return !response.hasCounts();
   }
 
+  /** Whether some lenders' applications and loans may be missing from the counts. */
+  public boolean areCountsPartial() {
+    return response.getCountsPartial();
+  }
+
+  /** Whether the counter is restoring lost entries. The answer is then not complete. */
+  public boolean areCountsRecovering() {
+    return response.getCountsRecovering();
+  }
+
   /** With a counter: the policy's activity rules that the applicant meets. */
   public List<MetRule> metRules() {
     return Wire.list(response.getActivitiesList(), MetRule::new);

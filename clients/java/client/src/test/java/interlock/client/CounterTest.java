@@ -135,6 +135,7 @@ class CounterTest {
       assertTrue(answer.areCountsUnknown() && answer.fallback().orElseThrow().isCounterFailure());
       assertTrue(answer.counts().isEmpty() && answer.attributes().isEmpty());
       assertFalse(answer.isComplete() || answer.isRecorded());
+      assertFalse(answer.areCountsPartial() || answer.areCountsRecovering());
     }
   }
 

@@ -1,0 +1,83 @@
+//! Whether the charter, the other members and the counter's instances agree with this node.
+
+use interlock_client::Client;
+use interlock_engine::charter::CounterTerms;
+use interlock_i18n::msg;
+use interlock_wire::v1;
+
+use super::finding::{Finding, see};
+use super::site::Site;
+use crate::chain::Chain;
+use crate::clock::now;
+use crate::manual;
+use crate::times::LocalTime;
+
+pub(super) async fn check(
+    node: &Client,
+    site: &Site<'_>,
+    status: &v1::GetStatusResponse,
+    findings: &mut Vec<Finding>,
+) {
+    // The token may not be allowed to read the charter.
+    if let Ok(chain) = Chain::fetch(node).await {
+        findings.extend(compare_with_charter(chain.charters.counter(), status));
+    }
+    if status.counts_partial {
+        let (what, why) = (msg!(doctor_counts_partial), msg!(doctor_counts_partial_why));
+        findings.push(Finding::warning(
+            "COUNTS_PARTIAL",
+            what,
+            why,
+            see(manual::COUNTER_IN_CHARTER),
+        ));
+    }
+    // A node of release 0.3.0 reports neither its configured counter nor the history.
+    if status.configured_counter.is_some()
+        && status.counter.iter().any(|it| it.problem.is_empty() && !it.keeps_history)
+    {
+        let (what, why) =
+            (msg!(doctor_counter_cannot_recover), msg!(doctor_counter_cannot_recover_why));
+        findings.push(Finding::note(
+            "COUNTER_HISTORY",
+            what,
+            why,
+            msg!(doctor_counter_cannot_recover_fix),
+        ));
+    }
+    // A counter that cannot be used at all has a finding of its own.
+    if !site.config.local.simulated && status.counter.iter().all(|it| it.problem.is_empty()) {
+        findings
+            .extend(status.configured_counter.iter().flat_map(|it| &it.instances).map(instance));
+    }
+}
+
+fn compare_with_charter(
+    terms: Option<CounterTerms>,
+    status: &v1::GetStatusResponse,
+) -> Option<Finding> {
+    const CHECK: &str = "COUNTER_CHARTER";
+    let (configured, fix) = (status.configured_counter.as_ref(), see(manual::COUNTER_IN_CHARTER));
+    let Some(terms) = terms else {
+        if status.counter.is_none() {
+            return configured.map(|_| Finding::good(CHECK, msg!(doctor_counter_waits)));
+        }
+        let (what, why) = (msg!(doctor_counter_unnamed), msg!(doctor_counter_unnamed_why));
+        return Some(Finding::note(CHECK, what, why, fix));
+    };
+    let from = LocalTime(terms.from).to_string();
+    if terms.from > now() && configured.is_none_or(|it| it.key_check != terms.key_check.0) {
+        let what = msg!(doctor_counter_unprepared, from);
+        return Some(Finding::warning(CHECK, what, msg!(doctor_counter_unprepared_why), fix));
+    }
+    status.counter.is_none().then(|| Finding::good(CHECK, msg!(doctor_counter_starts, from)))
+}
+
+fn instance(instance: &v1::CounterInstance) -> Finding {
+    const CHECK: &str = "COUNTER_INSTANCES";
+    let address = instance.address.as_str();
+    if instance.problem.is_empty() {
+        return Finding::good(CHECK, msg!(doctor_counter_instance_up, address));
+    }
+    let (what, why) = (msg!(doctor_counter_instance_down, address), msg!(doctor_instance_why));
+    Finding::warning(CHECK, what, why, see(manual::COUNTER_UNUSABLE)).saying(&instance.problem)
+}

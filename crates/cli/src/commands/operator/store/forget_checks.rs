@@ -1,0 +1,43 @@
+//! `interlock store forget-checks`.
+
+use std::fmt;
+
+use clap::Args;
+use serde::Serialize;
+
+use crate::commands::operator::config_args::ConfigArgs;
+use crate::exit::{Exit, Failure};
+use crate::output::{Output, counted};
+
+/// Delete a stopped node's application checks before you roll back to 0.3.0.
+///
+/// That release would never delete them, and would write them to backups unencrypted. The node's
+/// copies of its entries at the counter are deleted too. Run this command as the node's user.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  sudo -u interlock interlock store forget-checks --config /etc/interlock/node.toml")]
+pub(crate) struct ForgetChecks {
+    #[command(flatten)]
+    config: ConfigArgs,
+}
+
+#[derive(Debug, Serialize)]
+struct Deleted {
+    rows: usize,
+}
+
+impl ForgetChecks {
+    pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let config = interlock_node::Config::load(self.config.path())
+            .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+        output.result(&Deleted { rows: interlock_node::forget_checks(&config)? })?;
+        Ok(Exit::Done)
+    }
+}
+
+impl fmt::Display for Deleted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "deleted {}", counted(self.rows, "row"))
+    }
+}

@@ -1,0 +1,63 @@
+//! `interlock activity switch`.
+
+use std::fmt;
+
+use clap::Args;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use crate::client::{NodeArgs, ReasonArgs};
+use crate::exit::Exit;
+use crate::output::Output;
+
+/// Send your applications and loans from the feeds to the counter.
+///
+/// Run this once your node has started to use the counter. Dates, journeys and open disputes are
+/// kept. It is safe to run it again, for example after an interruption.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock activity switch")]
+pub(crate) struct Switch {
+    #[command(flatten)]
+    audit: ReasonArgs,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Default, Serialize)]
+struct Moved {
+    applications: u64,
+    loans: u64,
+    disputes: u64,
+    skipped: u64,
+}
+
+impl Switch {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let node = self.audit.attach(&self.node.connect().await?);
+        let (mut request, mut moved) = (v1::MoveActivityRequest::default(), Moved::default());
+        loop {
+            let page = node.call(&request).await?;
+            moved.applications += u64::from(page.applications);
+            moved.loans += u64::from(page.loans);
+            moved.disputes += u64::from(page.disputes);
+            moved.skipped += u64::from(page.skipped);
+            if page.next_page_token.is_empty() {
+                output.result(&moved)?;
+                return Ok(Exit::Done);
+            }
+            request.page_token = page.next_page_token;
+        }
+    }
+}
+
+impl fmt::Display for Moved {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { applications, loans, disputes, skipped } = self;
+        writeln!(f, "applications sent  {applications}")?;
+        writeln!(f, "loans sent         {loans}")?;
+        writeln!(f, "disputes sent      {disputes}")?;
+        write!(f, "skipped            {skipped}")
+    }
+}

@@ -1,0 +1,185 @@
+//! What an instance is started from, and how that is compared with the stored settings.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use interlock_engine::charter::{Charters, file};
+use interlock_node::system::clock::Clock;
+use interlock_record::{Digest, MemberId, Signer, Span};
+use interlock_wire::counter::Recovery;
+use prost::Message as _;
+
+use crate::recovery;
+use crate::store::{HISTORY_SCHEMA, Query, Settings, Store, StoreError};
+use crate::transaction::{Consortium, Transaction};
+
+/// What an instance is started from.
+#[derive(Clone)]
+pub struct Options {
+    /// The text of the consortium's charter file. Nodes offer the later versions.
+    pub charter: String,
+    /// The check value of the lenders' counter key.
+    pub key_check: Digest,
+    /// The key by which nodes recognise the counter.
+    pub signer: Arc<dyn Signer>,
+    /// The store, which all instances share.
+    pub store: Store,
+    /// Budgets, retention and recovery.
+    pub limits: Limits,
+    /// The clock for certificates. Entries get the store's time, unless this clock is stepped.
+    pub clock: Clock,
+}
+
+/// The limits that the operator sets.
+#[derive(Debug, Clone)]
+pub struct Limits {
+    /// How many identifiers a member may ask about in a day.
+    pub daily_budget: u64,
+    /// The members that have another budget.
+    pub budgets: BTreeMap<MemberId, u64>,
+    /// How many entries a member may add in a day, apart from checks.
+    pub daily_entries: u64,
+    /// How long questions stay in the log.
+    pub log_retention: Span,
+    /// How many identifiers a member may name in disputes in a day, once its budget is used.
+    pub dispute_allowance: u64,
+    /// Whether to raise the database to schema 2, with which members can restore it. A charter that names
+    /// the counter implies it.
+    pub history: bool,
+    /// How long answers are incomplete at most after a loss.
+    pub recovery_window: Span,
+    /// Whether to accept copies that this signing key has not authenticated.
+    pub accept_unproven: bool,
+    /// How long the tables must be missing before a running instance creates them. A restore may be starting.
+    pub empty_grace: Duration,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            daily_budget: 20_000,
+            budgets: BTreeMap::new(),
+            daily_entries: 50_000_000,
+            log_retention: Span::from_days(1_095),
+            dispute_allowance: 200,
+            history: true,
+            recovery_window: Span::from_secs(15 * 60),
+            accept_unproven: false,
+            empty_grace: Duration::from_secs(60),
+        }
+    }
+}
+
+impl Limits {
+    /// A member's daily budget.
+    pub fn budget_of(&self, member: MemberId) -> u64 {
+        self.budgets.get(&member).copied().unwrap_or(self.daily_budget)
+    }
+}
+
+impl Options {
+    /// Creates the tables, unless this counter's exist. An instance does not start without them, because an
+    /// empty database in place of the right one would answer every check with zero.
+    ///
+    /// # Errors
+    /// When the charter is invalid, the store fails, or it holds another counter.
+    pub async fn initialise(&self) -> anyhow::Result<()> {
+        if !self.is_initialised().await? {
+            self.create_tables(&self.charter, self.clock.now().micros(), None).await?;
+        }
+        Ok(self.stored().await.map(drop)?)
+    }
+
+    /// As [`Self::initialise`], for an empty or restored database. Answers are then incomplete until the
+    /// members have confirmed their entries.
+    ///
+    /// # Errors
+    /// As [`Self::initialise`].
+    pub async fn initialise_after_loss(&self) -> anyhow::Result<()> {
+        let (now, window) =
+            (self.store.stamps().next(self.clock.now().micros()), self.limits.recovery_window);
+        if !self.is_initialised().await? {
+            let recovery = recovery::begin(&read_charters(&self.charter)?, now, window);
+            return Ok(self.create_tables(&self.charter, now, Some(&recovery)).await?);
+        }
+        self.store.add_history().await?;
+        loop {
+            let mut rows = Transaction::new(Arc::new(self.stored().await?));
+            rows.now = now;
+            rows.begin_recovery(now, window);
+            let commit = rows.finish().context("the recovery has not changed")?;
+            if self.store.commit(commit).await?.is_some() {
+                return Ok(());
+            }
+        }
+    }
+
+    pub(crate) async fn create_tables(
+        &self,
+        file: &str,
+        created_at: i64,
+        recovery: Option<&Recovery>,
+    ) -> Result<(), StoreError> {
+        let charters = read_charters(file).map_err(unusable)?;
+        let schema =
+            if recovery.is_some() || self.wants_history(&charters) { HISTORY_SCHEMA } else { 1 };
+        let settings = Settings {
+            revision: 1,
+            created_at,
+            identity: [&[schema][..], &charters.consortium().0, &self.key_check.0].concat(),
+            charters: file.to_owned(),
+            recovery: recovery.map(Recovery::encode_to_vec),
+        };
+        self.store.initialise(settings).await
+    }
+
+    pub(crate) fn wants_history(&self, charters: &Charters) -> bool {
+        self.limits.history || charters.counter().is_some()
+    }
+
+    /// Whether this counter's tables exist.
+    ///
+    /// # Errors
+    /// When the store fails, or holds another counter.
+    pub async fn is_initialised(&self) -> Result<bool, StoreError> {
+        match self.stored().await {
+            Err(StoreError::NotInitialised) => Ok(false),
+            stored => stored.map(|_| true),
+        }
+    }
+
+    pub(crate) async fn stored(&self) -> Result<Consortium, StoreError> {
+        let settings = self.store.read(&Query::default()).await?.settings;
+        self.verify(settings.ok_or(StoreError::NotInitialised)?)
+    }
+
+    pub(crate) fn verify(&self, settings: Settings) -> Result<Consortium, StoreError> {
+        let Settings { revision, created_at, identity, charters: file, recovery } = settings;
+        let Some(schema @ 1..=HISTORY_SCHEMA) = identity.first().copied() else {
+            return Err(unusable("its schema needs a newer version of Interlock"));
+        };
+        let consortium = read_charters(&self.charter).map_err(unusable)?.consortium();
+        for (part, expected, why) in [
+            (1..33, consortium.0, "it belongs to another consortium"),
+            (33..65, self.key_check.0, "it was set up with another key_check"),
+        ] {
+            if identity.get(part) != Some(&expected[..]) {
+                return Err(unusable(why));
+            }
+        }
+        let charters = read_charters(&file).map_err(unusable)?;
+        let recovery = Recovery::decode(&recovery.unwrap_or_default()[..]).map_err(unusable)?;
+        Ok(Consortium { schema, revision, created_at, charters, file, recovery })
+    }
+}
+
+fn unusable(why: impl std::fmt::Display) -> StoreError {
+    StoreError::Unusable(why.to_string())
+}
+
+pub(crate) fn read_charters(text: &str) -> anyhow::Result<Charters> {
+    let (first, later) = file::read("the charter", text)?;
+    Ok(Charters::first(first).with_all("the charter", &later)?)
+}

@@ -1,0 +1,79 @@
+//! The index rows that keep an old copy from reviving a deleted entry. They have no pseudonym.
+
+use interlock_engine::replica::activity_kept;
+use interlock_record::ActivityKind;
+use interlock_wire::counter::{MAX_BATCH, Tombstone};
+
+use crate::index;
+use crate::store::{Query, Range};
+use crate::transaction::Transaction;
+
+/// No entry lasts longer.
+const KEPT: i64 = activity_kept(ActivityKind::Granted).micros();
+/// The prefix of the rows that order the tombstones by time. Their values are the tombstones' keys.
+const BY_TIME: &[u8] = b"x";
+
+/// A page of a member's tombstones, by id.
+pub(crate) fn page(member: &str, from: &[u8]) -> Range {
+    Range { prefix: key(member, &[]), from: from.to_vec(), limit: MAX_BATCH }
+}
+
+/// The row of one tombstone.
+pub(crate) fn of_entry(member: &str, id: &[u8]) -> Range {
+    only(key(member, id))
+}
+
+pub(crate) fn read((key, value): (&[u8], &[u8])) -> Tombstone {
+    Tombstone { id: index::id_of(key).to_vec(), at: time_in(value) }
+}
+
+impl Transaction {
+    /// An entry's tombstone, if it has been read.
+    pub(crate) fn tombstone(&self, member: &str, id: &[u8]) -> Option<Tombstone> {
+        self.range(&of_entry(member, id)).pop().map(read)
+    }
+
+    pub(crate) fn put_tombstone(&mut self, member: &str, Tombstone { id, at }: &Tombstone) {
+        let (key, time) = (key(member, id), at.to_be_bytes());
+        self.commit.index.insert([BY_TIME, &time, &key].concat(), Some(key.clone()));
+        self.commit.index.insert(key, Some(time.to_vec()));
+        self.touched.deleted.insert((member.to_owned(), id.clone()), *at);
+    }
+
+    pub(crate) fn want_expired_tombstones(&self, query: &mut Query) {
+        query.ranges.insert(oldest());
+        query.ranges.extend(self.expired_tombstones().into_iter().map(|(_, it)| it));
+    }
+
+    pub(crate) fn expire_tombstones(&mut self) {
+        for (by_time, tombstone) in self.expired_tombstones() {
+            // The entry may have been recorded and deleted again since.
+            if self.range(&tombstone).iter().any(|(_, at)| time_in(at) + KEPT <= self.now) {
+                self.commit.index.insert(tombstone.prefix, None);
+            }
+            self.commit.index.insert(by_time, None);
+        }
+    }
+
+    fn expired_tombstones(&self) -> Vec<(Vec<u8>, Range)> {
+        let rows = self.range(&oldest()).into_iter();
+        let expired = rows.filter(|(key, _)| time_in(&key[BY_TIME.len()..]) + KEPT <= self.now);
+        expired.map(|(key, value)| (key.to_vec(), only(value.to_vec()))).collect()
+    }
+}
+
+fn key(member: &str, id: &[u8]) -> Vec<u8> {
+    [&b"t"[..], member.as_bytes(), &[0], id].concat()
+}
+
+const fn only(key: Vec<u8>) -> Range {
+    Range { prefix: key, from: Vec::new(), limit: 1 }
+}
+
+fn oldest() -> Range {
+    Range { prefix: BY_TIME.to_vec(), from: Vec::new(), limit: MAX_BATCH }
+}
+
+fn time_in(bytes: &[u8]) -> i64 {
+    bytes.first_chunk().copied().map_or(0, i64::from_be_bytes)
+}

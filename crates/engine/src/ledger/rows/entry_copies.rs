@@ -1,0 +1,53 @@
+//! The keys of this member's copies of its entries at the counter, in the column `retention`. The values
+//! are in the counter's protocol, so only the node reads them.
+
+use std::collections::BTreeMap;
+
+/// Changes of the copies that are committed together.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct CopyChanges {
+    /// The new values by key. `None` removes a row.
+    pub rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// The keys whose old values must leave the disk.
+    pub purged: Vec<Vec<u8>>,
+    /// The keys of the loans to send again.
+    pub loans: Vec<Vec<u8>>,
+    /// The keys of the loans whose entries were deleted after the backup that the node runs on, and when, µs.
+    pub deleted_loans: Vec<(Vec<u8>, i64)>,
+}
+
+/// The kinds of rows.
+#[derive(Debug, Clone, Copy)]
+pub enum CopyKey {
+    /// The copies under a pseudonym.
+    Entries,
+    /// The pseudonym of an entry, by its id.
+    Subject,
+    /// How far copying and resending have come.
+    Progress,
+    /// A batch of marks that the counter has yet to confirm.
+    Marks,
+    /// When an entry was deleted, by its id.
+    Tombstone,
+    /// The mark up to which the node has all changes.
+    Cursor,
+}
+
+impl CopyKey {
+    /// What the keys begin with, or the whole key of a single row.
+    pub const fn prefix(self) -> &'static [u8] {
+        match self {
+            Self::Entries => &[0xff, 6],
+            Self::Subject => &[0xff, 7],
+            Self::Progress => &[0xff, 8, 0],
+            Self::Marks => &[0xff, 8, 1],
+            Self::Tombstone => &[0xff, 9],
+            Self::Cursor => &[0xff, 10],
+        }
+    }
+
+    /// The key of one row.
+    pub fn of(self, name: &[u8]) -> Vec<u8> {
+        [self.prefix(), name].concat()
+    }
+}

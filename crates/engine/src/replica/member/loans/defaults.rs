@@ -1,0 +1,86 @@
+//! Which of a loan's states are defaults, and when a default began. A counter counts only the defaults
+//! that began after the borrower used a phone, card or device.
+
+use interlock_record::{Span, Time};
+
+use super::merge::MAX_STATES;
+use crate::ledger::rows::{DatedState, LoanRow, LoanStatus};
+
+/// From this many days overdue, a loan is in default.
+const DEFAULT_DAYS: u32 = 90;
+const DEFAULT_SENT_FOR: Span = Span::from_days(180);
+const DAY_MICROS: i64 = Span::from_days(1).micros();
+
+impl LoanRow {
+    /// The recent states that are defaults. Back-filled ones are left out, because they must raise no measure.
+    pub(super) fn defaults(&self, now: Time) -> impl Iterator<Item = DatedState> {
+        let from = now.minus(DEFAULT_SENT_FOR).micros() + 1;
+        let candidates =
+            self.history.iter().filter(|it| !it.is_backfilled && !it.state.status().is_paid());
+        candidates.flat_map(move |it| it.run_from(from)).filter(|it| default_date(it).is_some())
+    }
+
+    /// The start of the default that the loan was in at `as_of`. Only catching up ends a default.
+    pub(super) fn default_began(&self, as_of: i64) -> Option<i64> {
+        let oldest = self.history.first()?.state.as_of;
+        // A full history may have dropped the state that gave the date.
+        let known = self.counted.and_then(|it| it.defaulted_at);
+        let mut began = known.filter(|at| *at < oldest && self.state_count() >= MAX_STATES);
+        for dated in self.states_from(oldest).take_while(|it| it.state.as_of <= as_of) {
+            let earliest = began.into_iter().chain(default_date(&dated)).min();
+            began = earliest.filter(|_| !dated.state.is_caught_up());
+        }
+        began
+    }
+}
+
+/// Since when the loan has been in default, according to one state alone.
+fn default_date(dated: &DatedState) -> Option<i64> {
+    let days = dated.state.days_overdue;
+    let elapsed = i64::from(days.saturating_sub(DEFAULT_DAYS)).saturating_mul(DAY_MICROS);
+    (dated.state.status() == LoanStatus::WrittenOff || days >= DEFAULT_DAYS)
+        .then_some(dated.observed_at().saturating_sub(elapsed))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::rows::LoanStatus::{Current, Overdue, WrittenOff};
+    use crate::ledger::rows::{CountedLoanRow, LoanState};
+
+    /// Each state is a day, a status and the days overdue.
+    fn loan(states: impl IntoIterator<Item = (i64, LoanStatus, u32)>) -> LoanRow {
+        let history = states.into_iter().map(|(day, status, days_overdue)| {
+            let (as_of, status) = (day * DAY_MICROS, status.into());
+            let state = LoanState { as_of, status, days_overdue, ..LoanState::default() };
+            DatedState { state, ..DatedState::default() }
+        });
+        LoanRow { history: history.collect(), ..LoanRow::default() }
+    }
+
+    #[test]
+    fn a_default_keeps_its_date_until_the_borrower_catches_up() {
+        let row = loan([
+            (100, Overdue, 89),
+            (130, Overdue, 119),
+            (160, Overdue, 60),
+            (400, WrittenOff, 0),
+            (430, Current, 0),
+            (460, WrittenOff, 20),
+        ]);
+        for (day, began) in [(100, None), (130, Some(101)), (400, Some(101)), (460, Some(460))] {
+            assert_eq!(row.default_began(day * DAY_MICROS).map(|at| at / DAY_MICROS), began);
+        }
+    }
+
+    #[test]
+    fn only_a_full_history_keeps_the_date_of_a_dropped_state() {
+        for (states, began) in [(MAX_STATES, 1), (MAX_STATES - 1, 10)] {
+            let mut row = loan((10..).take(states).map(|day| (day, WrittenOff, 0)));
+            row.counted =
+                Some(CountedLoanRow { defaulted_at: Some(DAY_MICROS), ..Default::default() });
+            row.pack();
+            assert_eq!(row.default_began(i64::MAX), Some(began * DAY_MICROS));
+        }
+    }
+}

@@ -1,0 +1,207 @@
+//! This member's applications and loans from before it used a counter. An operator moves them there, and
+//! their entries then follow the disputes, answers and withdrawals in the feeds.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{
+    Activity, ActivityKind, DisputeGround, MemberId, Statement, StatementId, SubjectTag, Time,
+    VerifiedRecord, WithdrawCause, statement_id,
+};
+
+use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, OutboxItem};
+use crate::ledger::{LedgerError, loan_key};
+use crate::local::{IdentifierTags, Profile};
+use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::member::loans::activity::{is_disproved, own_activities};
+use crate::replica::member::loans::counter::reassess;
+use crate::replica::member::outbox::enqueue;
+use crate::replica::publish::{numbered_activities, own_case_number, reader};
+use crate::replica::replication::accept::Feeds;
+use crate::replica::step::work::Work;
+use crate::timeline::{ActivityDispute, dispute_of};
+
+/// The current state of an application or loan in this member's feeds.
+#[derive(Debug)]
+pub struct FeedActivity {
+    /// The statement's id.
+    pub id: StatementId,
+    /// The statement, with its case number in place of the digest.
+    pub activity: Activity,
+    /// The borrower's known tags, the statement's first.
+    pub tags: Vec<SubjectTag>,
+    /// The loan's row, if it was reported for this borrower.
+    pub loan: Option<LoanRow>,
+    /// Whether it was withdrawn as untrue.
+    pub is_retracted: bool,
+    /// Why a dispute or a call has ended it. What a report does reaches the counter with the loan's row.
+    pub end: Option<WithdrawCause>,
+    /// Its dispute until the deadline, unless it was withdrawn first, with who opened it and why.
+    pub dispute: Option<(ActivityDispute, MemberId, Option<DisputeGround>)>,
+}
+
+impl FeedActivity {
+    /// Whether a dispute awaits this member's answer.
+    pub fn is_disputed(&self) -> bool {
+        self.dispute.as_ref().is_some_and(|(it, ..)| it.answer.is_none())
+    }
+}
+
+impl EvidenceReader<'_> {
+    /// The applications and loans in one of this member's records, each with its index.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn activities_in(
+        self,
+        record: &VerifiedRecord,
+    ) -> Result<Vec<(u32, FeedActivityRef)>, LedgerError> {
+        let numbered = numbered_activities(self.ledger, record)?.into_iter();
+        let numbers: BTreeMap<_, _> = numbered.map(|(it, number)| (it.case_ref, number)).collect();
+        let mut found = Vec::new();
+        for (index, entry) in (0..).zip(&record.signed().body) {
+            if let Some(Statement::Activity(it)) = entry.statement().and_then(Statement::reread) {
+                let named = FeedActivityRef {
+                    id: statement_id(&record.id(), index).0.to_vec(),
+                    subject: it.subject.0.to_vec(),
+                    number: numbers.get(&it.case_ref).cloned(),
+                };
+                found.push((index, named));
+            }
+        }
+        Ok(found)
+    }
+
+    /// `None` if it is erased or void, a later statement of its case replaces it, or its number is lost.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn feed_activity(
+        self,
+        named: &FeedActivityRef,
+    ) -> Result<Option<FeedActivity>, LedgerError> {
+        let (Some(id), Some(tag)) =
+            (StatementId::from_slice(&named.id), SubjectTag::from_slice(&named.subject))
+        else {
+            return Ok(None);
+        };
+        let mut history = self.history([tag])?;
+        let signed = history.own_statements().find(|it| it.id == id).map(|it| it.statement.clone());
+        let Some(Statement::Activity(signed)) = signed else { return Ok(None) };
+        let number = named.number.as_deref();
+        let loan = match (signed.kind, number) {
+            (_, None) if signed.case_ref.is_some() => return Ok(None),
+            (ActivityKind::Granted, Some(number)) => self.loan_row(number)?,
+            _ => None,
+        };
+        let names_tag = |row: &LoanRow| row.borrower().iter().any(|it| it.all.contains(&tag));
+        let is_reported = |end: StatementId, cause: WithdrawCause| {
+            loan.as_ref().is_some_and(|row| {
+                row.has_derived(end) && (names_tag(row) || cause == WithdrawCause::Error)
+            })
+        };
+        let closes = history.withdrawals(id).filter(|(end, cause)| !is_reported(end.id, *cause));
+        let closed = closes.last().map(|(_, cause)| cause);
+        let loan = loan.filter(names_tag);
+        let given = [IdentifierTags::of_tag(tag, Some(signed.id_type))];
+        let profile =
+            Profile::read(self.ledger, &given, None, self.charters.at(self.now).pepper_epoch)?;
+        let borrower = loan.iter().flat_map(LoanRow::borrower).chain(profile.identifiers);
+        history.extend(borrower.flat_map(|it| it.all))?;
+
+        let known = &history.tags[0].known;
+        let Some(index) = known.ids.activities.iter().position(|it| *it == id) else {
+            return Ok(None);
+        };
+        let state = &known.evidence.activities[index];
+        let is_replaced = number.is_some_and(|number| {
+            let mut same = history
+                .tags
+                .iter()
+                .flat_map(|on| own_activities(&history, on, signed.kind, number));
+            same.any(|(_, it)| {
+                it.position > state.position
+                    && (it.retracted_at.is_none() || state.retracted_at.is_some())
+            })
+        });
+        if is_replaced {
+            return Ok(None);
+        }
+        let dispute = dispute_of(self.charters.policies(), state).filter(|it| {
+            self.now < it.deadline && (it.answer.is_some() || state.withdrawn_at.is_none())
+        });
+        let dispute = dispute.and_then(|dispute| {
+            let mut opened = known.statements.iter().filter(|it| it.position.time == dispute.since);
+            opened.find_map(|placed| match &placed.statement {
+                Statement::Dispute(it) if it.flag == id => {
+                    Some((dispute, placed.position.member, it.ground))
+                }
+                _ => None,
+            })
+        });
+        let lost = is_disproved(&history, state).then_some(WithdrawCause::DisputeUpheld);
+        Ok(Some(FeedActivity {
+            id,
+            activity: Activity { case_ref: named.number.clone(), ..signed },
+            tags: history.tags.iter().map(|on| on.tag).collect(),
+            loan,
+            is_retracted: state.retracted_at.is_some(),
+            end: lost.or(closed),
+            dispute,
+        }))
+    }
+}
+
+/// Queues activity for the counter. Its state is read again, because a call may just have closed it.
+pub(crate) fn move_activity(
+    moved: Vec<MovedActivity>,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    for MovedActivity { named, update } in moved {
+        let Some(state) = reader(feeds, work).feed_activity(&named)? else { continue };
+        if update.is_some() {
+            enqueue(&OutboxItem { update, ..OutboxItem::default() }, work)?;
+        }
+        let is_followed = state.end.is_some() || state.is_disputed();
+        if let Some(row) =
+            state.loan.filter(|it| it.grant.is_some() || it.latest.status().has_ended())
+        {
+            let row = LoanRow { number: named.number.clone(), ..row };
+            // Its end may have been sent before there was an entry to close.
+            if row.counted.is_some() {
+                let loan = Some(loan_key(row.number()));
+                enqueue(&OutboxItem { loan, ..OutboxItem::default() }, work)?;
+            }
+            reassess(row, feeds, work)?;
+        }
+        if is_followed {
+            enqueue(&OutboxItem { followed: Some(named), ..OutboxItem::default() }, work)?;
+        }
+    }
+    Ok(())
+}
+
+/// Passes on a statement that names an activity of this member. Its own statements from before `since` have
+/// returned after a restore, and were passed on when they were signed.
+pub(super) fn follow_activity(
+    (id, tag): (StatementId, SubjectTag),
+    since: Time,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let reader = reader(feeds, work);
+    let number = own_case_number(reader.ledger, id)?;
+    let named = FeedActivityRef { id: id.0.to_vec(), subject: tag.0.to_vec(), number };
+    let Some(state) = reader.feed_activity(&named)? else { return Ok(()) };
+    let statements = reader.tag(tag)?.known.statements;
+    let last = statements.iter().rfind(|it| it.statement.target() == Some(id));
+    let is_new =
+        last.is_some_and(|it| it.position.member == reader.member && it.position.time >= since);
+    if state.is_disputed() || (is_new && (state.end.is_some() || state.dispute.is_some())) {
+        enqueue(&OutboxItem { followed: Some(named), ..OutboxItem::default() }, work)?;
+        if let Some(row) = state.loan.filter(|it| it.counted.is_some()) {
+            reassess(row, feeds, work)?;
+        }
+    }
+    Ok(())
+}

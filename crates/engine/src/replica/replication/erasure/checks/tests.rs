@@ -1,0 +1,188 @@
+//! How long checks and their summaries are kept.
+#![allow(clippy::unwrap_used)]
+
+use interlock_record::IdType;
+
+use super::*;
+use crate::ledger::rows::{CheckSummary, CountersRow, GrantRow, LoanIdentifierRow};
+use crate::ledger::{CHECKS, Ledger as _, MemoryLedger, loan_key, row};
+use crate::local::Mode;
+use crate::replica::replication::erasure::loans::LoanExpiry;
+
+const TAG: SubjectTag = SubjectTag([1; 32]);
+const PHONE: SubjectTag = SubjectTag([2; 32]);
+const ID: StatementId = StatementId([7; 32]);
+
+fn day(number: u16) -> Time {
+    Time::from_micros(Span::from_days(number).micros()).unwrap()
+}
+
+fn check(on: u16) -> CheckRow {
+    CheckRow {
+        summary: CheckSummary { at: day(on).micros(), ..CheckSummary::default() },
+        subject: TAG.0.to_vec(),
+        application: ID.0.to_vec(),
+        case_ref: "A-1".to_owned(),
+        expires_at: day(on + 90).micros(),
+        answered_at: Some(day(on).micros()),
+        ..CheckRow::default()
+    }
+}
+
+#[derive(Default)]
+struct Member {
+    ledger: MemoryLedger,
+    checks: StoredChecks,
+}
+
+impl Member {
+    fn with(rows: &[CheckRow]) -> Self {
+        let mut member = Self::default();
+        member.step(0, |checks, work| checks.store(rows, work));
+        member
+    }
+
+    /// Returns how many rows are to be purged.
+    fn step(&mut self, on: u16, change: impl FnOnce(&mut StoredChecks, &mut Work<'_>)) -> usize {
+        let mut work = Work::new(&self.ledger, day(on), CountersRow::default(), false, Mode::Real);
+        change(&mut self.checks, &mut work);
+        let purged = work.destruction.rows.len();
+        let changes = work.draft.into_changes();
+        self.ledger.commit(&changes);
+        purged
+    }
+
+    /// Runs the daily scans, and returns how many checks are left.
+    fn scan(&mut self, on: u16) -> usize {
+        self.step(on, |checks, work| {
+            LoanExpiry::default().step(Span::from_days(1_800), work).unwrap();
+            checks.expire(work).unwrap();
+            while checks.is_expiring() {
+                checks.expire(work).unwrap();
+            }
+        });
+        self.ledger.prefix(Column::Retention, CHECKS).unwrap().len()
+    }
+
+    fn loan(&self) -> LoanRow {
+        row(&self.ledger, &loan_key("L-1")).unwrap().unwrap_or_default()
+    }
+
+    fn grant(&mut self, on: Option<u16>) {
+        let identifiers =
+            [(TAG, IdType::IdNumber), (PHONE, IdType::Phone)].map(|(tag, id_type)| {
+                LoanIdentifierRow::from(&IdentifierTags::of_tag(tag, Some(id_type)))
+            });
+        let grant = on.map(|on| GrantRow { as_of: 0, granted_at: day(on).micros() });
+        let loan = LoanRow { grant, identifiers: identifiers.into(), ..self.loan() };
+        self.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
+    }
+}
+
+#[test]
+fn all_checks_of_an_application_expire_with_it() {
+    let linked = |on| CheckRow { has_links: true, expires_at: day(on + 180).micros(), ..check(on) };
+    for (rows, end) in [
+        (vec![check(1), check(20)], 91),
+        (vec![linked(1), check(20)], 181),
+        (vec![check(1), linked(20), linked(30)], 200),
+    ] {
+        let mut member = Member::with(&rows);
+        assert_eq!([member.scan(end - 1), member.scan(end)], [rows.len(), 0], "{end}");
+    }
+    assert_eq!(Member::with(&[check(1), check(91)]).scan(92), 1, "it was recorded again");
+}
+
+#[test]
+fn a_scan_covers_every_page_and_splits_no_tag() {
+    let rows = (0..=u8::MAX)
+        .flat_map(|tag| (1..=5).map(move |on| CheckRow { subject: vec![tag; 32], ..check(on) }));
+    let mut member = Member::with(&rows.collect::<Vec<_>>());
+    let page = CheckPage::read(&member.ledger, &[0; 33]).unwrap();
+    assert_eq!(page.tags.keys().next(), Some(&vec![1; 32]));
+    assert_eq!([member.scan(90), member.scan(91)], [1_280, 0]);
+}
+
+#[test]
+fn a_check_is_listed_once_although_it_was_rebuilt_or_is_still_queued() {
+    let member = Member::with(&[CheckRow { answered_at: None, ..check(1) }, check(1)]);
+    let rows = CheckRow::of_person(&member.ledger, [TAG], vec![check(2), check(1)], day(3));
+    let times: Vec<_> = rows.unwrap().iter().map(|it| it.answered_at).collect();
+    assert_eq!(times, [check(1).answered_at, check(2).answered_at]);
+}
+
+#[test]
+fn a_deleted_application_loses_its_checks_even_if_they_arrive_late() {
+    let unrecorded =
+        CheckRow { application: CheckRow::unrecorded_id("A-1").0.to_vec(), ..check(1) };
+    let other = CheckRow { application: vec![8; 32], case_ref: "A-2".to_owned(), ..check(3) };
+    let mut member = Member::with(&[unrecorded, check(2), other.clone()]);
+    let purged =
+        member.step(5, |checks, work| checks.delete_application((TAG, ID), None, work).unwrap());
+    assert_eq!(purged, 2);
+    let late = [check(4), CheckRow { answered_at: None, ..check(2) }, check(6), check(7)];
+    member.step(7, |checks, work| checks.store(&late, work));
+    assert_eq!(member.scan(7), 3);
+    member.step(7, |_, work| forget_checks(&[(TAG, ID, day(6))], work).unwrap());
+    assert_eq!(CheckRow::under(&member.ledger, &TAG.0).unwrap(), [other, check(7)]);
+}
+
+#[test]
+fn a_granted_loan_keeps_the_summary_of_its_borrowers_last_check() {
+    let stranger = CheckRow { subject: PHONE.0.to_vec(), ..check(40) };
+    let mut member = Member::with(&[check(20), check(37), stranger, check(42)]);
+    member.grant(Some(40));
+    member.scan(40);
+    assert_eq!(member.loan().check, None, "a later check may still follow");
+    member.scan(43);
+    assert_eq!((member.scan(300), member.loan().check), (0, Some(check(37).summary)));
+}
+
+#[test]
+fn a_loan_loses_the_summary_with_its_application_or_its_grant_date() {
+    for (granted, is_deleted) in [(Some(2), true), (Some(40), false), (None, false)] {
+        let mut member = Member::with(&[check(1)]);
+        member.grant(Some(2));
+        member.scan(3);
+        assert!(member.loan().check.is_some());
+        member.grant(granted);
+        if is_deleted {
+            member
+                .step(4, |checks, work| checks.delete_application((TAG, ID), None, work).unwrap());
+        }
+        member.scan(50);
+        assert_eq!(member.loan().check, None, "{granted:?}");
+    }
+}
+
+#[test]
+fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
+    let minute = |number: i64| day(10).micros() + number * 60_000_000;
+    for (granted, first_case, expected) in
+        [(0, "A-1", 600), (599, "A-1", -240), (-241, "A-1", -240), (0, "L-1", -240)]
+    {
+        let rows = [(-240, first_case), (600, "A-2")].map(|(at, case_ref)| CheckRow {
+            summary: CheckSummary { at: minute(at), ..CheckSummary::default() },
+            case_ref: case_ref.to_owned(),
+            ..check(10)
+        });
+        let mut member = Member::with(&rows);
+        member.grant(None);
+        let grant = Some(GrantRow { as_of: 0, granted_at: minute(granted) });
+        let loan = LoanRow { grant, ..member.loan() };
+        member.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
+        member.scan(12);
+        assert_eq!(member.loan().check.map(|it| it.at), Some(minute(expected)), "{granted}");
+    }
+}
+
+#[test]
+fn deleting_a_moved_application_removes_its_checks_from_before_the_counter() {
+    let (mut member, moved) = (Member::with(&[check(1)]), (TAG, StatementId([9; 32])));
+    for (case_ref, left) in [("A-2", 1), ("A-1", 0)] {
+        member.step(2, |checks, work| {
+            checks.delete_application(moved, Some(case_ref), work).unwrap();
+        });
+        assert_eq!(member.scan(2), left);
+    }
+}

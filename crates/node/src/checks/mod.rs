@@ -1,0 +1,184 @@
+//! The queue of answered application checks. They are written in batches, so that a check neither waits
+//! for the disk nor fails with it.
+
+mod rows;
+
+use std::collections::VecDeque;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::CheckRow;
+use interlock_record::{SubjectTag, Time};
+use interlock_wire::counter::{Entry, time};
+use interlock_wire::v1;
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+
+pub(crate) use self::rows::{counted_row, findings_of, new_row, reasons, recorded_check};
+use crate::readiness::disk_space::DiskWatch;
+use crate::services::ReadContext;
+
+/// How many checks wait at most. Further ones are dropped.
+const MAX_WAITING: usize = 65_536;
+/// How many checks one step writes at most.
+const MAX_BATCH: usize = 512;
+/// How long a check waits for others to share its commit.
+const BATCH_DELAY: Duration = Duration::from_millis(250);
+/// How long a call waits for the queue to be written.
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The checks that are not in the store yet.
+pub(crate) struct CheckLog {
+    queue: Mutex<Queue>,
+    added: Notify,
+    /// Held while the front of the queue is being written.
+    writing: tokio::sync::Mutex<()>,
+    disk: DiskWatch,
+}
+
+/// What has become of the checks since the node started.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct CheckCounts {
+    pub stored: u64,
+    pub dropped: u64,
+}
+
+#[derive(Default)]
+struct Queue {
+    rows: VecDeque<CheckRow>,
+    last_answered_at: i64,
+    counts: CheckCounts,
+}
+
+impl Queue {
+    fn push(&mut self, mut row: CheckRow) {
+        if let Some(at) = &mut row.answered_at {
+            *at = (*at).max(self.last_answered_at + 1);
+            self.last_answered_at = *at;
+        }
+        if self.rows.len() < MAX_WAITING {
+            self.rows.push_back(row);
+        } else {
+            self.counts.dropped += 1;
+        }
+    }
+}
+
+impl CheckLog {
+    pub(crate) fn new(disk: DiskWatch) -> Self {
+        let writing = tokio::sync::Mutex::new(());
+        Self { queue: Mutex::default(), added: Notify::new(), writing, disk }
+    }
+
+    /// Queues a check, unless its application is too old to be kept.
+    pub(crate) fn push(&self, row: CheckRow, now: Time) {
+        if now.micros() < row.expires_at {
+            self.queue().push(row);
+            self.added.notify_one();
+        }
+    }
+
+    pub(crate) fn counts(&self) -> CheckCounts {
+        self.queue().counts
+    }
+
+    /// The stored and the queued checks under these tags, the oldest first. Blocks.
+    pub(crate) fn read(
+        &self,
+        node: &ReadContext,
+        tags: &[SubjectTag],
+    ) -> Result<Vec<CheckRow>, LedgerError> {
+        let is_asked = |row: &&CheckRow| tags.iter().any(|tag| row.subject == tag.0);
+        // The queue comes first, because rows move from there to the store.
+        let queued = self.queue().rows.iter().filter(is_asked).cloned().collect();
+        CheckRow::of_person(&node.store, tags.iter().copied(), queued, node.now())
+    }
+
+    /// Rebuilds a check from the answer that the counter keeps with an application, if the node lacks it. Blocks.
+    pub(crate) fn refill(&self, node: &ReadContext, entry: &Entry) {
+        let Some((subject, row)) = rebuilt(node, entry) else { return };
+        match self.read(node, &[subject]) {
+            Ok(known) if known.iter().any(|it| it.summary.at == row.summary.at) => {}
+            Ok(_) => self.push(row, node.now()),
+            Err(error) => tracing::error!(%error, "cannot read the stored checks"),
+        }
+    }
+
+    /// Writes the checks that are queued now. If that fails or takes long, they stay queued.
+    pub(crate) async fn flush(&self, node: &ReadContext) {
+        let _ = Box::pin(timeout(FLUSH_TIMEOUT, self.write_queued(node))).await;
+    }
+
+    /// Returns whether it succeeded. It can be cancelled, because writing a row twice does no harm.
+    async fn write_queued(&self, node: &ReadContext) -> bool {
+        let goal = {
+            let queue = self.queue();
+            queue.counts.stored + queue.rows.len() as u64
+        };
+        let _writing = self.writing.lock().await;
+        while self.counts().stored < goal {
+            let batch: Vec<_> = self.queue().rows.iter().take(MAX_BATCH).cloned().collect();
+            let count = batch.len();
+            if self.disk.check().is_err() || node.writer.store_checks(batch).await.is_err() {
+                return false;
+            }
+            let mut queue = self.queue();
+            queue.rows.drain(..count);
+            queue.counts.stored += count as u64;
+        }
+        true
+    }
+
+    fn queue(&self) -> MutexGuard<'_, Queue> {
+        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Writes queued checks until the node shuts down.
+pub(crate) async fn write_checks(node: ReadContext) {
+    let write = async {
+        loop {
+            node.checks.added.notified().await;
+            sleep(BATCH_DELAY).await;
+            if !node.checks.write_queued(&node).await {
+                node.checks.added.notify_one();
+            }
+        }
+    };
+    tokio::select! {
+        () = write => {}
+        () = node.shutdown.begun() => {}
+    }
+}
+
+fn rebuilt(node: &ReadContext, entry: &Entry) -> Option<(SubjectTag, CheckRow)> {
+    // A mistake can stay at the counter as the record of its dispute.
+    if entry.is_retracted() && entry.cause() != v1::WithdrawCause::DisputeUpheld {
+        return None;
+    }
+    let (counter, answer) = (node.configured_counter.as_ref()?, entry.answer.as_ref()?);
+    let (owned, id_type) = (counter.key.open(node.me, entry)?, entry.id_type().try_into().ok()?);
+    let row = CheckRow {
+        subject: owned.subject.0.to_vec(),
+        application: entry.id.clone(),
+        case_ref: owned.case_ref,
+        ..counted_row(node, counter, answer, id_type, time(entry.observed_at))
+    };
+    Some((owned.subject, row))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn simultaneous_checks_get_different_keys_and_a_full_queue_counts_what_it_drops() {
+        let mut queue = Queue::default();
+        for _ in 0..=MAX_WAITING {
+            queue.push(CheckRow { answered_at: Some(5), ..CheckRow::default() });
+        }
+        assert!(queue.rows[0].key() < queue.rows[1].key());
+        assert_eq!((queue.rows.len(), queue.counts.dropped), (MAX_WAITING, 1));
+    }
+}

@@ -1,0 +1,291 @@
+//! Takes the copies and marks in the counter's responses to the store, in batches, so that no check waits
+//! for the disk. What a crash or a full buffer loses is fetched again by `reconcile`.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use interlock_engine::ledger::rows::CopyChanges;
+use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::replica::Input;
+use interlock_record::StatementId;
+use interlock_wire::counter::{CallResponse, Copies, Entry, time};
+use interlock_wire::sibling::sibling_client::SiblingClient;
+use interlock_wire::sibling::{SubmitRequest, submit_request};
+use interlock_wire::v1::ActivityKind;
+use prost::Message as _;
+use tokio::time::{sleep, timeout};
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+
+use super::Counter;
+use super::copies::CopyDraft;
+use crate::runtime::handles::NodeHandles;
+use crate::services::{ReadContext, read_for_stream, shutting_down};
+use crate::writer::WriterHandle;
+
+pub(super) const STORE_EVERY: Duration = Duration::from_millis(250);
+/// How long a standby waits for its leader, and a stopping node for its writer.
+pub(super) const STORE_TIMEOUT: Duration = Duration::from_secs(1);
+const MAX_BUFFERED: usize = 65_536;
+/// A commit, or a message to the leader, takes no further responses once it has this size.
+const MAX_BATCH_BYTES: usize = 1 << 20;
+
+/// The responses that are not stored yet, the oldest first.
+#[derive(Default)]
+pub(crate) struct CopyBuffer {
+    queue: Mutex<VecDeque<Arc<Buffered>>>,
+    pub(super) dropped: AtomicU64,
+}
+
+struct Buffered {
+    /// Only `copies` and `mark` are set.
+    response: CallResponse,
+    /// The ids of its entries.
+    ids: Vec<Vec<u8>>,
+}
+
+type Batch = Vec<Arc<Buffered>>;
+
+impl CopyBuffer {
+    /// Moves a response's copies and mark into the buffer.
+    pub(super) fn push(&self, response: &mut CallResponse) {
+        let (copies, mark) = (response.copies.take(), response.mark.take());
+        if copies.is_some() || mark.is_some() {
+            let entries = copies.iter().flat_map(|it| &it.entries);
+            let deleted = copies.iter().flat_map(|it| &it.tombstones).map(|it| it.id.clone());
+            let ids = entries.filter_map(|it| Some(it.read()?.id)).chain(deleted).collect();
+            let response = CallResponse { copies, mark, ..CallResponse::default() };
+            self.queue().push_back(Arc::new(Buffered { response, ids }));
+        }
+    }
+
+    /// For checks, which go on while the store is unavailable. Other calls wait for it.
+    pub(super) fn push_unless_full(&self, response: &mut CallResponse) {
+        let is_full = self.queue().len() >= MAX_BUFFERED;
+        if is_full {
+            self.dropped.fetch_add(1, Relaxed);
+        } else {
+            self.push(response);
+        }
+    }
+
+    /// Takes over a standby's batch.
+    pub(crate) fn push_forwarded(&self, mut encoded: &[u8]) -> Result<(), Status> {
+        while !encoded.is_empty() {
+            let mut response = CallResponse::decode_length_delimited(&mut encoded)
+                .map_err(|error| Status::invalid_argument(error.to_string()))?;
+            self.push_unless_full(&mut response);
+        }
+        Ok(())
+    }
+
+    /// What this node has of these entries, whether stored or not. Blocks.
+    pub(super) fn held(
+        &self,
+        ledger: &dyn Ledger,
+        ids: &BTreeSet<Vec<u8>>,
+    ) -> Result<Copies, LedgerError> {
+        // The buffer is read first, because a response leaves it only once it is stored.
+        let (buffered, mut draft) = (self.queue().clone(), CopyDraft::new(ledger));
+        let named = buffered.iter().filter(|it| it.ids.iter().any(|id| ids.contains(id)));
+        for copies in named.flat_map(|it| &it.response.copies) {
+            draft.add(copies)?;
+        }
+        draft.held(ids)
+    }
+
+    fn batches(&self) -> Vec<Batch> {
+        let (buffered, mut batches, mut bytes) = (self.queue().clone(), Vec::<Batch>::new(), 0);
+        for next in buffered {
+            let size = next.response.encoded_len();
+            bytes += size;
+            if let Some(batch) = batches.last_mut().filter(|_| bytes <= MAX_BATCH_BYTES) {
+                batch.push(next);
+            } else {
+                batches.push(vec![next]);
+                bytes = size;
+            }
+        }
+        batches
+    }
+
+    /// During an election, one batch can be both forwarded and stored.
+    fn remove(&self, batch: &[Arc<Buffered>]) {
+        let mut queue = self.queue();
+        for done in batch {
+            if queue.front().is_some_and(|it| Arc::ptr_eq(it, done)) {
+                queue.pop_front();
+            }
+        }
+    }
+
+    async fn forward(&self, leader: Option<Channel>) {
+        let Some(mut leader) = leader.map(SiblingClient::new) else { return };
+        for batch in self.batches() {
+            let encoded: Vec<u8> =
+                batch.iter().flat_map(|it| it.response.encode_length_delimited_to_vec()).collect();
+            let input = Some(submit_request::Input::CounterCopies(encoded));
+            match timeout(STORE_TIMEOUT, leader.submit(SubmitRequest { input })).await {
+                Ok(Ok(_)) => {}
+                // The leader is of an older release, or the batch is too large.
+                Ok(Err(error))
+                    if matches!(error.code(), Code::InvalidArgument | Code::OutOfRange) =>
+                {
+                    self.dropped.fetch_add(batch.len() as u64, Relaxed);
+                }
+                _ => return,
+            }
+            self.remove(&batch);
+        }
+    }
+
+    fn queue(&self) -> MutexGuard<'_, VecDeque<Arc<Buffered>>> {
+        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Runs on every node of a cluster, and passes the buffer on while another node leads.
+pub(crate) async fn forward_copies(handles: NodeHandles) {
+    let (Some(counter), Some(cluster)) = (&handles.read.configured_counter, &handles.cluster)
+    else {
+        return;
+    };
+    let mut is_running = true;
+    while is_running {
+        is_running = tokio::select! {
+            () = handles.read.shutdown.begun() => false,
+            () = sleep(STORE_EVERY) => true,
+        };
+        counter.buffer.forward(cluster.leader_channel()).await;
+    }
+}
+
+/// What the leader needs to change its copies.
+#[derive(Clone, Copy)]
+pub(crate) struct CopyWriter<'a> {
+    pub counter: &'a Counter,
+    pub node: &'a ReadContext,
+    pub writer: &'a WriterHandle,
+}
+
+impl CopyWriter<'_> {
+    pub(super) async fn store_buffer(self) -> Result<(), Status> {
+        self.update(|_| Ok(())).await
+    }
+
+    /// Stores the buffer, and with it whatever `change` writes.
+    pub(super) async fn update<T: Send + 'static>(
+        self,
+        change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
+    ) -> Result<T, Status> {
+        let mut is_interrupted = self.counter.updating_copies.lock().await;
+        if std::mem::replace(&mut *is_interrupted, true) {
+            // The commit of a cancelled update may still be in the writer's queue.
+            self.commit(vec![Input::CounterCopies(CopyChanges::default())]).await?;
+        }
+        let mut batches = self.counter.buffer.batches();
+        let last = batches.pop().unwrap_or_default();
+        for batch in batches {
+            Box::pin(self.store_batch(batch, |_| Ok(()))).await?;
+        }
+        let result = Box::pin(self.store_batch(last, change)).await?;
+        *is_interrupted = false;
+        Ok(result)
+    }
+
+    async fn store_batch<T: Send + 'static>(
+        self,
+        batch: Batch,
+        change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
+    ) -> Result<T, Status> {
+        let (store, buffered) = (self.node.store.clone(), batch.clone());
+        let (result, changes, deleted, sent) = read_for_stream(move || {
+            let mut draft = CopyDraft::new(&store);
+            for copies in buffered.iter().flat_map(|it| &it.response.copies) {
+                draft.add(copies)?;
+            }
+            draft.add_marks(buffered.iter().filter_map(|it| it.response.mark.clone()).collect());
+            let result = change(&mut draft)?;
+            Ok((result, draft.changes, draft.deleted, draft.sent))
+        })
+        .await?;
+        let mut inputs: Vec<_> = self.forget_checks(&deleted).into_iter().collect();
+        if !inputs.is_empty() {
+            self.node.checks.flush(self.node).await;
+        }
+        if changes != CopyChanges::default() {
+            inputs.push(Input::CounterCopies(changes));
+        }
+        inputs.extend(sent.map(Input::SentToCounter));
+        self.commit(inputs).await?;
+        self.counter.buffer.remove(&batch);
+        Ok(result)
+    }
+
+    /// The input that removes the checks of deleted applications, if there are any.
+    fn forget_checks(self, deleted: &[(Entry, i64)]) -> Option<Input> {
+        let applications = deleted.iter().filter(|(it, _)| it.kind() == ActivityKind::Applied);
+        let forgotten = applications.filter_map(|(entry, at)| {
+            let subject = self.counter.key.open(self.node.me, entry)?.subject;
+            Some((subject, StatementId::from_slice(&entry.id)?, time(*at)))
+        });
+        let forgotten: Vec<_> = forgotten.collect();
+        (!forgotten.is_empty()).then_some(Input::ForgetChecks(forgotten))
+    }
+
+    /// Commits in order, and usually in one step.
+    async fn commit(self, inputs: Vec<Input>) -> Result<(), Status> {
+        let mut begun = Vec::new();
+        for input in inputs {
+            begun.push(self.writer.begin_commit(input).await.map_err(|_| shutting_down())?);
+        }
+        for commit in begun {
+            commit.committed().await.map_err(|_| shutting_down())?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::ledger::MemoryLedger;
+    use interlock_wire::counter::Tombstone;
+
+    use super::*;
+
+    fn response() -> CallResponse {
+        let tombstones = vec![Tombstone { id: vec![1; 32], at: 1 }];
+        CallResponse {
+            copies: Some(Copies { tombstones, ..Copies::default() }),
+            ..CallResponse::default()
+        }
+    }
+
+    #[test]
+    fn a_full_buffer_drops_only_checks_and_removes_each_batch_once() {
+        let buffer = CopyBuffer::default();
+        for _ in 0..=MAX_BUFFERED {
+            buffer.push_unless_full(&mut response());
+        }
+        buffer.push(&mut response());
+        assert_eq!(buffer.dropped.load(Relaxed), 1);
+        let batches = buffer.batches();
+        assert_eq!(batches.len(), 3);
+        for _ in 0..2 {
+            buffer.remove(&batches[0]);
+            assert_eq!(buffer.queue().len(), MAX_BUFFERED + 1 - batches[0].len());
+        }
+    }
+
+    #[test]
+    fn a_forwarded_response_is_held_before_it_is_stored() {
+        let (buffer, encoded) =
+            (CopyBuffer::default(), response().encode_length_delimited_to_vec());
+        buffer.push_forwarded(&encoded[..9]).expect_err("it is truncated");
+        buffer.push_forwarded(&encoded.repeat(2)).expect("it is valid");
+        let held = buffer.held(&MemoryLedger::default(), &BTreeSet::from([vec![1; 32]]));
+        assert_eq!((held.ok(), buffer.queue().len()), (response().copies, 2));
+    }
+}

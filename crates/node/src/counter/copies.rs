@@ -1,0 +1,280 @@
+//! Reads and changes the stored copies of this member's entries. Only the counter can merge two copies,
+//! because the result needs its proof, so the node keeps every copy that no other covers.
+
+use std::collections::BTreeSet;
+
+use interlock_engine::ledger::rows::{CopyChanges, CopyKey};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, end_of_prefix};
+use interlock_engine::replica::activity_kept;
+use interlock_record::ActivityKind;
+use interlock_wire::counter::{
+    self, Change, Copies, Entry, EntryCopy, Expiry, MAX_BATCH, MAX_MARKS, Mark, Tombstone,
+};
+use prost::Message;
+use sha2::{Digest as _, Sha256};
+
+/// A call takes no further rows once its copies have this size.
+pub(super) const MAX_COPIES_BYTES: usize = 4 << 20;
+
+/// The copies under one pseudonym, each with its decoded entry.
+type Row = Vec<(Entry, EntryCopy)>;
+
+/// The stored copies, with uncommitted changes on top.
+pub(super) struct CopyDraft<'a> {
+    pub ledger: &'a dyn Ledger,
+    pub changes: CopyChanges,
+    /// The entries that tombstones have deleted, and when.
+    pub deleted: Vec<(Entry, i64)>,
+    /// The last item of the outbox to acknowledge after the changes.
+    pub sent: Option<u64>,
+}
+
+/// As many unconfirmed marks as one call takes.
+#[derive(Default)]
+pub(super) struct StoredMarks {
+    pub marks: Vec<Mark>,
+    /// The key of each batch, with its greatest number.
+    pub batches: Vec<(Vec<u8>, u64)>,
+    pub has_more: bool,
+}
+
+impl<'a> CopyDraft<'a> {
+    pub(super) fn new(ledger: &'a dyn Ledger) -> Self {
+        Self { ledger, changes: CopyChanges::default(), deleted: Vec::new(), sent: None }
+    }
+
+    pub(super) fn get<M: Message + Default>(&self, key: &[u8]) -> Result<Option<M>, LedgerError> {
+        let bytes = match self.changes.rows.get(key) {
+            Some(changed) => changed.clone(),
+            None => self.ledger.get(Column::Retention, key)?,
+        };
+        bytes.map(|it| M::decode(&it[..])).transpose().map_err(|error| LedgerError::Corrupt {
+            column: Column::Retention.name(),
+            what: error.to_string(),
+        })
+    }
+
+    pub(super) fn put(&mut self, key: &[u8], value: &impl Message) {
+        self.changes.rows.insert(key.to_vec(), Some(value.encode_to_vec()));
+    }
+
+    pub(super) fn remove(&mut self, key: Vec<u8>) {
+        self.changes.rows.insert(key, None);
+    }
+
+    /// A page of the committed keys that follow `after`. Neither includes the prefix.
+    pub(super) fn page(&self, prefix: &[u8], after: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
+        let from = [prefix, after, &[0]].concat();
+        let rows =
+            self.ledger.range(Column::Retention, &from, &end_of_prefix(prefix), MAX_BATCH)?;
+        Ok(rows.into_iter().map(|(key, _)| key[prefix.len()..].to_vec()).collect())
+    }
+
+    /// Adds what the counter has returned, in any order.
+    pub(super) fn add(&mut self, copies: &Copies) -> Result<(), LedgerError> {
+        for tombstone in &copies.tombstones {
+            self.add_tombstone(tombstone)?;
+        }
+        for same_subject in copies.entries.chunk_by(|a, b| a.subject == b.subject) {
+            self.add_to_row(&same_subject[0].subject, same_subject)?;
+        }
+        Ok(())
+    }
+
+    fn add_tombstone(&mut self, tombstone: &Tombstone) -> Result<(), LedgerError> {
+        if self.tombstone(&tombstone.id)?.is_some_and(|known| known.at >= tombstone.at) {
+            return Ok(());
+        }
+        self.put(&CopyKey::Tombstone.of(&tombstone.id), &tombstone.at);
+        if let Some(subject) = self.subject(&tombstone.id)? {
+            let row = self.row(&subject)?;
+            let deleted = self.delete(&subject, row, |it| tombstone.deletes(it));
+            self.deleted.extend(deleted.into_iter().map(|(entry, _)| (entry, tombstone.at)));
+        }
+        Ok(())
+    }
+
+    fn add_to_row(&mut self, subject: &[u8], copies: &[EntryCopy]) -> Result<(), LedgerError> {
+        let (mut row, mut is_changed) = (self.row(subject)?, false);
+        for copy in copies {
+            let Some(new) = copy.read() else { continue };
+            let mut same = row.iter().filter(|(old, _)| old.id == new.id);
+            // An equal entry with another proof is from the counter's new signing key.
+            if same.any(|(old, stored)| stored == copy || (old.covers(&new) && !new.covers(old))) {
+                continue;
+            }
+            if let Some(at) = self.deleted_at(&new)? {
+                self.deleted.push((new, at));
+                continue;
+            }
+            if row.iter().all(|(old, _)| old.id != new.id) {
+                self.put(&CopyKey::Subject.of(&new.id), &copy.subject);
+            }
+            let earlier = row.iter().filter(|(old, _)| old.id == new.id);
+            if earlier.flat_map(|(old, _)| &old.documents).any(|it| !new.documents.contains(it)) {
+                // A correction has removed a stranger's document.
+                self.changes.purged.push(CopyKey::Entries.of(subject));
+            }
+            row.retain(|(old, _)| old.id != new.id || !new.covers(old));
+            row.push((new, copy.clone()));
+            is_changed = true;
+        }
+        if is_changed {
+            self.put_row(subject, row);
+        }
+        Ok(())
+    }
+
+    /// Removes the matching entries from a row and from the disk, and returns them.
+    fn delete(&mut self, subject: &[u8], row: Row, matches: impl Fn(&Entry) -> bool) -> Row {
+        let (deleted, kept): (Row, Row) = row.into_iter().partition(|(entry, _)| matches(entry));
+        for (entry, _) in &deleted {
+            if kept.iter().all(|(other, _)| other.id != entry.id) {
+                self.remove(CopyKey::Subject.of(&entry.id));
+                self.changes.purged.push(CopyKey::Subject.of(&entry.id));
+            }
+        }
+        if !deleted.is_empty() {
+            self.put_row(subject, kept);
+            self.changes.purged.push(CopyKey::Entries.of(subject));
+        }
+        deleted
+    }
+
+    /// Removes what has expired from a page of entries or tombstones. Returns its last key, if it has one.
+    pub(super) fn expire(
+        &mut self,
+        kind: CopyKey,
+        after: &[u8],
+        now: i64,
+    ) -> Result<Option<Vec<u8>>, LedgerError> {
+        let mut names = self.page(kind.prefix(), after)?;
+        let oldest_tombstone = now.saturating_sub(activity_kept(ActivityKind::Granted).micros());
+        for name in &names {
+            if matches!(kind, CopyKey::Entries) {
+                let row = self.row(name)?;
+                let expiry = Expiry::new(row.iter().map(|it| &it.0));
+                self.delete(name, row, |it| expiry.of(it) <= now);
+            } else if self.tombstone(name)?.is_some_and(|it| it.at <= oldest_tombstone) {
+                self.remove(kind.of(name));
+            }
+        }
+        Ok(names.pop())
+    }
+
+    /// A page of entries or tombstones to resend, and its last key, which is empty at the end.
+    pub(super) fn resend_page(
+        &self,
+        kind: CopyKey,
+        after: &[u8],
+    ) -> Result<(Copies, Vec<u8>), LedgerError> {
+        let (mut page, mut last, mut bytes) = (Copies::default(), Vec::new(), 0);
+        for name in self.page(kind.prefix(), after)? {
+            if matches!(kind, CopyKey::Entries) {
+                let row = self.stored(&name)?;
+                bytes += row.encoded_len();
+                page.entries.extend(row.entries);
+            } else {
+                page.tombstones.extend(self.tombstone(&name)?);
+            }
+            last = name;
+            if bytes >= MAX_COPIES_BYTES {
+                break;
+            }
+        }
+        Ok((page, last))
+    }
+
+    /// The tombstones of these ids, and their whole rows, because links and applications need each other.
+    pub(super) fn held<'i>(
+        &self,
+        ids: impl IntoIterator<Item = &'i Vec<u8>>,
+    ) -> Result<Copies, LedgerError> {
+        let (mut held, mut subjects) = (Copies::default(), BTreeSet::new());
+        for id in ids {
+            held.tombstones.extend(self.tombstone(id)?);
+            subjects.extend(self.subject(id)?);
+        }
+        for subject in subjects {
+            held.entries.extend(self.stored(&subject)?.entries);
+        }
+        Ok(held)
+    }
+
+    /// The subjects of the changes of which there is no copy.
+    pub(super) fn uncopied(&self, changes: &[Change]) -> Result<Vec<Vec<u8>>, LedgerError> {
+        let mut subjects = BTreeSet::new();
+        for same in changes.chunk_by(|a, b| a.subject == b.subject) {
+            let known: Vec<_> =
+                self.stored(&same[0].subject)?.entries.iter().map(EntryCopy::digest).collect();
+            if same.iter().any(|it| !known.contains(&it.digest)) {
+                subjects.insert(same[0].subject.clone());
+            }
+        }
+        Ok(subjects.into_iter().collect())
+    }
+
+    pub(super) fn deleted_at(&self, entry: &Entry) -> Result<Option<i64>, LedgerError> {
+        Ok(self.tombstone(&entry.id)?.filter(|it| it.deletes(entry)).map(|it| it.at))
+    }
+
+    /// Keeps marks until the counter confirms them. A later mark does not prove that an earlier one survived.
+    pub(super) fn add_marks(&mut self, mut marks: Vec<Mark>) {
+        marks.sort_by_key(|it| (it.number, it.token));
+        marks.dedup();
+        for marks in marks.chunks(MAX_BATCH) {
+            let batch = counter::Sync { marks: marks.to_vec(), ..Default::default() };
+            // Numbers are used again after a loss.
+            let digest = Sha256::digest(batch.encode_to_vec());
+            let name = [&marks[0].number.to_be_bytes()[..], &digest[..8]].concat();
+            self.put(&CopyKey::Marks.of(&name), &batch);
+        }
+    }
+
+    pub(super) fn marks(&self) -> Result<StoredMarks, LedgerError> {
+        let names = self.page(CopyKey::Marks.prefix(), &[])?;
+        let mut stored = StoredMarks { has_more: names.len() == MAX_BATCH, ..Default::default() };
+        for name in names {
+            let key = CopyKey::Marks.of(&name);
+            let marks = self.get::<counter::Sync>(&key)?.unwrap_or_default().marks;
+            if stored.marks.len() + marks.len() > MAX_MARKS {
+                stored.has_more = true;
+                break;
+            }
+            stored.batches.push((key, marks.last().map_or(0, |it| it.number)));
+            stored.marks.extend(marks);
+        }
+        Ok(stored)
+    }
+
+    fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>, LedgerError> {
+        let at = self.get::<i64>(&CopyKey::Tombstone.of(id))?;
+        Ok(at.map(|at| Tombstone { id: id.to_vec(), at }))
+    }
+
+    fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+        self.get(&CopyKey::Subject.of(id))
+    }
+
+    fn stored(&self, subject: &[u8]) -> Result<Copies, LedgerError> {
+        Ok(self.get::<Copies>(&CopyKey::Entries.of(subject))?.unwrap_or_default())
+    }
+
+    fn row(&self, subject: &[u8]) -> Result<Row, LedgerError> {
+        let copies = self.stored(subject)?.entries;
+        Ok(copies.into_iter().filter_map(|copy| Some((copy.read()?, copy))).collect())
+    }
+
+    fn put_row(&mut self, subject: &[u8], row: Row) {
+        let key = CopyKey::Entries.of(subject);
+        if row.is_empty() {
+            self.remove(key);
+        } else {
+            let entries = row.into_iter().map(|(_, copy)| copy).collect();
+            self.put(&key, &Copies { entries, tombstones: Vec::new() });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

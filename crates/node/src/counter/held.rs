@@ -1,0 +1,132 @@
+//! Gives the counter this node's copies of the entries that a call names. Reads and writes of the
+//! member's own entries are then right even before a loss has been detected.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::update::Action;
+use interlock_wire::counter::{Copies, Entry, EntryCopy, Ids, MAX_BATCH, Put, Update};
+use prost::Message as _;
+use tonic::Status;
+
+use super::Counter;
+use super::buffer::CopyBuffer;
+use super::copies::MAX_COPIES_BYTES;
+use crate::services::{ReadContext, read_for_stream};
+
+impl Counter {
+    /// This node's copies and tombstones for these ids.
+    pub(crate) async fn held(&self, node: &ReadContext, ids: &[Vec<u8>]) -> Result<Copies, Status> {
+        let (buffer, store) = (self.buffer.clone(), node.store.clone());
+        let ids: BTreeSet<_> = ids.iter().cloned().collect();
+        read_for_stream(move || buffer.held(&store, &ids)).await
+    }
+
+    /// Gets entries, after resending those of which the counter has an older state than this node.
+    pub(super) async fn get_current(
+        &self,
+        node: &ReadContext,
+        ids: &[Vec<u8>],
+    ) -> Result<Vec<Entry>, Status> {
+        let (held, get) = (self.held(node, ids).await?, Operation::Get(Ids { ids: ids.to_vec() }));
+        let found = self.call(node, get.clone()).await?.entries;
+        let outdated = outdated(ids, &found, &held);
+        if outdated.is_empty() || !self.keeps_history(node).await? {
+            return Ok(found);
+        }
+        let (buffer, store) = (self.buffer.clone(), node.store.clone());
+        let parts = read_for_stream(move || {
+            let parts = buffer.split(&store, &outdated, |id| vec![id.clone()])?;
+            Ok(parts.into_iter().map(|(_, held)| held).collect::<Vec<_>>())
+        })
+        .await?;
+        for held in parts {
+            self.call(node, Operation::Resend(held)).await?;
+        }
+        Ok(self.call(node, get).await?.entries)
+    }
+}
+
+impl CopyBuffer {
+    /// The calls that send these updates. Blocks.
+    pub(super) fn puts(
+        &self,
+        ledger: &dyn Ledger,
+        updates: &[Update],
+    ) -> Result<Vec<Put>, LedgerError> {
+        let parts = self.split(ledger, updates, named_ids)?.into_iter();
+        Ok(parts.map(|(part, held)| Put { updates: part.to_vec(), held: Some(held) }).collect())
+    }
+
+    /// Splits items into parts that each fit in a call, together with their copies.
+    fn split<'a, T>(
+        &self,
+        ledger: &dyn Ledger,
+        mut items: &'a [T],
+        ids: impl Fn(&T) -> Vec<Vec<u8>>,
+    ) -> Result<Vec<(&'a [T], Copies)>, LedgerError> {
+        let (mut parts, mut most) = (Vec::new(), MAX_BATCH);
+        while !items.is_empty() {
+            let (part, rest) = items.split_at(most.min(items.len()));
+            let held = self.held(ledger, &part.iter().flat_map(&ids).collect())?;
+            if part.len() > 1 && held.encoded_len() > MAX_COPIES_BYTES {
+                most = part.len() / 2;
+            } else {
+                parts.push((part, held));
+                items = rest;
+            }
+        }
+        Ok(parts)
+    }
+}
+
+fn named_ids(update: &Update) -> Vec<Vec<u8>> {
+    match &update.action {
+        Some(Action::Record(draft)) => draft.ids.clone(),
+        Some(Action::Loan(loan)) => {
+            loan.draft.iter().flat_map(|it| &it.ids).chain(&loan.former_ids).cloned().collect()
+        }
+        _ => vec![update.id.clone()],
+    }
+}
+
+/// The ids for which `held` has news.
+fn outdated(ids: &[Vec<u8>], found: &[Entry], held: &Copies) -> Vec<Vec<u8>> {
+    let asked: BTreeSet<_> = ids.iter().collect();
+    let found: BTreeMap<_, _> = found.iter().map(|it| (&it.id, it)).collect();
+    let copies = held.entries.iter().filter_map(EntryCopy::read);
+    let newer = copies.filter(|copy| {
+        asked.contains(&copy.id) && !found.get(&copy.id).is_some_and(|it| it.covers(copy))
+    });
+    let deleted = held
+        .tombstones
+        .iter()
+        .filter(|it| found.get(&it.id).is_some_and(|entry| it.deletes(entry)));
+    newer.map(|it| it.id).chain(deleted.map(|it| it.id.clone())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::ledger::MemoryLedger;
+    use interlock_wire::counter::CallResponse;
+
+    use super::*;
+
+    #[test]
+    fn updates_are_split_until_their_copies_fit() {
+        let buffer = CopyBuffer::default();
+        let updates = [1, 2, 3, 4].map(|it| Update { id: vec![it], action: None });
+        for Update { id, .. } in &updates {
+            let entry = Entry { id: id.clone(), ..Entry::default() }.encode_to_vec();
+            let copy =
+                EntryCopy { subject: id.clone(), entry, proof: vec![0; MAX_COPIES_BYTES / 3] };
+            let copies = Some(Copies { entries: vec![copy], ..Copies::default() });
+            buffer.push(&mut CallResponse { copies, ..CallResponse::default() });
+        }
+        let parts = buffer.split(&MemoryLedger::default(), &updates, named_ids).expect("memory");
+        let sizes: Vec<_> =
+            parts.iter().map(|(part, held)| (part.len(), held.entries.len())).collect();
+        assert_eq!(sizes, [(2, 2), (2, 2)]);
+    }
+}

@@ -1,0 +1,63 @@
+//! Whether this member shares activity through a counter or through the feeds.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+
+use interlock_engine::charter::CounterTerms;
+use interlock_engine::ledger::Feature;
+use interlock_wire::{ErrorReason, refusal};
+use tonic::Status;
+
+use super::{Counter, unavailable};
+use crate::config::MISSING_COUNTER;
+use crate::services::ReadContext;
+
+const NOT_CONFIGURED: &str = "the charter names a counter, but this node has no [counter]: run `interlock key fetch-counter-key`, add the table from the counter's operator, and restart the node";
+const WRONG_KEY: &str = "this node's counter.key is not the one that the charter names: remove it, run `interlock key fetch-counter-key`, and restart the node";
+
+impl ReadContext {
+    /// The counter, if this member shares its activity through one instead of the feeds.
+    ///
+    /// # Errors
+    /// When the charter or its cluster requires one, but this node lacks the settings.
+    pub(crate) fn counter(&self) -> Result<Option<&Arc<Counter>>, Status> {
+        let started = self.started_counter();
+        let is_in_store = || {
+            Feature::Counter
+                .is_used_by(&self.store)
+                .map_err(|it| refusal(ErrorReason::StoreFailed, it))
+        };
+        let Some(counter) = &self.configured_counter else {
+            return match started {
+                Some(_) => Err(unavailable(NOT_CONFIGURED)),
+                None if self.cluster.is_some() && is_in_store()? => {
+                    Err(unavailable(MISSING_COUNTER))
+                }
+                None => Ok(None),
+            };
+        };
+        if started.is_some_and(|it| it.key_check != counter.key.check()) {
+            return Err(refusal(ErrorReason::CounterWrongKey, WRONG_KEY));
+        }
+        if !counter.is_active()
+            && ((self.cluster.is_none() && !self.awaits_counter_start()) || is_in_store()?)
+        {
+            counter.is_active.store(true, Relaxed);
+        }
+        Ok((counter.is_active() || started.is_some()).then_some(counter))
+    }
+
+    pub(crate) fn uses_counter(&self) -> bool {
+        !matches!(self.counter(), Ok(None))
+    }
+
+    /// The charter's terms, once their starting time has come.
+    pub(super) fn started_counter(&self) -> Option<CounterTerms> {
+        self.charters.now().counter().filter(|it| it.from <= self.now())
+    }
+
+    /// Whether this node's own settings leave it with the feeds for now.
+    pub(super) fn awaits_counter_start(&self) -> bool {
+        !self.settings.counter_use.has_switched(&self.charters.now(), self.now())
+    }
+}

@@ -1,0 +1,221 @@
+//! Watches who is ready for the counter: each of its instances, and the other members.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::time::Duration;
+
+use interlock_engine::charter::{COUNTER_RULES, NEWEST_CHARTER_RULES};
+use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::local::Mode;
+use interlock_engine::replica::{head_of, record_at};
+use interlock_record::{FeedId, Span, Statement, Time};
+use interlock_wire::counter::List;
+use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::list::Of;
+use interlock_wire::v1;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tonic::Status;
+
+use super::{Counter, SLOW_TIMEOUT, describe};
+use crate::config::create_counter_marker;
+use crate::peers::{Capabilities, Links};
+use crate::services::{ReadContext, read_for_stream};
+
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// How often an instance that answers is asked again.
+const PROBE_EVERY: Duration = Duration::from_secs(10);
+/// A member that does not report its mode counts as using the feeds for this long after an activity.
+const RECENT_ACTIVITY: Span = Span::from_days(7);
+/// How many of a feed's latest statements are searched for an activity.
+const MAX_SEARCHED_STATEMENTS: usize = 10_000;
+
+/// What the tasks of this module have found.
+#[derive(Debug, Default)]
+pub(crate) struct CounterMonitor {
+    /// By index in `counter.addresses`.
+    instances: watch::Sender<Vec<v1::CounterInstance>>,
+    counts_partial: AtomicBool,
+}
+
+impl CounterMonitor {
+    /// The last result of [`compare_members`].
+    pub(crate) fn counts_are_partial(&self) -> bool {
+        self.counts_partial.load(Relaxed)
+    }
+}
+
+impl ReadContext {
+    /// Whether some members use a counter and others the feeds.
+    pub(crate) fn counts_are_partial(&self) -> bool {
+        match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
+            Some(cluster) => cluster.counts_are_partial(),
+            None => self.counter_monitor.counts_are_partial(),
+        }
+    }
+
+    pub(crate) fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
+        self.configured_counter.as_ref().map(|counter| v1::ConfiguredCounter {
+            key_check: counter.key.check().0.to_vec(),
+            instances: self.counter_monitor.instances.borrow().clone(),
+        })
+    }
+
+    /// What this member tells its peers about itself.
+    pub(crate) fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            newest_rules: self
+                .cluster
+                .as_ref()
+                .map_or(NEWEST_CHARTER_RULES, |it| it.lowest_rules()),
+            uses_counter: (self.settings.mode != Mode::Simulated).then(|| self.uses_counter()),
+        }
+    }
+}
+
+/// Starts the tasks of every node with a `[counter]`. `marker` is created when the member switches.
+pub(crate) fn watch_counter(node: &ReadContext, marker: PathBuf, tasks: &mut JoinSet<()>) {
+    let Some(counter) = &node.configured_counter else { return };
+    let unheard = counter.config.addresses.iter().map(|address| v1::CounterInstance {
+        address: address.clone(),
+        newest_rules: 0,
+        problem: "it has not answered yet".to_owned(),
+    });
+    node.counter_monitor.instances.send_replace(unheard.collect());
+    for index in 0..counter.config.addresses.len() {
+        tasks.spawn(until_shutdown(node.clone(), probe(node.clone(), counter.clone(), index)));
+    }
+    tasks.spawn(until_shutdown(node.clone(), mark_switch(counter.clone(), marker)));
+}
+
+async fn until_shutdown(node: ReadContext, task: impl Future<Output = ()>) {
+    tokio::select! {
+        () = node.shutdown.begun() => {}
+        () = task => {}
+    }
+}
+
+async fn mark_switch(counter: Arc<Counter>, marker: PathBuf) {
+    while !counter.is_active() {
+        sleep(CHECK_EVERY).await;
+    }
+    if !marker.exists()
+        && let Err(error) = create_counter_marker(&marker)
+    {
+        tracing::warn!("only the store remembers the switch to the counter: {error:#}");
+    }
+}
+
+async fn probe(node: ReadContext, counter: Arc<Counter>, index: usize) {
+    loop {
+        let answer = Box::pin(counter.rules_of_instance(&node, index)).await;
+        let pause = if answer.is_ok() { PROBE_EVERY } else { CHECK_EVERY };
+        node.counter_monitor.instances.send_modify(|instances| {
+            let instance = &mut instances[index];
+            match answer {
+                Ok(rules) => (instance.newest_rules, instance.problem) = (rules, String::new()),
+                Err(problem) => instance.problem = problem,
+            }
+        });
+        sleep(pause).await;
+    }
+}
+
+impl Counter {
+    /// The newest charter rules that one instance reads, or why it does not say.
+    async fn rules_of_instance(&self, node: &ReadContext, index: usize) -> Result<u32, String> {
+        if node.settings.mode == Mode::Simulated {
+            return Err("it is not called in simulated mode".to_owned());
+        }
+        let channel = &self.channels.get().expect("the node connects before it serves")[index];
+        let empty_page =
+            Operation::List(List { of: Some(Of::Disputed(true)), from: vec![u8::MAX] });
+        let response = timeout(SLOW_TIMEOUT, self.call_at(channel, node, &empty_page))
+            .await
+            .map_err(|_| "no answer in time".to_owned())?
+            .map_err(|error| describe(&error))?;
+        // Release 0.3.0 does not report its rules.
+        Ok(response.usage.unwrap_or_default().newest_rules.max(COUNTER_RULES - 1))
+    }
+}
+
+/// Runs beside the writer: keeps the peers informed of this member's mode, and compares theirs with it.
+pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
+    let compare = async {
+        let mut searched = BTreeMap::new();
+        loop {
+            links.announce(node.capabilities());
+            // A store that cannot be read is reported by the writer.
+            if let Ok(differs) = has_other_mode(&node, &links, &mut searched).await {
+                node.counter_monitor.counts_partial.store(differs, Relaxed);
+            }
+            let _ = timeout(CHECK_EVERY, links.greeting.notified()).await;
+        }
+    };
+    until_shutdown(node.clone(), compare).await;
+}
+
+/// Whether an active member shares its activity in another way than this one.
+async fn has_other_mode(
+    node: &ReadContext,
+    links: &Links,
+    searched: &mut BTreeMap<FeedId, SearchedFeed>,
+) -> Result<bool, Status> {
+    let (uses_counter, started) = (node.uses_counter(), node.started_counter());
+    let mut unreported = Vec::new();
+    let charters = node.charters.now();
+    for (member, named) in charters.newest().active().filter(|(id, _)| *id != node.me) {
+        // A peer that is unavailable may have reported its mode before the start.
+        match links.uses_counter(member).filter(|theirs| *theirs || started.is_none()) {
+            Some(theirs) if theirs != uses_counter => return Ok(true),
+            None if uses_counter => {
+                unreported.extend(named.feeds.keys().map(|&number| FeedId { member, number }));
+            }
+            _ => {}
+        }
+    }
+    let since = node.now().minus(RECENT_ACTIVITY).max(started.map_or(Time::MIN, |it| it.from));
+    for feed in unreported {
+        let (store, before) =
+            (node.store.clone(), searched.get(&feed).copied().unwrap_or_default());
+        let after = read_for_stream(move || before.continued(&store, feed)).await?;
+        searched.insert(feed, after);
+        if after.last_activity >= Some(since) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The result of searching a feed for its latest activity.
+#[derive(Clone, Copy, Default)]
+struct SearchedFeed {
+    /// The sequence number of the feed's head at that time.
+    head: u64,
+    last_activity: Option<Time>,
+}
+
+impl SearchedFeed {
+    /// Searches the records that have arrived since, newest first. Blocks.
+    fn continued(self, store: &dyn Ledger, feed: FeedId) -> Result<Self, LedgerError> {
+        let head = head_of(store, feed)?.map_or(0, |it| it.sequence);
+        let mut read = 0;
+        for sequence in (self.head + 1..=head).rev() {
+            let Some(row) = record_at(store, feed, sequence)? else { break };
+            let record = row.verified()?;
+            let body = &record.signed().body;
+            let mut statements = body.iter().filter_map(|it| Statement::reread(it.statement()?));
+            if statements.any(|it| matches!(it, Statement::Activity(_))) {
+                return Ok(Self { head, last_activity: Some(record.header().time) });
+            }
+            read += body.len().max(1);
+            if read >= MAX_SEARCHED_STATEMENTS {
+                break;
+            }
+        }
+        Ok(Self { head, ..self })
+    }
+}

@@ -1,0 +1,111 @@
+//! How far a node has come in copying its entries from the counter, or in sending them again.
+
+use interlock_engine::ledger::rows::{CopyKey, OutboxRow};
+use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_wire::counter::{Copies, Entry, EntryCopy};
+
+use super::copies::CopyDraft;
+
+/// The stages that follow a loss, in order. A node without copies goes through them too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
+#[repr(i32)]
+pub(crate) enum Stage {
+    ResendTombstones = 0,
+    ResendEntries = 1,
+    Copy = 2,
+    /// Only after the first copy: queues the reported loans that the counter lacks.
+    CompareLoans = 3,
+    Done = 4,
+}
+
+/// Backups omit this row together with the copies, so a restored node starts again.
+#[derive(Clone, PartialEq, prost::Message)]
+pub(super) struct Progress {
+    #[prost(enumeration = "Stage", tag = "1")]
+    pub stage: i32,
+    /// Where the stage continues.
+    #[prost(bytes = "vec", tag = "2")]
+    pub position: Vec<u8>,
+    /// The counter's public key, on which the proofs of the copies depend.
+    #[prost(string, tag = "3")]
+    pub public_key: String,
+    /// Whether a loss has started the stages.
+    #[prost(bool, tag = "4")]
+    pub is_after_loss: bool,
+    /// The last item of the outbox when the loans had been compared.
+    #[prost(uint64, optional, tag = "5")]
+    pub loans_queued: Option<u64>,
+    /// Whether the counter has rejected copies after the last loss.
+    #[prost(bool, tag = "6")]
+    pub is_rejected: bool,
+}
+
+impl Progress {
+    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+        Ok(CopyDraft::new(ledger).get::<Self>(CopyKey::Progress.prefix())?.unwrap_or_default())
+    }
+
+    pub(super) fn begin(&mut self, stage: Stage) {
+        self.set_stage(stage);
+        self.position.clear();
+        self.is_after_loss &= stage != Stage::Done;
+    }
+
+    /// Whether the counter has everything that this node can give back.
+    pub(super) fn is_settled(&self, outbox: OutboxRow) -> bool {
+        self.stage() >= Stage::Copy
+            && !self.is_rejected
+            && self.loans_queued.is_some_and(|last| last <= outbox.sent)
+    }
+
+    /// The `as_of` up to which the counter needs no report of the loan with these ids.
+    pub(super) fn loan_known_until(&self, ids: &[Vec<u8>], held: &Copies) -> Option<i64> {
+        // Without a loss, an earlier state is the result of an undo that a restored node has forgotten.
+        let until =
+            |it: Entry| if self.is_after_loss { it.as_of } else { it.as_of.max(it.changed_at) };
+        let entries =
+            held.entries.iter().filter_map(EntryCopy::read).filter(|it| ids.contains(&it.id));
+        // A tombstone of another id only shows that the loan has moved.
+        let deleted = held.tombstones.iter().filter(|it| ids.first() == Some(&it.id));
+        entries.map(until).chain(deleted.map(|it| it.at)).max()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::counter::Tombstone;
+    use prost::Message as _;
+
+    use super::*;
+
+    #[test]
+    fn a_node_is_settled_once_its_copies_and_missing_loans_are_sent() {
+        for (stage, loans_queued, expected) in [
+            (Stage::ResendEntries, Some(5), false),
+            (Stage::Copy, None, false),
+            (Stage::Copy, Some(5), true),
+            (Stage::Done, Some(6), false),
+        ] {
+            let progress = Progress { stage: stage.into(), loans_queued, ..Progress::default() };
+            assert_eq!(progress.is_settled(OutboxRow { sent: 5, last: 9 }), expected);
+        }
+    }
+
+    #[test]
+    fn a_later_change_or_deletion_of_a_loan_outranks_its_report() {
+        let entry = Entry { id: vec![1], as_of: 10, changed_at: 20, ..Entry::default() };
+        let held = Copies {
+            entries: vec![EntryCopy { entry: entry.encode_to_vec(), ..EntryCopy::default() }],
+            tombstones: vec![Tombstone { id: vec![2], at: 30 }],
+        };
+        for (ids, is_after_loss, expected) in [
+            ([1, 2], false, Some(20)),
+            ([1, 2], true, Some(10)),
+            ([2, 3], true, Some(30)),
+            ([3, 2], true, None),
+        ] {
+            let progress = Progress { is_after_loss, ..Progress::default() };
+            assert_eq!(progress.loan_known_until(&ids.map(|it| vec![it]), &held), expected);
+        }
+    }
+}

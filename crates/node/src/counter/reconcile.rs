@@ -1,0 +1,279 @@
+//! Keeps the copies and the counter in agreement. The leader asks the counter what has changed, and whether
+//! it still has every commit that it acknowledged. If not, the leader sends its copies back.
+
+use std::sync::atomic::Ordering::Relaxed;
+
+use interlock_engine::ledger::rows::{CopyKey, LoanRow, OutboxRow};
+use interlock_engine::ledger::{LOANS, row};
+use interlock_record::{ActivityKind, Span, Time};
+use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::{self, Copies, EntryCopy, Fetch, MAX_BATCH, Mark, Synced, time};
+use interlock_wire::{timestamp, v1};
+use tokio::time::{Instant, sleep};
+use tonic::Status;
+
+use super::buffer::{CopyWriter, STORE_EVERY};
+use super::copies::CopyDraft;
+use super::keys::tags;
+use super::outbox::POLL_EVERY;
+use super::progress::{Progress, Stage};
+use super::unavailable;
+use crate::services::{ReadContext, read_for_stream, shutting_down};
+
+const EXPIRE_EVERY: Span = Span::from_days(1);
+
+impl ReadContext {
+    /// The part of the status that describes the copies.
+    pub(super) fn recovery_status(&self) -> v1::CounterStatus {
+        let Some(counter) = &self.configured_counter else { return v1::CounterStatus::default() };
+        let usage = counter.health.borrow().clone().unwrap_or_default();
+        let progress = Progress::read(&self.store).unwrap_or_default();
+        let is_done = progress.stage() == Stage::Done
+            && progress.public_key == counter.config.public_key.to_string();
+        v1::CounterStatus {
+            keeps_history: usage.keeps_history,
+            copying: usage.keeps_history && !is_done,
+            resending: progress.is_after_loss && progress.stage() < Stage::Copy,
+            recovering_until: usage.recovering_until.map(|it| timestamp(time(it))),
+            resent_entries: counter.resent.load(Relaxed),
+            dropped_copies: counter.buffer.dropped.load(Relaxed),
+            ..Default::default()
+        }
+    }
+}
+
+impl CopyWriter<'_> {
+    /// Stores, reconciles and expires copies, until it is dropped.
+    pub(super) async fn run(self) {
+        let store = async {
+            loop {
+                sleep(STORE_EVERY).await;
+                // `reconcile` reports the same failure.
+                let _ = self.store_buffer().await;
+            }
+        };
+        let reconcile = async {
+            let mut problem = None;
+            loop {
+                let why = self.reconcile(Stage::Done).await.err().map(|it| it.message().to_owned());
+                // `keep_connected` reports an outage.
+                let why = why.filter(|_| self.counter.health.borrow().is_ok());
+                if why.is_some() && why != problem {
+                    tracing::warn!(why = why.as_deref(), "cannot compare entries with the counter");
+                }
+                problem = why;
+                sleep(POLL_EVERY).await;
+            }
+        };
+        let expire = async {
+            let mut due_at = Time::MIN;
+            loop {
+                sleep(POLL_EVERY).await;
+                let now = self.node.clock.now();
+                if now >= due_at && self.expire().await.is_ok() {
+                    due_at = now.plus(EXPIRE_EVERY);
+                }
+            }
+        };
+        tokio::select! {
+            () = store => {}
+            () = reconcile => {}
+            () = expire => {}
+        }
+    }
+
+    /// Works until it has all changes and has reached a stage. Returns false if the counter keeps no history.
+    pub(crate) async fn reconcile(self, until: Stage) -> Result<bool, Status> {
+        if !Box::pin(self.counter.keeps_history(self.node)).await? {
+            return Ok(false);
+        }
+        loop {
+            let _turn = self.counter.reconciling.lock().await;
+            let (mut progress, has_more) = Box::pin(self.sync()).await?;
+            if has_more {
+                continue;
+            }
+            if progress.stage() >= until {
+                return Ok(true);
+            }
+            let next_sync = Instant::now() + POLL_EVERY;
+            while progress.stage() < until && Instant::now() < next_sync {
+                progress = Box::pin(self.advance(progress)).await?;
+            }
+        }
+    }
+
+    /// Has the marks confirmed, and copies one page of changes. Also returns whether there is more of either.
+    async fn sync(self) -> Result<(Progress, bool), Status> {
+        self.store_buffer().await?;
+        let store = self.node.store.clone();
+        let (before, cursor, stored, outbox) = read_for_stream(move || {
+            let draft = CopyDraft::new(&store);
+            let cursor = draft.get::<Mark>(CopyKey::Cursor.prefix())?;
+            Ok((Progress::read(&store)?, cursor, draft.marks()?, OutboxRow::read(&store)?))
+        })
+        .await?;
+        let is_settled = before.is_settled(outbox) && !stored.has_more;
+        let request = counter::Sync { cursor: cursor.clone(), marks: stored.marks, is_settled };
+        let synced = self.counter.call(self.node, Operation::Sync(request)).await?.synced;
+        let Some(Synced { is_lost, is_stale, cursor: Some(next), changes, has_more }) = synced
+        else {
+            return Err(unavailable("the counter has answered without its changes"));
+        };
+        let public_key = self.counter.config.public_key.to_string();
+        let mut progress = Progress { public_key, ..before.clone() };
+        // Rejected copies are offered once more after each start.
+        let is_retry = before.is_rejected && self.counter.resent.load(Relaxed) == 0;
+        if is_lost || is_retry {
+            tracing::warn!("the counter has lost entries of this member: sending them again");
+            if before.loans_queued.is_none() {
+                tracing::error!(
+                    "this node had not copied them all: of the rest, only reported loans return"
+                );
+            }
+            (progress.is_after_loss, progress.is_rejected) = (true, false);
+        }
+        if is_lost || is_stale || is_retry {
+            progress.begin(Stage::ResendTombstones);
+        } else if progress.public_key != before.public_key {
+            progress.begin(progress.stage().min(Stage::Copy));
+        }
+        self.copy_changes(changes.unwrap_or_default()).await?;
+        let (changed, batches) = ((progress != before).then(|| progress.clone()), stored.batches);
+        self.update(move |draft| {
+            for (key, last) in batches {
+                // Until the cursor has passed a mark, only that mark would show the loss of its commit.
+                if is_lost || is_stale || last <= next.number {
+                    draft.remove(key);
+                }
+            }
+            if let Some(progress) = changed {
+                draft.put(CopyKey::Progress.prefix(), &progress);
+            }
+            if cursor.as_ref() != Some(&next) {
+                draft.put(CopyKey::Cursor.prefix(), &next);
+            }
+            Ok(())
+        })
+        .await?;
+        Ok((progress, has_more || stored.has_more))
+    }
+
+    async fn copy_changes(self, changes: counter::Changes) -> Result<(), Status> {
+        let counter::Changes { entries, tombstones } = changes;
+        let uncopied = self.update(move |draft| {
+            draft.add(&Copies { entries: Vec::new(), tombstones })?;
+            draft.uncopied(&entries)
+        });
+        let mut uncopied = uncopied.await?;
+        while !uncopied.is_empty() {
+            let asked = uncopied.len().min(MAX_BATCH);
+            let subjects = uncopied[..asked].to_vec();
+            let next = self.fetch(Operation::Fetch(Fetch { subjects })).await?;
+            let served = uncopied.iter().position(|it| *it == next).unwrap_or(asked);
+            uncopied.drain(..served);
+        }
+        Ok(())
+    }
+
+    /// Stores a page of copies, and the checks that this node lacks. Returns where the next page begins.
+    async fn fetch(self, operation: Operation) -> Result<Vec<u8>, Status> {
+        let response = Box::pin(self.counter.call(self.node, operation)).await?;
+        let (node, answered) = (self.node.clone(), response.entries);
+        self.update(move |draft| {
+            for entry in &answered {
+                if draft.deleted_at(entry)?.is_none() {
+                    node.checks.refill(&node, entry);
+                }
+            }
+            Ok(())
+        })
+        .await?;
+        Ok(response.next)
+    }
+
+    /// Does one page of the current stage.
+    async fn advance(self, mut progress: Progress) -> Result<Progress, Status> {
+        let (position, next) = match progress.stage() {
+            Stage::ResendTombstones => {
+                (self.resend(CopyKey::Tombstone, &mut progress).await?, Stage::ResendEntries)
+            }
+            Stage::ResendEntries => {
+                (self.resend(CopyKey::Entries, &mut progress).await?, Stage::Copy)
+            }
+            Stage::Copy => {
+                let next =
+                    if progress.loans_queued.is_some() { Stage::Done } else { Stage::CompareLoans };
+                (self.fetch(Operation::CopyFrom(progress.position.clone())).await?, next)
+            }
+            Stage::CompareLoans => (self.compare_loans(progress.clone()).await?, Stage::Done),
+            Stage::Done => return Ok(progress),
+        };
+        progress.position = position;
+        if progress.position.is_empty() {
+            progress.begin(next);
+        }
+        self.update(move |draft| {
+            if progress.stage() == Stage::Done && progress.loans_queued.is_none() {
+                progress.loans_queued = Some(OutboxRow::read(draft.ledger)?.last);
+            }
+            draft.put(CopyKey::Progress.prefix(), &progress);
+            Ok(progress)
+        })
+        .await
+    }
+
+    async fn resend(self, kind: CopyKey, progress: &mut Progress) -> Result<Vec<u8>, Status> {
+        let after = progress.position.clone();
+        let (page, last) = self.update(move |draft| draft.resend_page(kind, &after)).await?;
+        if page != Copies::default() {
+            let count = page.entries.len() as u64;
+            let rejected = self.counter.call(self.node, Operation::Resend(page)).await?.rejected;
+            if rejected > 0 && progress.is_after_loss && !progress.is_rejected {
+                progress.is_rejected = true;
+                tracing::error!(
+                    "the counter rejects copies: have accept_unproven set, then restart this node"
+                );
+            }
+            self.counter.resent.fetch_add(count, Relaxed);
+        }
+        Ok(last)
+    }
+
+    async fn compare_loans(self, progress: Progress) -> Result<Vec<u8>, Status> {
+        let (key, member) = (self.counter.key.clone(), self.node.me);
+        self.update(move |draft| {
+            let mut names = draft.page(LOANS, &progress.position)?;
+            for name in &names {
+                let loan_key = [LOANS, name.as_slice()].concat();
+                let loan = row::<LoanRow>(draft.ledger, &loan_key)?;
+                let Some(loan) = loan.filter(|it| it.counted.is_some()) else { continue };
+                let counted = loan.counted();
+                let ids =
+                    key.ids(member, ActivityKind::Granted, loan.number(), tags(&counted.borrower));
+                let held = draft.held(&ids)?;
+                let known = progress.loan_known_until(&ids, &held);
+                let has_entry =
+                    held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
+                if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
+                    draft.changes.loans.push(loan_key);
+                } else if let Some(at) = known.filter(|_| counted.has_run && !has_entry) {
+                    draft.changes.deleted_loans.push((loan_key, at));
+                }
+            }
+            Ok(names.pop().unwrap_or_default())
+        })
+        .await
+    }
+
+    async fn expire(self) -> Result<(), Status> {
+        let now = self.writer.report().await.map_err(|_| shutting_down())?.horizon.micros();
+        for kind in [CopyKey::Entries, CopyKey::Tombstone] {
+            let mut next = Some(Vec::new());
+            while let Some(after) = next {
+                next = self.update(move |draft| draft.expire(kind, &after, now)).await?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,153 @@
+//! Moves the applications and loans in this member's feeds to the counter, a page at a time.
+
+use std::collections::BTreeSet;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
+use interlock_engine::replica::{FeedActivity, Input, activity_kept, record_at};
+use interlock_record::{ActivityKind, WithdrawCause};
+use interlock_wire::counter::Entry;
+use interlock_wire::counter::update::Action;
+use interlock_wire::{ErrorReason, Violations, refusal, v1};
+use tonic::Status;
+
+use super::CounterSharing;
+use super::entries::encoded;
+use crate::counter::unavailable;
+use crate::services::person::Origin;
+use crate::services::write::AuditedChange;
+use crate::services::{ReadContext, WriteContext, read_store};
+
+/// A page is one step of the writer, and must reach the counter before the next call times out.
+const ACTIVITIES_PER_PAGE: usize = 512;
+const STATEMENTS_PER_PAGE: u64 = 10_000;
+
+/// A feed's number, a sequence number, and the index of a statement in that record.
+type Position = (u32, u64, u32);
+
+impl WriteContext {
+    pub(in crate::services) async fn move_activity(
+        &self,
+        origin: &Origin,
+        page_token: &str,
+    ) -> Result<v1::MoveActivityResponse, Status> {
+        let mut violations = Violations::default();
+        let from = position(page_token).ok_or("expected a token from the previous page");
+        let from = violations.check("page_token", from);
+        let from = violations.finish(from)?;
+        if self.charters.now().is_trustee_feed(self.feed) {
+            return Err(refusal(ErrorReason::NotEntitled, "a trustee only closes and resolves"));
+        }
+        let counter = self
+            .counter()?
+            .ok_or_else(|| unavailable("this member still shares through the feeds"))?;
+        // Without all tombstones, an erased entry would return.
+        if !self.reconcile(counter).await? {
+            return Err(unavailable(
+                "the counter keeps no history: its operator must upgrade it and set history = true",
+            ));
+        }
+        let node = self.clone();
+        let (activities, mut page) = read_store(move || node.feed_activities(from)).await?;
+        let drafts: Vec<_> =
+            activities.iter().map(|(_, it)| counter.key.moved_draft(self.me, it)).collect();
+        let ids: Vec<_> = drafts.iter().map(|it| it.ids.clone()).collect();
+        let found = CounterSharing { node: self, counter }.find(ids.clone()).await?;
+        let tombstones = counter.held(self, &ids.concat()).await?.tombstones;
+        let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
+        let mut moved = Vec::new();
+        for (((named, state), draft), entries) in activities.into_iter().zip(drafts).zip(found) {
+            let is_new = entries.is_empty()
+                && !draft.ids.iter().any(|id| deleted.contains(id))
+                && needs_entry(&state);
+            if !is_new && !entries.iter().any(|it| lacks_dispute(it, &state)) {
+                page.skipped += 1;
+                continue;
+            }
+            page.disputes += u32::from(!is_new || state.is_disputed());
+            match state.activity.kind {
+                ActivityKind::Applied => page.applications += u32::from(is_new),
+                ActivityKind::Granted => page.loans += u32::from(is_new),
+            }
+            let is_reported = state.loan.is_some_and(|it| it.counted().has_run);
+            let update =
+                (is_new && !is_reported).then(|| encoded(Vec::new(), Action::Record(draft)));
+            moved.push(MovedActivity { named, update });
+        }
+        if !moved.is_empty() {
+            let entry = origin
+                .entry("ACTIVITY", format!("{} moved from the feeds to the counter", moved.len()));
+            self.submit(origin, AuditedChange(entry, Some(Input::MoveActivity(moved)))).await?;
+            counter.flush(self).await?;
+        }
+        Ok(page)
+    }
+}
+
+impl ReadContext {
+    /// A page of current activities, and a response with the number of the others and the next token. Blocks.
+    fn feed_activities(
+        &self,
+        from: Position,
+    ) -> Result<(Vec<(FeedActivityRef, FeedActivity)>, v1::MoveActivityResponse), LedgerError> {
+        let (charters, mut page) = (self.charters.now(), v1::MoveActivityResponse::default());
+        let (reader, mut found, mut read) = (self.evidence_reader(&charters), Vec::new(), 0);
+        let is_kept = |it: &FeedActivity| {
+            reader.now < it.activity.observed_at.plus(activity_kept(it.activity.kind))
+        };
+        for feed in
+            charters.newest().feeds().filter(|it| it.member == self.me && it.number.0 >= from.0)
+        {
+            let (number, first, mut done) = from.max((feed.number.0, 1, 0));
+            for sequence in first..u64::MAX {
+                if read >= STATEMENTS_PER_PAGE {
+                    page.next_page_token = format!("{number}/{sequence}/0");
+                    return Ok((found, page));
+                }
+                let Some(row) = record_at(&self.store, feed, sequence)? else { break };
+                let record = row.verified()?;
+                for (index, named) in reader.activities_in(&record)? {
+                    if index < done {
+                        continue;
+                    }
+                    if found.len() == ACTIVITIES_PER_PAGE {
+                        page.next_page_token = format!("{number}/{sequence}/{index}");
+                        return Ok((found, page));
+                    }
+                    match reader.feed_activity(&named)?.filter(is_kept) {
+                        Some(state) => found.push((named, state)),
+                        None => page.skipped += 1,
+                    }
+                }
+                read += u64::from(record.header().statements).max(1);
+                done = 0;
+            }
+        }
+        Ok((found, page))
+    }
+}
+
+fn position(token: &str) -> Option<Position> {
+    match token.split('/').collect::<Vec<_>>()[..] {
+        [""] => Some((0, 0, 0)),
+        [feed, sequence, index] => {
+            Some((feed.parse().ok()?, sequence.parse().ok()?, index.parse().ok()?))
+        }
+        _ => None,
+    }
+}
+
+/// A shared loan that was reported after the switch has had its entry.
+fn needs_entry(state: &FeedActivity) -> bool {
+    let was_sent = state.loan.as_ref().is_some_and(|it| it.counted.is_some() && it.grant.is_some());
+    !was_sent && !state.is_retracted && state.end != Some(WithdrawCause::DisputeUpheld)
+}
+
+/// Whether the feeds have an open or lost dispute that an entry does not reflect.
+fn lacks_dispute(entry: &Entry, state: &FeedActivity) -> bool {
+    if state.is_disputed() {
+        entry.closed_at.is_none() && entry.dispute_results().next().is_none()
+    } else {
+        state.end == Some(WithdrawCause::DisputeUpheld) && !entry.is_retracted()
+    }
+}

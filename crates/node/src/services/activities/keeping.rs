@@ -1,0 +1,116 @@
+//! What is stored with the answer to a check, in the feeds and with a counter alike.
+
+use interlock_engine::evidence::assemble;
+use interlock_engine::ledger::rows::{CheckRow, PositionedStatement, StatementRow};
+use interlock_engine::ledger::{Column, Ledger, LedgerError};
+use interlock_engine::local::Profile;
+use interlock_engine::replica::subject_evidence;
+use interlock_engine::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
+use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
+use interlock_wire::v1;
+use prost::Message as _;
+use tonic::Status;
+
+use super::super::{ReadContext, WriteContext, read_store};
+use super::check::Application;
+use super::own::OwnCase;
+
+/// What the feeds say of an applicant, beside the decision.
+#[derive(Default)]
+pub(super) struct FeedFindings {
+    /// The measure that this member's flags alone call for, if it has any.
+    own_measure: Option<Measure>,
+    pub met_rules: Vec<v1::ActivityAccount>,
+    /// The ids that the application may have, each with its tag. A repeated check may prefer another tag.
+    pub applications: Vec<(StatementId, SubjectTag)>,
+}
+
+impl ReadContext {
+    pub(super) fn feed_findings(
+        &self,
+        ledger: &dyn Ledger,
+        profile: &Profile,
+        at: Time,
+    ) -> Result<FeedFindings, LedgerError> {
+        let (charters, own_view) = (self.charters.now(), self.own_view());
+        let setting = EvaluationContext {
+            policies: &own_view.policies,
+            members: charters.member_ids(),
+            view: Perspective::Member(self.me),
+        };
+        let mut found = FeedFindings::default();
+        for rows in &profile.tags {
+            let known = subject_evidence(ledger, &charters, rows.tag)?;
+            if !known.evidence.activities.is_empty() {
+                let accounts = activity_accounts(&setting, &known.evidence, at);
+                found.met_rules.extend(
+                    accounts.iter().filter(|it| it.until.is_some()).map(v1::ActivityAccount::from),
+                );
+            }
+            found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
+            let own = known.statements.into_iter().filter(|it| match it.statement {
+                Statement::Activity(_) => false,
+                Statement::Dispute(_) => true,
+                _ => it.position.member == self.me,
+            });
+            // The breaker protects the other members only.
+            let mut own: Vec<_> = own.map(|it| PositionedStatement { held: false, ..it }).collect();
+            for bytes in &rows.stored_local().simulated_flags {
+                own.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
+            }
+            if !own.is_empty() {
+                own.sort_by_key(|it| it.position);
+                let measure = timeline(&setting, &assemble(&own).0).announced(at);
+                found.own_measure = found.own_measure.max(Some(measure));
+            }
+        }
+        Ok(found)
+    }
+
+    /// Completes the row of a check with its response, and queues it.
+    pub(super) fn keep_check(
+        &self,
+        mut row: CheckRow,
+        application: &Application,
+        found: &FeedFindings,
+        response: &v1::CheckApplicationResponse,
+    ) {
+        let (activity, now) = (&application.activity, self.now());
+        row.case_ref = activity.case_ref.clone().unwrap_or_default();
+        let id = StatementId::from_slice(&response.activity)
+            .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));
+        let recorded = found.applications.iter().find(|(known, _)| *known == id);
+        row.subject = recorded.map_or(activity.subject, |(_, tag)| *tag).0.to_vec();
+        row.application = id.0.to_vec();
+        row.attributes = response.attributes.as_ref().map(v1::Attributes::encode_to_vec);
+        row.answered_at = Some(now.micros());
+        row.summary.measure = Some(response.apply.unsigned_abs());
+        row.summary.own_measure = Some(found.own_measure.unwrap_or(Measure::None).number().into());
+        row.summary.is_complete = Some(response.complete);
+        row.summary.is_partial |= response.counts_partial;
+        self.checks.push(row, now);
+    }
+}
+
+impl WriteContext {
+    /// Removes the checks of mistaken applications that were never recorded, which no withdrawal names.
+    pub(super) async fn forget_unrecorded(&self, cases: Vec<OwnCase>) -> Result<(), Status> {
+        if cases.is_empty() {
+            return Ok(());
+        }
+        let node = self.clone();
+        let found = read_store(move || {
+            let mut found = Vec::new();
+            for case in cases {
+                let (id, borrower) =
+                    (CheckRow::unrecorded_id(&case.case_ref), node.expand(case.borrower)?);
+                let tags: Vec<_> = borrower.tags().collect();
+                if node.checks.read(&node, &tags)?.iter().any(|it| it.application == id.0) {
+                    found.extend(tags.into_iter().map(|tag| (tag, id, Time::MAX)));
+                }
+            }
+            Ok(found)
+        });
+        self.forget_checks(found.await?).await
+    }
+}

@@ -1,0 +1,255 @@
+//! Merges two states of one entry, after the counter's database has lost one of them.
+
+use interlock_engine::replica::activity_kept;
+use prost::Message as _;
+use sha2::{Digest as _, Sha256};
+
+use super::{Entry, EntryCopy, EntryDispute, MAX_EARLIER_DISPUTES, Tombstone};
+use crate::v1::{ActivityKind, Outcome, WithdrawCause};
+
+impl EntryCopy {
+    /// The entry, unless the copy is damaged.
+    pub fn read(&self) -> Option<Entry> {
+        Entry::decode(&self.entry[..]).ok()
+    }
+
+    /// The name of this state of the entry in a list of changes.
+    pub fn digest(&self) -> u64 {
+        Sha256::digest(&self.entry).first_chunk().copied().map_or(0, u64::from_be_bytes)
+    }
+}
+
+impl Tombstone {
+    /// Whether it applies to this entry. A case that is recorded again outlives its tombstone, and so
+    /// does a link that is used again.
+    pub fn deletes(&self, entry: &Entry) -> bool {
+        let is_used_since = entry.is_link() && entry.observed_at > self.at;
+        self.id == entry.id && entry.created_at <= self.at && !is_used_since
+    }
+}
+
+impl Entry {
+    /// The later of two states of one entry, with the disputes and applications of both, and the answer of `self`.
+    #[must_use]
+    pub fn merged(&self, other: &Self) -> Self {
+        let answer = self.answer.clone();
+        let (older, newer) =
+            if other.created_at < self.created_at { (other, self) } else { (self, other) };
+        let is_recreated = older.created_at != newer.created_at;
+        if is_recreated && older.has_expired(newer.recorded_at) {
+            return Self { answer, ..newer.clone() };
+        }
+        // Without the loss, checking the application again would have changed nothing.
+        let stands = older.stands_for(newer.id_type());
+        let is_repeat = is_recreated
+            && stands
+            && newer.kind() == ActivityKind::Applied
+            && newer.closed_at.is_none();
+        let rank = |it: &Self| (it.cause() == WithdrawCause::DisputeUpheld, it.changed_at);
+        let (kept, dropped) = if is_repeat {
+            (older, newer)
+        } else if rank(other) > rank(self) {
+            (other, self)
+        } else {
+            (self, other)
+        };
+        let changed_at = self.changed_at.max(other.changed_at);
+        let mut merged = Self { answer, changed_at, ..kept.clone() };
+        for id in &dropped.applications {
+            if !kept.applications.contains(id) && !kept.unlinked.contains(id) {
+                merged.applications.push(id.clone());
+                merged.observed_at = merged.observed_at.max(dropped.observed_at);
+            }
+        }
+        if dropped.created_at < kept.created_at && !stands {
+            merged.add_disputes(&dropped.dispute_results().collect::<Vec<_>>(), None);
+        } else {
+            merged.add_disputes(&dropped.earlier_disputes, dropped.dispute.as_ref());
+        }
+        merged
+    }
+
+    /// Whether merging `other` into it changes nothing.
+    pub fn covers(&self, other: &Self) -> bool {
+        self.merged(other) == *self
+    }
+
+    /// Whether it may have expired. Links can extend an application's life, but only its row shows them.
+    fn has_expired(&self, now: i64) -> bool {
+        let life = self.kind().try_into().map_or(super::LINK_LIFE, activity_kept);
+        self.observed_at.saturating_add(life.micros()) <= now
+    }
+
+    fn add_disputes(&mut self, earlier: &[EntryDispute], current: Option<&EntryDispute>) {
+        for (index, dispute) in earlier.iter().chain(current).enumerate() {
+            let is_same =
+                |it: &EntryDispute| it.member == dispute.member && it.since == dispute.since;
+            // Under a stepped clock, a member can open several at one instant.
+            let repeats = earlier[..index].iter().filter(|it| is_same(it)).count();
+            let (is_earlier, count) = (index < earlier.len(), self.earlier_disputes.len());
+            let is_forgotten =
+                count >= MAX_EARLIER_DISPUTES && dispute.since <= self.earlier_disputes[0].since;
+            let all = self.earlier_disputes.iter_mut().chain(&mut self.dispute);
+            let known = all.enumerate().filter(|(_, it)| is_same(it)).nth(repeats);
+            match known {
+                Some((position, known)) => {
+                    known.complete_from(dispute);
+                    if is_earlier && position == count {
+                        self.earlier_disputes.extend(self.dispute.take());
+                    }
+                }
+                None if is_forgotten => {}
+                None if is_earlier => self.earlier_disputes.push(dispute.clone()),
+                None => self.add_current_dispute(dispute),
+            }
+        }
+        self.earlier_disputes.sort_by_key(|it| it.since);
+        let surplus = self.earlier_disputes.len().saturating_sub(MAX_EARLIER_DISPUTES);
+        self.earlier_disputes.drain(..surplus);
+    }
+
+    /// Drops an unanswered dispute that could be opened only because the counter had lost a close or
+    /// another dispute. The owner could not answer it.
+    fn add_current_dispute(&mut self, dispute: &EntryDispute) {
+        if dispute.answered_at.is_none() && self.closed_at.is_some_and(|at| at < dispute.since) {
+            return;
+        }
+        let mut both: Vec<_> = self.dispute.take().into_iter().chain([dispute.clone()]).collect();
+        both.sort_by_key(|it| {
+            (it.outcome() == Outcome::Rejected, it.answered_at.is_none(), it.since)
+        });
+        self.dispute = Some(both.remove(0));
+        self.earlier_disputes.extend(both.into_iter().filter(|it| it.answered_at.is_some()));
+    }
+}
+
+impl EntryDispute {
+    /// Takes the earlier answer, and the fields that a copy lacks.
+    fn complete_from(&mut self, other: &Self) {
+        if other.answered_at.is_some_and(|at| self.answered_at.is_none_or(|own| at < own)) {
+            (self.answered_at, self.outcome) = (other.answered_at, other.outcome);
+        }
+        if self.subject.is_empty() {
+            self.subject.clone_from(&other.subject);
+            self.token.clone_from(&other.token);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn application(at: i64) -> Entry {
+        Entry {
+            kind: ActivityKind::Applied.into(),
+            recorded_at: at,
+            observed_at: at,
+            created_at: at,
+            changed_at: at,
+            ..Entry::default()
+        }
+    }
+
+    fn disputed(entry: &Entry, since: i64) -> Entry {
+        let dispute = EntryDispute { since, deadline: since + 100, ..EntryDispute::default() };
+        Entry { dispute: Some(dispute), ..entry.clone() }
+    }
+
+    fn answered(entry: &Entry, outcome: Outcome, at: i64) -> Entry {
+        let answer = |it| EntryDispute { answered_at: Some(at), outcome: outcome.into(), ..it };
+        Entry { dispute: entry.dispute.clone().map(answer), ..entry.clone() }
+    }
+
+    fn closed(entry: &Entry, cause: WithdrawCause, at: i64) -> Entry {
+        Entry { closed_at: Some(at), cause: cause.into(), changed_at: at, ..entry.clone() }
+    }
+
+    fn resumed(entry: &Entry, changed_at: i64) -> Entry {
+        let mut all: Vec<_> = entry.dispute_results().collect();
+        let earlier_disputes = all.split_off(all.len().saturating_sub(MAX_EARLIER_DISPUTES));
+        Entry { earlier_disputes, changed_at, ..application(entry.created_at) }
+    }
+
+    #[track_caller]
+    fn assert_merges(a: &Entry, b: &Entry, expected: &Entry) {
+        assert_eq!([&a.merged(b), &b.merged(a)], [expected; 2]);
+        assert!(expected.covers(a) && expected.covers(b));
+    }
+
+    #[test]
+    fn every_state_covers_the_earlier_ones() {
+        for seed in 0..8 {
+            let mut states = vec![application(1)];
+            for step in 2..60_u8 {
+                let (last, at) = (&states[states.len() - 1], i64::from(step));
+                let next = match Sha256::digest([seed, step])[0] % 3 {
+                    _ if last.closed_at.is_some() => resumed(last, at),
+                    0 | 1 if last.dispute.is_none() => disputed(last, at),
+                    0 if last.open_dispute(at).is_some() => answered(last, Outcome::Rejected, at),
+                    _ => closed(last, WithdrawCause::Repaid, at),
+                };
+                states.push(next.clone());
+                for earlier in &states {
+                    assert_merges(earlier, &next, &next);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_link_keeps_a_lost_application_but_not_a_removed_one() {
+        let link = |ids: &[u8], at| Entry {
+            applications: ids.iter().map(|it| vec![*it]).collect(),
+            observed_at: at,
+            changed_at: at,
+            ..Entry::default()
+        };
+        assert_merges(&link(&[1, 2], 2), &link(&[1, 3], 3), &link(&[1, 3, 2], 3));
+        let corrected = Entry { unlinked: vec![vec![2]], ..link(&[1], 3) };
+        assert_merges(&link(&[1, 2], 2), &corrected, &corrected);
+        let tombstone = Tombstone { id: Vec::new(), at: 2 };
+        assert!(tombstone.deletes(&link(&[1], 2)) && !tombstone.deletes(&link(&[1, 3], 3)));
+    }
+
+    #[test]
+    fn two_disputes_at_one_instant_stay_apart() {
+        let first = disputed(&application(1), 2);
+        let second = disputed(&resumed(&closed(&first, WithdrawCause::Repaid, 2), 3), 2);
+        assert_merges(&first, &second, &second);
+    }
+
+    #[test]
+    fn a_change_to_a_stale_entry_undoes_no_close() {
+        let stale = application(1);
+        let repaid = closed(&stale, WithdrawCause::Repaid, 2);
+        assert_merges(&repaid, &disputed(&stale, 3), &repaid);
+        let upheld = closed(&stale, WithdrawCause::DisputeUpheld, 2);
+        assert_merges(&upheld, &resumed(&stale, 3), &Entry { changed_at: 3, ..upheld.clone() });
+    }
+
+    #[test]
+    fn of_two_disputes_the_better_one_for_the_borrower_stays_current() {
+        let [first, second] = [2, 4].map(|since| disputed(&application(1), since));
+        assert_merges(&first, &second, &first);
+        let upheld = answered(&second, Outcome::Upheld, 5);
+        assert_merges(&first, &upheld, &upheld);
+        assert_merges(&answered(&second, Outcome::Rejected, 6), &upheld, &upheld);
+        let rejected = answered(&first, Outcome::Rejected, 3);
+        let earlier_disputes = rejected.dispute_results().collect();
+        assert_merges(&rejected, &second, &Entry { earlier_disputes, ..second.clone() });
+    }
+
+    #[test]
+    fn a_repeated_application_keeps_its_date_unless_it_had_ended() {
+        let (first, second) = (disputed(&application(1), 2), application(5));
+        assert_merges(&first, &second, &Entry { changed_at: 5, ..first.clone() });
+        let mistake = closed(&first, WithdrawCause::Error, 3);
+        let earlier_disputes = mistake.dispute_results().collect();
+        assert_merges(&mistake, &second, &Entry { earlier_disputes, ..second.clone() });
+        let late = application(crate::counter::LINK_LIFE.micros());
+        assert_merges(&first, &late, &late);
+        let tombstone = Tombstone { id: Vec::new(), at: 1 };
+        assert!(tombstone.deletes(&first) && !tombstone.deletes(&second));
+    }
+}

@@ -1,0 +1,248 @@
+//! The checks that a lender's node keeps, with a counter and in the feeds.
+
+use interlock_record::{Span, Time, hex};
+use interlock_wire::v1::{self, IdType, Measure};
+use prost_types::Timestamp;
+use serde_json::{Value, json};
+
+use super::{
+    Backing, POLICY, Rig, about, application, borrower, check, document, found, identifier, report,
+    stores, try_check,
+};
+use crate::approvals::owner;
+use crate::consortium::{Consortium, run};
+use crate::eventually;
+use crate::governed::word;
+use crate::node::Node;
+
+const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
+
+/// These columns of the exported checks of a case.
+fn exported(node: &Node, case: &str, columns: &[&str]) -> Value {
+    let text = run(&["export", "checks", "--format", "jsonl", "--node", &node.api()]);
+    let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
+    let rows = rows.filter(|row| row["case_ref"] == case);
+    rows.map(|row| columns.iter().map(|name| row[*name].clone()).collect::<Value>()).collect()
+}
+
+/// For how long the first check of a case is kept.
+fn kept_for(node: &Node, case: &str) -> Span {
+    let first = exported(node, case, &["at", "expires_at"])[0].clone();
+    let [at, end]: [Time; 2] = serde_json::from_value(first).expect("two times");
+    end.since(at)
+}
+
+async fn last_check(node: &Node, who: usize, at: Option<Timestamp>) -> Option<v1::LastCheck> {
+    let request = v1::ExplainRequest { subject: Some(document(who)), at, ..Default::default() };
+    owner(node).call(&request).await.expect("it answers").counter?.last_check
+}
+
+async fn letter(node: &Node, who: usize, at: Option<Timestamp>) -> String {
+    let (subject, language) = (Some(document(who)), "en".to_owned());
+    let request = v1::GetNoticeRequest { subject, language, at, ..Default::default() };
+    owner(node).call(&request).await.expect("it answers").text
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_answer_outlasts_new_settings_a_second_check_and_an_outage() {
+    let mut rig = Rig::new(found(2), Backing::Memory).run().await;
+    for who in 1..=7 {
+        check(rig.node(0), who, &DEVICE).await;
+    }
+    rig.node(0).reconfigure(|config| config["counter"]["review_people"] = 10.into());
+    rig.consortium.nodes[0].restart().await;
+    rig.consortium.connected(2).await;
+    let acme = rig.node(0);
+    let first = last_check(acme, 7, None).await.expect("it is stored");
+    assert_eq!(first.measure(), Measure::Review);
+
+    check(acme, 7, &[]).await;
+    assert_eq!(last_check(acme, 7, None).await.map(|it| it.measure()), Some(Measure::None));
+    assert_eq!(
+        exported(acme, "A-7", &["apply", "reasons"]),
+        json!([["REVIEW", ["DEVICE"]], ["NONE", []]])
+    );
+    assert_eq!(kept_for(acme, "A-7"), Span::from_days(180));
+    let listed = &about(acme, 7, "report person")["checks"];
+    assert_eq!([&listed[0]["apply"], &listed[1]["apply"]], ["REVIEW", "NONE"]);
+    assert_eq!(listed[0]["expires_at"], listed[1]["expires_at"]);
+    assert!(listed[0]["attributes"].is_object());
+
+    rig.stop_counter().await;
+    let text = letter(rig.node(0), 7, first.at).await;
+    assert!(text.contains("by other people") && text.contains("any disputes"), "{text}");
+    let request =
+        v1::CheckApplicationRequest { allow_unknown_counts: true, ..application(7, "B-7", &[]) };
+    try_check(rig.node(0), request).await.expect("it is answered");
+    assert_eq!(exported(rig.node(0), "B-7", &["complete", "lenders"]), json!([[false, null]]));
+    assert!(last_check(rig.node(0), 7, None).await.is_some_and(|it| it.counts.is_some()));
+
+    rig.start_counter().await;
+    eventually("the counter answers", async || {
+        close_as_error(rig.node(0), borrower(7, &[]), "B-7").await
+    })
+    .await;
+    assert_eq!(exported(rig.node(0), "B-7", &["complete"]), json!([]));
+}
+
+async fn close_as_error(node: &Node, borrower: v1::Borrower, case: &str) -> Result<(), String> {
+    let case = v1::ActivityCase {
+        borrower: Some(borrower),
+        case_ref: case.to_owned(),
+        ..Default::default()
+    };
+    let (activities, cause) = (vec![case], v1::WithdrawCause::Error.into());
+    let request = v1::CloseActivityRequest { activities, cause, ..Default::default() };
+    node.activities().await.close_activity(request).await.map(drop).map_err(|it| it.to_string())
+}
+
+/// Checks an application under a passport and again with an identity number, and closes it as a mistake.
+async fn a_mistake_loses_all_of_its_checks(node: &Node) {
+    let passport = (IdType::Passport, "GBR 910239248");
+    let applicant = v1::Applicant {
+        identifiers: vec![identifier(passport.0, passport.1)],
+        ..Default::default()
+    };
+    let request =
+        v1::CheckApplicationRequest { applicant: Some(applicant), ..application(9, "A-9", &[]) };
+    try_check(node, request).await.expect("it is answered");
+    check(node, 9, &[passport]).await;
+    assert_eq!(exported(node, "A-9", &["apply"]), json!([["NONE"], ["NONE"]]));
+    assert_eq!(kept_for(node, "A-9"), Span::from_days(90));
+    check(node, 9, &[passport]).await;
+    close_as_error(node, borrower(9, &[passport]), "A-9").await.expect("it is closed");
+    assert_eq!(exported(node, "A-9", &["apply"]), json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn checks_leave_the_disk_with_their_application_and_lost_ones_are_rebuilt() {
+    const CASE: &str = "Zq8-wXk4-Ju7p";
+    let mut rig = Rig::new(found(2), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    a_mistake_loses_all_of_its_checks(acme).await;
+
+    let id = try_check(acme, application(1, CASE, &[])).await.expect("it is answered").activity;
+    let is_stored = async |expected: bool| {
+        let found = stores(acme, CASE.as_bytes());
+        if found == expected { Ok(()) } else { Err(format!("stored: {found}")) }
+    };
+    eventually("it is written unasked", async || is_stored(true).await).await;
+    run(&["store", "backup", "--node", &acme.api(), "--out", word(&acme.path("backup"))]);
+    acme.ask(&format!("erase {} --ground LAW", hex(&id))).success();
+    eventually("neither the store nor the backup has it", async || is_stored(false).await).await;
+
+    check(acme, 3, &[]).await;
+    about(rig.node(1), 3, "activity dispute");
+    close_as_error(acme, borrower(3, &[]), "A-3").await.expect("it is closed");
+    check(acme, 2, &[]).await;
+    rig.consortium.nodes[0].terminate().await;
+    run(&["store", "forget-checks", "--config", word(&rig.node(0).path("node.toml"))]);
+    rig.consortium.nodes[0].start();
+    rig.consortium.connected(2).await;
+    assert!(last_check(rig.node(0), 2, None).await.is_some());
+    eventually("it is rebuilt from the counter", async || {
+        let rows = exported(rig.node(0), "A-2", &["apply", "lenders"]);
+        if rows == json!([[null, 1]]) { Ok(()) } else { Err(rows.to_string()) }
+    })
+    .await;
+    assert_eq!(exported(rig.node(0), "A-3", &["apply"]), json!([]), "a disputed mistake is not");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    let (acme, file) = (rig.node(0), rig.consortium.path("proposed.toml"));
+    check(rig.node(1), 1, &[]).await;
+    for who in [1, 2] {
+        check(acme, who, &[]).await;
+    }
+    for (from, to, moves, caveats) in [
+        ("\"REVIEW\"", "\"REDUCE_LIMIT\"", json!([["REVIEW", "REDUCE_LIMIT", 1]]), 0),
+        ("lenders = 2", "lenders = 3", json!([["REVIEW", "NONE", 1]]), 0),
+        ("\"7d\"", "\"3d\"", json!([]), 1),
+    ] {
+        std::fs::write(&file, POLICY.replace(from, to)).expect("it is writable");
+        let words = ["--policy", word(&file), "--effective-from", "+1h"];
+        let (draft, _) = rig.consortium.propose(acme, &words);
+        let draft = std::fs::read_to_string(draft).expect("the program wrote it");
+        let review = owner(acme).review_charter(draft, |_| ()).await.expect("a review");
+        let preview = acme.ask(&format!("policy preview {}", word(&file))).success();
+        for answer in [json!(review), preview] {
+            let listed = answer["borrowers"].as_array().expect("a list").iter();
+            let listed: Value =
+                listed.map(|it| json!([it["from"], it["to"], it["count"]])).collect();
+            let notes = answer["caveats"].to_string();
+            assert_eq!(
+                (&listed, notes.matches("flags count: 1").count()),
+                (&moves, caveats),
+                "{to}"
+            );
+            assert!(notes.contains("your own applicants"), "{notes}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave() {
+    let policy =
+        POLICY.replace("CRITICAL = 4", "CRITICAL = 60") + "[[measure.OBSERVE.rule]]\npoints = 10\n";
+    let consortium =
+        Consortium::found_governed_with(&["acme", "bolt", "cato"], &policy, |_| String::new());
+    consortium.nodes[2].reconfigure(|config| config["local"]["simulated"] = true.into());
+    let consortium = consortium.run(3).await;
+    let [acme, bolt, simulating] = [0, 1, 2].map(|index| &consortium.nodes[index]);
+    a_mistake_loses_all_of_its_checks(acme).await;
+    a_mistake_loses_all_of_its_checks(simulating).await;
+    for node in [bolt, simulating] {
+        report(node, 1, "WRITTEN_OFF --applied-measure LOCK");
+    }
+    for (node, expected) in [
+        (bolt, ["OBSERVE", "OBSERVE"]),
+        (acme, ["REVIEW", "NONE"]),
+        (simulating, ["NONE", "OBSERVE"]),
+    ] {
+        consortium.agreed().await;
+        check(node, 1, &[]).await;
+        assert_eq!(exported(node, "A-1", &["apply", "own_measure"]), json!([expected]));
+    }
+    about(bolt, 1, "activity close --case-ref A-1 --cause ERROR");
+    consortium.agreed().await;
+    let text = letter(acme, 1, None).await;
+    assert!(text.contains("When we checked") && text.contains("at 2 lenders"), "{text}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn partial_counts_are_stored_as_partial() {
+    let rig = Rig::new(found(2), Backing::Memory);
+    rig.node(1).reconfigure(|config| drop(config.remove("counter")));
+    let rig = rig.run().await;
+    for node in [rig.node(0), rig.node(1)] {
+        eventually("it notices", async || {
+            node.status().await.counts_partial.then_some(()).ok_or_else(String::new)
+        })
+        .await;
+        assert_eq!(about(node, 1, "activity check --case-ref A-1")["counts_partial"], true);
+        assert_eq!(exported(node, "A-1", &["complete", "counts_partial"]), json!([[true, true]]));
+    }
+}
+
+mod ci {
+    use super::*;
+    use crate::cluster::fixture::Cluster;
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and HAProxy"]
+    async fn the_checks_of_every_node_in_a_cluster_are_stored_before_it_stops() {
+        let mut rig = Rig::new(found(2), Backing::Memory);
+        rig.start_counter().await;
+        let mut cluster = Cluster::start(&mut rig.consortium).await;
+        let (leader, [first, last]) = cluster.roles().await;
+        for index in [first, leader] {
+            check(&cluster.nodes[index], 1, &[]).await;
+            cluster.nodes[index].terminate().await;
+        }
+        cluster.settled(&[last]).await;
+        cluster.nodes[last].signs().await;
+        assert_eq!(exported(&cluster.nodes[last], "A-1", &["apply"]), json!([["NONE"], ["NONE"]]));
+    }
+}

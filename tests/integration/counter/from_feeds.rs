@@ -1,0 +1,145 @@
+//! The switch from the feeds keeps counts, journeys and open disputes.
+
+use interlock_record::{StatementId, hex};
+use interlock_wire::v1::{self, Outcome};
+use serde_json::json;
+
+use super::{
+    Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
+    report, resolve, try_check,
+};
+use crate::doctoring::doctor_output;
+use crate::node::Node;
+
+/// The counter runs, but no node uses it.
+async fn through_feeds(rig: Rig) -> Rig {
+    for node in &rig.consortium.nodes {
+        node.reconfigure(|config| drop(config.remove("counter")));
+    }
+    rig.run().await
+}
+
+async fn use_counter(rig: &mut Rig) {
+    rig.consortium.agreed().await;
+    for index in 0..rig.consortium.nodes.len() {
+        rig.connect(rig.node(index), index);
+        rig.consortium.nodes[index].restart().await;
+    }
+}
+
+/// The open disputes at the counter, and those in the feeds.
+async fn queues(node: &Node) -> (Vec<v1::OpenDispute>, Vec<v1::OpenDispute>) {
+    let open = open_disputes(node).await.into_iter();
+    open.partition(|it| StatementId::from_slice(&it.flag).is_some_and(StatementId::is_of_counter))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
+    let mut rig = through_feeds(Rig::new(found(2), Backing::Memory)).await;
+    for node in &rig.consortium.nodes {
+        let request = v1::CheckApplicationRequest {
+            journey: "market-1".into(),
+            ..application(1, "A-1", &[])
+        };
+        try_check(node, request).await.expect("it is answered");
+    }
+    let acme = rig.node(0);
+    for who in 2..=6 {
+        report(acme, who, "CURRENT");
+    }
+    report(acme, 3, "SETTLED");
+    about(acme, 4, "activity close --case-ref L-4");
+    about(acme, 5, "activity close --case-ref L-5 --cause ERROR");
+    report(acme, 6, "SETTLED");
+    report(acme, 6, "CURRENT");
+    about(acme, 7, "activity record --kind GRANTED --case-ref L-7");
+    report(acme, 7, "SETTLED");
+    acme.ask("activity switch").fails_with("COUNTER_UNAVAILABLE");
+    use_counter(&mut rig).await;
+
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let moved = acme.ask("activity switch").success();
+    assert_eq!(moved, json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 }));
+    bolt.ask("activity switch").success();
+    let answer = check(acme, 1, &[]).await;
+    assert_eq!((answer.known, answer.counts.map(|it| it.lenders)), (true, Some(1)));
+    for (who, loans) in (2..).zip([1, 0, 0, 0, 1, 0]) {
+        assert_eq!(counts(bolt, who).await.1, loans, "person {who}");
+    }
+    acme.ask(&format!("erase {} --ground LAW", hex(&answer.activity))).success();
+    assert_eq!(acme.ask("activity switch").success()["skipped"], 8);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dispute_that_spans_the_switch_keeps_its_deadline_and_takes_one_answer() {
+    let mut rig = through_feeds(Rig::new(found(2), Backing::Memory)).await;
+    check(rig.node(0), 1, &[]).await;
+    for who in [1, 2] {
+        report(rig.node(0), who, "CURRENT");
+        rig.consortium.agreed().await;
+        about(rig.node(1), who, "activity dispute --ground NOT_MINE");
+    }
+    use_counter(&mut rig).await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    report(acme, 1, "CURRENT");
+    assert_eq!(acme.ask("activity switch").success()["disputes"], 3);
+    assert_eq!(counts(bolt, 1).await, (2, 1));
+
+    let (counted, published) = queues(acme).await;
+    let terms = |it: &v1::OpenDispute| (it.since, it.deadline, it.ground);
+    assert!(counted.iter().map(terms).eq(published.iter().map(terms)), "{counted:?} {published:?}");
+    for queue in [published, counted] {
+        for (dispute, outcome) in
+            queue.iter().zip([Outcome::Upheld, Outcome::Upheld, Outcome::Rejected])
+        {
+            resolve(acme, &dispute.flag, outcome).await.expect("it is accepted");
+        }
+        assert_eq!(open_disputes(acme).await, []);
+        assert_eq!([counts(bolt, 1).await, counts(bolt, 2).await], [(1, 0), (1, 1)]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed() {
+    let mut rig = through_feeds(Rig::new(found(1), Backing::Memory)).await;
+    let activities = (0..520).map(|who| v1::ActivityDraft {
+        subject: Some(document(who)),
+        kind: v1::ActivityKind::Granted.into(),
+        ..Default::default()
+    });
+    let request =
+        v1::RecordActivityRequest { activities: activities.collect(), ..Default::default() };
+    let recorded = rig.node(0).activities().await.record_activity(request).await;
+    let first = recorded.expect("it is signed").into_inner().statements.remove(0);
+    use_counter(&mut rig).await;
+    let acme = rig.node(0);
+    let moved = acme.ask("activity switch").success();
+    assert_eq!(moved, json!({ "applications": 0, "loans": 520, "disputes": 0, "skipped": 0 }));
+    acme.ask(&format!("flag withdraw {} --cause ERROR", hex(&first))).success();
+    assert_eq!([counts(acme, 0).await.1, counts(acme, 519).await.1], [0, 1]);
+    let request = v1::MoveActivityRequest { page_token: "1/x/0".into() };
+    let refused = acme.activities().await.move_activity(request).await.expect_err("a wrong token");
+    assert_eq!(refused.code(), tonic::Code::InvalidArgument);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_entry() {
+    let mut rig = Rig::new(found(2), Backing::Memory);
+    rig.options.limits.history = false;
+    let mut rig = through_feeds(rig).await;
+    report(rig.node(0), 1, "CURRENT");
+    rig.consortium.agreed().await;
+    rig.connect(rig.node(0), 0);
+    rig.consortium.nodes[0].restart().await;
+    let acme = rig.node(0);
+    acme.ask("activity switch").fails_with("COUNTER_UNAVAILABLE");
+    report(acme, 1, "CURRENT");
+    about(rig.node(1), 1, "activity dispute");
+    rig.consortium.agreed().await;
+    all_sent(acme).await;
+    assert_eq!(queues(acme).await.0, [], "an older counter would have refused the dispute");
+    assert_eq!(counts(acme, 1).await.1, 1);
+    resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld).await.expect("it is open");
+    assert_eq!(counts(acme, 1).await.1, 0);
+    assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
+}

@@ -1,0 +1,303 @@
+//! The charter names the counter: the switch, new members, and members that differ.
+
+use std::os::unix::fs::PermissionsExt as _;
+use std::time::Duration;
+
+use interlock_node::transport::Dial as _;
+use interlock_record::hex;
+use interlock_wire::peer::FetchPeppersRequest;
+use interlock_wire::peer::peppers_client::PeppersClient;
+use interlock_wire::peer::reply_frame::Kind;
+
+use super::{
+    Backing, KEY, Rig, all_sent, check, counts, found, refusal, report, stores, write_secret,
+};
+use crate::doctoring::{self, doctor, doctor_output};
+use crate::eventually;
+use crate::governed::{CommandOutput, alike, all_at, said, say, word};
+use crate::node::Node;
+
+const BOTH: [&str; 2] = ["acme", "bolt"];
+
+fn disconnect(node: &Node) {
+    node.reconfigure(|config| drop(config.remove("counter")));
+}
+
+/// acme has `[counter]` and waits for the charter. bolt has none.
+async fn prepared() -> Rig {
+    let rig = Rig::new(found(2), Backing::Memory);
+    rig.node(0).reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
+    disconnect(rig.node(1));
+    let rig = rig.run().await;
+    hears_instances(rig.node(0)).await;
+    rig
+}
+
+async fn hears_instances(node: &Node) {
+    eventually("every instance has answered", async || {
+        let instances = node.status().await.configured_counter.expect("a counter").instances;
+        instances.iter().all(|it| it.newest_rules > 0).then_some(()).ok_or(format!("{instances:?}"))
+    })
+    .await;
+}
+
+/// Applies version 2, which names the counter.
+async fn name_counter(rig: &Rig, from: &str) {
+    let key = rig.consortium.path("counter.key");
+    let words = ["--rules", "4", "--counter-key", word(&key), "--counter-from", from];
+    rig.consortium.amend(rig.node(0), &words, &BOTH);
+    all_at(&[rig.node(1)], 2).await;
+}
+
+fn fetch(node: &Node) -> CommandOutput {
+    say(&["key", "fetch-counter-key", "--config", word(&node.path("node.toml"))])
+}
+
+#[track_caller]
+fn assert_refused(output: &CommandOutput, why: &str) {
+    assert!(output.code == Some(3) && output.stderr.contains(why), "{output:?}");
+}
+
+async fn counts_partial(node: &Node, expected: bool) {
+    eventually("the check says whether its counts are partial", async || {
+        let answer = check(node, 9, &[]).await;
+        (answer.complete && answer.counts_partial == expected)
+            .then_some(())
+            .ok_or(format!("{answer:?}"))
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_without_the_settings_publishes_nothing_and_fetches_the_key() {
+    let mut rig = prepared().await;
+    assert_refused(&fetch(rig.node(1)), "names no counter");
+    name_counter(&rig, "+0s").await;
+    let tag = check(rig.node(0), 1, &[]).await.identifiers.remove(0).subject;
+    assert!(!stores(rig.node(1), &tag));
+    rig.consortium.nodes[1].restart().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    bolt.signs().await;
+    assert_eq!(refusal(bolt).await, "COUNTER_UNAVAILABLE");
+    assert!(doctor_output(bolt).1.contains("key fetch-counter-key"));
+    report(bolt, 1, "CURRENT");
+    assert_eq!(bolt.status().await.records, 0, "the loan is only queued");
+    eventually("acme remembers the switch", async || {
+        acme.path("acme.uses-counter").exists().then_some(()).ok_or(String::new())
+    })
+    .await;
+
+    let key = bolt.path("counter.key");
+    write_secret(&key, &[1; 32]);
+    rig.connect(bolt, 1);
+    bolt.reconfigure(|config| config["counter"]["key"] = "counter.key".into());
+    rig.consortium.nodes[1].restart().await;
+    assert_eq!(refusal(rig.node(1)).await, "COUNTER_WRONG_KEY");
+    assert_refused(&fetch(rig.node(1)), "move it away");
+    std::fs::remove_file(&key).expect("the file exists");
+    assert_eq!(fetch(rig.node(1)).code, Some(0));
+    assert_eq!(key.metadata().expect("it was fetched").permissions().mode() & 0o777, 0o600);
+    rig.consortium.nodes[1].restart().await;
+    all_sent(rig.node(1)).await;
+    assert_eq!(counts(rig.node(1), 1).await, (2, 1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn peers_get_the_key_and_a_new_hello_only_once_the_charter_names_the_counter() {
+    let rig = prepared().await;
+    let (consortium, acme) = (&rig.consortium, rig.node(0));
+    let transport = consortium.transport(&consortium.traitor());
+    let dialled = transport.dial(&acme.address, "acme".parse().expect("a member id")).await;
+    let dialled = dialled.expect("bolt is a member");
+    let key = async || {
+        let request = FetchPeppersRequest { consortium: consortium.id().0.to_vec() };
+        let response = PeppersClient::new(dialled.channel.clone()).fetch_peppers(request).await;
+        response.expect("it answers").into_inner().counter_key
+    };
+    assert_eq!(key().await.len(), 0);
+    let mut stream = consortium.meet(acme).await;
+    name_counter(&rig, "+0s").await;
+    assert_eq!(key().await, KEY);
+    let announced = async {
+        loop {
+            let reply = stream.answers.message().await.expect("no error").expect("an open stream");
+            if matches!(reply.kind, Some(Kind::Hello(hello)) if hello.uses_counter == Some(true)) {
+                break;
+            }
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(30), announced).await.expect("acme reports its mode");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
+    let rig = prepared().await;
+    name_counter(&rig, "+0s").await;
+    let (consortium, acme) = (&rig.consortium, rig.node(0));
+    let (mut coin, key) = consortium.enrol("coin");
+    consortium.amend(acme, &["--add-member", &consortium.candidate(&coin, &key)], &BOTH);
+    std::fs::copy(acme.path("charter.toml"), coin.path("charter.toml")).expect("the file exists");
+    coin.configure("coin", "");
+    let joined = say(&["join", "--dir", word(&coin.home)]);
+    assert!(joined.stderr.contains("Add the [counter] table"), "{joined:?}");
+    let fetched = std::fs::read_to_string(coin.path("counter.key")).expect("it was fetched");
+    assert_eq!(fetched.trim(), hex(&KEY));
+    coin.start();
+    coin.answers().await;
+    assert_eq!(refusal(&coin).await, "COUNTER_UNAVAILABLE");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
+    let mut rig = prepared().await;
+    name_counter(&rig, "+1d").await;
+    assert_eq!(doctoring::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"], "WARNING");
+    assert_eq!(fetch(rig.node(1)).code, Some(0));
+    rig.connect(rig.node(1), 1);
+    rig.consortium.nodes[1].restart().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    assert!(doctor_output(bolt).1.contains("the node switches to the counter at"));
+    let (api, out) = (acme.api(), acme.path("draft.toml"));
+    let kept = say(&["charter", "propose", "--supersede", "--node", &api, "--out", word(&out)]);
+    assert!(kept.stderr.contains("does not cancel the counter"), "{kept:?}");
+    rig.consortium.amend(acme, &["--supersede", "--no-counter"], &BOTH);
+    all_at(&[bolt], 3).await;
+    bolt.signs().await;
+    let tag = check(bolt, 1, &[]).await.identifiers.remove(0).subject;
+    alike(&[acme, bolt]).await;
+    assert!(stores(acme, &tag) && bolt.status().await.counter.is_none());
+    disconnect(bolt);
+    rig.consortium.nodes[1].restart().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_draft_is_checked_against_the_counter_and_its_review_names_the_losses() {
+    let mut rig = prepared().await;
+    let (key, other) = (rig.consortium.path("counter.key"), rig.consortium.path("other.key"));
+    write_secret(&other, &[1; 32]);
+    let draft = rig.consortium.path("draft.toml");
+    let propose = |node: &Node, words: &[&str]| {
+        let api = node.api();
+        let command = ["charter", "propose", "--rules", "4", "--node", &api, "--out", word(&draft)];
+        say(&[&command[..], words].concat())
+    };
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let naming = ["--counter-key", word(&key), "--counter-from", "+0s"];
+    for (node, words, why) in [
+        (acme, &naming[..2], "give both"),
+        (acme, &["--no-counter"][..], "names no counter"),
+        (acme, &["--counter-from", "2020-01-01"][..], "has passed"),
+        (
+            acme,
+            &["--counter-key", word(&other), "--counter-from", "+1d"][..],
+            "another counter key",
+        ),
+        (bolt, &naming[..], "wait_for_charter"),
+    ] {
+        assert_refused(&propose(node, words), why);
+    }
+    assert_eq!(propose(acme, &naming).code, Some(0));
+    let review = said(&["charter", "review", word(&draft), "--node", &bolt.api()]).to_string();
+    assert!(review.contains("watchers lose them"), "{review}");
+    assert_refused(&say(&["charter", "apply", word(&draft), "--node", &acme.api()]), "--late");
+
+    let second = rig.instances.pop().expect("there are two");
+    second.run_until(async {}).await.expect("it stops");
+    rig.consortium.nodes[0].restart().await;
+    let why = format!("{} cannot be checked", rig.addresses[1]);
+    assert_refused(&rig.consortium.apply(rig.node(0), &draft, &BOTH), &why);
+    assert!(doctor(rig.node(0)).1.iter().any(|it| it["check"] == "COUNTER_INSTANCES"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_started_counter_survives_a_conflict_and_a_late_cancellation() {
+    let rig = prepared().await;
+    let (consortium, acme, bolt) = (&rig.consortium, rig.node(0), rig.node(1));
+    let first = consortium.export(acme);
+    name_counter(&rig, "+0s").await;
+    let (rival, _) = consortium.propose(acme, &["--base", word(&first), "--rules", "4"]);
+    consortium.offer(acme, &rival, &BOTH).await;
+    let (resolving, _) = consortium.propose(acme, &["--resolves"]);
+    assert!(said(&["charter", "show", word(&resolving)])["counter"].is_object());
+    assert_eq!(consortium.apply(acme, &resolving, &BOTH).code, Some(0));
+    all_at(&[bolt], 3).await;
+    assert_eq!(refusal(bolt).await, "COUNTER_UNAVAILABLE");
+
+    // A cancellation that was drafted before the start.
+    let (late, _) = consortium.propose(acme, &[]);
+    let text = std::fs::read_to_string(&late).expect("the file exists");
+    let mut document: toml_edit::DocumentMut = text.parse().expect("TOML");
+    document.remove("counter");
+    document["issued_at"] = "2020-01-01T00:00:00Z".into();
+    std::fs::write(&late, document.to_string()).expect("the file is writable");
+    assert_refused(&consortium.apply(acme, &late, &BOTH), "the counter has started");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn counts_are_partial_on_both_sides_until_the_charter_names_the_counter() {
+    let mut rig = Rig::new(found(2), Backing::Memory);
+    rig.options.limits.history = false;
+    disconnect(rig.node(1));
+    let mut rig = rig.run().await;
+    for node in &rig.consortium.nodes {
+        counts_partial(node, true).await;
+    }
+    let (_, lines) = doctor_output(rig.node(0));
+    assert!(lines.contains("COUNTS_PARTIAL") && lines.contains("does not name the counter"));
+    assert!(lines.contains("COUNTER_HISTORY"), "{lines}");
+
+    // Without a hello that reports the mode, as from release 0.3.0, published activity shows it.
+    alike(&[rig.node(0), rig.node(1)]).await;
+    rig.consortium.nodes[1].terminate().await;
+    rig.consortium.nodes[0].restart().await;
+    counts_partial(rig.node(0), true).await;
+
+    rig.consortium.nodes[1].start();
+    rig.node(1).answers().await;
+    rig.consortium.connected(2).await;
+    hears_instances(rig.node(0)).await;
+    name_counter(&rig, "+1d").await;
+    rig.consortium.nodes[0].restart().await;
+    assert!(rig.node(0).status().await.counter.is_some(), "it does not return to the feeds");
+    rig.consortium.amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
+    counts_partial(rig.node(0), false).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_counter_follows_the_charters_key_and_keeps_history() {
+    let mut rig = prepared().await;
+    name_counter(&rig, "+0s").await;
+    rig.stop_counter().await;
+    let exported = rig.consortium.export(rig.node(0));
+    rig.options.charter = std::fs::read_to_string(exported).expect("the file exists");
+    rig.options.store = interlock_counter::Store::Memory(interlock_counter::Memory::default());
+    (rig.options.key_check.0, rig.options.limits.history) = ([1; 32], false);
+    rig.start_counter().await;
+    assert_eq!(rig.options.health().await.expect("the store works").schema, 2);
+    let mut acme = super::members::Caller::connect(&rig, 0).await;
+    acme.request.key_check = vec![1; 32];
+    let call = interlock_wire::counter::call_request::Operation::CopyFrom(Vec::new());
+    let error = acme.try_call(call).await.expect_err("it is refused");
+    assert!(error.message().contains("not the one in the charter"), "{error}");
+}
+
+mod full {
+    use super::{Backing, Rig, counts_partial, found};
+    use crate::cluster::fixture::Cluster;
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and HAProxy"]
+    async fn a_standby_learns_from_its_leader_that_counts_are_partial() {
+        let mut consortium = found(2);
+        let mut cluster = Cluster::start(&mut consortium).await;
+        let mut rig = Rig::new(consortium, Backing::Memory);
+        rig.start_counter().await;
+        for node in &mut cluster.nodes {
+            rig.connect(node, 0);
+            node.restart().await;
+        }
+        let (_, [standby, _]) = cluster.roles().await;
+        counts_partial(&cluster.nodes[standby], true).await;
+        counts_partial(rig.node(0), true).await;
+    }
+}

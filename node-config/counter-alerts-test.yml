@@ -51,6 +51,28 @@ tests:
         eval_time: 27m
         exp_samples: [{ labels: '{alertname="InterlockCounterNotSynchronous"}', value: 1 }]
 
+  - name: InterlockCounterLostCommits
+    interval: 1m
+    input_series:
+      - { series: 'interlock_counter_losses_total{job="interlock-counter", instance="a"}', values: '0x10 1x10' }
+    alert_rule_test:
+      - { alertname: InterlockCounterLostCommits, eval_time: 10m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ labels: '{alertname="InterlockCounterLostCommits"}', value: 1 }]
+
+  - name: InterlockCounterMembersAwaited
+    interval: 1m
+    input_series:
+      - { series: 'interlock_counter_awaited_members{job="interlock-counter", instance="a"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { alertname: InterlockCounterMembersAwaited, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{ labels: '{alertname="InterlockCounterMembersAwaited"}', value: 1 }]
+
   - name: InterlockCounterMemberBudgetLow
     interval: 1m
     input_series:

@@ -48,6 +48,26 @@ groups:
             A failover of PostgreSQL can lose applications, repayments and disputes. Set `synchronous_standby_names`.
           runbook: docs/guides/running-a-counter.md#add-a-second-instance
 
+      - alert: InterlockCounterLostCommits
+        expr: sum by (job) (increase(interlock_counter_losses_total[1h])) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The counter's database has lost commits"
+          description: >-
+            Nodes send their entries again by themselves. Find the cause, and note the gap in the question log.
+          runbook: docs/guides/running-a-counter.md#back-up-and-restore
+
+      - alert: InterlockCounterMembersAwaited
+        expr: max by (job) (interlock_counter_awaited_members) > 0
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} members have not sent their entries again since a loss"
+          description: >-
+            Counts may be wrong until they do. Their nodes are down, still resending, or too old to resend.
+          runbook: docs/guides/running-a-counter.md#back-up-and-restore
+
       - alert: InterlockCounterMemberBudgetLow
         expr: max by (job, member) (interlock_counter_member_budget_used / interlock_counter_member_budget) >= 0.8
         for: 1m

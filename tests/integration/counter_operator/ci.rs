@@ -206,6 +206,7 @@ async fn both_sides_see_a_budget_run_out() {
     let served = names(&http(&site.metrics, "GET /metrics").await.1);
     assert_eq!(served, names(REFERENCE));
     assert!(names(include_str!("../../../node-config/counter-alerts.yml")).is_subset(&served));
+    assert!(names(include_str!("../../../node-config/counter-dashboard.json")).is_subset(&served));
 }
 
 #[tokio::test]

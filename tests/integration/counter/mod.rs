@@ -11,6 +11,7 @@ mod protocol;
 mod redress;
 mod ring_evidence;
 mod rings;
+mod torture;
 
 use std::os::unix::fs::PermissionsExt as _;
 use std::sync::Arc;

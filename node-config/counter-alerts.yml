@@ -45,7 +45,7 @@ groups:
         annotations:
           summary: "The counter's database has no synchronous standby"
           description: >-
-            A failover of PostgreSQL can lose applications, repayments and disputes. Set `synchronous_standby_names`.
+            A failover of PostgreSQL can lose commits, and nodes cannot restore all of them. Set `synchronous_standby_names`.
           runbook: docs/guides/running-a-counter.md#add-a-second-instance
 
       - alert: InterlockCounterLostCommits

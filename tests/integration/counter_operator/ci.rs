@@ -127,15 +127,18 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
     for line in ["READY=1", "WATCHDOG=1", "STATUS=ready"] {
         manager.hears(line, 0).await;
     }
-    assert_eq!(site.doctor(&[]), json!(["COUNTER_SYNCHRONOUS", "COUNTER_GROUPS", 0]));
+    assert_eq!(
+        site.doctor(&[]),
+        json!(["COUNTER_SYNCHRONOUS", "COUNTER_HISTORY", "COUNTER_GROUPS", 0])
+    );
     counter.signal(Signal::HUP);
 
     let dir = tempfile::tempdir().expect("a temporary directory");
     let mut standby = postgres.standby(dir.path(), Replication::Synchronous).expect("it follows");
     site.shows("database_synchronous", "1").await;
-    assert_eq!(site.doctor(&[]), json!(["COUNTER_GROUPS", 0]));
+    assert_eq!(site.doctor(&[]), json!(["COUNTER_HISTORY", "COUNTER_GROUPS", 0]));
     postgres.set("fsync", "off").expect("the setting exists");
-    assert_eq!(site.doctor(&[]), json!(["DATABASE_FSYNC", "COUNTER_GROUPS", 0]));
+    assert_eq!(site.doctor(&[]), json!(["DATABASE_FSYNC", "COUNTER_HISTORY", "COUNTER_GROUPS", 0]));
     standby.stop();
     site.shows("database_up", "0").await;
     assert_eq!([site.probe("/healthz").await, site.probe("/readyz").await], ["200", "503"]);
@@ -153,6 +156,22 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
     counter.signal(Signal::TERM);
     assert!(counter.exited().await.success());
     manager.hears("STOPPING=1", 0).await;
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn doctor_advises_no_plain_init_and_names_the_awaited_members() {
+    let (_dir, postgres, site) = with_database(&["acme", "bolt"]);
+    stdout(&mut site.command("init"));
+    postgres.sql("postgres", "DROP SCHEMA public CASCADE; CREATE SCHEMA public").expect("it runs");
+    let findings = stdout(&mut site.command("doctor"));
+    assert!(findings.contains("--recover") && !findings.contains("init --config"), "{findings}");
+    stdout(site.command("init").arg("--recover").env("INTERLOCK__HISTORY", "true"));
+    assert_eq!(
+        site.doctor(&[]),
+        json!(["COUNTER_SYNCHRONOUS", "COUNTER_RECOVERY", "COUNTER_GROUPS", "RUNNING", 1])
+    );
+    assert!(stdout(&mut site.command("doctor")).contains("acme, bolt"));
 }
 
 #[tokio::test]
@@ -183,8 +202,14 @@ async fn both_sides_see_a_budget_run_out() {
     }
     site.shows(r#"call_seconds_count{operation="Check"}"#, "2").await;
     site.shows(r#"member_budget_used{member="acme"}"#, "2").await;
-    let expected =
-        json!(["COUNTER_SYNCHRONOUS", "COUNTER_GROUPS", "COUNTER_BUDGET", "COUNTER_MEMBER", 0]);
+    let expected = json!([
+        "COUNTER_SYNCHRONOUS",
+        "COUNTER_HISTORY",
+        "COUNTER_GROUPS",
+        "COUNTER_BUDGET",
+        "COUNTER_MEMBER",
+        0
+    ]);
     assert_eq!(site.doctor(&budgets), expected);
 
     let expected = json!({ "problem": null, "unsent": 0, "used": 2, "budget": 2, "groups": 1 });

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
-use interlock_counter::{Health, Limits, StoreError};
+use interlock_counter::{Health, Limits};
 use interlock_i18n::{Language, Message, msg};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -43,8 +43,7 @@ impl CounterDoctor {
     async fn examine(&self) -> Vec<Finding> {
         let path = &self.counter.config;
         let wrong = |check, what, fix| Finding::wrong(check, what, msg!(doctor_instance_why), fix);
-        let command =
-            |word| Message::verbatim(format!("interlock counter {word} --config {}", quoted(path)));
+        let start = Message::verbatim(format!("interlock counter run --config {}", quoted(path)));
         let (config, options) = match self.counter.open() {
             Ok(opened) => opened,
             Err(error) => {
@@ -59,8 +58,7 @@ impl CounterDoctor {
         match options.health().await {
             Ok(health) => check_health(&health, &options.limits, &mut findings),
             Err(error) => {
-                let is_empty = matches!(error, StoreError::NotInitialised);
-                let fix = if is_empty { command("init") } else { see(manual::COUNTER_OUTAGES) };
+                let fix = see(manual::COUNTER_OUTAGES);
                 findings.push(
                     wrong("COUNTER_DATABASE", msg!(doctor_instance_database), fix).saying(&error),
                 );
@@ -69,7 +67,7 @@ impl CounterDoctor {
         let address = config.listen;
         findings.push(match timeout(CONNECT_TIMEOUT, TcpStream::connect(&address)).await {
             Ok(Ok(_)) => Finding::good("RUNNING", msg!(doctor_instance_running, address)),
-            _ => wrong("RUNNING", msg!(doctor_instance_stopped, address), command("run")),
+            _ => wrong("RUNNING", msg!(doctor_instance_stopped, address), start),
         });
         findings
     }
@@ -80,6 +78,7 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
     if let Some(checks) = &health.database {
         Database::Counter.check(checks, findings);
     }
+    findings.extend(recovery(health));
     findings.extend((!health.has_supported_policy).then(old_policy));
     findings.push(groups(health.groups));
     for (member, used) in &health.used {
@@ -92,4 +91,20 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
         );
         findings.push(Finding::warning("COUNTER_MEMBER", what, why, see(manual::COUNTER_BUDGETS)));
     }
+}
+
+/// Says if the counter could not recover from a loss, or has not yet.
+fn recovery(health: &Health) -> Option<Finding> {
+    if health.schema == 1 {
+        let (what, why) = (msg!(doctor_instance_no_history), msg!(doctor_instance_no_history_why));
+        return Some(Finding::note(
+            "COUNTER_HISTORY",
+            what,
+            why,
+            see(manual::COUNTER_ENABLE_HISTORY),
+        ));
+    }
+    let what = msg!(doctor_instance_awaited, members = health.awaited.join(", "));
+    let (why, fix) = (msg!(doctor_instance_awaited_why), msg!(doctor_instance_awaited_fix));
+    (!health.awaited.is_empty()).then(|| Finding::warning("COUNTER_RECOVERY", what, why, fix))
 }

@@ -71,17 +71,15 @@ impl Charters {
             .collect()
     }
 
-    /// Computes [`Self::discarded`]. It omits a version whose resolution was drafted before its date,
-    /// when the members had already seen the conflict, or by a release up to 0.3.0.
+    /// Computes [`Self::discarded`]. It omits the conflicts that a release up to 0.3.0 resolved, so
+    /// that an upgrade does not ask for their peppers.
     pub(super) fn find_discarded(&self) -> Vec<Arc<Charter>> {
         let mut ids: BTreeSet<Digest> = self.unresolved().into_iter().map(Charter::id).collect();
         for charter in self.chain() {
             ids.insert(charter.id());
             if charter.previous.is_some_and(|id| charter.resolves.contains(&id)) {
                 let named = charter.resolves.iter().filter_map(|id| self.known.get(id));
-                ids.extend(
-                    named.filter(|it| it.effective_from <= charter.issued_at).map(|it| it.id()),
-                );
+                ids.extend(named.flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
             }
         }
         for charter in self.scheduled() {

@@ -136,12 +136,23 @@ fn a_late_version_that_raises_the_rules_displaces_neither_a_longer_branch_nor_a_
 }
 
 #[test]
-fn a_displaced_version_may_have_been_used_unless_it_was_resolved_before_its_date() {
+fn a_displaced_version_may_have_been_used_whenever_its_resolution_was_drafted() {
     let base = extended(&charters(), 5, with_rules(4));
     let known = taken(&extended(&base, 10, removing_d), &sign(next(&base, 30, same), "abc"));
     assert_eq!(known.discarded().len(), 1);
     let resolved = [29, 30].map(|secs| extended(&known, secs, resolving(&known.next_resolves())));
-    assert_eq!(resolved.map(|it| it.discarded().len()), [0, 1]);
+    assert_eq!(resolved.map(|it| it.discarded().len()), [1, 1]);
+}
+
+#[test]
+fn a_resolution_that_names_only_the_tip_of_a_branch_discards_all_of_it() {
+    let base = extended(&charters(), 5, with_rules(4));
+    let long = [10, 11, 12].into_iter().fold(base.clone(), |it, secs| extended(&it, secs, same));
+    let root = sign(next(&base, 13, same), "abc");
+    let tip = sign(next(&taken(&base, &root), 14, same), "abc");
+    let known = taken(&taken(&long, &root), &tip);
+    let resolved = extended(&known, 20, resolving(&[id_of(&tip.document), long.newest().id()]));
+    assert_eq!((resolved.unresolved().len(), resolved.discarded().len()), (0, 2));
 }
 
 #[test]

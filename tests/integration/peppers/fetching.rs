@@ -201,6 +201,27 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
 }
 
 #[tokio::test]
+async fn under_older_rules_a_resolution_warns_of_a_displaced_pepper_whose_epoch_is_not_reused() {
+    let members = ["acme", "bolt"];
+    let consortium = Consortium::start_governed(&members, 1).await;
+    let acme = &consortium.nodes[0];
+    let (displaced, new) = (generate(acme, "pepper.2"), generate(acme, "pepper.3"));
+    let (rival, _) = consortium.propose(acme, &["--pepper", &displaced]);
+    consortium.amend(acme, &[], &members);
+    consortium.offer(acme, &rival, &members).await;
+    let (api, out) = (acme.api(), consortium.path("draft.toml"));
+    let warned = say(&["charter", "propose", "--resolves", "--node", &api, "--out", word(&out)]);
+    assert!(warned.code == Some(0) && warned.stderr.contains("Add --pepper"), "{warned:?}");
+
+    let drafted = |words: &[&str]| {
+        std::fs::read_to_string(consortium.propose(acme, words).0).expect("the draft exists")
+    };
+    assert!(drafted(&["--resolves", "--pepper", &displaced]).contains("pepper_epoch = 2"));
+    consortium.amend(acme, &["--resolves"], &members);
+    assert!(drafted(&["--pepper", &new]).contains("pepper_epoch = 3"));
+}
+
+#[tokio::test]
 async fn a_stopped_node_that_waits_for_a_superseded_pepper_is_told_of_the_newer_version() {
     let (mut consortium, members) = (two_proposers().await, ["acme", "bolt"]);
     let acme = &consortium.nodes[0];

@@ -348,10 +348,7 @@ impl CommonChanges {
         }
         if let Some(file) = &self.pepper {
             let pepper = Pepper::from_bytes(*read_secret(file)?);
-            let last = schedule::displaced_pepper_epoch(known)
-                .unwrap_or(0)
-                .max(known.newest().pepper_epoch);
-            next.set("pepper_epoch", value(i64::from(last) + 1));
+            next.set("pepper_epoch", value(schedule::next_pepper_epoch(known, pepper.check())));
             next.set("pepper_check", value(pepper.check().to_string()));
         }
         let numbers =

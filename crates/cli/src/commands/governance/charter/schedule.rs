@@ -1,7 +1,7 @@
 //! When a version takes effect: later than the version before it, unless it supersedes that one.
 
 use interlock_engine::charter::{Charter, SUPERSEDE_RULES};
-use interlock_record::{Span, Time};
+use interlock_record::{Digest, Span, Time};
 
 use crate::chain::CharterFile;
 use crate::clock::now;
@@ -93,25 +93,47 @@ pub(super) fn superseding(
     }
 }
 
-/// The highest epoch of a pepper that only unresolved versions with rules 4 name.
-pub(super) fn displaced_pepper_epoch(known: &CharterFile) -> Option<u32> {
-    let CharterFile::Chain(chain) = known else { return None };
-    let mut displaced = chain.charters.unresolved();
-    displaced.retain(|it| it.rules >= SUPERSEDE_RULES);
-    displaced.retain(|it| {
-        chain.charters.chain().iter().all(|held| held.pepper_check != it.pepper_check)
-    });
-    displaced.iter().map(|it| it.pepper_epoch).max()
+/// The displaced versions whose epochs a draft with this pepper should skip. Nodes record only the
+/// epoch of a customer's tags, so only a new epoch shows who must be imported again.
+fn with_displaced_peppers(known: &CharterFile, pepper_check: Digest) -> Vec<&Charter> {
+    let CharterFile::Chain(chain) = known else { return Vec::new() };
+    let charters = &chain.charters;
+    charters
+        .discarded()
+        .iter()
+        .filter(|it| charters.chain().iter().all(|held| held.pepper_check != it.pepper_check))
+        // Under older rules, a resolution may repeat a rotation with its epoch.
+        .filter(|it| it.rules >= SUPERSEDE_RULES || it.pepper_check != pepper_check)
+        .map(AsRef::as_ref)
+        .collect()
+}
+
+/// The epoch that a draft gives to this new pepper.
+pub(super) fn next_pepper_epoch(known: &CharterFile, pepper_check: Digest) -> i64 {
+    let displaced = with_displaced_peppers(known, pepper_check);
+    let epochs = displaced.iter().map(|it| it.pepper_epoch);
+    i64::from(epochs.fold(known.newest().pepper_epoch, u32::max)) + 1
+}
+
+/// Refuses a resolution that needs a new epoch. Under rules 1 to 3, it only warns.
+fn check_displaced_peppers(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
+    const PROBLEM: &str = "a displaced version names another pepper, under which members may have imported their customers. Add --pepper to start a new epoch";
+    let mut displaced = with_displaced_peppers(known, next.pepper_check);
+    displaced.retain(|it| it.pepper_epoch >= next.pepper_epoch);
+    if displaced.iter().any(|it| it.rules >= SUPERSEDE_RULES) {
+        return Err(Failure::bad_input(format!("--resolves: {PROBLEM}")));
+    }
+    if !displaced.is_empty() {
+        say(&format!("warning: {PROBLEM}"));
+    }
+    Ok(())
 }
 
 /// Refuses an attempt to cancel a pending pepper, and says what a draft means for the pepper.
 pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
     let (previous, epoch) = (known.newest(), next.pepper_epoch);
-    // Nodes record only the epoch of a customer's tags, so only a new one shows who is outdated.
-    if !next.resolves.is_empty() && displaced_pepper_epoch(known).is_some_and(|it| it >= epoch) {
-        return Err(Failure::bad_input(
-            "--resolves: a displaced version names another pepper, under which members may have imported their customers. Add --pepper to start a new epoch",
-        ));
+    if !next.resolves.is_empty() {
+        check_displaced_peppers(known, next)?;
     }
     let is_superseding = next.effective_from <= previous.effective_from;
     let mut earlier = scheduled(known);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::os::unix::fs::{MetadataExt as _, chown};
+use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -47,13 +47,25 @@ pub(super) fn replace(
     like: &Path,
     write: impl FnOnce(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
+    replace_owned_like(path, like, |new| {
+        write(new)?;
+        Ok(fs::set_permissions(new, like.metadata()?.permissions())?)
+    })
+}
+
+/// As [`replace`], but the file keeps the mode that `write` gives it.
+pub(super) fn replace_owned_like(
+    path: &Path,
+    like: &Path,
+    write: impl FnOnce(&Path) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
     let replaced = interlock_files::replace_with(path, |new| {
         write(new)?;
-        let like = like.metadata()?;
         if geteuid().is_root() {
-            chown(new, Some(like.uid()), Some(like.gid()))?;
+            let like = like.metadata()?;
+            lchown(new, Some(like.uid()), Some(like.gid()))?;
         }
-        anyhow::Ok(fs::set_permissions(new, like.permissions())?)
+        anyhow::Ok(())
     });
     replaced.with_context(|| format!("cannot replace {}", path.display()))
 }

@@ -3,7 +3,6 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use super::owner::Owner;
 use crate::exit::{Exit, Failure};
 use crate::output::quoted;
 use crate::service;
@@ -83,11 +82,6 @@ impl NodeFiles {
             _ => "",
         };
         Failure::new(Exit::Failed, format!("{error}{advice}"))
-    }
-
-    /// To whom new files of a node that is there belong.
-    pub(super) fn owner(&self) -> anyhow::Result<Option<Owner>> {
-        Ok(Owner::of(&self.config())?)
     }
 
     /// The command that starts the node. Root must not run it by hand: its files would then be root's.

@@ -12,13 +12,15 @@ use interlock_record::{FeedId, FeedNumber, Signer, SigningKey};
 use super::files::NodeFiles;
 use super::join::charters;
 use super::level::level;
-use super::received::{keep_peppers, replace, secrets};
+use super::received::{keep_peppers, secrets};
 use super::request::JoinRequest;
 use super::step::Step;
 use crate::chain::{Chain, write_charters};
 use crate::commands::governance::charter::{must_sign_beside, with_member};
+use crate::commands::operator::config_edit::replace_owned_like;
 use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file};
 use crate::exit::{Failure, say};
+
 use crate::manual;
 use crate::output::{printable, quoted};
 use crate::secret::write_secret;
@@ -100,13 +102,16 @@ impl<'a> Newcomer<'a> {
             };
             keep_peppers(self.files, pepper, &peppers)?;
         }
-        replace(self.files, &self.config.charter, |path| write_charters(path, &chain.signed))?;
+        replace_owned_like(&self.config.charter, &self.files.config(), |path| {
+            write_charters(path, &chain.signed)
+        })?;
         let key_file = key_file(&self.config, &self.files.config());
         if !key_file.exists()
             && let Some(key) = fetch_counter_key(&self.config, &chain.charters, signer).await?
         {
-            replace(self.files, &key_file, |path| write_secret(path, &key))?;
+            replace_owned_like(&key_file, &self.files.config(), |path| write_secret(path, &key))?;
         }
+
         // The node may run already, where only the pepper was lost.
         let here = Self { known: chain, ..self };
         Ok(Ok(match here.running(member).await? {

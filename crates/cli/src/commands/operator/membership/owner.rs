@@ -1,7 +1,6 @@
 //! To whom a node's files belong. What root makes for a node is for the user as whom the node runs.
 
 use std::fs::Metadata;
-use std::io;
 use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::Path;
 
@@ -37,19 +36,6 @@ impl Owner {
             ))
         })?;
         Ok(Some(Self { user: user.uid.as_raw(), group: user.gid.as_raw() }))
-    }
-
-    /// Whoever has this file; none: this program does not run as root, or the file is root's.
-    ///
-    /// # Errors
-    /// When the file cannot be looked at.
-    pub(super) fn of(file: &Path) -> io::Result<Option<Self>> {
-        if !geteuid().is_root() {
-            return Ok(None);
-        }
-        let metadata = file.metadata()?;
-        let owner = Self { user: metadata.uid(), group: metadata.gid() };
-        Ok(Some(owner).filter(|_| !is_roots(&metadata)))
     }
 
     /// Gives a file or a directory to this user.

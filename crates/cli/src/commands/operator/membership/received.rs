@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 
 use super::files::NodeFiles;
 use crate::chain::Chain;
-use crate::commands::operator::config_edit::set_peppers;
+use crate::commands::operator::config_edit::{replace_owned_like, set_peppers};
 use crate::exit::{Exit, Failure};
 use crate::secret::{Secret, write_secret};
 
@@ -44,33 +44,19 @@ pub(super) fn keep_peppers(
     one: &Path,
     peppers: &[(u32, Secret)],
 ) -> anyhow::Result<()> {
+    let config = files.config();
     if let [(1, pepper)] = peppers {
-        return replace(files, one, |path| write_secret(path, pepper));
+        return replace_owned_like(one, &config, |path| write_secret(path, pepper));
     }
     let mut paths = BTreeMap::new();
     for (epoch, pepper) in peppers {
         let path = files.directory.join(format!("pepper.{epoch}"));
         if !path.exists() {
-            replace(files, &path, |path| write_secret(path, pepper))?;
+            replace_owned_like(&path, &config, |path| write_secret(path, pepper))?;
         }
         paths.insert(PepperKey::scheduled(*epoch), path);
     }
-    set_peppers(&files.config(), &paths)
-}
-
-/// Puts a newly written file in the place of another, if there is one. It belongs to whoever has the node's configuration.
-pub(super) fn replace(
-    files: &NodeFiles,
-    path: &Path,
-    write: impl FnOnce(&Path) -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
-    interlock_files::replace_with(path, |new| {
-        write(new)?;
-        if let Some(owner) = files.owner()? {
-            owner.take(new)?;
-        }
-        Ok(())
-    })
+    set_peppers(&config, &paths)
 }
 
 #[cfg(test)]

@@ -21,7 +21,7 @@ pub(super) async fn check(
     let (charter, member) = (chain.charters.newest(), site.config.member);
     if charter.members.get(&member).is_some_and(|member| member.borrower_contact.is_none()) {
         let propose = (charter.rules >= BORROWER_CONTACT_RULES).then(|| {
-            site.ask(&format!("charter propose --borrower-contact {member}=TEXT --out next.toml"))
+            site.ask(&format!("charter propose --borrower-contact {member}=TEXT --publish"))
         });
         findings.push(Finding::warning(
             "BORROWER_CONTACT",

@@ -276,7 +276,7 @@ fn lost_key(site: &Site<'_>) -> Message {
     let make = site.interlock(&format!("key generate --out {}", quoted(&directory)));
     let public = quoted(&directory.join("feed.pub"));
     let propose = format!(
-        "interlock charter propose --retire {member}/{feed} --add-feed {member}/{next}=$(cat {public}) --out next.toml"
+        "interlock charter propose --retire {member}/{feed} --add-feed {member}/{next}=$(cat {public}) --publish"
     );
     msg!(doctor_feed_key_missing_fix, keygen = make, propose, see = see(manual::LOST_FEED_KEY))
 }

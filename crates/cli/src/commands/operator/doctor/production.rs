@@ -84,7 +84,7 @@ fn check_keys(site: &Site<'_>, chain: &Chain, findings: &mut Vec<Finding>) {
         findings.push(Finding::good("PRODUCTION_KEY", msg!(production_keys)));
     }
     for (_, kind, what) in keys.into_iter().filter(|(key, ..)| key.is_none()) {
-        let command = site.ask(&format!("charter propose --{kind}-key {id}=KEY --out next.toml"));
+        let command = site.ask(&format!("charter propose --{kind}-key {id}=KEY --publish"));
         let fix = msg!(production_no_key_fix, command);
         findings.push(Finding::wrong("PRODUCTION_KEY", what, msg!(production_no_key_why), fix));
     }

@@ -77,7 +77,7 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             msg!(doctor_charter_fork_why),
             msg!(
                 doctor_charter_fork_fix,
-                command = site.ask("charter propose --resolves --out next.toml"),
+                command = site.ask("charter propose --resolves --publish"),
                 see = see(manual::CHARTER_FORK)
             ),
         ));

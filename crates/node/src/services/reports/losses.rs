@@ -111,6 +111,13 @@ mod tests {
     }
 
     #[test]
+    fn an_undecodable_acknowledgement_covers_all_time_before_it() {
+        let (act, at) = ("LOSS_ACKNOWLEDGED".to_owned(), instant(Some(40)));
+        let entry = v1::AuditEntry { act, at, entry: vec![0xff], ..Default::default() };
+        assert_eq!(lost_period(&entry), Some(v1::LostPeriod { since: None, until: at }));
+    }
+
+    #[test]
     fn a_persons_report_warns_until_retention_has_passed_the_loss() {
         for (changes, lookups, is_affected) in [
             (None, Some(30), true),

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { LANGUAGES, checkAllWidths, eventually, follow, idNumber, interlock, signIn, startConsortium } from "./harness/index.mjs";
+import { startProxy } from "./harness/proxy.mjs";
 
 const HOSTILE = "<img src=x onerror=alert(1)>";
 const [acme, bolt, cedar] = await startConsortium({ governed: true, config: '[brake]\ncustomers = 1\nwithin = "1h"' });
@@ -113,6 +114,21 @@ test("roles decide who sees a draft, its figures and the customers", async (t) =
   assert.equal((await clerk.goto(path)).status(), 403);
 });
 
+test("the pages report an unreadable draft, members that need files and a failed review", async (t) => {
+  const [needingFiles, withUnreadableDrafts] = [2, 4];
+  const added = { ListDrafts: { [needingFiles]: "cedar", [withUnreadableDrafts]: "bolt" } };
+  const proxy = await startProxy(t, acme, { unavailable: "ReviewCharter", added });
+  const page = await openDraft(t, await acme.startConsole([], {}, proxy), token);
+  await previewEffect(page);
+  assert.match(await page.locator("#effect .warning").innerText(), /^The effect could not be calculated\. \w/);
+  assert.equal(await page.locator(".policy-groups").count(), 0);
+  assert.match(await page.locator("#signatures").innerText(), /need the draft as a file: Cedar Loans/);
+  for (const path of ["/", "/policy"]) {
+    await page.goto(path);
+    assert.match(await page.locator("main").innerText(), /cannot read a charter draft from Bolt Finance/, path);
+  }
+});
+
 test("the commands on the page complete the vote, and the pending version is announced", async (t) => {
   const page = await openDraft(t, site, token);
   await runCommands(page, acme, 3);
@@ -140,6 +156,15 @@ test("the commands on the page complete the vote, and the pending version is ann
   await reloadUntil(rival, "main", /This draft is not open/);
   await page.goto("/");
   assert.match(await page.locator(".announcement").innerText(), /^Charter version 2 takes effect on /);
+});
+
+test("a draft shows who would await approval", async (t) => {
+  const manualLock = '[measure.LOCK]\nconfirm = "manual"\n[[measure.LOCK.rule]]\npoints = 45\n';
+  writeFileSync(file, policy.replace("[[measure.LOCK.rule]]", `${manualLock}$&`));
+  await propose(acme, "+25h", "--policy", file);
+  const page = await openDraft(t, site, token);
+  await previewEffect(page);
+  assert.match(await page.locator("table.unconfirmed").last().innerText(), /^Awaiting approval[^]*Locked\s+\d\s+For example: C-/);
 });
 
 test("the Policy page says whose drafts may be missing", async (t) => {

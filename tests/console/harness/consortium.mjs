@@ -144,9 +144,9 @@ class Member {
    * Starts `interlock console` with further arguments. The result is a `Server` that also has `url` (without a final
    * slash), `listen` and `temporary`, its TMPDIR.
    */
-  async startConsole(args = [], env = {}) {
+  async startConsole(args = [], env = {}, node = this.address) {
     const [listen, temporary] = [reserveAddress(), temporaryDirectory()];
-    const command = ["console", "--node", this.address, "--listen", listen, "-o", "json", ...args];
+    const command = ["console", "--node", node, "--listen", listen, "-o", "json", ...args];
     const server = new Server(command, { TMPDIR: temporary, ...env });
     this.#consoles.push(server);
     const { url } = await server.report();

@@ -82,6 +82,7 @@ async fn a_member_without_the_settings_publishes_nothing_and_fetches_the_key() {
     assert!(doctor_output(bolt).1.contains("key fetch-counter-key"));
     report(bolt, 1, "CURRENT");
     assert_eq!(bolt.status().await.records, 0, "the loan is only queued");
+    counts_partial(acme, true).await;
     eventually("acme remembers the switch", async || {
         acme.path("acme.uses-counter").exists().then_some(()).ok_or(String::new())
     })
@@ -115,9 +116,10 @@ async fn peers_get_the_key_and_a_new_hello_only_once_the_charter_names_the_count
         response.expect("it answers").into_inner().counter_key
     };
     assert_eq!(key().await.len(), 0);
-    let mut stream = consortium.meet(acme).await;
-    name_counter(&rig, "+0s").await;
+    name_counter(&rig, "+1d").await;
     assert_eq!(key().await, KEY);
+    let mut stream = consortium.meet(acme).await;
+    consortium.amend(acme, &["--counter-from", "+0s"], &BOTH);
     let announced = async {
         loop {
             let reply = stream.answers.message().await.expect("no error").expect("an open stream");
@@ -152,8 +154,10 @@ async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
     let mut rig = prepared().await;
     name_counter(&rig, "+1d").await;
     assert_eq!(doctoring::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"], "WARNING");
-    assert_eq!(fetch(rig.node(1)).code, Some(0));
+    let fetched = fetch(rig.node(1));
+    assert!(fetched.code == Some(0) && fetched.stderr.contains("wait_for_charter"), "{fetched:?}");
     rig.connect(rig.node(1), 1);
+    rig.node(1).reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     rig.consortium.nodes[1].restart().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     assert!(doctor_output(bolt).1.contains("the node switches to the counter at"));
@@ -168,6 +172,10 @@ async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
     assert!(stores(acme, &tag) && bolt.status().await.counter.is_none());
     disconnect(bolt);
     rig.consortium.nodes[1].restart().await;
+
+    rig.connect(rig.node(1), 1);
+    rig.consortium.nodes[1].restart().await;
+    assert!(rig.node(1).status().await.counter.is_some(), "only wait_for_charter makes it wait");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -234,7 +242,7 @@ async fn a_started_counter_survives_a_conflict_and_a_late_cancellation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn counts_are_partial_on_both_sides_until_the_charter_names_the_counter() {
+async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     let mut rig = Rig::new(found(2), Backing::Memory);
     rig.options.limits.history = false;
     disconnect(rig.node(1));
@@ -248,8 +256,11 @@ async fn counts_are_partial_on_both_sides_until_the_charter_names_the_counter() 
 
     // Without a hello that reports the mode, as from release 0.3.0, published activity shows it.
     alike(&[rig.node(0), rig.node(1)]).await;
-    rig.consortium.nodes[1].terminate().await;
-    rig.consortium.nodes[0].restart().await;
+    for node in &mut rig.consortium.nodes {
+        node.terminate().await;
+    }
+    rig.consortium.nodes[0].start();
+    rig.node(0).answers().await;
     counts_partial(rig.node(0), true).await;
 
     rig.consortium.nodes[1].start();
@@ -257,10 +268,25 @@ async fn counts_are_partial_on_both_sides_until_the_charter_names_the_counter() 
     rig.consortium.connected(2).await;
     hears_instances(rig.node(0)).await;
     name_counter(&rig, "+1d").await;
+    rig.node(0).reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     rig.consortium.nodes[0].restart().await;
     assert!(rig.node(0).status().await.counter.is_some(), "it does not return to the feeds");
     rig.consortium.amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
-    counts_partial(rig.node(0), false).await;
+    all_at(&[rig.node(1)], 3).await;
+    rig.connect(rig.node(1), 1);
+    rig.consortium.nodes[1].restart().await;
+    rig.consortium.connected(2).await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    assert!(doctor_output(bolt).1.contains("ACTIVITY_MOVE"));
+    counts_partial(acme, true).await;
+    counts_partial(bolt, true).await;
+    eventually("the counter keeps history, because the charter names it", async || {
+        let moved = say(&["activity", "switch", "--node", &bolt.api()]);
+        (moved.code == Some(0)).then_some(()).ok_or(moved.stderr)
+    })
+    .await;
+    counts_partial(acme, false).await;
+    counts_partial(bolt, false).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

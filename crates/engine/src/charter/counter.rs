@@ -62,16 +62,11 @@ impl Charters {
         self.counter.filter(|it| it.from <= at)
     }
 
-    /// Whether any signed version names a counter, even one that was later cancelled.
-    pub fn has_named_counter(&self) -> bool {
-        self.known().any(|it| it.counter.is_some())
-    }
-
     /// Computes [`Self::counter`]. Terms that a displaced branch introduced apply until the members
     /// resolve the conflict: some nodes may have switched, and publishing cannot be undone.
     pub(super) fn find_counter(&self) -> Option<CounterTerms> {
         let newest = self.newest();
-        if newest.counter.is_some() || newest.rules < COUNTER_RULES {
+        if newest.counter.is_some() {
             return newest.counter;
         }
         let open = self.unresolved();

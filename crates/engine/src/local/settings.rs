@@ -47,9 +47,7 @@ pub enum CounterUse {
     Unconfigured,
     /// At the charter's starting time.
     AwaitsCharter,
-    /// The same if any charter version has named a counter, and otherwise at once.
-    Configured,
-    /// It has switched, and no charter changes that.
+    /// At once, or it has switched already. No charter changes that.
     Permanent,
 }
 
@@ -59,7 +57,6 @@ impl CounterUse {
         match self {
             Self::Unconfigured => false,
             Self::AwaitsCharter => charters.counter_at(now).is_some(),
-            Self::Configured => charters.counter_at(now).is_some() || !charters.has_named_counter(),
             Self::Permanent => true,
         }
     }

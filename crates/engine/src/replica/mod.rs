@@ -89,7 +89,7 @@ use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
 use crate::charter::Charter;
 use crate::ledger::rows::{CountersRow, Encoding};
-use crate::ledger::{Changes, Column, Feature, Ledger, LedgerError, MetaKey};
+use crate::ledger::{Changes, Column, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, CounterUse, append_audit};
 use decide::{Decisions, MeasureCounts};
 use member::loans::DefaultWatch;
@@ -316,6 +316,7 @@ impl Replica {
                 requests.ticks |= self.write_timers.note_sent(last, work)?;
             }
             Input::MoveActivity(moved) => member::loans::move_activity(moved, feeds, work)?,
+            Input::ActivityMoved => outbox::finish_move(work)?,
             Input::CounterCopies(changes) => outbox::store_copies(changes, work)?,
             Input::CounterDisputes(rows) => outbox::replace_disputes(rows, feeds.own.member, work)?,
             Input::Destroyed(number) => erasure::destruction_done(number, work)?,
@@ -361,10 +362,11 @@ impl Replica {
     /// Decides whether the rest of this step shares activity through a counter.
     fn follow_counter_terms(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let (settings, charters) = (&mut self.decisions.settings, &self.feeds.charters);
-        let has_switched = settings.counter_use.has_switched(charters, work.now);
+        // An unconfirmed jump of the clock must not make the switch permanent.
+        let has_switched = settings.counter_use.has_switched(charters, work.horizon());
         if has_switched {
             settings.counter_use = CounterUse::Permanent;
-            work.draft.add_feature(Feature::Counter)?;
+            outbox::start_using_counter(&self.feeds, work)?;
         }
         settings.uses_counter = has_switched || charters.counter_at(work.now).is_some();
         work.uses_counter = settings.uses_counter;

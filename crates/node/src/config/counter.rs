@@ -6,8 +6,7 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::{Feature, Ledger};
 use interlock_engine::local::CounterUse;
-use interlock_engine::replica::signed_charters;
-use interlock_record::{PublicKey, Span, Time};
+use interlock_record::{PublicKey, Span};
 use interlock_wire::counter::{MAX_PEOPLE, MIN_PEOPLE};
 use interlock_wire::v1::{IdType, SharedIdentifier};
 use serde::Deserialize;
@@ -34,7 +33,7 @@ pub struct CounterConfig {
     pub public_key: PublicKey,
     /// The file with the lenders' counter key, which the counter's operator must never get.
     pub key: PathBuf,
-    /// Whether to keep using the feeds even if no charter version names a counter yet. Default: false.
+    /// Whether to keep using the feeds until the charter's starting time. Default: false.
     #[serde(default)]
     pub wait_for_charter: bool,
     /// How long a check waits for the counter. Default: 200ms.
@@ -101,21 +100,18 @@ impl Config {
     pub(super) fn counter_use(&self) -> CounterUse {
         match &self.counter {
             None => CounterUse::Unconfigured,
-            Some(_) if self.counter_marker().exists() => CounterUse::Permanent,
-            Some(counter) if counter.wait_for_charter => CounterUse::AwaitsCharter,
-            Some(_) => CounterUse::Configured,
+            Some(counter) if counter.wait_for_charter && !self.counter_marker().exists() => {
+                CounterUse::AwaitsCharter
+            }
+            Some(_) => CounterUse::Permanent,
         }
     }
 
     /// Remembers that the node uses a counter, or refuses to start without the one that it has used.
-    pub(crate) fn keep_counter(&self, store: &dyn Ledger, now: Time) -> anyhow::Result<()> {
+    pub(crate) fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
         let marker = self.counter_marker();
-        if self.counter.is_some() && !marker.exists() {
-            // Opening the replica reports stored versions that do not verify.
-            let known = self.charters()?.2.with_all("charter", &signed_charters(store, 2)?);
-            if known.is_ok_and(|it| self.counter_use().has_switched(&it, now)) {
-                create_counter_marker(&marker)?;
-            }
+        if self.counter_use() == CounterUse::Permanent && !marker.exists() {
+            create_counter_marker(&marker)?;
         }
         ensure!(
             self.counter.is_some() || !(marker.exists() || Feature::Counter.is_used_by(store)?),

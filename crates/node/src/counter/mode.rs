@@ -5,6 +5,8 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use interlock_engine::charter::CounterTerms;
 use interlock_engine::ledger::Feature;
+use interlock_engine::ledger::rows::OutboxRow;
+use interlock_engine::local::CounterUse;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
@@ -12,7 +14,7 @@ use super::{Counter, unavailable};
 use crate::config::MISSING_COUNTER;
 use crate::services::ReadContext;
 
-const NOT_CONFIGURED: &str = "the charter names a counter, but this node has no [counter]: run `interlock key fetch-counter-key`, add the table from the counter's operator, and restart the node";
+const NOT_CONFIGURED: &str = "the charter names a counter, but this node has no [counter]: add the table from the counter's operator, and restart the node. If you lack counter.key, first run `interlock key fetch-counter-key`";
 const WRONG_KEY: &str = "this node's counter.key is not the one that the charter names: remove it, run `interlock key fetch-counter-key`, and restart the node";
 
 impl ReadContext {
@@ -52,12 +54,26 @@ impl ReadContext {
     }
 
     /// The charter's terms, once their starting time has come.
-    pub(super) fn started_counter(&self) -> Option<CounterTerms> {
+    fn started_counter(&self) -> Option<CounterTerms> {
         self.charters.now().counter().filter(|it| it.from <= self.now())
     }
 
-    /// Whether this node's own settings leave it with the feeds for now.
+    /// Whether this node's own settings leave the time of the switch to the charter.
     pub(super) fn awaits_counter_start(&self) -> bool {
-        !self.settings.counter_use.has_switched(&self.charters.now(), self.now())
+        self.settings.counter_use == CounterUse::AwaitsCharter
+    }
+
+    /// See [`OutboxRow::awaits_move`].
+    pub(crate) fn awaits_activity_move(&self) -> bool {
+        OutboxRow::read(&self.store).is_ok_and(|it| it.awaits_move)
+    }
+
+    /// Whether this member has left the feeds, but the counter does not have all its activity yet.
+    pub(super) fn has_uncounted_activity(&self) -> bool {
+        match self.counter() {
+            Ok(None) => false,
+            Ok(Some(counter)) => !counter.is_active() || self.awaits_activity_move(),
+            Err(_) => true,
+        }
     }
 }

@@ -49,7 +49,7 @@ impl CounterMonitor {
 }
 
 impl ReadContext {
-    /// Whether some members use a counter and others the feeds.
+    /// Whether a counter has only some members' activity.
     pub(crate) fn counts_are_partial(&self) -> bool {
         match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
             Some(cluster) => cluster.counts_are_partial(),
@@ -66,12 +66,14 @@ impl ReadContext {
 
     /// What this member tells its peers about itself.
     pub(crate) fn capabilities(&self) -> Capabilities {
+        let is_real = self.settings.mode != Mode::Simulated;
         Capabilities {
             newest_rules: self
                 .cluster
                 .as_ref()
                 .map_or(NEWEST_CHARTER_RULES, |it| it.lowest_rules()),
-            uses_counter: (self.settings.mode != Mode::Simulated).then(|| self.uses_counter()),
+            uses_counter: is_real.then(|| self.uses_counter()),
+            has_uncounted_activity: is_real && self.has_uncounted_activity(),
         }
     }
 }
@@ -149,8 +151,8 @@ pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
         loop {
             links.announce(node.capabilities());
             // A store that cannot be read is reported by the writer.
-            if let Ok(differs) = has_other_mode(&node, &links, &mut searched).await {
-                node.counter_monitor.counts_partial.store(differs, Relaxed);
+            if let Ok(is_split) = is_activity_split(&node, &links, &mut searched).await {
+                node.counter_monitor.counts_partial.store(is_split, Relaxed);
             }
             let _ = timeout(CHECK_EVERY, links.greeting.notified()).await;
         }
@@ -158,26 +160,29 @@ pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
     until_shutdown(node.clone(), compare).await;
 }
 
-/// Whether an active member shares its activity in another way than this one.
-async fn has_other_mode(
+/// Whether an active member shares its activity in another way than this one, or is still switching.
+async fn is_activity_split(
     node: &ReadContext,
     links: &Links,
     searched: &mut BTreeMap<FeedId, SearchedFeed>,
 ) -> Result<bool, Status> {
-    let (uses_counter, started) = (node.uses_counter(), node.started_counter());
+    if node.has_uncounted_activity() {
+        return Ok(true);
+    }
+    let uses_counter = node.uses_counter();
     let mut unreported = Vec::new();
     let charters = node.charters.now();
     for (member, named) in charters.newest().active().filter(|(id, _)| *id != node.me) {
-        // A peer that is unavailable may have reported its mode before the start.
-        match links.uses_counter(member).filter(|theirs| *theirs || started.is_none()) {
-            Some(theirs) if theirs != uses_counter => return Ok(true),
+        let theirs = links.capabilities(member).unwrap_or_default();
+        match theirs.uses_counter {
+            Some(mode) if mode != uses_counter || theirs.has_uncounted_activity => return Ok(true),
             None if uses_counter => {
                 unreported.extend(named.feeds.keys().map(|&number| FeedId { member, number }));
             }
             _ => {}
         }
     }
-    let since = node.now().minus(RECENT_ACTIVITY).max(started.map_or(Time::MIN, |it| it.from));
+    let since = node.now().minus(RECENT_ACTIVITY);
     for feed in unreported {
         let (store, before) =
             (node.store.clone(), searched.get(&feed).copied().unwrap_or_default());

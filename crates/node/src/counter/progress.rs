@@ -87,7 +87,10 @@ mod tests {
             (Stage::Done, Some(6), false),
         ] {
             let progress = Progress { stage: stage.into(), loans_queued, ..Progress::default() };
-            assert_eq!(progress.is_settled(OutboxRow { sent: 5, last: 9 }), expected);
+            assert_eq!(
+                progress.is_settled(OutboxRow { awaits_move: false, sent: 5, last: 9 }),
+                expected
+            );
         }
     }
 

@@ -63,6 +63,8 @@ pub(crate) struct Capabilities {
     pub newest_rules: u32,
     /// Whether it shares activity through a counter; `None` if it does not say.
     pub uses_counter: Option<bool>,
+    /// Whether it has left the feeds, but the counter does not have all its activity yet.
+    pub has_uncounted_activity: bool,
 }
 
 /// What the tasks that talk to peers share. Cheap to clone.
@@ -104,7 +106,8 @@ impl PeerContext {
     /// The first frame on a stream, in both directions.
     fn hello(&self) -> Hello {
         let charters = self.charters.now();
-        let Capabilities { newest_rules, uses_counter } = *self.links.announced.borrow();
+        let Capabilities { newest_rules, uses_counter, has_uncounted_activity } =
+            *self.links.announced.borrow();
         Hello {
             protocol: PROTOCOL,
             consortium: self.consortium.0.to_vec(),
@@ -113,6 +116,7 @@ impl PeerContext {
             charters: charters.known_digest().0.to_vec(),
             newest_rules,
             uses_counter,
+            has_uncounted_activity,
             takes_drafts: true,
             ..Hello::default()
         }

@@ -222,7 +222,11 @@ impl Links {
     pub(super) fn greeted(&self, peer: MemberId, hello: &peer::Hello) {
         // An older program does not say it, and knows the first rules only.
         let newest_rules = hello.newest_rules.max(1);
-        let theirs = Capabilities { newest_rules, uses_counter: hello.uses_counter };
+        let theirs = Capabilities {
+            newest_rules,
+            uses_counter: hello.uses_counter,
+            has_uncounted_activity: hello.has_uncounted_activity,
+        };
         if self.state().capabilities.insert(peer, theirs) != Some(theirs) {
             self.greeting.notify_one();
         }
@@ -233,9 +237,9 @@ impl Links {
         self.announced.send_if_modified(|it| std::mem::replace(it, own) != own);
     }
 
-    /// Whether a peer uses a counter, if it has said so since this node's start.
-    pub(crate) fn uses_counter(&self, peer: MemberId) -> Option<bool> {
-        self.state().capabilities.get(&peer)?.uses_counter
+    /// A peer's capabilities, if it has said hello since this node's start.
+    pub(crate) fn capabilities(&self, peer: MemberId) -> Option<Capabilities> {
+        self.state().capabilities.get(&peer).copied()
     }
 
     /// The newest version of the charter's rules that a peer's program knows, as it last said; none: it

@@ -435,7 +435,7 @@ fn open_store(
     clock: &Clock,
 ) -> anyhow::Result<(Store, LastCommitFile)> {
     let mut store = config.open_store()?;
-    config.keep_counter(&store, clock.now())?;
+    config.keep_counter(&store)?;
     config.keep_country(&store, clock.now())?;
     let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
     if store.is_replicated()? {

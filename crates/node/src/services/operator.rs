@@ -116,6 +116,7 @@ impl Operator for OperatorService {
             cluster_rules: self.cluster.as_ref().map(|it| it.lowest_rules()),
             configured_counter: self.configured_counter_status(),
             counts_partial: self.counts_are_partial(),
+            awaits_activity_move: self.awaits_activity_move(),
             unreadable_charter: report
                 .unreadable_charter
                 .as_ref()

@@ -19,6 +19,7 @@ use super::config_edit::replace;
 use super::fetch_pepper::signer;
 use super::node::bad_input;
 use crate::cli::block_on;
+use crate::clock::now;
 use crate::exit::{Exit, Failure, say};
 use crate::file::directory_of;
 use crate::output::{Output, printable};
@@ -84,6 +85,7 @@ impl FetchCounterKey {
                     None => write_secret(&file, &key)?,
                 }
             }
+            note_waiting(&config, &charters);
             let (is_saved, configured) = (file.exists(), config.counter.is_some());
             output.result(&Fetched {
                 key_file: is_saved.then_some(file),
@@ -92,6 +94,15 @@ impl FetchCounterKey {
             })?;
             Ok(if is_saved { Exit::Done } else { Exit::No })
         })
+    }
+}
+
+/// Tells a member that has yet to add `[counter]` how not to switch before the others.
+pub(super) fn note_waiting(config: &Config, charters: &Charters) {
+    if config.counter.is_none() && charters.counter().is_some_and(|it| it.from > now()) {
+        say(
+            "note: the counter has not started. If the other members still use the feeds, set wait_for_charter = true in [counter], or your node switches at once",
+        );
     }
 }
 

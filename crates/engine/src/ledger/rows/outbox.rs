@@ -13,6 +13,9 @@ pub struct OutboxRow {
     /// The last item.
     #[prost(uint64, tag = "2")]
     pub last: u64,
+    /// Whether the member's feeds may have activity that it has yet to move to the charter's counter.
+    #[prost(bool, tag = "9")]
+    pub awaits_move: bool,
 }
 
 /// One write. Exactly one of the first five fields is set.

@@ -8,9 +8,35 @@ use interlock_record::{MemberId, StatementId, SubjectTag, Time};
 use crate::ledger::rows::{
     CopyChanges, DisputeRow, OutboxItem, OutboxRow, PackedLoanRow, StoredRow as _,
 };
-use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, dispute_key};
+use crate::ledger::{Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key};
+use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
+
+/// Marks the ledger, the first time. Without terms in the charter, members may import their activity
+/// instead of moving it, so no move is awaited.
+pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    if Feature::Counter.is_used_by(&work.draft)? {
+        return Ok(());
+    }
+    let charters = &feeds.charters;
+    let mut own = charters.newest().feeds().filter(|it| it.member == feeds.own.member);
+    if charters.counter().is_some()
+        && !charters.is_trustee_feed(feeds.own)
+        && own.any(|it| feeds.heads.sequence(it) > 0)
+        && Feature::Activities.is_used_by(&work.draft)?
+    {
+        let outbox = OutboxRow { awaits_move: true, ..OutboxRow::read(&work.draft)? };
+        work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    }
+    work.draft.add_feature(Feature::Counter)
+}
+
+pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let outbox = OutboxRow { awaits_move: false, ..OutboxRow::read(&work.draft)? };
+    work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    Ok(())
+}
 
 pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;

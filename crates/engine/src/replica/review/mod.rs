@@ -119,7 +119,7 @@ pub enum ReviewCaveat {
     Counter,
     /// The draft names a counter, which this member does not use yet.
     #[error(
-        "once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back"
+        "once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back. Counts are partial until every member has moved its earlier activity"
     )]
     NewCounter,
     /// The draft resolves a conflict, or ends a feed at a record that this node lacks.

@@ -1,9 +1,10 @@
 //! Reviews whose figures are known in advance.
 
-use interlock_engine::local::{BrakeSettings, LocalSettings, Mode, Moves};
+use interlock_engine::ledger::Feature;
+use interlock_engine::local::{BrakeSettings, CounterUse, LocalSettings, Mode, Moves};
 use interlock_engine::replica::{EvidenceReader, Input, ReviewCaveat, ReviewError, voided_effect};
 use interlock_record::Measure::{Freeze, Lock, Review};
-use interlock_record::{Cure, CureKind, Measure, Pepper, Statement, VerifiedRecord};
+use interlock_record::{Cure, CureKind, Measure, Pepper, Span, Statement, VerifiedRecord};
 use interlock_trials::consortium::{POLICY, Shape, feed, member};
 use interlock_trials::random_statements::subject;
 
@@ -109,6 +110,29 @@ fn a_review_says_what_it_does_not_cover() {
         node.review(&node.draft(at(4_000), edit)).caveats,
         [ReviewCaveat::NoCustomers, ReviewCaveat::NewPepper, ReviewCaveat::Counter]
     );
+}
+
+#[test]
+fn a_new_counter_is_noted_and_a_clock_jump_does_not_make_the_switch_permanent() {
+    let settings =
+        LocalSettings { counter_use: CounterUse::AwaitsCharter, ..LocalSettings::default() };
+    let mut node = Reviewer::new(&Shape::default(), settings);
+    let from = at(0).plus(Span::from_days(400));
+    let draft = node.draft(at(4_000), |text| {
+        let text = text.replace("rules = 1\n", "rules = 4\n");
+        let (head, _) = text.split_once("[policy]").expect("it has a policy");
+        let check = "06".repeat(32);
+        format!(
+            "{head}[policy]\nversion = 3\n[counter]\nkey_check = \"{check}\"\nfrom = \"{from}\"\n"
+        )
+    });
+    assert!(node.review(&draft).caveats.contains(&ReviewCaveat::NewCounter));
+    node.apply(&draft);
+    node.lone.now = from;
+    for (input, is_permanent) in [(Input::Tick, false), (Input::ConfirmClock, true)] {
+        node.lone.step(from, vec![input]);
+        assert_eq!(Feature::Counter.is_used_by(&node.lone.ledger).expect("memory"), is_permanent);
+    }
 }
 
 #[test]

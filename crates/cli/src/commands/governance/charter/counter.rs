@@ -41,8 +41,10 @@ impl CounterChanges {
         let named = known.newest().counter;
         // A displaced version's counter is kept once members have switched to it.
         let kept = match known {
-            CharterFile::Chain(chain) => named.or(chain.charters.counter_at(issued_at)),
-            CharterFile::Document(_) => named,
+            CharterFile::Chain(chain) if next.resolves_conflict() => {
+                named.or(chain.charters.counter_at(issued_at))
+            }
+            CharterFile::Chain(_) | CharterFile::Document(_) => named,
         };
         let from = self.counter_from.map(|it| it.from(issued_at));
         if let Some(from) = from.filter(|from| *from < issued_at) {
@@ -122,7 +124,7 @@ pub(super) fn problems(next: &Charter, status: &v1::GetStatusResponse) -> Vec<St
         problems.push("the version names another counter key than this node has".to_owned());
     }
     for v1::CounterInstance { address, newest_rules, problem } in &configured.instances {
-        if *newest_rules == 0 {
+        if !problem.is_empty() {
             problems.push(format!(
                 "the counter at {address} cannot be checked ({})",
                 printable(problem)

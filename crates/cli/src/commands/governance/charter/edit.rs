@@ -41,6 +41,10 @@ impl NextDocument {
         Ok(())
     }
 
+    pub(super) fn resolves_conflict(&self) -> bool {
+        self.0.as_table().contains_key("resolves")
+    }
+
     /// Replaces `[counter]` with these keys and values, or removes it.
     pub(super) fn set_counter(&mut self, keys: Option<[(&str, String); 2]>) {
         self.0.as_table_mut().remove("counter");

@@ -262,7 +262,7 @@ mod tests {
             problem: String::new(),
         };
         let instances = vec![instance("new:1", 4), instance("old:1", 3)];
-        let status = v1::GetStatusResponse {
+        let mut status = v1::GetStatusResponse {
             counter: Some(v1::CounterStatus::default()),
             configured_counter: Some(v1::ConfiguredCounter { key_check: Vec::new(), instances }),
             ..Default::default()
@@ -271,6 +271,14 @@ mod tests {
         assert_eq!(counter::problems(&next, &status).len(), 0);
         next.rules = 4;
         assert_eq!(counter::problems(&next, &status), ["the counter at old:1 knows only rules 3"]);
+        // An instance that answered earlier may have been rolled back since.
+        status.configured_counter.as_mut().expect("a counter").instances[0]
+            .problem
+            .push_str("down");
+        assert_eq!(
+            counter::problems(&next, &status)[0],
+            "the counter at new:1 cannot be checked (down)"
+        );
     }
 
     #[tokio::test]

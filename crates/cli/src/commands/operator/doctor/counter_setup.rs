@@ -2,7 +2,7 @@
 
 use interlock_client::Client;
 use interlock_engine::charter::CounterTerms;
-use interlock_i18n::msg;
+use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
 use super::finding::{Finding, see};
@@ -22,7 +22,11 @@ pub(super) async fn check(
     if let Ok(chain) = Chain::fetch(node).await {
         findings.extend(compare_with_charter(chain.charters.counter(), status));
     }
-    if status.counts_partial {
+    if status.awaits_activity_move {
+        let (what, why) = (msg!(doctor_activity_unmoved), msg!(doctor_counts_partial_why));
+        let fix = Message::verbatim(site.ask("activity switch"));
+        findings.push(Finding::warning("ACTIVITY_MOVE", what, why, fix));
+    } else if status.counts_partial {
         let (what, why) = (msg!(doctor_counts_partial), msg!(doctor_counts_partial_why));
         findings.push(Finding::warning(
             "COUNTS_PARTIAL",

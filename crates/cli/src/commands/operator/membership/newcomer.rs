@@ -18,7 +18,7 @@ use super::step::Step;
 use crate::chain::{Chain, write_charters};
 use crate::commands::governance::charter::{must_sign_beside, with_member};
 use crate::commands::operator::config_edit::replace_owned_like;
-use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file};
+use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file, note_waiting};
 use crate::exit::{Failure, say};
 
 use crate::manual;
@@ -139,6 +139,7 @@ impl<'a> Newcomer<'a> {
                 config.display()
             ));
         }
+        note_waiting(&self.config, &self.known.charters);
     }
 
     /// Verifies the versions that a member has sent.

@@ -251,7 +251,7 @@ fn a_counter_can_be_moved_or_cancelled_only_before_it_starts() {
     for from in [None, Some(70)] {
         let changed = extended(&named, 49, with_counter(from));
         assert_eq!(changed.counter().map(|it| it.from), from.map(at));
-        assert!(!CounterUse::Configured.has_switched(&changed, at(60)));
+        assert!(!CounterUse::AwaitsCharter.has_switched(&changed, at(60)));
         assert!(CounterUse::Permanent.has_switched(&changed, at(60)));
         let error = refused(&named, &sign(next(&named, 50, with_counter(from)), "abc"));
         assert!(matches!(error, BadCharter::NotASuccessor(NotASuccessor::CounterStarted)));
@@ -271,6 +271,10 @@ fn a_displaced_counter_applies_until_the_conflict_is_resolved() {
         assert!(both.newest().counter.is_none() && both.counter().is_some());
         assert_eq!(extended(&both, 20, resolving(&both.next_resolves())).counter(), None);
     }
+    // The same holds if a longer branch with older rules wins.
+    let older = extended(&extended(&charters(), 11, same), 12, same);
+    let both = taken(&older, &sign(next(&charters(), 10, with_counter(Some(50))), "abc"));
+    assert!(both.newest().rules == 1 && both.counter().is_some());
     // A displaced version that merely inherited the terms does not undo their cancellation.
     let named = taken(&base, &naming);
     let cancelled = extended(&named, 21, with_counter(None));

@@ -80,6 +80,10 @@ impl WriteContext {
             self.submit(origin, AuditedChange(entry, Some(Input::MoveActivity(moved)))).await?;
             counter.flush(self).await?;
         }
+        if page.next_page_token.is_empty() && self.awaits_activity_move() {
+            let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
+            self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved))).await?;
+        }
         Ok(page)
     }
 }

@@ -16,8 +16,8 @@ type EntryKey = (String, Vec<u8>);
 pub(crate) struct Touched {
     /// The changed entries, and where they are stored.
     pub changed: BTreeMap<EntryKey, Pseudonym>,
-    /// The times of the new tombstones.
-    pub deleted: BTreeMap<EntryKey, i64>,
+    /// The new tombstones.
+    pub deleted: BTreeMap<EntryKey, Tombstone>,
     /// The ids of the entries that the caller gets a copy of, even if they have not changed.
     pub shown: BTreeMap<Vec<u8>, Pseudonym>,
 }
@@ -48,7 +48,7 @@ impl Transaction {
                 self.touched.changed.insert((member, id), subject.to_vec());
             } else if let Some(previous) = previous {
                 let at = self.stamp().max(previous);
-                self.put_tombstone(&member, &Tombstone { id, at });
+                self.put_tombstone(&member, &Tombstone { id, at, bars_loan: false });
             }
         }
     }

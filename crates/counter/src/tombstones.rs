@@ -24,7 +24,11 @@ pub(crate) fn of_entry(member: &str, id: &[u8]) -> Range {
 }
 
 pub(crate) fn read((key, value): (&[u8], &[u8])) -> Tombstone {
-    Tombstone { id: index::id_of(key).to_vec(), at: time_in(value) }
+    Tombstone {
+        id: index::id_of(key).to_vec(),
+        at: time_in(value),
+        bars_loan: value.get(size_of::<i64>()) == Some(&1),
+    }
 }
 
 impl Transaction {
@@ -33,11 +37,19 @@ impl Transaction {
         self.range(&of_entry(member, id)).pop().map(read)
     }
 
-    pub(crate) fn put_tombstone(&mut self, member: &str, Tombstone { id, at }: &Tombstone) {
+    pub(crate) fn put_tombstone(&mut self, member: &str, tombstone: &Tombstone) {
+        let Tombstone { id, at, bars_loan } = tombstone;
         let (key, time) = (key(member, id), at.to_be_bytes());
         self.commit.index.insert([BY_TIME, &time, &key].concat(), Some(key.clone()));
-        self.commit.index.insert(key, Some(time.to_vec()));
-        self.touched.deleted.insert((member.to_owned(), id.clone()), *at);
+        self.commit.index.insert(key, Some([&time[..], &[u8::from(*bars_loan)]].concat()));
+        self.touched.deleted.insert((member.to_owned(), id.clone()), tombstone.clone());
+    }
+
+    /// Makes the tombstone that the running call has left for a loan keep it from being recorded again.
+    pub(crate) fn bar_loan(&mut self, member: &str, id: &[u8]) {
+        if let Some(left) = self.touched.deleted.remove(&(member.to_owned(), id.to_vec())) {
+            self.put_tombstone(member, &Tombstone { bars_loan: true, ..left });
+        }
     }
 
     pub(crate) fn want_expired_tombstones(&self, query: &mut Query) {

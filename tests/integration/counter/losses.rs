@@ -191,6 +191,60 @@ async fn a_new_signing_key_renews_the_copies_and_rejected_ones_are_not_confirmed
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_node() {
+    let mut rig = Rig::new(found(2), Backing::Memory).run().await;
+    report(rig.node(0), 1, "CURRENT");
+    let (backup, dump) = (back_up(rig.node(0), "backup"), database(&rig).dump());
+    // The backup does not know the second loan, so only the counter can bar it.
+    for who in [1, 2] {
+        erase(rig.node(0), who, "CONSENT_WITHDRAWN").await;
+    }
+    database(&rig).restore(&dump);
+    heals(rig.node(1), &[(1, 0)]).await;
+    let acme = &mut rig.consortium.nodes[0];
+    acme.terminate().await;
+    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+    restored(&backup, acme, &[]);
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    has_copied(acme).await;
+    assert!(report(acme, 1, "CURRENT").to_string().contains("not counted"));
+    about(acme, 2, "activity record --kind GRANTED --case-ref L-2");
+    report(acme, 2, "CURRENT");
+    for who in [1, 2] {
+        assert_eq!(counts(acme, who).await.1, 0);
+        report(acme, who, "CURRENT --correction");
+        assert_eq!(counts(acme, who).await.1, 1);
+        // A later deletion bars nothing.
+        about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+        report(acme, who, "CURRENT");
+        assert_eq!(counts(acme, who).await.1, 1);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_that_was_erased_before_the_counter_kept_history_stays_unshared() {
+    let mut rig = Rig::new(found(1), Backing::Memory);
+    rig.options.limits.history = false;
+    let mut rig = rig.run().await;
+    for who in [1, 2] {
+        report(rig.node(0), who, "CURRENT");
+    }
+    // This leaves what any erasure left under 0.3.0.
+    erase(rig.node(0), 1, "OTHER").await;
+    about(rig.node(0), 2, "activity close --case-ref L-2");
+    rig.stop_counter().await;
+    rig.options.limits.history = true;
+    rig.start_counter().await;
+    has_copied(rig.node(0)).await;
+    for (who, loans) in [(1, 0), (2, 1)] {
+        report(rig.node(0), who, "CURRENT");
+        assert_eq!(counts(rig.node(0), who).await.1, loans);
+    }
+}
+
 mod ci {
     use super::*;
     use crate::cluster::fixture::Cluster;

@@ -138,8 +138,7 @@ impl Call {
                 response.copies.get_or_insert_default().entries.push(copy);
             }
         }
-        for ((member, id), at) in deleted {
-            let tombstone = Tombstone { id, at };
+        for ((member, _), tombstone) in deleted {
             if member == self.member() {
                 shown.remove(&tombstone.id);
                 response.copies.get_or_insert_default().tombstones.push(tombstone.clone());

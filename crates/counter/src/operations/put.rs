@@ -8,15 +8,15 @@ use interlock_engine::replica::activity_kept;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
     CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, MAX_EARLIER_DISPUTES,
-    Undo, Update,
+    Tombstone, Undo, Update,
 };
 use interlock_wire::v1::{ActivityKind, WithdrawCause};
 
 use super::{Call, list, owned};
-use crate::index;
 use crate::retention::is_persons;
 use crate::store::{Pseudonym, Query};
 use crate::transaction::Transaction;
+use crate::{index, tombstones};
 
 /// An entry that more imports than this have sent stays when they are undone.
 const MAX_SENDERS: usize = 8;
@@ -31,6 +31,7 @@ impl Call {
         self.want_entries(ids, rows, query);
         if let Some(Draft { ids, subject, documents, .. }) = draft {
             self.want_entries(ids, rows, query);
+            query.ranges.extend(ids.iter().map(|id| tombstones::of_entry(self.member(), id)));
             query
                 .subjects
                 .extend(documents.iter().chain([subject]).filter(|it| !it.is_empty()).cloned());
@@ -56,10 +57,15 @@ impl Call {
                     (dispute.answered_at, dispute.outcome) = (Some(now), *outcome);
                 }
             }),
-            Some(Action::Erase(_)) => self.change(id, rows, |entry| {
-                (entry.dispute, entry.earlier_disputes, entry.closed_at) = Default::default();
-                close(entry, WithdrawCause::Error, now);
-            }),
+            Some(Action::Erase(may_return)) => {
+                self.change(id, rows, |entry| {
+                    (entry.dispute, entry.earlier_disputes, entry.closed_at) = Default::default();
+                    close(entry, WithdrawCause::Error, now);
+                });
+                if !may_return {
+                    rows.bar_loan(self.member(), &update.id);
+                }
+            }
             Some(Action::Loan(loan @ Loan { draft: Some(draft), .. }))
                 if is_trustee && loan.end() == WithdrawCause::Repaid =>
             {
@@ -74,7 +80,7 @@ impl Call {
                     }
                 }
             }
-            Some(Action::Record(draft)) => {
+            Some(Action::Record(draft)) if !self.is_barred(draft, rows) => {
                 // An application's documents decide who counts as one person, so only a logged check sets them.
                 let documents = if draft.kind() == ActivityKind::Applied {
                     Vec::new()
@@ -89,7 +95,7 @@ impl Call {
             }
             Some(Action::Loan(loan)) => self.follow_loan(loan, rows),
             Some(Action::Carry(it)) => self.carry(id, it, rows),
-            None => {}
+            Some(Action::Record(_)) | None => {}
         }
     }
 
@@ -150,7 +156,7 @@ impl Call {
         });
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
         let is_shared = !draft.subject.is_empty() && loan.has_run;
-        if known.is_empty() && is_shared {
+        if known.is_empty() && is_shared && (loan.is_correction || !self.is_barred(draft, rows)) {
             known.push((draft.subject.clone(), self.new_entry(draft, now)));
         }
         for (mut subject, mut entry) in known {
@@ -186,6 +192,11 @@ impl Call {
         let found = ranges.filter(|_| loan.has_defaulted).flat_map(|it| rows.range(&it));
         let others = found.map(|(_, it)| it.to_vec()).filter(|it| !documents.contains(it));
         others.collect::<BTreeSet<_>>().into_iter().collect()
+    }
+
+    fn is_barred(&self, draft: &Draft, rows: &Transaction) -> bool {
+        let left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+        Tombstone::is_barred(left) && self.find(&draft.ids, rows).next().is_none()
     }
 
     fn change(&self, ids: &[Vec<u8>], rows: &mut Transaction, change: impl Fn(&mut Entry)) {

@@ -61,7 +61,7 @@ impl Call {
     /// The caller's tombstones that the counter lacks.
     pub(super) fn new_tombstones(&self, rows: &Transaction) -> Vec<Tombstone> {
         let sent = self.held.tombstones.iter();
-        sent.map(|it| Tombstone { id: it.id.clone(), at: it.at.min(rows.now + MAX_AHEAD) })
+        sent.map(|it| Tombstone { at: it.at.min(rows.now + MAX_AHEAD), ..it.clone() })
             .filter(|it| rows.tombstone(self.member(), &it.id).is_none_or(|known| known.at < it.at))
             .collect()
     }

@@ -317,7 +317,7 @@ impl Replica {
             }
             Input::MoveActivity(moved) => member::loans::move_activity(moved, feeds, work)?,
             Input::ActivityMoved => outbox::finish_move(work)?,
-            Input::CounterCopies(changes) => outbox::store_copies(changes, work)?,
+            Input::CounterCopies(changes) => member::loans::store_copies(changes, work)?,
             Input::CounterDisputes(rows) => outbox::replace_disputes(rows, feeds.own.member, work)?,
             Input::Destroyed(number) => erasure::destruction_done(number, work)?,
             Input::Retained(mark) => erasure::advance_mark(&mark, work)?,

@@ -256,7 +256,7 @@ mod tests {
     use super::*;
 
     fn response() -> CallResponse {
-        let tombstones = vec![Tombstone { id: vec![1; 32], at: 1 }];
+        let tombstones = vec![Tombstone { id: vec![1; 32], at: 1, bars_loan: false }];
         CallResponse {
             copies: Some(Copies { tombstones, ..Copies::default() }),
             ..CallResponse::default()

@@ -85,7 +85,10 @@ impl<'a> CopyDraft<'a> {
         if self.tombstone(&tombstone.id)?.is_some_and(|known| known.at >= tombstone.at) {
             return Ok(());
         }
-        self.put(&CopyKey::Tombstone.of(&tombstone.id), &tombstone.at);
+        self.put(
+            &CopyKey::Tombstone.of(&tombstone.id),
+            &Tombstone { id: Vec::new(), ..*tombstone },
+        );
         if let Some(subject) = self.subject(&tombstone.id)? {
             let row = self.row(&subject)?;
             let deleted = self.delete(&subject, row, |it| tombstone.deletes(it));
@@ -248,8 +251,8 @@ impl<'a> CopyDraft<'a> {
     }
 
     fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>, LedgerError> {
-        let at = self.get::<i64>(&CopyKey::Tombstone.of(id))?;
-        Ok(at.map(|at| Tombstone { id: id.to_vec(), at }))
+        let stored = self.get::<Tombstone>(&CopyKey::Tombstone.of(id))?;
+        Ok(stored.map(|it| Tombstone { id: id.to_vec(), ..it }))
     }
 
     fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {

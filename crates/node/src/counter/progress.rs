@@ -99,7 +99,7 @@ mod tests {
         let entry = Entry { id: vec![1], as_of: 10, changed_at: 20, ..Entry::default() };
         let held = Copies {
             entries: vec![EntryCopy { entry: entry.encode_to_vec(), ..EntryCopy::default() }],
-            tombstones: vec![Tombstone { id: vec![2], at: 30 }],
+            tombstones: vec![Tombstone { id: vec![2], at: 30, bars_loan: false }],
         };
         for (ids, is_after_loss, expected) in [
             ([1, 2], false, Some(20)),

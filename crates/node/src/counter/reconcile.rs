@@ -7,7 +7,9 @@ use interlock_engine::ledger::rows::{CopyKey, LoanRow, OutboxRow};
 use interlock_engine::ledger::{LOANS, row};
 use interlock_record::{ActivityKind, Span, Time};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::{self, Copies, EntryCopy, Fetch, MAX_BATCH, Mark, Synced, time};
+use interlock_wire::counter::{
+    self, Copies, EntryCopy, Fetch, MAX_BATCH, Mark, Synced, Tombstone, time,
+};
 use interlock_wire::{timestamp, v1};
 use tokio::time::{Instant, sleep};
 use tonic::Status;
@@ -255,7 +257,14 @@ impl CopyWriter<'_> {
                 let known = progress.loan_known_until(&ids, &held);
                 let has_entry =
                     held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
-                if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
+                // A counter without history has deleted it for a call, perhaps for withdrawn consent.
+                let is_unexplained = held.tombstones.is_empty()
+                    && !progress.is_after_loss
+                    && !counted.has_run
+                    && loan.counted.is_some_and(|it| it.closed_at.is_some());
+                if !has_entry && (is_unexplained || Tombstone::is_barred(held.tombstones)) {
+                    draft.changes.unshared_loans.push(loan_key);
+                } else if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
                     draft.changes.loans.push(loan_key);
                 } else if let Some(at) = known.filter(|_| counted.has_run && !has_entry) {
                     draft.changes.deleted_loans.push((loan_key, at));

@@ -20,6 +20,11 @@ impl EntryCopy {
 }
 
 impl Tombstone {
+    /// Whether a loan without an entry is barred, given the tombstones of its ids. The latest decides.
+    pub fn is_barred(tombstones: impl IntoIterator<Item = Self>) -> bool {
+        tombstones.into_iter().max_by_key(|it| it.at).is_some_and(|it| it.bars_loan)
+    }
+
     /// Whether it applies to this entry. A case that is recorded again outlives its tombstone, and so
     /// does a link that is used again.
     pub fn deletes(&self, entry: &Entry) -> bool {
@@ -208,7 +213,7 @@ mod tests {
         assert_merges(&link(&[1, 2], 2), &link(&[1, 3], 3), &link(&[1, 3, 2], 3));
         let corrected = Entry { unlinked: vec![vec![2]], ..link(&[1], 3) };
         assert_merges(&link(&[1, 2], 2), &corrected, &corrected);
-        let tombstone = Tombstone { id: Vec::new(), at: 2 };
+        let tombstone = Tombstone { id: Vec::new(), at: 2, bars_loan: false };
         assert!(tombstone.deletes(&link(&[1], 2)) && !tombstone.deletes(&link(&[1, 3], 3)));
     }
 
@@ -249,7 +254,7 @@ mod tests {
         assert_merges(&mistake, &second, &Entry { earlier_disputes, ..second.clone() });
         let late = application(crate::counter::LINK_LIFE.micros());
         assert_merges(&first, &late, &late);
-        let tombstone = Tombstone { id: Vec::new(), at: 1 };
+        let tombstone = Tombstone { id: Vec::new(), at: 1, bars_loan: false };
         assert!(tombstone.deletes(&first) && !tombstone.deletes(&second));
     }
 }

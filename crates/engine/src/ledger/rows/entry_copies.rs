@@ -12,6 +12,8 @@ pub struct CopyChanges {
     pub purged: Vec<Vec<u8>>,
     /// The keys of the loans to send again.
     pub loans: Vec<Vec<u8>>,
+    /// The keys of the loans that only a correction may share again.
+    pub unshared_loans: Vec<Vec<u8>>,
     /// The keys of the loans whose entries were deleted after the backup that the node runs on, and when, µs.
     pub deleted_loans: Vec<(Vec<u8>, i64)>,
 }

@@ -5,9 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{MemberId, StatementId, SubjectTag, Time};
 
-use crate::ledger::rows::{
-    CopyChanges, DisputeRow, OutboxItem, OutboxRow, PackedLoanRow, StoredRow as _,
-};
+use crate::ledger::rows::{DisputeRow, OutboxItem, OutboxRow, StoredRow as _};
 use crate::ledger::{Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
@@ -61,31 +59,6 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     }
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(undone)
-}
-
-pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    for (key, value) in changes.rows {
-        match value {
-            Some(value) => work.draft.put_bytes(Column::Retention, key, value),
-            None => work.draft.remove(Column::Retention, key),
-        }
-    }
-    for key in changes.purged {
-        purge(Column::Retention, &key, work);
-    }
-    for (key, at) in changes.deleted_loans {
-        if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
-            && row.reported_at < at
-            && let Some(counted) = &mut row.counted
-        {
-            counted.closed_at = Some(at);
-            work.draft.put(key, &row);
-        }
-    }
-    for key in changes.loans {
-        enqueue(&OutboxItem { loan: Some(key), ..OutboxItem::default() }, work)?;
-    }
-    Ok(())
 }
 
 /// The counter's disputes in this member's queue, by their keys.

@@ -72,7 +72,10 @@ fn copy(entry: &Entry) -> Copies {
 }
 
 fn tombstone(at: i64) -> Copies {
-    Copies { tombstones: vec![Tombstone { id: vec![1; 32], at }], ..Copies::default() }
+    Copies {
+        tombstones: vec![Tombstone { id: vec![1; 32], at, bars_loan: false }],
+        ..Copies::default()
+    }
 }
 
 #[test]

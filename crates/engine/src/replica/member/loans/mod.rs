@@ -6,6 +6,7 @@ mod activity;
 mod adopt;
 mod audit;
 mod consent;
+mod copies;
 mod counter;
 mod defaults;
 mod derive;
@@ -27,6 +28,7 @@ mod undo;
 mod waiting;
 
 pub(crate) use consent::withdraw_consent;
+pub(crate) use copies::store_copies;
 pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use recovery::Recovery;

@@ -84,7 +84,10 @@ impl WriteContext {
                 Action::Close(v1::WithdrawCause::from(it.cause).into()),
                 format!("cause {}", it.cause),
             ),
-            Statement::Erase(it) => (Action::Erase(true), format!("ground {}", it.ground)),
+            Statement::Erase(it) => (
+                Action::Erase(!(is_loan && write.withdraws_consent)),
+                format!("ground {}", it.ground),
+            ),
             Statement::Resolve(it) if is_answered => {
                 (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
             }

@@ -4,6 +4,7 @@ use interlock_record::{StatementId, hex};
 use interlock_wire::v1::{self, Outcome};
 use serde_json::json;
 
+use super::naming::counts_partial;
 use super::{
     Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
     report, resolve, try_check,
@@ -60,6 +61,7 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     let (acme, bolt) = (rig.node(0), rig.node(1));
     let moved = acme.ask("activity switch").success();
     assert_eq!(moved, json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 }));
+    assert!(bolt.status().await.awaits_activity_move);
     bolt.ask("activity switch").success();
     let answer = check(acme, 1, &[]).await;
     assert_eq!((answer.known, answer.counts.map(|it| it.lenders)), (true, Some(1)));
@@ -68,6 +70,7 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     }
     acme.ask(&format!("erase {} --ground LAW", hex(&answer.activity))).success();
     assert_eq!(acme.ask("activity switch").success()["skipped"], 8);
+    counts_partial(acme, false).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -142,4 +145,8 @@ async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_en
     resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld).await.expect("it is open");
     assert_eq!(counts(acme, 1).await.1, 0);
     assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
+    crate::eventually("no move is awaited", async || {
+        (!acme.status().await.awaits_activity_move).then_some(()).ok_or_else(String::new)
+    })
+    .await;
 }

@@ -58,7 +58,7 @@ fn assert_refused(output: &CommandOutput, why: &str) {
     assert!(output.code == Some(3) && output.stderr.contains(why), "{output:?}");
 }
 
-async fn counts_partial(node: &Node, expected: bool) {
+pub(super) async fn counts_partial(node: &Node, expected: bool) {
     eventually("the check says whether its counts are partial", async || {
         let answer = check(node, 9, &[]).await;
         (answer.complete && answer.counts_partial == expected)

@@ -89,6 +89,13 @@ pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHan
         loop {
             // `keep_connected` reports an outage.
             let _ = counter.copy_disputes(&node, &writer).await;
+            // Nothing can be moved to a counter without history: its members import their activity.
+            if node.awaits_activity_move()
+                && node.charters.now().counter().is_none()
+                && Box::pin(counter.keeps_history(&node)).await.is_ok_and(|keeps| !keeps)
+            {
+                let _ = writer.commit(Input::ActivityMoved).await;
+            }
             sleep(POLL_EVERY).await;
         }
     };

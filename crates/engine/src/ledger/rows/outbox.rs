@@ -13,7 +13,7 @@ pub struct OutboxRow {
     /// The last item.
     #[prost(uint64, tag = "2")]
     pub last: u64,
-    /// Whether the member's feeds may have activity that it has yet to move to the charter's counter.
+    /// Whether the member's feeds may have activity that it has yet to move to the counter.
     #[prost(bool, tag = "9")]
     pub awaits_move: bool,
 }

@@ -11,16 +11,14 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
-/// Marks the ledger, the first time. Without terms in the charter, members may import their activity
-/// instead of moving it, so no move is awaited.
+/// Marks the ledger the first time, and notes whether the member may have activity to move.
 pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if Feature::Counter.is_used_by(&work.draft)? {
         return Ok(());
     }
     let charters = &feeds.charters;
     let mut own = charters.newest().feeds().filter(|it| it.member == feeds.own.member);
-    if charters.counter().is_some()
-        && !charters.is_trustee_feed(feeds.own)
+    if !charters.is_trustee_feed(feeds.own)
         && own.any(|it| feeds.heads.sequence(it) > 0)
         && Feature::Activities.is_used_by(&work.draft)?
     {

@@ -154,7 +154,7 @@ pub enum Input {
     SentToCounter(u64),
     /// Queues applications and loans in this member's feeds for the counter.
     MoveActivity(Vec<crate::ledger::rows::MovedActivity>),
-    /// The counter has all the applications and loans in those feeds.
+    /// No more of them are to be moved.
     ActivityMoved,
     /// Changes the copies of this member's entries at the counter.
     CounterCopies(crate::ledger::rows::CopyChanges),

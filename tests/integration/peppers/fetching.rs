@@ -180,6 +180,10 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
     });
     assert_eq!(consortium.apply(acme, &displaced, &members).code, Some(0));
     acme.raise(draft(7)).await;
+    let list = acme.path("customers.csv");
+    std::fs::write(&list, "reference,id_number,phone\nC-1,999999199001010016,19900000011\n")
+        .expect("the directory is writable");
+    run(&["customers", "import", word(&list), "--node", &acme.api()]);
     consortium.offer(acme, &winner, &members).await;
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
     let refused = say(&["charter", "propose", "--resolves", "--node", &api, "--out", word(&out)]);
@@ -192,6 +196,10 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
     assert_eq!(bolt.status().await.missing_old_peppers, [2]);
     install(bolt).await;
     install(acme).await;
+    for [option, value] in [["--customer", "C-1"], ["--id-number", "999999199001010016"]] {
+        let answer = say(&["lookup", option, value, "--node", &acme.api()]);
+        assert!(answer.stderr.contains("under a displaced pepper"), "{answer:?}");
+    }
     acme.raise(draft(8)).await;
     let current = tagged(&pepper(&consortium, word(&consortium.nodes[1].path("pepper.2"))), 8);
     for node in &consortium.nodes {

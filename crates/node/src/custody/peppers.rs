@@ -143,6 +143,11 @@ impl Peppers {
             .is_some_and(|(_, check)| *check == charter.pepper_check)
     }
 
+    /// Whether the node has several peppers of an epoch. A customer's row does not say which made its tags.
+    pub(crate) fn has_several(&self, epoch: u32) -> bool {
+        self.held.keys().filter(|key| key.epoch == epoch).count() > 1
+    }
+
     /// The epoch of the newest version's pepper, if the node does not have it.
     pub fn missing(&self, charters: &Charters) -> Option<u32> {
         let newest = charters.newest();

@@ -204,13 +204,17 @@ pub(super) enum Gap {
         "the customer was registered without the current pepper, so newer flags are not covered: register the customer again"
     )]
     OutdatedCustomer,
+    #[error(
+        "the customer may have been registered under a displaced pepper, so flags may be missed: start a new epoch with `interlock charter propose --pepper`, and then register the customer again"
+    )]
+    DisplacedPepper,
 }
 
 impl Diagnose for Gap {
     fn diagnostic(&self) -> Diagnostic {
         match self {
             Self::OldPepper(epoch) => Code::OldPepperMissing.with("epoch", epoch),
-            Self::OutdatedCustomer => Code::CustomerOutdated.into(),
+            Self::OutdatedCustomer | Self::DisplacedPepper => Code::CustomerOutdated.into(),
         }
     }
 }

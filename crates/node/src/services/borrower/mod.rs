@@ -140,9 +140,14 @@ impl ReadContext {
 
     /// Whether a registered identifier that was not given lacks its current tag.
     fn customer_gap(&self, profile: &Profile) -> Option<Gap> {
-        let is_outdated = profile.identifiers.len() > profile.given
-            && profile.customers.values().any(|customer| customer.epoch < self.epoch());
-        is_outdated.then_some(Gap::OutdatedCustomer)
+        let epoch = self.epoch();
+        if profile.identifiers.len() <= profile.given {
+            None
+        } else if profile.customers.values().any(|customer| customer.epoch < epoch) {
+            Some(Gap::OutdatedCustomer)
+        } else {
+            self.peppers.has_several(epoch).then_some(Gap::DisplacedPepper)
+        }
     }
 }
 

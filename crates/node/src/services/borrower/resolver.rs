@@ -294,7 +294,10 @@ impl Resolver {
             (Usage::Record, Some(gap), _) => violations.add_coded(field, &gap),
             (Usage::Record, _, None) => violations.add_coded(field, &SubjectError::UntypedCustomer),
             _ => {
-                let gap = warning::note(outdated.or(self.missing_pepper.map(Gap::OldPepper)));
+                let displaced =
+                    self.peppers.has_several(self.epoch).then_some(Gap::DisplacedPepper);
+                let missing = self.missing_pepper.map(Gap::OldPepper);
+                let gap = warning::note(outdated.or(missing).or(displaced));
                 return Some(Borrower {
                     identifiers,
                     customer: Some(reference.to_owned()),

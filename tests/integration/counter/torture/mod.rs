@@ -142,7 +142,7 @@ impl Torture {
         };
         self.note(&format!("FAULT {database:?} {node:?}"));
         let fault = async {
-            // The guide's procedure, after which only the nodes can prove the loss.
+            // Restarted instances have forgotten their commits, so only the nodes can prove the loss.
             let is_stopped = (database, node) == (DatabaseFault::Restore, NodeFault::Down);
             if is_stopped {
                 self.rig.stop_counter().await;

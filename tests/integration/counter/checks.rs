@@ -223,7 +223,36 @@ async fn partial_counts_are_stored_as_partial() {
         .await;
         assert_eq!(about(node, 1, "activity check --case-ref A-1")["counts_partial"], true);
         assert_eq!(exported(node, "A-1", &["complete", "counts_partial"]), json!([[true, true]]));
+        let (person, page) = (crate::importing::person(1), node.path("person.html"));
+        run(&[
+            "report",
+            "person",
+            "--id-number",
+            &person,
+            "--lang",
+            "en",
+            "--out",
+            word(&page),
+            "--node",
+            &node.api(),
+        ]);
+        let page = std::fs::read_to_string(page).expect("the program wrote it");
+        assert!(page.contains("The answer was incomplete."), "{page}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_check_during_a_recovery_is_stored_as_incomplete_and_partial() {
+    let mut rig = Rig::new(found(2), Backing::Memory);
+    rig.options.initialise_after_loss().await.expect("the store is set up");
+    rig.start_counter().await;
+    // The counter keeps waiting for the second member.
+    rig.consortium = rig.consortium.run(1).await;
+    assert!(check(rig.node(0), 1, &[]).await.counts_recovering);
+    assert_eq!(
+        exported(rig.node(0), "A-1", &["complete", "counts_partial"]),
+        json!([[false, true]])
+    );
 }
 
 mod ci {

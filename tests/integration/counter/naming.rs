@@ -73,8 +73,9 @@ async fn a_member_without_the_settings_publishes_nothing_and_fetches_the_key() {
     let mut rig = prepared().await;
     assert_refused(&fetch(rig.node(1)), "names no counter");
     name_counter(&rig, "+0s").await;
-    let tag = check(rig.node(0), 1, &[]).await.identifiers.remove(0).subject;
-    assert!(!stores(rig.node(1), &tag));
+    let first = check(rig.node(0), 1, &[]).await;
+    assert!(first.counts_partial, "from the first check on");
+    assert!(!stores(rig.node(1), &first.identifiers[0].subject));
     rig.consortium.nodes[1].restart().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     bolt.signs().await;
@@ -134,7 +135,7 @@ async fn peers_get_the_key_and_a_new_hello_only_once_the_charter_names_the_count
 #[tokio::test(flavor = "multi_thread")]
 async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
     let rig = prepared().await;
-    name_counter(&rig, "+0s").await;
+    name_counter(&rig, "+1d").await;
     let (consortium, acme) = (&rig.consortium, rig.node(0));
     let (mut coin, key) = consortium.enrol("coin");
     consortium.amend(acme, &["--add-member", &consortium.candidate(&coin, &key)], &BOTH);
@@ -142,10 +143,13 @@ async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
     coin.configure("coin", "");
     let joined = say(&["join", "--dir", word(&coin.home)]);
     assert!(joined.stderr.contains("Add the [counter] table"), "{joined:?}");
+    assert!(joined.stderr.contains("wait_for_charter"), "{joined:?}");
     let fetched = std::fs::read_to_string(coin.path("counter.key")).expect("it was fetched");
     assert_eq!(fetched.trim(), hex(&KEY));
+    consortium.amend(acme, &["--counter-from", "+0s"], &BOTH);
     coin.start();
     coin.answers().await;
+    all_at(&[&coin], 4).await;
     assert_eq!(refusal(&coin).await, "COUNTER_UNAVAILABLE");
 }
 
@@ -225,6 +229,8 @@ async fn a_started_counter_survives_a_conflict_and_a_late_cancellation() {
     name_counter(&rig, "+0s").await;
     let (rival, _) = consortium.propose(acme, &["--base", word(&first), "--rules", "4"]);
     consortium.offer(acme, &rival, &BOTH).await;
+    let (ordinary, _) = consortium.propose(acme, &[]);
+    assert!(said(&["charter", "show", word(&ordinary)])["counter"].is_null());
     let (resolving, _) = consortium.propose(acme, &["--resolves"]);
     assert!(said(&["charter", "show", word(&resolving)])["counter"].is_object());
     assert_eq!(consortium.apply(acme, &resolving, &BOTH).code, Some(0));

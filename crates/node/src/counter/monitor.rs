@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::time::Duration;
 
 use interlock_engine::charter::{COUNTER_RULES, NEWEST_CHARTER_RULES};
@@ -39,21 +39,30 @@ pub(crate) struct CounterMonitor {
     /// By index in `counter.addresses`.
     instances: watch::Sender<Vec<v1::CounterInstance>>,
     counts_partial: AtomicBool,
+    /// Whether this member used the feeds when `counts_partial` was computed.
+    used_feeds: AtomicBool,
 }
 
 impl CounterMonitor {
     /// The last result of [`compare_members`].
     pub(crate) fn counts_are_partial(&self) -> bool {
-        self.counts_partial.load(Relaxed)
+        self.counts_partial.load(SeqCst)
     }
 }
 
 impl ReadContext {
     /// Whether a counter has only some members' activity.
     pub(crate) fn counts_are_partial(&self) -> bool {
+        // The last comparison may be from before the charter's starting time.
         match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
-            Some(cluster) => cluster.counts_are_partial(),
-            None => self.counter_monitor.counts_are_partial(),
+            Some(cluster) => {
+                cluster.counts_are_partial()
+                    || (self.awaits_counter_start() && self.has_uncounted_activity())
+            }
+            None => {
+                (self.counter_monitor.used_feeds.load(SeqCst) && self.uses_counter())
+                    || self.counter_monitor.counts_are_partial()
+            }
         }
     }
 
@@ -149,10 +158,12 @@ pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
     let compare = async {
         let mut searched = BTreeMap::new();
         loop {
+            let used_feeds = !node.uses_counter();
             links.announce(node.capabilities());
             // A store that cannot be read is reported by the writer.
             if let Ok(is_split) = is_activity_split(&node, &links, &mut searched).await {
-                node.counter_monitor.counts_partial.store(is_split, Relaxed);
+                node.counter_monitor.counts_partial.store(is_split, SeqCst);
+                node.counter_monitor.used_feeds.store(used_feeds, SeqCst);
             }
             let _ = timeout(CHECK_EVERY, links.greeting.notified()).await;
         }

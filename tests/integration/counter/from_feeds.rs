@@ -62,7 +62,11 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     let moved = acme.ask("activity switch").success();
     assert_eq!(moved, json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 }));
     assert!(bolt.status().await.awaits_activity_move);
-    bolt.ask("activity switch").success();
+    for is_repeat in [false, true] {
+        let output = bolt.ask("activity switch");
+        assert_eq!(output.stderr.contains("already switched"), is_repeat, "{output:?}");
+        output.success();
+    }
     let answer = check(acme, 1, &[]).await;
     assert_eq!((answer.known, answer.counts.map(|it| it.lenders)), (true, Some(1)));
     for (who, loans) in (2..).zip([1, 0, 0, 0, 1, 0]) {

@@ -225,7 +225,7 @@ async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_nod
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_loan_that_was_erased_before_the_counter_kept_history_stays_unshared() {
+async fn a_loan_deleted_before_history_is_barred_only_if_it_is_erased_again() {
     let mut rig = Rig::new(found(1), Backing::Memory);
     rig.options.limits.history = false;
     let mut rig = rig.run().await;
@@ -234,11 +234,12 @@ async fn a_loan_that_was_erased_before_the_counter_kept_history_stays_unshared()
     }
     // This leaves what any erasure left under 0.3.0.
     erase(rig.node(0), 1, "OTHER").await;
-    about(rig.node(0), 2, "activity close --case-ref L-2");
+    about(rig.node(0), 2, "activity close --case-ref L-2 --cause ERROR");
     rig.stop_counter().await;
     rig.options.limits.history = true;
     rig.start_counter().await;
     has_copied(rig.node(0)).await;
+    erase(rig.node(0), 1, "CONSENT_WITHDRAWN").await;
     for (who, loans) in [(1, 0), (2, 1)] {
         report(rig.node(0), who, "CURRENT");
         assert_eq!(counts(rig.node(0), who).await.1, loans);

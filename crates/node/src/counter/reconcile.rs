@@ -257,12 +257,7 @@ impl CopyWriter<'_> {
                 let known = progress.loan_known_until(&ids, &held);
                 let has_entry =
                     held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
-                // A counter without history has deleted it for a call, perhaps for withdrawn consent.
-                let is_unexplained = held.tombstones.is_empty()
-                    && !progress.is_after_loss
-                    && !counted.has_run
-                    && loan.counted.is_some_and(|it| it.closed_at.is_some());
-                if !has_entry && (is_unexplained || Tombstone::is_barred(held.tombstones)) {
+                if !has_entry && Tombstone::is_barred(held.tombstones) {
                     draft.changes.unshared_loans.push(loan_key);
                 } else if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
                     draft.changes.loans.push(loan_key);

@@ -7,7 +7,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, ReasonArgs};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::Output;
 
 /// Send your applications and loans from the feeds to the counter.
@@ -36,6 +36,12 @@ struct Moved {
 impl Switch {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.audit.attach(&self.node.connect().await?);
+        let status = node.call(&v1::GetStatusRequest {}).await?;
+        if status.counter.is_some() && !status.awaits_activity_move {
+            say(
+                "warning: this member has already switched; entries that it erased before the counter kept history may return",
+            );
+        }
         let (mut request, mut moved) = (v1::MoveActivityRequest::default(), Moved::default());
         loop {
             let page = node.call(&request).await?;

@@ -64,7 +64,7 @@ impl Transaction {
 
     /// Takes back a confirmation, for example because a standby's marks came late. The window keeps its end.
     pub(crate) fn await_again(&mut self, member: &str) {
-        if self.now < self.recovery.until && self.recovery.awaited.iter().all(|it| it != member) {
+        if self.is_loss_recent() && self.recovery.awaited.iter().all(|it| it != member) {
             self.recovery.awaited.push(member.to_owned());
         }
     }
@@ -81,7 +81,11 @@ impl Transaction {
 
     /// The members whose entries may be missing.
     pub(crate) fn awaited(&self) -> &[String] {
-        if self.now < self.recovery.until + PARTIAL_FOR { &self.recovery.awaited } else { &[] }
+        if self.is_loss_recent() { &self.recovery.awaited } else { &[] }
+    }
+
+    const fn is_loss_recent(&self) -> bool {
+        self.now < self.recovery.until + PARTIAL_FOR
     }
 
     /// The end of the window, while answers are incomplete.

@@ -159,13 +159,16 @@ async fn a_loss_opens_one_window_that_no_member_can_renew(backing: Backing) {
     assert_eq!(bolt.try_call(check(2, 2)).await.expect_err("refused").code(), Code::Unavailable);
 
     rig.wait_days(1);
-    assert!(acme.sync(lost.mark).await.is_lost);
+    let late = acme.sync(lost.mark).await;
+    assert!(late.is_lost);
     assert_eq!(acme.flags().await, (false, true));
     assert!(bolt.call(check(2, 2)).await.known);
     bolt.request.keeps_copies = true;
     let first = bolt.sync(None).await;
     assert!(first.is_stale && acme.flags().await.1);
     bolt.sync(first.cursor).await;
+    assert_eq!(acme.flags().await, (false, true), "acme is resending");
+    acme.sync(late.cursor).await;
     assert_eq!(acme.flags().await, (false, false));
 }
 
@@ -203,8 +206,12 @@ async fn tombstones_win_and_held_copies_precede_updates(backing: Backing) {
     until_recovering(&acme).await;
     rig.wait_days(1);
     let checked_at = acme.call(check(1, 1)).await.at;
+    acme.call(put(1, Action::Dispute(0), None)).await;
+    acme.call(put(1, Action::Close(WithdrawCause::Other.into()), None)).await;
     acme.call(resend(&erased)).await;
-    assert!(acme.entries(1).await.iter().any(|it| it.recorded_at == checked_at));
+    let kept = acme.entries(1).await.into_iter().find(|it| !it.is_link()).expect("it survives");
+    assert_eq!((kept.recorded_at, kept.cause()), (checked_at, WithdrawCause::Other));
+    assert!(kept.dispute.is_some() && kept.closed_at.is_some());
 }
 
 async fn history_starts_on_request_and_again_after_an_old_dump(backing: Backing) {
@@ -333,6 +340,21 @@ async fn a_full_response_names_the_subject_that_it_lacks() {
     assert_eq!(acme.call(Operation::Fetch(fetch)).await.next, hash(2));
     let next = acme.call(Operation::CopyFrom(Vec::new())).await.next;
     assert_eq!(acme.call(Operation::CopyFrom(next)).await.copies, small);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_forgot_to_share_a_loan_leaves_its_default() {
+    let mut rig = Rig::new(found(1), Backing::Memory);
+    let acme = restart(&mut rig, None).await;
+    let whole = Some(draft(1, 1, ActivityKind::Granted));
+    let only_ids = Some(Draft { ids: vec![hash(1)], ..Draft::default() });
+    for loan in [
+        counter::Loan { draft: whole, has_run: true, has_defaulted: true, ..Default::default() },
+        counter::Loan { draft: only_ids, as_of: 1, ..Default::default() },
+    ] {
+        acme.call(put(1, Action::Loan(loan), None)).await;
+        assert!(acme.entries(1).await[0].defaulted_at.is_some());
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -230,7 +230,13 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
         if is_closed_by_call { loan.is_correction || !is_running } else { loan.overrules };
     // Nodes of 0.3.0 send no date.
     let date = loan.defaulted_at.map(|at| at.max(0).min(now)).or(entry.defaulted_at);
-    let defaulted_at = loan.has_defaulted.then_some(date.unwrap_or(now));
+    // A node that was restored from a backup may have forgotten the request to share the loan.
+    let has_only_ids = loan.draft.iter().all(|it| it.subject.is_empty());
+    let defaulted_at = if has_only_ids && !loan.overrules {
+        entry.defaulted_at
+    } else {
+        loan.has_defaulted.then_some(date.unwrap_or(now))
+    };
     if is_older && !overrules {
         // A default can be withdrawn or get another date without a new report.
         let is_corrected =
@@ -240,8 +246,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
         }
         return is_corrected;
     }
-    // A node that was restored from a backup may have forgotten the request to share the loan.
-    if entry.is_reported && loan.overrules && loan.draft.iter().all(|it| it.subject.is_empty()) {
+    if entry.is_reported && loan.overrules && has_only_ids {
         entry.is_reported = false;
         if entry.senders.is_empty() {
             close(entry, WithdrawCause::Error, now);

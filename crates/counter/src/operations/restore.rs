@@ -128,14 +128,15 @@ impl Call {
             return Some(entry.clone());
         };
         let checked_at = entry.answer.as_ref().map(|it| it.at).filter(|at| *at > tombstone.at)?;
+        let closed_at = entry.closed_at.filter(|at| *at >= checked_at);
         Some(Entry {
             recorded_at: checked_at,
             observed_at: checked_at,
             created_at: checked_at,
-            changed_at: checked_at,
-            closed_at: None,
-            cause: WithdrawCause::Unspecified.into(),
-            dispute: None,
+            changed_at: entry.changed_at.max(checked_at),
+            closed_at,
+            cause: closed_at.map_or(0, |_| entry.cause),
+            dispute: entry.dispute.clone().filter(|it| it.since >= checked_at),
             earlier_disputes: Vec::new(),
             ..entry.clone()
         })

@@ -206,6 +206,13 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
         applies(node, 7, Measure::Review).await;
         assert_eq!(applies(node, 8, Measure::Review).await, current);
     }
+
+    let acme = &consortium.nodes[0];
+    let customer = || say(&["lookup", "--customer", "C-1", "--node", &api]).json;
+    assert_eq!(customer()["person"]["complete"], false);
+    comes(consortium.amend(acme, &["--supersede", "--effective-from", "+0s"], &members)).await;
+    run(&["customers", "import", word(&list), "--node", &api]);
+    assert_eq!(customer()["person"]["complete"], true);
 }
 
 #[tokio::test]

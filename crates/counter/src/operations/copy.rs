@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_wire::counter::{
     self, CallResponse, Change, Changes, Entry, EntryCopy, MAX_BATCH, MAX_MESSAGE_BYTES, Mark,
-    Synced, Tombstone,
+    Synced,
 };
 use prost::Message as _;
 

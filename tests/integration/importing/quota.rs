@@ -27,7 +27,7 @@ async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() 
         (&json!(4), &json!(11))
     );
     assert!(plan.json["propose"].as_str().is_some_and(|it| it.contains("--quota acme/1=")));
-    assert!(plan.json["propose"].as_str().is_some_and(|it| it.ends_with("--publish")));
+    assert!(plan.json["propose"].as_str().is_some_and(|it| it.ends_with("--out next.toml")));
     assert_eq!(rows(&import(acme, &format!("{LIST} @1"), &list)), (1, [0, 3, 11, 0]));
 }
 

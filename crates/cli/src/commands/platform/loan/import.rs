@@ -174,7 +174,8 @@ async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
 
 fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'_>> {
     let Plan { input, measures, missing, quota, feed, remaining, not_in_effect, .. } = plan;
-    let propose = |flags| format!("interlock charter propose --quota {feed}={flags}/1h --publish");
+    let propose =
+        |flags| format!("interlock charter propose --quota {feed}={flags}/1h --out next.toml");
     let changes = Imported {
         as_of,
         backfill: plan.is_backfill(),

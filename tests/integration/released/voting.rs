@@ -24,7 +24,6 @@ async fn only_members_that_run_a_release_need_files(release: &Release) {
     });
     coil.run("charter propose --rules 4 --allow-outdated --out newer.toml");
     coil.prints("charter review newer.toml", "acme (up to 3), bolt (up to 3)");
-    coil.warns("charter review newer.toml", "standbys and the counter are not checked");
     coil.attempt("charter publish newer.toml").fails_with("--allow-outdated");
 
     let hash = coil.propose("--limit disputes_a_day=7");

@@ -910,7 +910,7 @@ node_peer_unreachable = the peer's address is invalid or accepts no connections 
 node_peer_error = the handshake or the stream failed ({ $reason })
 node_peer_left = the charter has retired all of the peer's feeds
 node_customer_unknown = no customer is registered with this reference
-node_customer_outdated = the customer was registered without the current pepper and must be registered again
+node_customer_outdated = the customer was registered without a pepper that is in use and must be registered again
 node_customer_untyped = the types of the customer's identifiers are unknown; register the customer again with raw identifiers
 node_borrower_mismatch = the flag is on another identifier, not this borrower's: check the flag id and the borrower
 node_shared_identifier = flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone
@@ -1163,7 +1163,7 @@ doctor_fetch_pepper_fix =
     then restart the node; { $see }
 doctor_old_pepper_missing = the pepper for the earlier epoch { $epoch } is missing
 doctor_old_pepper_missing_why = look-ups and cures miss all flags under that pepper
-doctor_customers_outdated = customers registered without the newest pepper: { $count }
+doctor_customers_outdated = customers registered without a required pepper: { $count }
 doctor_customers_outdated_why = the customer stream misses their flags under that pepper
 doctor_catching_up =
     { $count ->

@@ -133,6 +133,20 @@ impl Consortium {
         feed_key(number.expect("a member of this consortium"), feed.number.0)
     }
 
+    /// Two conflicting second versions under rules 4, with the peppers `[8; 32]` and `[9; 32]` in epoch 2.
+    /// The one with the later time wins.
+    pub fn rival_rotations(&self, from: [Time; 2]) -> [SignedCharter; 2] {
+        [(8, from[0]), (9, from[1])].map(|(byte, from)| {
+            let check = Pepper::from_bytes([byte; 32]).check().to_string();
+            let edit = |text: String| {
+                text.replace("rules = 1", "rules = 4")
+                    .replace("pepper_epoch = 1", "pepper_epoch = 2")
+                    .replace(&self.charter.pepper_check.to_string(), &check)
+            };
+            Self::amendment(&self.charter, from, edit, &[0, 1, 2].map(member))
+        })
+    }
+
     /// The version after `previous`: its document with `edit` done to it, signed by these members'
     /// governance keys.
     ///

@@ -225,6 +225,7 @@ fn a_customer_with_two_identifiers() {
             })
             .into(),
         epoch: 1,
+        peppers: Vec::new(),
     };
     let customers = (0..ITEMS).map(customer).collect();
     let change =

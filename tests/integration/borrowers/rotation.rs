@@ -132,7 +132,7 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     assert!(attempt(acme, &["flag get", ID]).stderr.contains("register the customer again"));
 
     assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], false);
-    assert!(doctor(acme).contains("registered without the newest pepper: 1"));
+    assert!(doctor(acme).contains("registered without a required pepper: 1"));
     let record = ["activity record --kind GRANTED --case-ref L-1 --customer C-1"];
     assert!(attempt(acme, &record).stderr.contains("register the customer again"));
     register(acme, CUSTOMER);

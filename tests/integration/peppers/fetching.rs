@@ -1,12 +1,15 @@
 //! `interlock key fetch-pepper`, and nodes that lack the pepper that a version names.
 
-use interlock_wire::v1::{DegradedReason, Measure};
+use interlock_wire::v1::watch_decisions_response::Kind;
+use interlock_wire::v1::{self, DegradedReason, Measure};
 use serde_json::json;
 
 use super::{applies, comes, draft, look_up, pepper, tagged};
+use crate::calls::raising;
 use crate::consortium::{Consortium, run};
 use crate::custody::{hand_over, signer};
 use crate::doctoring::{doctor, found};
+use crate::eventually;
 use crate::governed::{CommandOutput, all_at, outcome, say, word};
 use crate::hostile::reason;
 use crate::node::{Node, program};
@@ -170,6 +173,35 @@ async fn flags_under_a_pepper_that_was_superseded_too_late_are_found() {
     applies(bolt, 7, Measure::Review).await;
 }
 
+/// Registers the customer C-1.
+fn import(node: &Node) {
+    let list = node.path("customers.csv");
+    std::fs::write(&list, "reference,id_number,phone\nC-1,999999199001010016,19900000011\n")
+        .expect("the directory is writable");
+    run(&["customers", "import", word(&list), "--node", &node.api()]);
+}
+
+/// Asserts that look-ups and the stream of customers agree on whether C-1 is outdated.
+async fn assert_outdated(node: &Node, expected: bool) {
+    for [option, value] in [["--customer", "C-1"], ["--id-number", "999999199001010016"]] {
+        let answer = say(&["lookup", option, value, "--node", &node.api()]);
+        assert_eq!(answer.stderr.contains("register the customer again"), expected, "{answer:?}");
+    }
+    eventually("the stream counts the customer", async || {
+        let request = v1::WatchDecisionsRequest { customers: true, ..Default::default() };
+        let stream = node.platform().await.watch_decisions(request).await;
+        let mut stream = stream.expect("the request is valid").into_inner();
+        loop {
+            let message = stream.message().await.expect("the node runs").expect("a message");
+            if let Some(Kind::CaughtUp(end)) = message.kind {
+                let is_right = end.outdated_customers == u64::from(expected);
+                return is_right.then_some(()).ok_or_else(|| format!("{end:?}"));
+            }
+        }
+    })
+    .await;
+}
+
 #[tokio::test]
 async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_new_epoch() {
     let (mut consortium, members) = (two_proposers().await, ["acme", "bolt"]);
@@ -179,12 +211,18 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
         consortium.propose(acme, &["--pepper", word(&file), "--effective-from", "+0s"]).0
     });
     assert_eq!(consortium.apply(acme, &displaced, &members).code, Some(0));
-    acme.raise(draft(7)).await;
-    let list = acme.path("customers.csv");
-    std::fs::write(&list, "reference,id_number,phone\nC-1,999999199001010016,19900000011\n")
-        .expect("the directory is writable");
-    run(&["customers", "import", word(&list), "--node", &acme.api()]);
+    acme.signs().await;
+    let request =
+        v1::RaiseFlagsRequest { idempotency_key: "first".to_owned(), ..raising(draft(7)) };
+    acme.platform().await.raise_flags(request.clone()).await.expect("the flag is valid");
+    import(acme);
+    assert_outdated(acme, false).await;
     consortium.offer(acme, &winner, &members).await;
+    let bolt = &consortium.nodes[1];
+    std::fs::rename(bolt.path("pepper.key"), bolt.path("aside")).expect("the file exists");
+    let joined = say(&["join", "--dir", word(&bolt.path(""))]);
+    assert!(joined.stderr.contains("has the newest pepper yet"), "{joined:?}");
+    std::fs::rename(bolt.path("aside"), bolt.path("pepper.key")).expect("the file exists");
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
     let refused = say(&["charter", "propose", "--resolves", "--node", &api, "--out", word(&out)]);
     assert!(refused.stderr.contains("Add --pepper"), "{refused:?}");
@@ -194,12 +232,25 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
     let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
     all_at(&[bolt], 3).await;
     assert_eq!(bolt.status().await.missing_old_peppers, [2]);
+    // bolt imports under the winning pepper alone, as acme did under the displaced one.
+    bolt.edit("node.toml", "[api]", "unused_pepper_epochs = [2]\n[api]");
     install(bolt).await;
-    install(acme).await;
-    for [option, value] in [["--customer", "C-1"], ["--id-number", "999999199001010016"]] {
-        let answer = say(&["lookup", option, value, "--node", &acme.api()]);
-        assert!(answer.stderr.contains("under a displaced pepper"), "{answer:?}");
+    import(bolt);
+    bolt.edit("node.toml", "unused_pepper_epochs = [2]", "");
+    for node in [&mut *bolt, &mut *acme] {
+        install(node).await;
+        assert_outdated(node, true).await;
+        // Only acme's customer lacks the current tag.
+        let record = ["activity", "record", "--kind=GRANTED", "--case-ref=L-1", "--customer=C-1"];
+        let recorded = say(&[&record[..], &["--node", &node.api()]].concat());
+        assert_eq!(recorded.code == Some(0), node.name == "bolt", "{recorded:?}");
+        assert_eq!(node.status().await.customers.map(|it| it.without_newest_tag), Some(1));
+        import(node);
+        assert_outdated(node, false).await;
+        assert_eq!(node.status().await.customers.map(|it| it.without_newest_tag), Some(0));
     }
+    acme.signs().await;
+    acme.platform().await.raise_flags(request).await.expect("the retry is recognised");
     acme.raise(draft(8)).await;
     let current = tagged(&pepper(&consortium, word(&consortium.nodes[1].path("pepper.2"))), 8);
     for node in &consortium.nodes {
@@ -207,12 +258,13 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
         assert_eq!(applies(node, 8, Measure::Review).await, current);
     }
 
-    let acme = &consortium.nodes[0];
-    let customer = || say(&["lookup", "--customer", "C-1", "--node", &api]).json;
-    assert_eq!(customer()["person"]["complete"], false);
-    comes(consortium.amend(acme, &["--supersede", "--effective-from", "+0s"], &members)).await;
-    run(&["customers", "import", word(&list), "--node", &api]);
-    assert_eq!(customer()["person"]["complete"], true);
+    // A member that joins now gets the displaced pepper too.
+    let bolt = &mut consortium.nodes[1];
+    bolt.terminate().await;
+    bolt.configure("bolt", "");
+    std::fs::remove_file(bolt.path("pepper.key")).expect("the file exists");
+    let joined = say(&["join", "--dir", word(&bolt.path(""))]);
+    assert_eq!(fetch(bolt, &[]).json["added"], json!({}), "{joined:?}");
 }
 
 #[tokio::test]

@@ -17,7 +17,7 @@ class FollowerStatus:
     """What the active follower last knew about its node. `readiness` is None if either is too old to tell.
 
     `unknown_customers` counts customers under a measure whom the node no longer knows, and `outdated_customers` those
-    registered without the current pepper. The mirror misses their changes until they are added again.
+    registered without a pepper in use. The mirror misses their changes until they are added again.
     """
 
     readiness: Readiness | None = None

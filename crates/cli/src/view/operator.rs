@@ -21,7 +21,7 @@ impl Render for CustomersView {
             ),
             (behind, None) => write!(
                 f,
-                ", IMPORT AGAIN: {behind} have no tag for the pepper that holds (interlock customers import)"
+                ", IMPORT AGAIN: {behind} have no tag for a pepper that is in use (interlock customers import)"
             ),
         }
     }

@@ -83,7 +83,7 @@ pub struct CustomerDecisionView {
     pub apply: Term<Measure>,
     /// Whether the customer has been removed.
     pub removed: bool,
-    /// Whether the customer was registered without the current pepper.
+    /// Whether the customer was registered without a pepper in use.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub outdated: bool,
 }

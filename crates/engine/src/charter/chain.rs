@@ -43,6 +43,8 @@ pub struct Charters {
     chain: Vec<Arc<Charter>>,
     /// The chain without its superseded versions, so `effective_from` rises; never empty.
     scheduled: Vec<Arc<Charter>>,
+    /// The result of [`Self::find_rival_peppers`].
+    rival_peppers: Vec<Arc<Charter>>,
     /// The result of [`Self::find_discarded`], which every look-up needs.
     discarded: Vec<Arc<Charter>>,
     /// The result of [`Self::find_counter`].
@@ -68,6 +70,7 @@ impl Charters {
             chain,
             scheduled,
             discarded: Vec::new(),
+            rival_peppers: Vec::new(),
             counter,
             rivals: None,
             policies,
@@ -221,12 +224,18 @@ impl Charters {
             chain,
             scheduled,
             discarded,
+            rival_peppers: Vec::new(),
             counter: None,
             rivals,
             policies,
             members,
         };
-        Self { discarded: chosen.find_discarded(), counter: chosen.find_counter(), ..chosen }
+        Self {
+            discarded: chosen.find_discarded(),
+            rival_peppers: chosen.find_rival_peppers(),
+            counter: chosen.find_counter(),
+            ..chosen
+        }
     }
 
     /// The consortium: the hash of its first charter.
@@ -253,6 +262,11 @@ impl Charters {
     /// `effective_from` on, before it learned that they do not apply.
     pub fn discarded(&self) -> &[Arc<Charter>] {
         &self.discarded
+    }
+
+    /// The known versions whose pepper no scheduled version has in the same epoch.
+    pub fn with_rival_peppers(&self) -> &[Arc<Charter>] {
+        &self.rival_peppers
     }
 
     /// The scheduled versions that take effect after `now`.

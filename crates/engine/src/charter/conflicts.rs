@@ -71,8 +71,8 @@ impl Charters {
             .collect()
     }
 
-    /// Computes [`Self::discarded`]. It omits the conflicts that a release up to 0.3.0 resolved, so
-    /// that an upgrade does not ask for their peppers.
+    /// Computes [`Self::discarded`]. It omits the versions that a release up to 0.3.0 resolved
+    /// before their `effective_from`, so that an upgrade does not ask for their unused peppers.
     pub(super) fn find_discarded(&self) -> Vec<Arc<Charter>> {
         let mut ids: BTreeSet<Digest> = self.unresolved().into_iter().map(Charter::id).collect();
         for charter in self.chain() {
@@ -80,12 +80,29 @@ impl Charters {
             if charter.previous.is_some_and(|id| charter.resolves.contains(&id)) {
                 let named = charter.resolves.iter().filter_map(|id| self.known.get(id));
                 ids.extend(named.flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
+            } else if !charter.resolves.is_empty() {
+                let begun = self.known().filter(|it| {
+                    it.effective_from <= charter.issued_at
+                        && ancestry(&self.known, it)
+                            .any(|root| charter.resolves.contains(&root.id()))
+                });
+                ids.extend(begun.map(|it| it.id()));
             }
         }
         for charter in self.scheduled() {
             ids.remove(&charter.id());
         }
         self.known().filter(|it| ids.contains(&it.id())).cloned().collect()
+    }
+
+    /// Computes [`Self::with_rival_peppers`].
+    pub(super) fn find_rival_peppers(&self) -> Vec<Arc<Charter>> {
+        let scheduled: BTreeSet<_> =
+            self.scheduled().iter().map(|it| (it.pepper_epoch, it.pepper_check)).collect();
+        self.known()
+            .filter(|it| !scheduled.contains(&(it.pepper_epoch, it.pepper_check)))
+            .cloned()
+            .collect()
     }
 
     /// What the next version should name in `resolves`; empty if there is no conflict.

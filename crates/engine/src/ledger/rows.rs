@@ -27,8 +27,8 @@ pub use approvals::{ApprovalRow, UnapprovedRow};
 pub use changes::{AnswerRow, ChangeRow, DraftRow, PendingChangeRow, RegistrationRow, ReportRow};
 pub use checks::{CheckPage, CheckRow, CheckSummary, LenderRange};
 pub use customers::{
-    BrakeAnswerRow, BrakeRow, BrakeWindowRow, CustomerCountsRow, CustomerRow, IdentifierRow,
-    MembershipRow,
+    BrakeAnswerRow, BrakeRow, BrakeWindowRow, CohortRow, CustomerCountsRow, CustomerRow,
+    IdentifierRow, MembershipRow, PepperId,
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use effects::{AuditLinkRow, EffectLimit, EffectRow};

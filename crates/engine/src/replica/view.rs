@@ -8,7 +8,7 @@ use interlock_record::{
 };
 
 use crate::charter::{Charters, UnreadableCharter};
-use crate::ledger::rows::{CountersRow, LossRow};
+use crate::ledger::rows::{CountersRow, CustomerCountsRow, LossRow};
 use crate::ledger::{Column, Ledger, LedgerError, timer_due, timer_key};
 use crate::mailbox::Mailbox;
 use crate::replica::Replica;
@@ -161,9 +161,9 @@ impl Replica {
         self.decisions.counts.by_measure()
     }
 
-    /// How many customers the platform has named, by the newest epoch of the pepper in which they have tags.
-    pub const fn customers(&self) -> &BTreeMap<u32, u64> {
-        &self.decisions.customers.by_epoch
+    /// How many customers the platform has named.
+    pub const fn customers(&self) -> &CustomerCountsRow {
+        &self.decisions.customers
     }
 
     /// How the brake is.

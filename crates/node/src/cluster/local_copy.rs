@@ -136,7 +136,7 @@ impl LocalCopy {
         let seen_at = seen_at.unwrap_or_else(Instant::now);
         let fresh = state::freshness(&state, self.store.loss()?, correction, seen_at);
         let report = Report {
-            customers: state.customers.clone(),
+            customers: state::customers(&state)?,
             awaits_answers: state.is_catching_up,
             horizon: state::time(state.horizon),
             ..Report::of_store(&self.store, &fresh)?

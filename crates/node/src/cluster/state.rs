@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use interlock_engine::charter::UnreadableCharter;
-use interlock_engine::ledger::rows::{JumpRow, LossRow};
+use interlock_engine::ledger::rows::{CustomerCountsRow, JumpRow, LossRow};
 use interlock_engine::replica::{ClockState, ClockStatus};
 use interlock_record::{Digest, FeedId, Span, Time};
 use interlock_wire::sibling::{self, LeaderState};
@@ -66,9 +66,16 @@ pub(super) fn encode(
         is_catching_up: report.is_catching_up(),
         confirmed_feed,
         complete_feed: confirmed_feed.filter(|_| !report.awaits_answers),
-        customers: report.customers.clone(),
+        customers: report.customers.by_epoch.clone(),
+        customer_cohorts: report.customers.encode_to_vec(),
         ..LeaderState::default()
     }
+}
+
+/// The leader's counts of customers.
+pub(super) fn customers(state: &LeaderState) -> Result<CustomerCountsRow, prost::DecodeError> {
+    let cohorts = CustomerCountsRow::decode(state.customer_cohorts.as_slice())?.cohorts;
+    Ok(CustomerCountsRow { by_epoch: state.customers.clone(), cohorts })
 }
 
 /// Keeps the previous leader's findings about other members, whom the new one is still dialling.
@@ -84,6 +91,7 @@ pub(super) fn carry_over(state: &mut LeaderState, previous: &LeaderState) {
 pub(super) fn is_news(new: &LeaderState, old: &LeaderState) -> bool {
     let clock_state = |state: &LeaderState| state.clock.as_ref().map(|clock| clock.state);
     (&new.degraded, &new.unheard, &new.customers) != (&old.degraded, &old.unheard, &old.customers)
+        || new.customer_cohorts != old.customer_cohorts
         || (new.complete_feed, new.confirmed_feed) != (old.complete_feed, old.confirmed_feed)
         || clock_state(new) != clock_state(old)
 }
@@ -158,6 +166,18 @@ impl ClockOffset {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_standby_gets_the_counts_of_customers_from_any_leader() {
+        use interlock_engine::ledger::rows::{CustomerRow, PepperId};
+        let mut counts = CustomerCountsRow::default();
+        counts.add(&CustomerRow { peppers: vec![PepperId::default()], ..CustomerRow::default() });
+        let older = LeaderState { customers: counts.by_epoch.clone(), ..LeaderState::default() };
+        let newer = LeaderState { customer_cohorts: counts.encode_to_vec(), ..older.clone() };
+        assert_eq!(customers(&older).map(|it| (it.total(), it.cohorts.len())), Ok((1, 0)));
+        assert_eq!(customers(&newer), Ok(counts));
+        assert!(is_news(&newer, &older));
+    }
 
     #[test]
     fn a_standby_goes_by_the_leaders_time_and_ignores_delays() {

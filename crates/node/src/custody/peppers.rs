@@ -1,6 +1,8 @@
 //! The consortium's peppers, one for each epoch. A person has a different tag in each epoch, so
 //! look-ups use the tags of all epochs.
 
+mod required;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::num::ParseIntError;
@@ -9,8 +11,10 @@ use std::sync::{Arc, OnceLock};
 
 use anyhow::ensure;
 use interlock_engine::charter::{Charter, Charters};
+use interlock_engine::ledger::rows::PepperId;
 use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
 
+pub(crate) use self::required::RequiredPeppers;
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
 
@@ -52,8 +56,22 @@ impl PepperKey {
 
     /// The key of a discarded version's pepper.
     pub fn discarded(charter: &Charter) -> Self {
-        let prefix = u32::from_be_bytes(std::array::from_fn(|at| charter.pepper_check.0[at]));
-        Self { epoch: charter.pepper_epoch, kind: Kind::Discarded(prefix) }
+        Self { epoch: charter.pepper_epoch, kind: Kind::Discarded(id_of(charter).check) }
+    }
+
+    /// The keys and check values of the peppers that may be used at some time.
+    pub fn needed(charters: &Charters, unused_epochs: &[u32]) -> BTreeMap<Self, Digest> {
+        let scheduled = charters.scheduled().iter();
+        let mut needed: BTreeMap<Self, Digest> =
+            scheduled.map(|it| (Self::scheduled(it.pepper_epoch), it.pepper_check)).collect();
+        for charter in charters.discarded() {
+            if !unused_epochs.contains(&charter.pepper_epoch)
+                && needed.values().all(|it| *it != charter.pepper_check)
+            {
+                needed.insert(Self::discarded(charter), charter.pepper_check);
+            }
+        }
+        needed
     }
 }
 
@@ -143,9 +161,16 @@ impl Peppers {
             .is_some_and(|(_, check)| *check == charter.pepper_check)
     }
 
-    /// Whether the node has several peppers of an epoch. A customer's row does not say which made its tags.
-    pub(crate) fn has_several(&self, epoch: u32) -> bool {
-        self.held.keys().filter(|key| key.epoch == epoch).count() > 1
+    /// The ids to store with a customer who is registered under this version. Without its pepper, a
+    /// node accepts only tags, which are taken to be current.
+    pub(crate) fn ids(&self, in_force: &Charter) -> Vec<PepperId> {
+        let held = self.held.iter().map(|(key, (_, check))| PepperId::new(key.epoch, *check));
+        held.chain((!self.has(in_force)).then(|| id_of(in_force))).collect()
+    }
+
+    /// Whether the node has a version's pepper under any key.
+    fn holds(&self, charter: &Charter) -> bool {
+        self.held.values().any(|(_, check)| *check == charter.pepper_check)
     }
 
     /// The epoch of the newest version's pepper, if the node does not have it.
@@ -205,11 +230,15 @@ impl Peppers {
             it.effective_from <= Some(now)
                 && it.pepper_check != current.pepper_check
                 && !self.unused_epochs.contains(&it.pepper_epoch)
-                && self.held.values().all(|(_, check)| *check != it.pepper_check)
+                && !self.holds(it)
         });
         let mut missing: Vec<u32> = earlier.chain(discarded).map(|it| it.pepper_epoch).collect();
         missing.sort_unstable();
         missing.dedup();
         missing
     }
+}
+
+fn id_of(charter: &Charter) -> PepperId {
+    PepperId::new(charter.pepper_epoch, charter.pepper_check)
 }

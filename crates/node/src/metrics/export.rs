@@ -157,7 +157,7 @@ impl Scrape {
         to.counter("records", "Records accepted", counters.arrivals);
         to.counter("statements", "Statements in accepted records", counters.statements);
         to.counter("journal_entries", "Entries in the journal", counters.journal);
-        let customers = self.report.customers.values().sum();
+        let customers = self.report.customers.total();
         to.gauge("customers", "Registered customers", customers);
         let LookupLogState { waiting, missing } = self.lookup_log;
         to.gauge("lookup_log_waiting", "Look-ups waiting to be logged, at most 200,000", waiting);

@@ -6,7 +6,7 @@ mod warnings;
 use std::collections::BTreeSet;
 use std::pin::pin;
 
-use interlock_engine::ledger::rows::{CustomerRow, StoredRow as _};
+use interlock_engine::ledger::rows::{CustomerRow, PepperId, StoredRow as _};
 use interlock_engine::ledger::{
     CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key,
 };
@@ -161,6 +161,7 @@ const fn kind(correction: bool) -> RegistrationKind {
 /// A customer with tags in the place of his identifiers, which are wiped.
 fn customer_draft(
     resolver: &Resolver,
+    peppers: &[PepperId],
     field: &str,
     customer: &mut v1::Customer,
     violations: &mut Violations,
@@ -186,7 +187,7 @@ fn customer_draft(
         identifiers.iter().filter_map(|it| it.tags.last()).map(|(epoch, _)| *epoch).min()?;
     let (reference, group) =
         (std::mem::take(&mut customer.reference), std::mem::take(&mut customer.group));
-    Some(CustomerDraft { reference, group, identifiers, epoch })
+    Some(CustomerDraft { reference, group, identifiers, epoch, peppers: peppers.to_vec() })
 }
 
 fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
@@ -212,12 +213,15 @@ impl CustomersService {
         }
         let identifiers = request.customers.iter().flat_map(|customer| &customer.identifiers);
         let names = Names::default().subjects(identifiers);
+        // Read first: a version that arrives in between must not vouch for tags of another pepper.
+        let charters = self.charters.now();
         let resolver = self.resolver(names).await?;
+        let peppers = self.peppers.ids(charters.at(resolver.now));
         let (mut customers, mut refused) = (Vec::with_capacity(count), Vec::new());
         for (index, customer) in (0..).zip(&mut request.customers) {
             let mut of_customer = Violations::default();
             let field = format!("customers[{index}]");
-            let draft = customer_draft(&resolver, &field, customer, &mut of_customer);
+            let draft = customer_draft(&resolver, &peppers, &field, customer, &mut of_customer);
             match of_customer.finish(draft) {
                 Ok(draft) => customers.push((index, draft)),
                 Err(status) if request.partial => {
@@ -288,7 +292,7 @@ impl ReadContext {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
-        let customer = person.of_customer(reference, self.epoch());
+        let customer = person.of_customer(reference, &self.required_peppers());
         Ok((customer, person.tags.into_iter().map(|tag| tag.decision).collect()))
     }
 }

@@ -201,20 +201,16 @@ pub(super) enum Gap {
     #[error("this node lacks the pepper of epoch {0}, so flags under that pepper are not covered")]
     OldPepper(u32),
     #[error(
-        "the customer was registered without the current pepper, so newer flags are not covered: register the customer again"
+        "the customer was registered without a pepper that is in use, so some flags are not covered: register the customer again"
     )]
     OutdatedCustomer,
-    #[error(
-        "the customer may have been registered under a displaced pepper, so flags may be missed: start a new epoch with `interlock charter propose --pepper`, and then register the customer again"
-    )]
-    DisplacedPepper,
 }
 
 impl Diagnose for Gap {
     fn diagnostic(&self) -> Diagnostic {
         match self {
             Self::OldPepper(epoch) => Code::OldPepperMissing.with("epoch", epoch),
-            Self::OutdatedCustomer | Self::DisplacedPepper => Code::CustomerOutdated.into(),
+            Self::OutdatedCustomer => Code::CustomerOutdated.into(),
         }
     }
 }

@@ -310,12 +310,13 @@ impl OperatorService {
     fn customers_status(&self, report: &Report) -> Option<v1::CustomersStatus> {
         let charters = self.charters.now();
         let newest = charters.newest();
-        let count: u64 = report.customers.values().sum();
-        let behind = report.customers.range(..newest.pepper_epoch).map(|(_, count)| count);
+        let (count, now) = (report.customers.total(), self.now());
+        let peppers =
+            self.peppers.required(&charters, newest.effective_from.map_or(now, |it| it.max(now)));
         let is_to_come = newest.pepper_epoch != self.epoch();
         (count > 0).then(|| v1::CustomersStatus {
             count,
-            without_newest_tag: behind.sum(),
+            without_newest_tag: peppers.count_outdated(&report.customers),
             newest_from: newest.effective_from.filter(|_| is_to_come).map(timestamp),
         })
     }

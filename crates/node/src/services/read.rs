@@ -22,7 +22,7 @@ use crate::config::sandbox::Sandbox;
 use crate::counter::Counter;
 use crate::counter::monitor::CounterMonitor;
 use crate::custody::external::ExternalSigner;
-use crate::custody::peppers::Peppers;
+use crate::custody::peppers::{Peppers, RequiredPeppers};
 use crate::peers::Links;
 use crate::readiness::cluster::ClusterNode;
 use crate::readiness::{Readiness, SigningProblem};
@@ -174,6 +174,11 @@ impl ReadContext {
     /// The epoch of the pepper with which tags are made now.
     pub(super) fn epoch(&self) -> u32 {
         self.charters.now().at(self.now()).pepper_epoch
+    }
+
+    /// The peppers under which customers need tags now.
+    pub(super) fn required_peppers(&self) -> RequiredPeppers {
+        self.peppers.required(&self.charters.now(), self.now())
     }
 
     pub(super) fn evidence_reader<'a>(&'a self, charters: &'a Charters) -> EvidenceReader<'a> {

@@ -1,10 +1,10 @@
 //! What the writer tells the rest of the node about the replica.
 
-use std::collections::BTreeMap;
-
 use interlock_engine::charter::UnreadableCharter;
 use interlock_engine::ledger::MetaKey;
-use interlock_engine::ledger::rows::{CountersRow, LossRow, MeasureCountsRow, StoredRow};
+use interlock_engine::ledger::rows::{
+    CountersRow, CustomerCountsRow, LossRow, MeasureCountsRow, StoredRow,
+};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, MissingHead, NotSigning, PeerView, QuotaUse, Replica,
     Withholding,
@@ -46,8 +46,8 @@ pub struct Report {
     pub late_feeds: Vec<FeedId>,
     /// How much of its quota the node's feed has used; none: it has no quota.
     pub quota: Option<QuotaUse>,
-    /// How many customers the platform has named, by the newest epoch of the pepper in which they have tags.
-    pub customers: BTreeMap<u32, u64>,
+    /// How many customers the platform has named.
+    pub customers: CustomerCountsRow,
     /// How the brake is.
     pub brake: BrakeState,
     /// Commits that the store has lost, until an operator acknowledges it.
@@ -114,7 +114,7 @@ impl Report {
             withholding: Vec::new(),
             late_feeds: Vec::new(),
             quota: None,
-            customers: BTreeMap::new(),
+            customers: CustomerCountsRow::default(),
             brake: BrakeState::default(),
             loss: store.loss()?,
             unreadable_charter: fresh.unreadable_charter,

@@ -14,6 +14,7 @@ use super::handle::{Command, WriterGone, WriterHandle};
 use super::progress::Progress;
 use super::queue::{QueueSender, Queued};
 use super::report::{Freshness, Report};
+use crate::custody::peppers::RequiredPeppers;
 
 /// How long a caller waits for a report that has all earlier writes. The writer may be in the middle
 /// of a long step: then the last report is good enough.
@@ -77,7 +78,7 @@ impl WriterView {
 
     /// Whether the platform has named its customers.
     pub fn has_customers(&self) -> bool {
-        !self.report.borrow().customers.is_empty()
+        !self.report.borrow().customers.by_epoch.is_empty()
     }
 
     /// The state at the last report, without waiting for a new one.
@@ -85,9 +86,9 @@ impl WriterView {
         self.report.borrow().clone()
     }
 
-    /// How many customers were registered without the pepper of this epoch.
-    pub fn customers_before(&self, epoch: u32) -> u64 {
-        self.report.borrow().customers.range(..epoch).map(|(_, count)| count).sum()
+    /// How many customers were registered without one of these peppers.
+    pub(crate) fn outdated_customers(&self, peppers: &RequiredPeppers) -> u64 {
+        peppers.count_outdated(&self.report.borrow().customers)
     }
 
     /// The number of the latest journal entry on disk, as it changes.

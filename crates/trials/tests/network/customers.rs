@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{
-    BrakeRow, CustomerCountsRow, CustomerRow, DecisionRow, LocalRow, StoredRow, measure,
+    BrakeRow, CustomerCountsRow, CustomerRow, DecisionRow, LocalRow, PepperId, StoredRow, measure,
 };
 use interlock_engine::ledger::{
-    BRAKED, CUSTOMERS, Column, Ledger as _, MetaKey, reference_of_key, timer_of_key,
+    BRAKED, CUSTOMERS, Column, Draft, Ledger as _, MetaKey, reference_of_key, timer_of_key,
 };
 use interlock_engine::local::{BrakeSettings, LocalSettings};
 use interlock_engine::replica::{
@@ -88,7 +88,8 @@ fn holds(lone: &Lone) {
     }
     let known = row::<CustomerCountsRow>(lone, Column::Meta, MetaKey::Customers.bytes());
     assert_eq!(known.by_epoch, counts);
-    assert_eq!(*lone.replica.customers(), counts);
+    assert_eq!(*lone.replica.customers(), known);
+    assert_eq!(known.cohorts.iter().map(|it| it.count).sum::<u64>(), known.total());
     let (mut members, mut braked) = (BTreeSet::new(), BTreeSet::new());
     for number in 0..SUBJECTS {
         let subject = subject(number);
@@ -116,7 +117,7 @@ fn holds(lone: &Lone) {
 
 /// Once nothing waits to be decided again, strangers are not in the queue.
 fn queue_has_no_strangers(lone: &Lone) {
-    if lone.replica.customers().is_empty() {
+    if lone.replica.customers().by_epoch.is_empty() {
         return;
     }
     for (key, _) in lone.ledger.all(Column::Queue).expect("memory") {
@@ -170,6 +171,7 @@ fn play(policy: &str, ops: Vec<Op>) {
                     group: if good { "good".to_owned() } else { String::new() },
                     identifiers: tags.into_iter().map(by_tag).collect(),
                     epoch: 1 + u32::from(good),
+                    peppers: vec![PepperId { epoch: 1, check: u32::from(customer % 2) }],
                 };
                 let change = adding(vec![customer]);
                 lone.step(now, vec![Input::write(1, change)]);
@@ -218,6 +220,42 @@ fn play(policy: &str, ops: Vec<Op>) {
 pub(crate) fn adding(customers: Vec<CustomerDraft>) -> CustomersChange {
     let kind = interlock_engine::local::RegistrationKind::Update;
     CustomersChange::Add { customers, kind, person: person() }
+}
+
+#[test]
+fn after_a_conflict_a_start_restores_the_counts_that_an_older_release_has_dropped() {
+    let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
+    // Whether the registration counts as a change.
+    let register = |lone: &mut Lone, checks: &[u32]| {
+        let customer = CustomerDraft {
+            reference: "C-1".to_owned(),
+            group: String::new(),
+            identifiers: vec![CustomerIdentifier { id_type: None, tags: vec![(1, subject(1))] }],
+            epoch: 1,
+            peppers: checks.iter().map(|&check| PepperId { epoch: 1, check }).collect(),
+        };
+        let step = lone.step(at(5), vec![Input::write(1, adding(vec![customer]))]);
+        format!("{:?}", step.effects).contains(" changed: 1")
+    };
+    register(&mut lone, &[]);
+    assert!(!register(&mut lone, &[1]), "an upgrade changes no customer");
+    holds(&lone);
+    assert!(register(&mut lone, &[1, 2]));
+    let charters = lone.consortium.rival_rotations([at(1), at(2)]).into();
+    lone.step(at(5), vec![Input::Charters { from: feed(1, 1).member, charters }]);
+    register(&mut lone, &[]);
+    assert!(register(&mut lone, &[1]), "it ends the doubt about an older release's row");
+
+    let counts = lone.replica.customers().clone();
+    let mut draft = Draft::new(&lone.ledger);
+    draft.put(
+        MetaKey::Customers.bytes().to_vec(),
+        &CustomerCountsRow { cohorts: Vec::new(), ..counts.clone() },
+    );
+    let changes = draft.into_changes();
+    lone.ledger.commit(&changes);
+    lone.reopen();
+    assert_eq!(*lone.replica.customers(), counts);
 }
 
 proptest! {

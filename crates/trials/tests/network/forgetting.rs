@@ -169,7 +169,13 @@ impl World {
         let identifiers = identifiers
             .map(|it| CustomerIdentifier { id_type: None, tags: vec![(1, subject(it))] });
         let (reference, identifiers) = ("C-1".to_owned(), identifiers.collect());
-        let customer = CustomerDraft { reference, group: String::new(), identifiers, epoch: 1 };
+        let customer = CustomerDraft {
+            reference,
+            group: String::new(),
+            identifiers,
+            epoch: 1,
+            peppers: Vec::new(),
+        };
         self.step(Input::write(1, super::customers::adding(vec![customer])));
     }
 

@@ -199,6 +199,7 @@ impl Lender {
                 tags: vec![(1, subject(number))],
             }],
             epoch: 1,
+            peppers: Vec::new(),
         };
         this.change(super::customers::adding((0..6).map(customer).collect()));
         this

@@ -102,7 +102,7 @@ impl FetchPepper {
             for Wanted { key, file, .. } in &added {
                 if files.get(key).is_some_and(|old| old.exists() && old != file) {
                     say(&format!(
-                        "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again, and doctor cannot detect that"
+                        "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again"
                     ));
                 }
             }
@@ -132,16 +132,7 @@ fn wanted(
     for (key, file) in files {
         held.extend(check_of(file)?.map(|check| (*key, check)));
     }
-    let scheduled = charters.scheduled().iter();
-    let mut needed: BTreeMap<PepperKey, Digest> =
-        scheduled.map(|it| (PepperKey::scheduled(it.pepper_epoch), it.pepper_check)).collect();
-    for charter in charters.discarded() {
-        if !config.unused_pepper_epochs.contains(&charter.pepper_epoch)
-            && needed.values().all(|it| *it != charter.pepper_check)
-        {
-            needed.insert(PepperKey::discarded(charter), charter.pepper_check);
-        }
-    }
+    let needed = PepperKey::needed(charters, &config.unused_pepper_epochs);
     let mut wanted = Vec::new();
     for (&key, &check) in needed.iter().filter(|&(key, check)| held.get(key) != Some(check)) {
         let misplaced = held.iter().find(|&(key, it)| *it == check && needed.get(key) != Some(it));

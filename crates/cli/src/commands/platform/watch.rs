@@ -103,7 +103,7 @@ impl Watch {
                 && std::mem::replace(&mut outdated, end.outdated_customers) < end.outdated_customers
             {
                 say(&format!(
-                    "warning: {} registered without the current pepper; new flags are missed until the next `interlock customers import`",
+                    "warning: {} registered without a pepper that is in use; some flags are missed until the next `interlock customers import`",
                     counted(outdated, "customer")
                 ));
             }

@@ -1,6 +1,6 @@
 //! This member's customers, and the brake on measures that come to many of them at once.
 
-use interlock_record::SubjectTag;
+use interlock_record::{Digest, SubjectTag};
 use prost::Message;
 
 /// A customer, by the platform's own reference.
@@ -27,6 +27,28 @@ pub struct CustomerRow {
     /// The time at which the brake last counted the customer, µs.
     #[prost(sint64, optional, tag = "70")]
     pub counted_at: Option<i64>,
+    /// The peppers that the node had at registration. An epoch's last one made its current tags.
+    /// Empty if a release up to 0.3.0 has written the row.
+    #[prost(message, repeated, tag = "80")]
+    pub peppers: Vec<PepperId>,
+}
+
+/// Identifies a pepper. Conflicting charter versions can give several peppers the same epoch.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct PepperId {
+    /// Its epoch.
+    #[prost(uint32, tag = "1")]
+    pub epoch: u32,
+    /// The first four bytes of its check value.
+    #[prost(fixed32, tag = "2")]
+    pub check: u32,
+}
+
+impl PepperId {
+    /// The id of the pepper with this epoch and check value.
+    pub fn new(epoch: u32, check: Digest) -> Self {
+        Self { epoch, check: u32::from_be_bytes(std::array::from_fn(|at| check.0[at])) }
+    }
 }
 
 impl CustomerRow {
@@ -72,6 +94,59 @@ pub struct CustomerCountsRow {
     /// By the newest epoch in which they have tags.
     #[prost(btree_map = "uint32, uint64", tag = "1")]
     pub by_epoch: std::collections::BTreeMap<u32, u64>,
+    /// Those whose rows name their peppers. Releases up to 0.3.0 do not maintain these counts.
+    #[prost(message, repeated, tag = "2")]
+    pub cohorts: Vec<CohortRow>,
+}
+
+impl CustomerCountsRow {
+    /// The number of all customers.
+    pub fn total(&self) -> u64 {
+        self.by_epoch.values().sum()
+    }
+
+    /// Counts a customer.
+    pub fn add(&mut self, customer: &CustomerRow) {
+        *self.by_epoch.entry(customer.epoch).or_default() += 1;
+        if let Some(cohort) = self.cohort_of(customer) {
+            cohort.count += 1;
+        } else if !customer.peppers.is_empty() {
+            let (epoch, peppers) = (customer.epoch, customer.peppers.clone());
+            self.cohorts.push(CohortRow { epoch, peppers, count: 1 });
+        }
+    }
+
+    /// Stops counting a customer.
+    pub fn remove(&mut self, customer: &CustomerRow) {
+        if let Some(count) = self.by_epoch.get_mut(&customer.epoch) {
+            *count = count.saturating_sub(1);
+        }
+        if let Some(cohort) = self.cohort_of(customer) {
+            cohort.count = cohort.count.saturating_sub(1);
+        }
+        self.by_epoch.retain(|_, count| *count > 0);
+        self.cohorts.retain(|it| it.count > 0);
+    }
+
+    fn cohort_of(&mut self, customer: &CustomerRow) -> Option<&mut CohortRow> {
+        self.cohorts
+            .iter_mut()
+            .find(|it| it.epoch == customer.epoch && it.peppers == customer.peppers)
+    }
+}
+
+/// The customers that were registered under the same peppers.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct CohortRow {
+    /// Their [`CustomerRow::epoch`].
+    #[prost(uint32, tag = "1")]
+    pub epoch: u32,
+    /// Their [`CustomerRow::peppers`].
+    #[prost(message, repeated, tag = "2")]
+    pub peppers: Vec<PepperId>,
+    /// Their number.
+    #[prost(uint64, tag = "3")]
+    pub count: u64,
 }
 
 /// The state of the brake.

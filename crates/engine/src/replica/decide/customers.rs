@@ -6,15 +6,44 @@
 use interlock_record::Measure;
 
 use crate::charter::Charters;
-use crate::ledger::rows::{CustomerRow, EffectiveRow, LocalRow, measure};
-use crate::ledger::{LedgerError, customer_key};
+use crate::ledger::rows::{
+    CustomerCountsRow, CustomerRow, EffectiveRow, LocalRow, StoredRow as _, measure,
+};
+use crate::ledger::{CUSTOMERS, Column, Ledger, LedgerError, customer_key, end_of_prefix};
 use crate::local::{AppliedReason, ApplyInputs, Mode, Profile, TagRows};
 use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;
 
+/// How many customers a recount reads at a time.
+const RECOUNT_PAGE: usize = 10_000;
+
 impl Decisions {
+    /// Counts the customers by their peppers again, because a release up to 0.3.0 may have dropped
+    /// those from the rows or the counts. Without rival peppers, their epochs are enough.
+    pub(crate) fn recount_cohorts(
+        &mut self,
+        ledger: &dyn Ledger,
+        charters: &Charters,
+    ) -> Result<(), LedgerError> {
+        if charters.with_rival_peppers().is_empty() {
+            return Ok(());
+        }
+        let (mut counts, mut from) = (CustomerCountsRow::default(), CUSTOMERS.to_vec());
+        loop {
+            let rows =
+                ledger.range(Column::Local, &from, &end_of_prefix(CUSTOMERS), RECOUNT_PAGE)?;
+            for (_, value) in &rows {
+                counts.add(&CustomerRow::decode(value)?);
+            }
+            let Some((last, _)) = rows.last() else { break };
+            from = [last.as_slice(), &[0]].concat();
+        }
+        self.customers.cohorts = counts.cohorts;
+        Ok(())
+    }
+
     /// Compares the measure of each touched customer with what the journal has shown.
     pub(crate) fn journal_customers(
         &mut self,

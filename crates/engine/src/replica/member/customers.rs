@@ -3,6 +3,7 @@
 
 use interlock_record::{Measure, SubjectTag, Time};
 
+use crate::charter::Charters;
 use crate::ledger::rows::{
     ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
@@ -38,7 +39,7 @@ pub(crate) fn change_customers(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<CustomersChanged, LedgerError> {
-    let had_some = decisions.has_customers();
+    let (had_some, counts) = (decisions.has_customers(), decisions.customers.clone());
     let mut changed = CustomersChanged::default();
     match change {
         CustomersChange::Add { customers, kind, person } => {
@@ -71,7 +72,7 @@ pub(crate) fn change_customers(
             }
         }
     }
-    if changed.added + changed.changed + changed.removed > 0 {
+    if changed.added + changed.changed + changed.removed > 0 || decisions.customers != counts {
         work.draft.put(MetaKey::Customers.bytes().to_vec(), &decisions.customers);
     }
     match (had_some, decisions.has_customers()) {
@@ -187,18 +188,18 @@ fn add(
     if let Some(known) = &known {
         // Adding the types to a row of an older version changes nothing that the caller has sent.
         let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
-        if is_same {
+        if is_same && !changes_peppers(known, &row, &feeds.charters) {
             changed.unchanged.push(index);
         } else {
             changed.changed += 1;
             work.note_affected(known.subjects().chain(row.subjects()));
         }
-        decisions.count_customer(known.epoch, false);
+        decisions.customers.remove(known);
         decisions.touched_customers.insert(reference.clone());
     } else {
         changed.added += 1;
     }
-    decisions.count_customer(epoch, true);
+    decisions.customers.add(&row);
     work.draft.put(key, &row);
     let member = MembershipRow { reference, group };
     for subject in tags_of(known.iter().chain([&row])) {
@@ -206,6 +207,14 @@ fn add(
         set_membership(subject, (&member.reference, now), decisions, feeds, work)?;
     }
     Ok(())
+}
+
+/// Whether a registration with the same tags can end the customer's mark as outdated. Importers
+/// skip the customers that a preview reports as unchanged.
+fn changes_peppers(old: &CustomerRow, new: &CustomerRow, charters: &Charters) -> bool {
+    let mut tagged = new.peppers.iter().filter(|it| it.epoch <= new.epoch);
+    let adds_one = !old.peppers.is_empty() && tagged.any(|it| !old.peppers.contains(it));
+    adds_one || (old.peppers != new.peppers && !charters.with_rival_peppers().is_empty())
 }
 
 fn remove(
@@ -223,7 +232,7 @@ fn remove(
         let entry = AuditEntry { person, act: "CUSTOMER_REMOVED", subject, detail };
         append_audit(&mut work.draft, work.now, entry)?;
     }
-    decisions.count_customer(known.epoch, false);
+    decisions.customers.remove(&known);
     work.note_affected(known.subjects());
     work.draft.remove(Column::Local, key);
     if let Some((applied, subject)) = known.applied.zip(known.subjects().next()) {
@@ -342,15 +351,4 @@ pub(crate) fn note_lookup(
     local.looked_up_at = Some(Time::micros(work.now));
     work.draft.put(key, &local);
     decisions.redecide(subject, &feeds.charters, &feeds.heads, work)
-}
-
-impl Decisions {
-    /// One customer more or fewer whose tags are of this epoch.
-    fn count_customer(&mut self, epoch: u32, is_added: bool) {
-        let count = self.customers.by_epoch.entry(epoch).or_default();
-        *count = if is_added { *count + 1 } else { count.saturating_sub(1) };
-        if *count == 0 {
-            self.customers.by_epoch.remove(&epoch);
-        }
-    }
 }

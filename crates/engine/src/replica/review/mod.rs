@@ -161,8 +161,7 @@ impl ReviewedNode<'_> {
         let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
         let without = Forecast::start(self, None, budget)?;
         let with = Forecast::start(self, Some(changed), budget)?;
-        let (accounts, mut caveats) =
-            (with.replica.customers().values().sum(), self.caveats(&with)?);
+        let (accounts, mut caveats) = (with.replica.customers().total(), self.caveats(&with)?);
         let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
         let today = if_effective_today.as_ref().map_or(0, |it| it.borrowers.unjudged);
         let unjudged = borrowers.unjudged.max(today);

@@ -124,7 +124,8 @@ impl Replica {
         let mut feeds = Feeds::read(ledger, feed, charters, unsaved)?;
         feeds.clock.is_start_forced = matches!(start, SigningPrecondition::Forced { .. });
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, ledger)?;
-        let decisions = Decisions::read(ledger, feed.member)?;
+        let mut decisions = Decisions::read(ledger, feed.member)?;
+        decisions.recount_cohorts(ledger, &feeds.charters)?;
         let (publisher, loss) = (Publisher::new(signer, gate), Loss::read(ledger)?);
         let returned = ReturnedRecords::read(ledger)?;
         let checked_charter = feeds.charters.newest().clone();

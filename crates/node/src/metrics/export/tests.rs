@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use interlock_engine::charter::{Charter, Charters};
-use interlock_engine::ledger::rows::{CountersRow, LossRow};
+use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow, LossRow};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding, WithholdingSign,
 };
@@ -67,7 +67,10 @@ fn leader() -> LeaderScrape {
             withholding: vec![withholding],
             late_feeds: vec![feed],
             quota: Some(QuotaUse { flags: 500, window: Span::from_secs(3_600), used: 12 }),
-            customers: BTreeMap::from([(1, 3)]),
+            customers: CustomerCountsRow {
+                by_epoch: BTreeMap::from([(1, 3)]),
+                cohorts: Vec::new(),
+            },
             brake: BrakeState::default(),
             loss: Some(LossRow::of_restore(0, 1)),
             unreadable_charter: None,

@@ -16,6 +16,7 @@ use super::super::diagnostics::Gap;
 use super::super::responses::{Detail, OwnView};
 use super::super::{ReadContext, responses};
 use super::{Borrower, PersonEvidence};
+use crate::custody::peppers::RequiredPeppers;
 
 /// When an announced measure counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -176,11 +177,11 @@ impl<'a> PersonDecision<'a> {
         acts
     }
 
-    /// The answer for one of the person's customer references, while `epoch` is current.
+    /// The answer for one of the person's customer references.
     pub(in crate::services) fn of_customer(
         &self,
         reference: &str,
-        epoch: u32,
+        peppers: &RequiredPeppers,
     ) -> v1::CustomerDecision {
         let row = self.profile.customers.get(reference);
         v1::CustomerDecision {
@@ -188,7 +189,7 @@ impl<'a> PersonDecision<'a> {
             group: row.map(|row| row.group.clone()).unwrap_or_default(),
             apply: self.apply(),
             removed: row.is_none(),
-            outdated: row.is_some_and(|row| row.epoch < epoch),
+            outdated: row.is_some_and(|row| peppers.is_outdated(row)),
         }
     }
 

@@ -138,16 +138,17 @@ impl ReadContext {
         read_store(move || this.expand(borrower)).await
     }
 
-    /// Whether a registered identifier that was not given lacks its current tag.
+    /// Whether a registered identifier that was not given lacks one of its tags.
     fn customer_gap(&self, profile: &Profile) -> Option<Gap> {
-        let epoch = self.epoch();
         if profile.identifiers.len() <= profile.given {
-            None
-        } else if profile.customers.values().any(|customer| customer.epoch < epoch) {
-            Some(Gap::OutdatedCustomer)
-        } else {
-            self.peppers.has_several(epoch).then_some(Gap::DisplacedPepper)
+            return None;
         }
+        let peppers = self.required_peppers();
+        profile
+            .customers
+            .values()
+            .any(|it| peppers.is_outdated(it))
+            .then_some(Gap::OutdatedCustomer)
     }
 }
 

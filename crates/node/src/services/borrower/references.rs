@@ -10,7 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::replica::IdempotencyKey;
 use interlock_record::characters::ascii_form;
 use interlock_record::{
-    IdType, Normalised, SubjectTag, find_identifier_in, has_id_number, normalise, normalise_in, tag,
+    IdType, Normalised, Pepper, SubjectTag, find_identifier_in, has_id_number, normalise,
+    normalise_in, tag,
 };
 use interlock_wire::Violations;
 use prost::Message;
@@ -128,9 +129,9 @@ impl Resolver {
         request: &impl Message,
     ) -> Option<IdempotencyKey> {
         let mut idempotency = requests::idempotency(&self.peppers, method, key, request)?;
-        for (epoch, _) in self.peppers.all() {
+        for (_, pepper) in self.peppers.all() {
             for rules in BTreeSet::from([self.first_rules, self.rules]) {
-                let tags = self.tags_under(epoch, rules);
+                let tags = self.tags_under(pepper, rules);
                 if !tags.is_empty() {
                     let encoded = replace_tags(request.encode_to_vec(), &tags);
                     idempotency.other_digests.push(requests::digest_of_bytes(method, &encoded));
@@ -141,16 +142,17 @@ impl Resolver {
     }
 
     /// Maps current tags to those under another pepper and other rules, where they differ.
-    fn tags_under(&self, epoch: u32, rules: u32) -> BTreeMap<SubjectTag, SubjectTag> {
-        if (epoch, rules) == (self.epoch, self.rules) {
+    fn tags_under(&self, other: &Pepper, rules: u32) -> BTreeMap<SubjectTag, SubjectTag> {
+        let Some(current) = self.peppers.of(self.epoch) else { return BTreeMap::new() };
+        let is_current = std::ptr::eq(current, other);
+        if is_current && rules == self.rules {
             return BTreeMap::new();
         }
         let pairs = self.names.raw.iter().filter_map(|(id_type, raw)| {
             let id_type = IdType::try_from(*id_type).ok()?;
             let under = |rules| normalise_in(self.country, id_type, raw, rules).ok();
             let (now, then) = (under(self.rules)?, under(rules)?);
-            let (current, other) = (self.peppers.of(self.epoch)?, self.peppers.of(epoch)?);
-            (epoch != self.epoch || now != then).then(|| (tag(current, &now), tag(other, &then)))
+            (!is_current || now != then).then(|| (tag(current, &now), tag(other, &then)))
         });
         pairs.collect()
     }

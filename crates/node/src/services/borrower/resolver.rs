@@ -17,7 +17,7 @@ use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
-use crate::custody::peppers::{FETCH_ADVICE, Peppers};
+use crate::custody::peppers::{FETCH_ADVICE, Peppers, RequiredPeppers};
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,6 +49,8 @@ pub(in crate::services) struct Resolver {
     pub(super) spellings: OnceLock<Spellings>,
     pub(super) foreign_numbers: OnceLock<ForeignNumbers>,
     missing_pepper: Option<u32>,
+    /// What `customers` need. Computed only if there are any.
+    required: RequiredPeppers,
     pub(super) customers: BTreeMap<String, CustomerRow>,
 }
 
@@ -73,8 +75,9 @@ impl ReadContext {
             warning::note_input(Tolerated::LocalPhone);
         }
         let references = std::mem::take(&mut names.customers);
-        let mut customers = BTreeMap::new();
+        let (mut customers, mut required) = (BTreeMap::new(), RequiredPeppers::default());
         if !references.is_empty() {
+            required = self.peppers.required(&charters, now);
             let this = self.clone();
             let read = read_store(move || {
                 for reference in references {
@@ -97,6 +100,7 @@ impl ReadContext {
             spellings: OnceLock::new(),
             foreign_numbers: OnceLock::new(),
             missing_pepper: self.peppers.missing_old(&charters, now).pop(),
+            required,
             customers,
         })
     }
@@ -288,16 +292,16 @@ impl Resolver {
             return None;
         };
         let identifiers = row.identifier_tags(self.epoch);
-        let outdated = (row.epoch < self.epoch).then_some(Gap::OutdatedCustomer);
+        let outdated = self.required.is_outdated(row).then_some(Gap::OutdatedCustomer);
         let preferred: Option<IdType> = identifiers.first().and_then(|first| first.id_type);
         match (usage, outdated, preferred) {
-            (Usage::Record, Some(gap), _) => violations.add_coded(field, &gap),
+            (Usage::Record, Some(gap), _) if self.required.lacks_current(row) => {
+                violations.add_coded(field, &gap);
+            }
             (Usage::Record, _, None) => violations.add_coded(field, &SubjectError::UntypedCustomer),
             _ => {
-                let displaced =
-                    self.peppers.has_several(self.epoch).then_some(Gap::DisplacedPepper);
                 let missing = self.missing_pepper.map(Gap::OldPepper);
-                let gap = warning::note(outdated.or(missing).or(displaced));
+                let gap = warning::note(outdated.or(missing));
                 return Some(Borrower {
                     identifiers,
                     customer: Some(reference.to_owned()),
@@ -340,6 +344,7 @@ impl Resolver {
             spellings: OnceLock::new(),
             foreign_numbers: OnceLock::new(),
             missing_pepper: None,
+            required: RequiredPeppers::default(),
             customers: BTreeMap::new(),
         }
     }

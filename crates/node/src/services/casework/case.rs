@@ -152,7 +152,7 @@ impl CaseworkService {
             decision.attributes = self.attributes(&self.store, &profile, at)?.map(Box::new);
             let references = profile.customers.keys();
             decision.customers =
-                references.map(|it| person.of_customer(it, self.epoch())).collect();
+                references.map(|it| person.of_customer(it, &self.required_peppers())).collect();
             if decision.customers.is_empty() {
                 decision.customers = self.customers_sharing(&profile, at)?;
             }
@@ -216,7 +216,7 @@ impl CaseworkService {
             let borrower = Borrower::of_customer(reference);
             let profile = self.profile(&borrower)?;
             let person = self.decide(&borrower, &profile, Timing::InForce, at);
-            Ok(person.of_customer(reference, self.epoch()))
+            Ok(person.of_customer(reference, &self.required_peppers()))
         };
         references.into_iter().take(MAX_SHARING).map(decide).collect()
     }

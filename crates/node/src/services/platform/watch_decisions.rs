@@ -124,7 +124,7 @@ async fn send_decisions(
             readiness: Some(verdict.into()),
             loss: context.writer.last_report().loss.as_ref().map(super::super::operator::loss),
             outdated_customers: if filter.customers {
-                context.writer.customers_before(context.epoch())
+                context.writer.outdated_customers(&context.required_peppers())
             } else {
                 0
             },

@@ -162,7 +162,7 @@ impl ReadContext {
         }
         let person = self.decide(&borrower, &profile, Timing::InForce, self.now());
         let (_, decision) = person.overall(&PersonEvidence::new());
-        let customers = vec![person.of_customer(reference, self.epoch())];
+        let customers = vec![person.of_customer(reference, &self.required_peppers())];
         Ok(Some(without_evidence(v1::SubjectDecision { customers, ..decision })))
     }
 

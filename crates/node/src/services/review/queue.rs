@@ -136,8 +136,12 @@ impl ReadContext {
             let person = self.decide(borrower, &profile, Timing::InForce, at);
             waits |= person.waiting().any(|tag| tag.rows.tag == subject);
             apply = apply.max(person.apply());
-            customers
-                .extend(borrower.customer.as_ref().map(|it| person.of_customer(it, self.epoch())));
+            customers.extend(
+                borrower
+                    .customer
+                    .as_ref()
+                    .map(|it| person.of_customer(it, &self.required_peppers())),
+            );
         }
         Ok(waits.then(|| v1::QueueItem {
             subject: subject.0.to_vec(),

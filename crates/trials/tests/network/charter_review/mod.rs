@@ -128,7 +128,7 @@ fn customer(reference: &str, tags: &[SubjectTag]) -> CustomerDraft {
         tags: vec![(1, *tag)],
     });
     let (reference, identifiers) = (reference.to_owned(), identifiers.collect());
-    CustomerDraft { reference, group: String::new(), identifiers, epoch: 1 }
+    CustomerDraft { reference, group: String::new(), identifiers, epoch: 1, peppers: Vec::new() }
 }
 
 /// Ends the first member's feed at one of its records.

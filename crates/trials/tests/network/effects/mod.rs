@@ -70,6 +70,7 @@ fn customer(reference: &str, group: &str, identifiers: &[(IdType, u8)]) -> Custo
         group: group.to_owned(),
         identifiers,
         epoch: 1,
+        peppers: Vec::new(),
     }
 }
 

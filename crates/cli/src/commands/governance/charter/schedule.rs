@@ -93,8 +93,8 @@ pub(super) fn superseding(
     }
 }
 
-/// The displaced versions whose epochs a draft with this pepper should skip. Nodes record only the
-/// epoch of a customer's tags, so only a new epoch shows who must be imported again.
+/// The displaced versions whose epochs a draft with this pepper should skip. Stored loans, and
+/// customers at nodes up to 0.3.0, record only the epoch of their tags.
 fn with_displaced_peppers(known: &CharterFile, pepper_check: Digest) -> Vec<&Charter> {
     let CharterFile::Chain(chain) = known else { return Vec::new() };
     let charters = &chain.charters;

@@ -13,48 +13,52 @@ use crate::commands::operator::config_edit::{replace_owned_like, set_peppers};
 use crate::exit::{Exit, Failure};
 use crate::secret::{Secret, write_secret};
 
-/// The peppers that a member has sent, each checked against the charter; none: it sent none.
+/// The peppers that a member has sent, each checked against the charter; none: the newest is not among them.
 pub(super) fn secrets(
     welcome: &JoinResponse,
     chain: &Chain,
-) -> anyhow::Result<Option<Vec<(u32, Secret)>>> {
+) -> anyhow::Result<Option<Vec<(PepperKey, Secret)>>> {
     let Some(peppers) = &welcome.peppers else { return Ok(None) };
-    let peppers: BTreeMap<u32, _> = peppers.iter().map(|(epoch, it)| (*epoch, it)).collect();
-    for charter in chain.charters.chain() {
-        let pepper = peppers.get(&charter.pepper_epoch);
-        if pepper.is_some_and(|pepper| pepper.check() != charter.pepper_check) {
-            return Err(Failure::new(
-                Exit::Refused,
-                format!("{} has sent a pepper that is not the consortium's", welcome.from),
-            )
-            .into());
+    let charters = &chain.charters;
+    let needed = PepperKey::needed(charters, &[]);
+    let mut secrets: BTreeMap<PepperKey, Secret> = BTreeMap::new();
+    for (epoch, pepper) in peppers {
+        let (check, secret) = (pepper.check(), Zeroizing::new(*pepper.reveal()));
+        if charters.known().any(|it| it.pepper_check == check) {
+            // The sender may still have a displaced pepper in the place of its epoch's own.
+            let keys = needed.iter().filter(|(_, it)| **it == check);
+            secrets.extend(keys.map(|(key, _)| (*key, secret.clone())));
+        } else if needed.contains_key(&PepperKey::scheduled(*epoch)) {
+            let why = format!("{} has sent a pepper that is not the consortium's", welcome.from);
+            return Err(Failure::new(Exit::Refused, why).into());
+        } else {
+            // Older releases also send a pepper that no version names yet.
+            secrets.insert(PepperKey::scheduled(*epoch), secret);
         }
     }
-    let newest = chain.charters.newest().pepper_epoch;
-    if !peppers.contains_key(&newest) {
-        return Ok(None);
-    }
-    let secrets = peppers.iter().map(|(epoch, pepper)| (*epoch, Zeroizing::new(*pepper.reveal())));
-    Ok(Some(secrets.collect()))
+    let has_newest = secrets.contains_key(&PepperKey::scheduled(charters.newest().pepper_epoch));
+    Ok(has_newest.then(|| secrets.into_iter().collect()))
 }
 
 /// Writes one pepper where the configuration has it. Of several, each gets a file, and the configuration their names.
 pub(super) fn keep_peppers(
     files: &NodeFiles,
     one: &Path,
-    peppers: &[(u32, Secret)],
+    peppers: &[(PepperKey, Secret)],
 ) -> anyhow::Result<()> {
     let config = files.config();
-    if let [(1, pepper)] = peppers {
+    if let [(key, pepper)] = peppers
+        && key.epoch == 1
+    {
         return replace_owned_like(one, &config, |path| write_secret(path, pepper));
     }
     let mut paths = BTreeMap::new();
-    for (epoch, pepper) in peppers {
-        let path = files.directory.join(format!("pepper.{epoch}"));
+    for (key, pepper) in peppers {
+        let path = files.directory.join(format!("pepper.{key}"));
         if !path.exists() {
             replace_owned_like(&path, &config, |path| write_secret(path, pepper))?;
         }
-        paths.insert(PepperKey::scheduled(*epoch), path);
+        paths.insert(*key, path);
     }
     set_peppers(&config, &paths)
 }
@@ -73,7 +77,8 @@ mod tests {
         let directory = tempfile::tempdir().expect("a directory of our own");
         let files = NodeFiles::of(directory.path().to_owned());
         write_public(&files.config(), &Configuration::sample().text()).expect("a new file");
-        let peppers = [1, 2].map(|epoch: u8| (u32::from(epoch), Zeroizing::new([epoch; 32])));
+        let peppers = [1, 2]
+            .map(|epoch: u8| (PepperKey::scheduled(epoch.into()), Zeroizing::new([epoch; 32])));
         keep_peppers(&files, &files.pepper(), &peppers).expect("it can be written");
         let config = Config::load(&files.config()).expect("it is a configuration");
         let PepperFiles::Epochs(named) = config.pepper else { panic!("{:?}", config.pepper) };

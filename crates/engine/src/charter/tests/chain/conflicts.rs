@@ -164,7 +164,10 @@ fn a_fork_that_release_0_3_resolved_stays_resolved_with_its_longer_branch() {
     let resolved = extended(&forked, 14, resolving(&rivals));
     assert_eq!((resolved.newest().version, resolved.unresolved().len()), (2, 0));
     assert_eq!(taken(&resolved, &sign(next(&long, 15, same), "abc")).unresolved().len(), 1);
-    assert_eq!(resolved.discarded().len(), 0);
+    assert_eq!(resolved.discarded().len(), 4);
+    let short = taken(&extended(&base, 10, same), &sign(next(&base, 13, same), "abc"));
+    let early = [9, 11].map(|secs| extended(&short, secs, resolving(&rivals)).discarded().len());
+    assert_eq!(early, [0, 1], "only versions that had taken effect were used");
     let raised = extended(&resolved, 15, with_rules(4));
     assert_eq!((resolved.may_advance_to(&raised), raised.unresolved().len()), (Ok(()), 0));
 }

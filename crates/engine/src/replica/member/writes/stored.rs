@@ -183,5 +183,6 @@ fn customer(RegistrationRow { reference, customer, .. }: &RegistrationRow) -> Cu
         group: customer.group.clone(),
         identifiers: identifiers.collect(),
         epoch: customer.epoch,
+        peppers: customer.peppers.clone(),
     }
 }

@@ -2,7 +2,7 @@
 
 use interlock_record::{IdType, SubjectTag, Time};
 
-use crate::ledger::rows::{CustomerRow, IdentifierRow};
+use crate::ledger::rows::{CustomerRow, IdentifierRow, PepperId};
 use crate::local::{Actor, RegistrationKind, RegistrationWarning};
 use crate::replica::step::interface::publishing::Repeated;
 
@@ -17,6 +17,8 @@ pub struct CustomerDraft {
     pub identifiers: Vec<CustomerIdentifier>,
     /// The newest epoch in which all his identifiers have a tag.
     pub epoch: u32,
+    /// See [`CustomerRow::peppers`].
+    pub peppers: Vec<PepperId>,
 }
 
 impl CustomerDraft {
@@ -30,6 +32,7 @@ impl CustomerDraft {
             group: self.group.clone(),
             tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
             epoch: self.epoch,
+            peppers: self.peppers.clone(),
             identifiers: self.identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
             ..CustomerRow::default()
         }

@@ -199,3 +199,45 @@ fn a_superseded_policy_locks_nobody() {
         agree(&network).expect("all nodes decide alike");
     }
 }
+
+/// Names a counter that starts in three seconds. Returns that time, and its table in the charter.
+fn name_counter(network: &mut Network) -> (Time, String) {
+    let from = network.now().plus(secs(3));
+    let table = format!("[counter]\nkey_check = \"{}\"\nfrom = \"{from}\"\n", "06".repeat(32));
+    amend(network, 0, |text| {
+        let (head, _) = text.split_once("[policy]").expect("it has a policy");
+        format!("{head}[policy]\nversion = 3\n{table}")
+    });
+    (from, table)
+}
+
+#[test]
+fn a_resolution_cannot_drop_a_displaced_counter_that_has_started() {
+    let mut network = start(4, 1);
+    let winner = draft(&network, 0, network.now().plus(secs(1)), |text| text);
+    name_counter(&mut network);
+    network.inject(member(0), vec![Input::Charters { from: member(1), charters: vec![winner] }]);
+    network.run(secs(5));
+    let ids = charters(&network, 0).next_resolves();
+    let resolution = draft(&network, 0, network.now(), |text| resolving(&ids, &text));
+    let refused = network.amend(member(0), resolution).expect_err("members have switched");
+    assert!(refused.contains("the counter has started"), "{refused}");
+}
+
+#[test]
+fn a_late_cancellation_of_the_counter_is_accepted_only_from_a_peer() {
+    let mut network = start(4, 1);
+    let (from, table) = name_counter(&mut network);
+    let later = table.replace(&from.to_string(), &from.plus(secs(60)).to_string());
+    let [cancelling, moving] = ["", later.as_str()]
+        .map(|new| draft(&network, 0, network.now(), |text| text.replace(&table, new)));
+    network.run(secs(5));
+    for late in [cancelling.clone(), moving] {
+        let refused = network.amend(member(0), late).expect_err("its vote took too long");
+        assert!(refused.contains("the counter has started"), "{refused}");
+    }
+    network
+        .inject(member(0), vec![Input::Charters { from: member(1), charters: vec![cancelling] }]);
+    network.run(secs(15));
+    assert_eq!([0, 1, 2, 3].map(|at| charters(&network, at).counter()), [None; 4]);
+}

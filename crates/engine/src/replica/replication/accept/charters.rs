@@ -5,7 +5,7 @@ use std::sync::Arc;
 use interlock_record::{Digest, FeedId, FeedNumber, MemberId, PublicKey, Signature, Span, Time};
 
 use crate::charter::{
-    BadCharter, CharterSignature, Charters, Role, SignedCharter, UnreadableCharter,
+    BadCharter, CharterSignature, Charters, NotASuccessor, Role, SignedCharter, UnreadableCharter,
 };
 use crate::ledger::rows::{CharterRow, CharterSignatureRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, charter_key};
@@ -153,6 +153,16 @@ impl Feeds {
         Ok(self.charters.may_advance_to(after)?)
     }
 
+    /// Refuses to cancel or move a counter that has started. Versions from peers are exempt: one may
+    /// have been applied in time, and nodes would diverge.
+    fn check_counter(&self, after: &Charters, now: Time) -> Result<(), BadCharter> {
+        let from = after.counter().map(|it| it.from);
+        if self.charters.counter_at(now).is_some_and(|it| Some(it.from) != from) {
+            return Err(NotASuccessor::CounterStarted.into());
+        }
+        Ok(())
+    }
+
     /// Applies a version from an operator, unless it conflicts with a known one; returns the version
     /// in force after that.
     pub(crate) fn apply_charter(
@@ -161,7 +171,8 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<Result<u32, BadCharter>, LedgerError> {
         if let Ok(Some(after)) = self.charters.with("charter", signed)
-            && let Err(conflict) = self.check_conflicts(&after)
+            && let Err(conflict) =
+                self.check_conflicts(&after).and_then(|()| self.check_counter(&after, work.now))
         {
             return Ok(Err(conflict));
         }

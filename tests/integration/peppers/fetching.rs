@@ -7,7 +7,7 @@ use serde_json::json;
 use super::{applies, comes, draft, look_up, pepper, tagged};
 use crate::calls::raising;
 use crate::consortium::{Consortium, run};
-use crate::custody::{hand_over, signer};
+use crate::custody::{encrypt, hand_over, signer, start_signer};
 use crate::doctoring::{doctor, found};
 use crate::eventually;
 use crate::governed::{CommandOutput, all_at, outcome, say, word};
@@ -36,7 +36,11 @@ async fn install(node: &mut Node) {
 #[tokio::test]
 async fn a_node_restarts_without_a_pending_pepper_and_fetches_it_from_whoever_has_it() {
     let members = ["acme", "bolt", "cato"];
-    let mut consortium = Consortium::start_governed(&members, 3).await;
+    let consortium = Consortium::found_governed(&members, |_| String::new());
+    // bolt fetches through the signer that its running node uses.
+    hand_over(&consortium.nodes[1], "socket = \"signer.sock\"");
+    let _signer = start_signer(&consortium, &consortium.nodes[1]).await;
+    let mut consortium = consortium.run(3).await;
     let file = generate(&consortium.nodes[2], "pepper.2");
     consortium.amend(&consortium.nodes[2], &["--pepper", &file], &members);
     let [acme, bolt, cato] = &mut consortium.nodes[..] else { unreachable!("three nodes") };
@@ -70,6 +74,15 @@ async fn a_node_restarts_without_a_pending_pepper_and_fetches_it_from_whoever_ha
     assert!(out.path().join("pepper.2").exists());
     install(bolt).await;
     assert_eq!(fetch(bolt, &[]).json["added"], json!({}));
+
+    encrypt(cato, "correct horse battery");
+    assert_eq!(fetch(cato, &[]).code, Some(0), "the key is opened only to ask for a pepper");
+    std::fs::remove_file(&file).expect("the file exists");
+    let locked = fetch(cato, &[]);
+    assert!(locked.code == Some(3) && locked.stderr.contains("no terminal to ask"), "{locked:?}");
+    cato.edit("node.toml", "[api]", "[passphrase]\nfile = \"passphrase\"\n[api]");
+    let fetched = fetch(cato, &[]);
+    assert!(fetched.code == Some(0) && cato.path("pepper.2").exists(), "{fetched:?}");
 }
 
 #[tokio::test]

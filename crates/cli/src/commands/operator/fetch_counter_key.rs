@@ -7,23 +7,21 @@ use std::sync::Arc;
 use clap::Args;
 use interlock_engine::charter::Charters;
 use interlock_node::config::secret;
-use interlock_node::peers::joining::{JoinResponse, ask_members};
-use interlock_node::transport::Tcp;
+use interlock_node::peers::joining::JoinResponse;
 use interlock_node::{Config, CounterKey};
-use interlock_record::{Digest, FeedId, FeedNumber, Signer};
+use interlock_record::{Digest, Signer};
 use serde::Serialize;
 use zeroize::Zeroizing;
 
 use super::config_args::ConfigArgs;
-use super::config_edit::replace;
-use super::fetch_pepper::signer;
+use super::fetch_secret::{ask_for, save, signer};
 use super::node::bad_input;
 use crate::cli::block_on;
 use crate::clock::now;
 use crate::exit::{Exit, Failure, say};
 use crate::file::directory_of;
-use crate::output::{Output, printable};
-use crate::secret::{Secret, write_secret};
+use crate::output::Output;
+use crate::secret::Secret;
 
 /// Fetch the counter key that the charter names from the other members.
 ///
@@ -63,7 +61,6 @@ impl FetchCounterKey {
             ))
         })?;
         let file = self.out.clone().unwrap_or_else(|| key_file(&config, path));
-        // Ctrl-C works at a passphrase prompt only outside the runtime.
         let signer = if file.exists() {
             let held = secret(&file, config.secret_access()).map_err(|error| bad_input(&error))?;
             if CounterKey::new(&held).check() != key_check {
@@ -80,10 +77,7 @@ impl FetchCounterKey {
             if let Some(signer) = signer
                 && let Some(key) = fetch_counter_key(&config, &charters, signer).await?
             {
-                match peppers.values().find(|it| self.out.is_none() && it.exists()) {
-                    Some(like) => replace(&file, like, |new| write_secret(new, &key))?,
-                    None => write_secret(&file, &key)?,
-                }
+                save(&file, &key, peppers.values().find(|it| self.out.is_none() && it.exists()))?;
             }
             note_waiting(&config, &charters);
             let (is_saved, configured) = (file.exists(), config.counter.is_some());
@@ -119,18 +113,12 @@ pub(super) async fn fetch_counter_key(
     signer: Arc<dyn Signer>,
 ) -> anyhow::Result<Option<Secret>> {
     let Some(terms) = charters.counter() else { return Ok(None) };
-    let feed = FeedId { member: config.member, number: FeedNumber(config.feed) };
-    let has_key = |it: &JoinResponse| key_in(it, terms.key_check).is_some();
-    let (responses, failed) = ask_members(charters.clone(), feed, signer, Tcp, has_key).await?;
-    let key = responses.last().and_then(|it| key_in(it, terms.key_check));
-    if key.is_none() {
-        for response in responses {
-            say(&format!("{}: its node did not provide the counter key", response.from));
-        }
-        for failure in failed {
-            say(&format!("{}: {}", failure.member, printable(&failure.why)));
-        }
-    }
+    let mut key = None;
+    let collect = |response: &JoinResponse| {
+        key = key_in(response, terms.key_check);
+        key.is_some()
+    };
+    ask_for("the counter key", config, charters, signer, collect).await?;
     Ok(key)
 }
 

@@ -10,19 +10,19 @@ use interlock_engine::charter::Charters;
 use interlock_node::Config;
 use interlock_node::config::secret;
 use interlock_node::custody::peppers::PepperKey;
-use interlock_node::peers::joining::{JoinResponse, ask_members};
-use interlock_node::transport::Tcp;
-use interlock_record::{Digest, FeedId, FeedNumber, Pepper, Signer, hex};
+use interlock_node::peers::joining::JoinResponse;
+use interlock_record::{Digest, Pepper, Signer, hex};
 use serde::Serialize;
 use zeroize::Zeroizing;
 
 use super::config_args::ConfigArgs;
-use super::config_edit::{replace, set_peppers};
+use super::config_edit::set_peppers;
+use super::fetch_secret::{ask_for, save, signer};
 use crate::cli::block_on;
 use crate::exit::{Exit, Failure, say};
 use crate::file::directory_of;
-use crate::output::{Output, printable};
-use crate::secret::{Secret, write_secret};
+use crate::output::Output;
+use crate::secret::Secret;
 
 /// Fetch the peppers that the charter names and a node lacks from the other members.
 ///
@@ -77,18 +77,13 @@ impl FetchPepper {
         let directory = self.out.as_deref().unwrap_or_else(|| directory_of(path));
         let wanted = wanted(&config, &charters, &files, directory).map_err(bad_input)?;
         let absent: Vec<&Wanted> = wanted.iter().filter(|it| !it.file.exists()).collect();
-        // Ctrl-C works at a passphrase prompt only outside the runtime.
         let signer =
             (!absent.is_empty()).then(|| signer(&config)).transpose().map_err(bad_input)?;
         block_on(async {
             if let Some(signer) = signer {
-                let feed = FeedId { member: config.member, number: FeedNumber(config.feed) };
                 let like = files.values().find(|it| self.out.is_none() && it.exists());
-                for (file, pepper) in fetch(&charters, feed, signer, &absent).await? {
-                    match like {
-                        Some(like) => replace(&file, like, |new| write_secret(new, &pepper))?,
-                        None => write_secret(&file, &pepper)?,
-                    }
+                for (file, pepper) in fetch(&config, &charters, signer, &absent).await? {
+                    save(&file, &pepper, like)?;
                 }
             }
             let (added, missing): (Vec<&Wanted>, Vec<&Wanted>) =
@@ -153,24 +148,11 @@ fn wanted(
     Ok(wanted)
 }
 
-pub(super) fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
-    let is_subprocess = config.signer.as_ref().is_some_and(|it| it.command.is_some());
-    config.joining_signer().map_err(|error| {
-        if is_subprocess {
-            error.context(
-                "cannot start the signer (a running node locks its key: stop the node first)",
-            )
-        } else {
-            error
-        }
-    })
-}
-
 /// Asks members until all peppers have arrived, and returns those that have, by file. If some
 /// have not, it prints what each member said.
 async fn fetch(
+    config: &Config,
     charters: &Charters,
-    feed: FeedId,
     signer: Arc<dyn Signer>,
     wanted: &[&Wanted],
 ) -> anyhow::Result<BTreeMap<PathBuf, Secret>> {
@@ -179,22 +161,7 @@ async fn fetch(
         found.extend(wanted.iter().filter_map(|it| Some((it.file.clone(), it.find_in(response)?))));
         found.len() == wanted.len()
     };
-    let (responses, failed) = ask_members(charters.clone(), feed, signer, Tcp, collect).await?;
-    if found.len() < wanted.len() {
-        for response in responses {
-            say(&format!("{}: its node did not provide the pepper", response.from));
-            let merged = charters.clone().with_all(response.from.as_str(), &response.charters);
-            if merged.is_ok_and(|it| it.newest().id() != charters.newest().id()) {
-                say(&format!(
-                    "{0} has a newer charter version. If your node cannot start, replace its charter file with the output of `interlock charter export` at {0}, and run this again",
-                    response.from
-                ));
-            }
-        }
-        for failure in failed {
-            say(&format!("{}: {}", failure.member, printable(&failure.why)));
-        }
-    }
+    ask_for("the pepper", config, charters, signer, collect).await?;
     Ok(found)
 }
 

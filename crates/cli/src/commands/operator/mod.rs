@@ -9,6 +9,7 @@ mod counter;
 mod doctor;
 mod fetch_counter_key;
 mod fetch_pepper;
+mod fetch_secret;
 mod forks;
 mod journal;
 mod key;

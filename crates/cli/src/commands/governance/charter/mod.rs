@@ -37,6 +37,7 @@ pub(in crate::commands) use edit::NextDocument;
 pub(in crate::commands) use feed_version::with_feed;
 pub(in crate::commands) use init::FirstCharter;
 pub(in crate::commands) use member::{MemberLine, QuotaLine};
+pub(in crate::commands) use proposed::file_steps;
 pub(in crate::commands) use signers::{must_sign_beside, needed, with_member};
 
 use crate::exit::Exit;

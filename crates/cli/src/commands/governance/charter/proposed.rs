@@ -78,18 +78,26 @@ impl Proposed {
             ),
         }
     }
+}
 
-    fn file_steps(&self, f: &mut fmt::Formatter<'_>, file: &str) -> fmt::Result {
-        writeln!(f, "\nnext:\n  {} sign it. Send it to their nodes:", self.signers)?;
-        writeln!(f, "    interlock charter publish {file}")?;
-        writeln!(f, "  or send them the file. Each reads it, and runs:")?;
-        writeln!(
-            f,
-            "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.sig"
-        )?;
-        writeln!(f, "  then one applies it, at any node, with all signatures:")?;
-        write!(f, "    interlock charter apply {file} --signature ID.sig --signature ID.sig")
-    }
+/// Says how to get the draft in a file signed and applied. `node` is empty, or ` --node ADDRESS`.
+pub(in crate::commands) fn file_steps(
+    f: &mut fmt::Formatter<'_>,
+    file: &str,
+    version: u32,
+    signers: &str,
+    node: &str,
+) -> fmt::Result {
+    let signature = format!("ID.v{version}.sig");
+    writeln!(f, "\nnext:\n  {signers} sign it. Send it to their nodes:")?;
+    writeln!(f, "    interlock charter publish {file}{node}")?;
+    writeln!(f, "  or send them the file. Each reads it, and runs:")?;
+    writeln!(
+        f,
+        "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out {signature}"
+    )?;
+    writeln!(f, "  then apply it, with one --signature for each:")?;
+    write!(f, "    interlock charter apply {file} --signature {signature}{node}")
 }
 
 impl fmt::Display for Proposed {
@@ -115,7 +123,7 @@ impl fmt::Display for Proposed {
         )?;
         match (&self.published, &self.file) {
             (Some(published), _) => self.voting_steps(f, published),
-            (None, Some(file)) => self.file_steps(f, &quoted(file)),
+            (None, Some(file)) => file_steps(f, &quoted(file), self.version, &self.signers, ""),
             (None, None) => Ok(()),
         }
     }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
+use crate::commands::governance::charter::file_steps;
 use crate::output::{printable, quoted};
 use crate::times::LocalTime;
 
@@ -129,15 +130,6 @@ impl fmt::Display for Draft {
                 "after {from}, sign and apply it with --late; it changes no past decision"
             )?;
         }
-        writeln!(f, "\nnext:\n  have it signed by {signers}")?;
-        writeln!(f, "  send it to their nodes, and follow the steps that this prints:")?;
-        writeln!(f, "    interlock charter publish {file} --node {node}")?;
-        writeln!(f, "  or send them the file to sign:")?;
-        writeln!(
-            f,
-            "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.v{version}.sig"
-        )?;
-        writeln!(f, "  and apply it, with one --signature for each:")?;
-        write!(f, "    interlock charter apply {file} --signature ID.v{version}.sig --node {node}")
+        file_steps(f, &file, *version, signers, &format!(" --node {node}"))
     }
 }

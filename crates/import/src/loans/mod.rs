@@ -24,6 +24,7 @@ use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use self::unread::UnreadColumns;
 use crate::examples::pick;
+use crate::input::Reader as _;
 use crate::items::{ItemId, Items, subjects};
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
@@ -182,7 +183,7 @@ impl LoanList {
         reader.omitted = reader.fillers.titles();
         if !reader.omitted.is_empty() && !map.is_confirmed() {
             drop((input, items));
-            (reader.unread, reader.doubted_units) = Default::default();
+            reader.reset();
             (input, items) = Input::read(source, map, &mut reader, progress)?;
             input.warnings.push(format!(
                 "{}: every row has the same amount, so it is not checked against the status",

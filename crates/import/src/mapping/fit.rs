@@ -287,7 +287,7 @@ impl Mapping {
     }
 
     /// A draft's column of loan numbers, if other numbers would silently take its place.
-    fn lost_key(&self) -> Option<(&str, &str)> {
+    pub(super) fn lost_key(&self) -> Option<(&str, &str)> {
         let mut drafted =
             self.map.guessed.columns.iter().map(|(title, it)| (title.as_str(), field_of(it)));
         let key = drafted.find(|it| Field::named(it.1).is_some_and(Field::is_loan_number))?;

@@ -52,6 +52,8 @@ pub(crate) struct Mapping {
     section: Option<(usize, Option<String>)>,
     /// What the names of that sheet and section say about their rows.
     names: Vec<(Label, String, CellReading)>,
+    /// Whether the file lacks the draft's column of loan numbers.
+    has_lost_key: bool,
 }
 
 impl Mapping {
@@ -73,7 +75,7 @@ impl Mapping {
             }
             (name.map(str::to_owned), columns(&places, kind, map))
         });
-        Self {
+        let mut this = Self {
             sheets: sheets.collect(),
             kind,
             map: map.clone(),
@@ -87,7 +89,10 @@ impl Mapping {
             labels: Vec::new(),
             headings: Vec::new(),
             names: Vec::new(),
-        }
+            has_lost_key: false,
+        };
+        this.has_lost_key = this.lost_key().is_some();
+        this
     }
 
     /// The columns of all sheets that are read, without those that a file of refused rows adds.
@@ -175,7 +180,7 @@ impl Mapping {
         let mut has_new_code = false;
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
-            column.has_digits = column.has_digits || raw.contains(char::is_numeric);
+            column.has_digits |= self.has_lost_key && raw.contains(char::is_numeric);
             if let Some(code) = column.value.code {
                 let code = &mut column.seen[code];
                 (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));

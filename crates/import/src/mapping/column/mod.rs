@@ -48,7 +48,7 @@ pub(crate) struct Column {
     pub hints: Hints,
     /// Whether a row of data has anything in it.
     pub is_filled: bool,
-    /// Whether one has a digit in it.
+    /// Whether one has a digit in it. Checked only if the draft's column of loan numbers is missing.
     pub(super) has_digits: bool,
     /// The current row's cell.
     pub value: CurrentCell,

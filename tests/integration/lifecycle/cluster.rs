@@ -94,8 +94,7 @@ impl<'a> Cluster<'a> {
         };
         this.found(if matches!(first, Op::Rules3 | Op::UseCounter) { 3 } else { 2 });
         if first == Op::UseCounter {
-            this.write_secret("counter.key", &counter::SECRET);
-            this.counter = Some(LocalCounter::new(target, this.dir.path(), timestamp(now)).await);
+            this.add_counter().await;
         }
         this.launch(&LENDERS, 1).await;
         this

@@ -217,6 +217,9 @@ pub(super) const COMMON_WITH_COUNTER: &[State] = &[
 ];
 
 pub(super) const RARE_WITH_COUNTER: &[State] = &[
+    ("a switch with a running loan", |it| {
+        it.op == Op::SwitchToCounter && it.after.counts(Ann).1 > 0
+    }),
     ("a disputed phone", |it| matches!(it.op, Op::DisputePhone(_, _, Outcome::Upheld))),
     ("a closed loan", |it| it.ends_running_loan() && it.sends(Api::Statements)),
     ("a corrected borrower", |it| {

@@ -13,12 +13,12 @@ use interlock_torture::cluster::deployment::Network;
 use prost_types::Timestamp;
 use tokio::runtime::{Builder, Runtime};
 
-use super::{Cluster, LENDERS, Target};
+use super::{Cluster, LENDERS, Target, timestamp};
 use crate::eventually;
 use crate::process::reserve_address;
 
 /// The lenders' counter key.
-pub(super) const SECRET: [u8; 32] = [5; 32];
+const SECRET: [u8; 32] = [5; 32];
 
 pub(super) struct LocalCounter {
     options: Options,
@@ -30,7 +30,7 @@ pub(super) struct LocalCounter {
 }
 
 impl LocalCounter {
-    pub(super) async fn new(target: &Target, dir: &Path, now: Timestamp) -> Self {
+    async fn new(target: &Target, dir: &Path, now: Timestamp) -> Self {
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build();
         let runtime = runtime.expect("a thread starts");
         let start = || Database::start(dir, Network::Direct).expect("PostgreSQL starts");
@@ -91,6 +91,13 @@ impl Drop for LocalCounter {
 }
 
 impl Cluster<'_> {
+    /// Starts a counter, which nodes use from their next start.
+    pub(in super::super) async fn add_counter(&mut self) {
+        self.write_secret("counter.key", &SECRET);
+        self.counter =
+            Some(LocalCounter::new(self.target, self.dir.path(), timestamp(self.now)).await);
+    }
+
     pub(in super::super) async fn stop_counter(&mut self) {
         let running = self.counter.as_mut().and_then(|it| it.running.take());
         running.expect("the counter runs").run_until(async {}).await.expect("no task has failed");

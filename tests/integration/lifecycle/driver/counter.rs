@@ -12,6 +12,28 @@ use crate::lifecycle::model::{Answer, Api, LINK_LIFE, Report, Sharing};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
+    /// Switches as the guide says. The model's counts stay the same, so the counter must now give them.
+    pub(super) async fn switch_to_counter(&mut self) -> tonic::Result<()> {
+        self.cluster.add_counter().await;
+        self.cluster.restart(&LENDERS, 1).await;
+        for lender in LENDERS {
+            self.cluster.cli(lender, "activity switch")?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn move_again(&self, lender: Lender) -> tonic::Result<()> {
+        let sent = self.cluster.cli(lender, "activity switch")?;
+        let got = ["applications", "loans"].map(|it| sent[it].as_u64());
+        self.compare(
+            Check::Counts,
+            "[applications, loans] of a repeated move",
+            &got,
+            &[Some(0); 2],
+        );
+        Ok(())
+    }
+
     /// The check of an application that is too old to be kept, so that it adds to no count.
     fn expired_application(&self, lender: Lender, person: Person) -> v1::CheckApplicationRequest {
         v1::CheckApplicationRequest {
@@ -99,7 +121,7 @@ impl Driver<'_> {
     }
 
     /// The answer to expect. After a rotation, a repeated report may move the loan's entry to the new pepper,
-    /// and is then answered like a new one.
+    /// and is then answered like a new one. So is the repeat of an ended loan that a switch has skipped.
     pub(super) fn allowing_resend(
         &self,
         loan: Loan,
@@ -107,11 +129,13 @@ impl Driver<'_> {
         got: Answer,
         expected: Answer,
     ) -> Answer {
+        let is_rotated = report.as_of < self.model.rotated_at && self.model.rotations > 0;
+        let is_skipped = Some(report.as_of) < self.model.switched_at
+            && self.model.account(loan).running.is_none();
         let may_move = self.model.uses_counter()
             && loan.is_shared()
             && report.api == Api::Reports
-            && report.as_of < self.model.rotated_at
-            && self.model.rotations > 0;
+            && (is_rotated || is_skipped);
         let has_expired =
             severity(report.status).is_some() && self.model.account(loan).flag.is_none();
         let as_new = if has_expired { Answer::Suppressed } else { Answer::Done };

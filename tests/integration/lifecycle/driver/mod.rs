@@ -88,7 +88,9 @@ pub(super) async fn run(
             continue;
         }
         let mut result = driver.step().await;
-        if result.is_ok() && length == ops.len() && driver.model.sharing == Sharing::Counter {
+        let is_private =
+            driver.model.sharing == Sharing::Counter && driver.model.switched_at.is_none();
+        if result.is_ok() && length == ops.len() && is_private {
             result = driver.check_feeds_are_private().await;
         }
         if let Err(status) = &result {
@@ -275,6 +277,8 @@ impl Driver<'_> {
                 self.cluster.switch_to_rules_3(self.model.policy_text(self.model.thresholds)).await;
             }
             Op::Draft(at, step) => return Box::pin(self.take_draft_step(at, step)).await,
+            Op::SwitchToCounter => Box::pin(self.switch_to_counter()).await?,
+            Op::MoveActivity(lender) => self.move_again(lender)?,
             Op::StopCounter => self.cluster.stop_counter().await,
             Op::StartCounter => self.cluster.start_counter().await,
             Op::DisputePhone(at, who, outcome) => self.dispute_phone(at, who, outcome).await?,

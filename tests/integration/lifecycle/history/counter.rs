@@ -11,7 +11,7 @@ use crate::lifecycle::cast::{LENDERS, PEOPLE};
 use crate::lifecycle::model::Model;
 
 /// A seed's history with a counter, its outages, and disputes of the phone. Odd seeds have only the
-/// operations that can change a count.
+/// operations that can change a count, and every fourth of those begins in the feeds.
 pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let runner =
         &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
@@ -29,7 +29,17 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
     let random = generate(seed, |op| wanted(op) && (seed.is_multiple_of(2) || affects_counts(op)));
     let random = random.into_iter().flat_map(|op| [Some(op), draw(&extra, runner)]).flatten();
     let (mut model, mut ops) = (Model::default(), Vec::new());
-    for op in [Op::UseCounter].into_iter().chain(random).chain([Op::StartCounter]) {
+    let mut planned: Vec<Op> = random.chain([Op::StartCounter]).collect();
+    if seed % 8 == 7 {
+        // The switch happens at the first of these places where the model allows it.
+        let later = planned.split_off(planned.len() / 3);
+        planned.extend(later.into_iter().flat_map(|op| [Op::SwitchToCounter, op]));
+        planned.extend(LENDERS.map(Op::MoveActivity));
+        planned.insert(0, Op::Rules3);
+    } else {
+        planned.insert(0, Op::UseCounter);
+    }
+    for op in planned {
         for op in model.needs_counter(op).then_some(Op::StartCounter).into_iter().chain([op]) {
             if model.allows(op) {
                 model.apply(op);

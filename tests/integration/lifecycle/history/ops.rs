@@ -222,6 +222,10 @@ pub(crate) enum Op {
     Rules3,
     /// Only as the first operation: founds the consortium under rules 3, with a counter.
     UseCounter,
+    /// Restarts every node with a counter, and moves the activity in the feeds there.
+    SwitchToCounter,
+    /// Repeats a lender's move, which must bring back nothing that has ended since.
+    MoveActivity(Lender),
     StopCounter,
     /// Starts a new instance on the same store.
     StartCounter,
@@ -295,6 +299,7 @@ impl Op {
                 | Self::OmitPepper(_)
                 | Self::ShortenRetention(_)
                 | Self::Rules3
+                | Self::SwitchToCounter
                 | Self::StopCounter
                 | Self::StartCounter
         )

@@ -2,9 +2,9 @@
 
 use interlock_wire::v1::Measure;
 
-use super::policy::DAY;
+use super::policy::{DAY, for_activity};
 use super::{Api, Model, ends_loan};
-use crate::lifecycle::cast::{Lender, Person};
+use crate::lifecycle::cast::{Lender, PEOPLE, Person};
 use crate::lifecycle::history::Op;
 
 /// How long the counter knows that a person has used the phone.
@@ -42,6 +42,7 @@ impl Model {
             Op::RotateKey(lender) | Op::RetireFeed(lender) => lender == Lender::Coil,
             Op::Apply(..)
             | Op::Grant(_)
+            | Op::MoveActivity(_)
             | Op::DisputeApplications(..)
             | Op::DisputeActivity(..)
             | Op::DisputePhone(..)
@@ -50,6 +51,24 @@ impl Model {
             | Op::ActAlone(_) => true,
             _ => false,
         }
+    }
+
+    /// The model keeps one count for each person, so what stays in the feeds must have neither a
+    /// measure nor a dispute of its own.
+    pub(super) fn can_switch_to_counter(&self) -> bool {
+        let has_no_measure = |person| {
+            for_activity(self.counts(person).0, self.running(person).count()) == Measure::None
+        };
+        self.has_rules_3
+            && !self.uses_counter()
+            && PEOPLE.into_iter().all(has_no_measure)
+            && self.accounts.values().all(|it| it.activity_disputes.open.is_none())
+    }
+
+    pub(super) fn switch_to_counter(&mut self) {
+        (self.sharing, self.switched_at) = (Sharing::Counter, Some(self.now));
+        // The feeds link nobody to a phone.
+        self.phone_uses.clear();
     }
 
     /// After an outage a node sends only a loan's last state, so a loan that has ended and resumed keeps its

@@ -68,7 +68,7 @@ impl Model {
         (applied.count(), self.running(person).count())
     }
 
-    fn running(&self, person: Person) -> impl Iterator<Item = &Loan> {
+    pub(super) fn running(&self, person: Person) -> impl Iterator<Item = &Loan> {
         self.accounts.iter().filter(move |(_, it)| it.running == Some(person)).map(|(loan, _)| loan)
     }
 

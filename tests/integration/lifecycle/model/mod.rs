@@ -76,6 +76,8 @@ pub(super) struct Model {
     /// Each lender's latest draft, unless it was applied or withdrawn.
     pub(super) drafts: BTreeMap<Lender, Draft>,
     pub(super) sharing: Sharing,
+    /// When the consortium left the feeds for a counter.
+    pub(super) switched_at: Option<i64>,
     /// Who has applied where with the phone since it was last disputed, and when that expires.
     pub(super) phone_uses: BTreeMap<(Lender, Person), i64>,
     pub(super) rotations: u32,
@@ -219,6 +221,7 @@ impl Model {
             Op::RepayTrustee(loan) => self.repay_trustee(loan),
             Op::Rules3 => self.has_rules_3 = true,
             Op::UseCounter => (self.has_rules_3, self.sharing) = (true, Sharing::Counter),
+            Op::SwitchToCounter => self.switch_to_counter(),
             Op::StopCounter => self.sharing = Sharing::CounterDown,
             Op::StartCounter => self.sharing = Sharing::Counter,
             _ => {}

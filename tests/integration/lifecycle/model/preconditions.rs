@@ -103,6 +103,12 @@ impl Model {
     fn allows_other(&self, op: Op) -> bool {
         match op {
             Op::UseCounter => self.now == 0,
+            Op::SwitchToCounter => self.can_switch_to_counter(),
+            Op::MoveActivity(_) => self.switched_at.is_some(),
+            // Moved activity gets two disputes, one of them in the feeds.
+            Op::DisputeActivity(..) | Op::DisputeApplications(..) if self.switched_at.is_some() => {
+                false
+            }
             Op::StopCounter => self.can_stop_counter(),
             Op::StartCounter => self.sharing == Sharing::CounterDown,
             Op::DisputePhone(..) => self.uses_counter() && !self.phone_uses.is_empty(),

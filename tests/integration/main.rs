@@ -10,6 +10,7 @@ mod applications;
 mod approvals;
 mod auditing;
 mod backing_up;
+mod backup_job;
 mod bad_input;
 mod borrowers;
 mod breaker;

@@ -65,7 +65,7 @@ groups:
         annotations:
           summary: "{{ $value }} members have not sent their entries again since a loss"
           description: >-
-            Counts may be wrong until they do. Their nodes are down, still resending, or too old to resend.
+            Counts may be wrong until they do. Their nodes are down, still resending, or lack copies.
           runbook: docs/guides/running-a-counter.md#back-up-and-restore
 
       - alert: InterlockCounterMemberBudgetLow

@@ -121,3 +121,13 @@ async fn soon<T>(what: &str, coming: impl Future<Output = T>) -> T {
     };
     came
 }
+
+/// The seeds that `SEED` selects: a number, or a range such as `0..8`.
+fn seeds() -> Option<Vec<u64>> {
+    let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
+    let text = std::env::var("SEED").ok()?;
+    Some(match text.split_once("..") {
+        Some((start, end)) => (number(start)..number(end)).collect(),
+        None => vec![number(&text)],
+    })
+}

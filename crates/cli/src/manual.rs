@@ -53,6 +53,7 @@ sections! {
     COUNTER_SETTINGS = "reference/counter.md", "Settings";
     COUNTER_INSTANCES = "guides/running-a-counter.md", "Add a second instance";
     COUNTER_ENABLE_HISTORY = "guides/running-a-counter.md", "Enable history on an existing counter";
+    COUNTER_GAPS = "guides/running-a-counter.md", "When counts stay partial";
     COUNTER_BUDGETS = "guides/running-a-counter.md", "Budgets";
     COUNTER_OUTAGES = "guides/running-a-counter.md", "Outages";
     INSTALL = "running.md", "Install";

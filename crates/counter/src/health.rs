@@ -32,8 +32,10 @@ pub struct Health {
     pub schema: u8,
     /// When answers stop being incomplete at the latest, if they are.
     pub recovering_until: Option<Time>,
-    /// The members that have not confirmed their entries since a recent loss.
+    /// The members that have not confirmed their entries since a loss.
     pub awaited: Vec<String>,
+    /// The members that cannot send everything again, because they lacked copies or have left.
+    pub gaps: Vec<String>,
 }
 
 impl Options {
@@ -62,7 +64,8 @@ async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, S
         used: members.map(|it| (*it, rows.used(it.as_str()).unsigned_abs())).collect(),
         schema: rows.consortium.schema,
         recovering_until: rows.recovering_until().map(time),
-        awaited: rows.awaited().to_vec(),
+        awaited: rows.recovery.awaited.clone(),
+        gaps: rows.recovery.gaps.clone(),
     })
 }
 

@@ -152,7 +152,8 @@ impl Endpoint for Monitor {
             let help = "1 while answers are incomplete after a loss";
             to.gauge("counter_recovering", help, health.recovering_until.is_some().into());
             let help = "Members that have not confirmed their entries since a loss";
-            to.gauge("counter_awaited_members", help, health.awaited.len() as u64);
+            let gaps = health.gaps.iter().filter(|it| !health.awaited.contains(it)).count();
+            to.gauge("counter_awaited_members", help, (health.awaited.len() + gaps) as u64);
             let limits = &self.shared.options.limits;
             let budgets = health.used.keys().map(|it| (label(*it), limits.budget_of(*it)));
             to.gauges("counter_member_budget", "Identifiers allowed per day", budgets);

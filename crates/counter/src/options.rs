@@ -116,6 +116,24 @@ impl Options {
         }
     }
 
+    /// Stops marking answers for the entries that a member has not restored after a loss. Returns whether
+    /// they were marked.
+    ///
+    /// # Errors
+    /// When the store fails, or holds another counter.
+    pub async fn confirm_member(&self, member: MemberId) -> Result<bool, StoreError> {
+        loop {
+            let mut rows = Transaction::new(Arc::new(self.stored().await?));
+            rows.now = self.clock.now().micros();
+            rows.recovery.awaited.retain(|it| it != member.as_str());
+            rows.recovery.gaps.retain(|it| it != member.as_str());
+            let Some(commit) = rows.finish() else { return Ok(false) };
+            if self.store.commit(commit).await?.is_some() {
+                return Ok(true);
+            }
+        }
+    }
+
     pub(crate) async fn create_tables(
         &self,
         file: &str,

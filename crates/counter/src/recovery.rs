@@ -2,13 +2,10 @@
 
 use interlock_engine::charter::Charters;
 use interlock_record::Span;
-use interlock_wire::counter::{Mark, Recovery};
+use interlock_wire::counter::{self, Mark, Recovery};
 
 use crate::store::HistoryQuery;
 use crate::transaction::Transaction;
-
-/// How long after the window answers say that some member's entries may be missing.
-const PARTIAL_FOR: i64 = Span::from_days(7).micros();
 
 /// What the database knows of some marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,22 +19,49 @@ pub(crate) enum Verdict {
 
 /// A recovery that waits for every member.
 pub(crate) fn begin(charters: &Charters, now: i64, window: Span) -> Recovery {
-    Recovery { detected_at: now, until: now + window.micros(), awaited: active_members(charters) }
+    let (awaited, gaps) = split_members(charters, |_| true);
+    Recovery {
+        detected_at: now,
+        lost_at: now,
+        until: now + window.micros(),
+        awaited,
+        gaps,
+        moved: Vec::new(),
+    }
 }
 
-/// The members that have a feed with which they can call.
-fn active_members(charters: &Charters) -> Vec<String> {
-    let members = charters.newest().members.iter();
-    let active = members.filter(|(_, it)| it.feeds.values().any(|feed| feed.last.is_none()));
-    active.map(|(id, _)| id.to_string()).collect()
+/// The selected members that have a feed with which they can call, and those that have left.
+fn split_members(
+    charters: &Charters,
+    selects: impl Fn(&String) -> bool,
+) -> (Vec<String>, Vec<String>) {
+    let (mut active, mut left) = (Vec::new(), Vec::new());
+    for (id, member) in &charters.newest().members {
+        let is_active = member.feeds.values().any(|feed| feed.last.is_none());
+        let list = if is_active { &mut active } else { &mut left };
+        list.extend(Some(id.to_string()).filter(&selects));
+    }
+    (active, left)
+}
+
+/// Returns whether the member is new to the list.
+fn insert(members: &mut Vec<String>, member: &str) -> bool {
+    let is_new = members.iter().all(|it| it != member);
+    if is_new {
+        members.push(member.to_owned());
+    }
+    is_new
 }
 
 impl Transaction {
-    /// Starts a recovery that covers the marks up to `lost_at` and now.
+    /// Starts a recovery that covers the marks up to `lost_at` and now. Nodes report earlier gaps again.
     pub(crate) fn begin_recovery(&mut self, lost_at: i64, window: Span) {
-        let detected_at = self.stamp().max(lost_at);
-        self.recovery =
-            Recovery { detected_at, ..begin(&self.consortium.charters, self.now, window) };
+        self.recovery = Recovery {
+            detected_at: self.stamp().max(lost_at),
+            lost_at,
+            moved: std::mem::take(&mut self.recovery.moved),
+            ..begin(&self.consortium.charters, self.now, window)
+        };
     }
 
     /// Looks for marks in the result of a query, and starts a recovery if one is lost. A mark from before
@@ -62,34 +86,54 @@ impl Transaction {
         Verdict::Lost
     }
 
-    /// Takes back a confirmation, for example because a standby's marks came late. The window keeps its end.
-    pub(crate) fn await_again(&mut self, member: &str) {
-        if self.is_loss_recent() && self.recovery.awaited.iter().all(|it| it != member) {
-            self.recovery.awaited.push(member.to_owned());
+    /// Notes what a member's poll says about its entries, given the verdict on its marks.
+    pub(crate) fn note_poll(&mut self, member: &str, sync: &counter::Sync, verdict: Verdict) {
+        let (recovery, is_lost) = (&mut self.recovery, verdict == Verdict::Lost);
+        if sync.has_moved {
+            insert(&mut recovery.moved, member);
+        }
+        // A standby's marks can come late. After the window, a replayed mark must not mark answers again.
+        if is_lost && self.now < recovery.until {
+            insert(&mut recovery.awaited, member);
+        }
+        if recovery.awaited.iter().all(|it| it != member) {
+            return;
+        }
+        if sync.is_settled && sync.cursor.is_some() && verdict == Verdict::Kept {
+            recovery.awaited.retain(|it| it != member);
+        }
+        // A copy that is newer than a lost commit, but not lost itself, was taken after the loss.
+        let had_copies = sync.copied_at.is_some_and(|at| is_lost || at <= recovery.lost_at);
+        if !had_copies && insert(&mut recovery.gaps, member) {
+            // This gives the node a mark, by which it notices if the database loses the gap.
+            self.changes_of(member);
         }
     }
 
     /// Updates an unfinished recovery for new charter versions, which the database may have lost too.
     pub(crate) fn await_members_of(&mut self, charters: &Charters) {
-        if !self.awaited().is_empty() {
-            let (known, mut active) =
-                (active_members(&self.consortium.charters), active_members(charters));
-            active.retain(|it| self.recovery.awaited.contains(it) || !known.contains(it));
-            self.recovery.awaited = active;
+        if self.recovery.awaited.is_empty() {
+            return;
         }
-    }
-
-    /// The members whose entries may be missing.
-    pub(crate) fn awaited(&self) -> &[String] {
-        if self.is_loss_recent() { &self.recovery.awaited } else { &[] }
-    }
-
-    const fn is_loss_recent(&self) -> bool {
-        self.now < self.recovery.until + PARTIAL_FOR
+        let known = &self.consortium.charters.newest().members;
+        let (awaited, left) = split_members(charters, |member| {
+            self.recovery.awaited.contains(member) || known.keys().all(|it| it.as_str() != member)
+        });
+        self.recovery.awaited = awaited;
+        for member in left {
+            insert(&mut self.recovery.gaps, &member);
+        }
     }
 
     /// The end of the window, while answers are incomplete.
     pub(crate) fn recovering_until(&self) -> Option<i64> {
-        Some(self.recovery.until).filter(|until| self.now < *until && !self.awaited().is_empty())
+        Some(self.recovery.until)
+            .filter(|until| self.now < *until && !self.recovery.awaited.is_empty())
+    }
+
+    /// Whether answers are complete again, although entries may be missing.
+    pub(crate) fn is_partial(&self) -> bool {
+        let has_all = self.recovery.awaited.is_empty() && self.recovery.gaps.is_empty();
+        !has_all && self.recovering_until().is_none()
     }
 }

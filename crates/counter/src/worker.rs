@@ -109,7 +109,7 @@ impl Worker {
         if is_loss {
             self.shared.note_loss();
         } else if has_recovered {
-            tracing::info!("every member has confirmed its entries");
+            tracing::info!("no member is awaited any longer");
         }
         for (member, count) in restored {
             self.shared.meters.count_restored(member, count);

@@ -15,12 +15,12 @@ use crate::doctoring::doctor_output;
 use crate::eventually;
 use crate::node::Node;
 
-fn database(rig: &Rig) -> Memory {
+pub(super) fn database(rig: &Rig) -> Memory {
     let Store::Memory(memory) = &rig.options.store else { panic!("a store in memory") };
     memory.clone()
 }
 
-async fn has_copied(node: &Node) {
+pub(super) async fn has_copied(node: &Node) {
     eventually("the node has copied its entries", async || {
         let status = node.status().await.counter.expect("a counter");
         (status.keeps_history && !status.copying).then_some(()).ok_or_else(|| format!("{status:?}"))

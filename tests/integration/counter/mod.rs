@@ -3,6 +3,7 @@
 mod checks;
 mod faults;
 mod from_feeds;
+mod gaps;
 mod histories;
 mod losses;
 mod members;

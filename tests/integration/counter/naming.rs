@@ -279,8 +279,12 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     assert!(rig.node(0).status().await.counter.is_some(), "it does not return to the feeds");
     rig.consortium.amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
     all_at(&[rig.node(1)], 3).await;
+    rig.consortium.nodes[1].terminate().await;
+    rig.consortium.nodes[0].restart().await;
+    assert!(check(rig.node(0), 9, &[]).await.counts_partial, "bolt is out of reach");
     rig.connect(rig.node(1), 1);
-    rig.consortium.nodes[1].restart().await;
+    rig.consortium.nodes[1].start();
+    rig.node(1).answers().await;
     rig.consortium.connected(2).await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     assert!(doctor_output(bolt).1.contains("ACTIVITY_MOVE"));
@@ -293,6 +297,12 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     .await;
     counts_partial(acme, false).await;
     counts_partial(bolt, false).await;
+
+    // The counter stands in for bolt's hello. The command makes bolt poll it.
+    bolt.ask("activity switch").success();
+    rig.consortium.nodes[1].kill();
+    rig.consortium.nodes[0].restart().await;
+    counts_partial(rig.node(0), false).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -314,7 +324,7 @@ async fn a_counter_follows_the_charters_key_and_keeps_history() {
 }
 
 mod full {
-    use super::{Backing, Rig, counts_partial, found};
+    use super::{Backing, Rig, check, counts_partial, found};
     use crate::cluster::fixture::Cluster;
 
     #[tokio::test(flavor = "multi_thread")]
@@ -322,6 +332,7 @@ mod full {
     async fn a_standby_learns_from_its_leader_that_counts_are_partial() {
         let mut consortium = found(2);
         let mut cluster = Cluster::start(&mut consortium).await;
+        check(&cluster.nodes[0], 1, &[]).await;
         let mut rig = Rig::new(consortium, Backing::Memory);
         rig.start_counter().await;
         for node in &mut cluster.nodes {
@@ -329,7 +340,14 @@ mod full {
             node.restart().await;
         }
         let (_, [standby, _]) = cluster.roles().await;
-        counts_partial(&cluster.nodes[standby], true).await;
+        let standby = &cluster.nodes[standby];
+        assert!(check(standby, 1, &[]).await.counts_partial, "from the first check on");
         counts_partial(rig.node(0), true).await;
+
+        rig.consortium.nodes[0].restart().await;
+        standby.ask("activity switch").success();
+        counts_partial(standby, true).await;
+        rig.node(0).ask("activity switch").success();
+        counts_partial(standby, false).await;
     }
 }

@@ -72,7 +72,8 @@ impl Caller {
     }
 
     async fn sync(&self, cursor: Option<Mark>) -> Synced {
-        let sync = counter::Sync { cursor, marks: Vec::new(), is_settled: true };
+        let sync =
+            counter::Sync { cursor, is_settled: true, copied_at: Some(0), ..Default::default() };
         self.call(Operation::Sync(sync)).await.synced.expect("it has a result")
     }
 
@@ -159,17 +160,15 @@ async fn a_loss_opens_one_window_that_no_member_can_renew(backing: Backing) {
     assert_eq!(bolt.try_call(check(2, 2)).await.expect_err("refused").code(), Code::Unavailable);
 
     rig.wait_days(1);
-    let late = acme.sync(lost.mark).await;
-    assert!(late.is_lost);
     assert_eq!(acme.flags().await, (false, true));
     assert!(bolt.call(check(2, 2)).await.known);
     bolt.request.keeps_copies = true;
     let first = bolt.sync(None).await;
     assert!(first.is_stale && acme.flags().await.1);
     bolt.sync(first.cursor).await;
-    assert_eq!(acme.flags().await, (false, true), "acme is resending");
-    acme.sync(late.cursor).await;
-    assert_eq!(acme.flags().await, (false, false));
+    let replay = counter::Sync { cursor: lost.mark, ..Default::default() };
+    assert!(acme.call(Operation::Sync(replay)).await.synced.is_some_and(|it| it.is_lost));
+    assert_eq!(acme.flags().await, (false, false), "a replayed mark renews neither flag");
 }
 
 async fn tombstones_win_and_held_copies_precede_updates(backing: Backing) {
@@ -243,7 +242,9 @@ async fn a_running_instance_replaces_missing_tables(backing: Backing) {
     }
     Dump::empty().restore(&rig);
     until_recovering(&acme).await;
-    rig.wait_days(8);
+    rig.wait_days(100);
+    assert_eq!(acme.flags().await, (false, true), "time brings no entry back");
+    super::gaps::confirm(&rig, "acme").await;
     assert_eq!(acme.flags().await, (false, false));
 }
 

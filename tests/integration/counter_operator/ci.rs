@@ -172,6 +172,12 @@ async fn doctor_advises_no_plain_init_and_names_the_awaited_members() {
         json!(["COUNTER_SYNCHRONOUS", "COUNTER_RECOVERY", "COUNTER_GROUPS", "RUNNING", 1])
     );
     assert!(stdout(&mut site.command("doctor")).contains("acme, bolt"));
+    assert!(stdout(&mut site.command("doctor")).contains("nodes of 0.3.0"));
+    for (member, code) in [("acme", 0), ("acme", 3), ("bolt", 0)] {
+        let output = site.command("confirm").arg(member).output().expect("it starts");
+        assert_eq!(output.status.code(), Some(code), "{output:?}");
+    }
+    assert!(!stdout(&mut site.command("doctor")).contains("has lost commits"));
 }
 
 #[tokio::test]

@@ -111,11 +111,7 @@ async fn check(
     default: impl FnOnce() -> Vec<u64>,
     edit: impl Fn(u64, Vec<Op>) -> Vec<Op>,
 ) {
-    let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
-    let seeds = std::env::var(SEED).ok().map_or_else(default, |text| match text.split_once("..") {
-        Some((start, end)) => (number(start)..number(end)).collect(),
-        None => vec![number(&text)],
-    });
+    let seeds = crate::seeds().unwrap_or_else(default);
     let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
     let module = if target.has_counter { "with_counter::" } else { "" };
     for seed in seeds {

@@ -43,7 +43,7 @@ impl Call {
             });
         }
         let is_recovering = rows.recovering_until().is_some();
-        let is_partial = !is_recovering && !rows.awaited().is_empty();
+        let is_partial = rows.is_partial();
         let answer = Answer { is_recovering, is_partial, ..rows.answer(person, &check.shared) };
         let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
         rows.update(&subject, |row| {

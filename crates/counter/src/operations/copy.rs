@@ -34,18 +34,19 @@ impl Call {
     pub(super) fn sync(&self, sync: &counter::Sync, rows: &mut Transaction) -> Synced {
         let query = self.history_query(sync);
         let verdict = rows.verify_marks(&query, marks(sync), self.recovery_window);
-        if verdict == Verdict::Lost {
-            rows.await_again(self.member());
-        }
+        rows.note_poll(self.member(), sync, verdict);
+        let synced = Synced {
+            is_awaited: rows.recovery.awaited.iter().any(|it| it == self.member()),
+            has_gap: rows.recovery.gaps.iter().any(|it| it == self.member()),
+            moved: rows.recovery.moved.clone(),
+            ..Synced::default()
+        };
         let Some(after) = query.after.filter(|_| verdict == Verdict::Kept) else {
             // The worker sets the cursor to the mark of this commit.
             rows.changes_of(self.member());
             let is_stale = verdict == Verdict::Stale || sync.cursor.is_none();
-            return Synced { is_lost: verdict == Verdict::Lost, is_stale, ..Synced::default() };
+            return Synced { is_lost: verdict == Verdict::Lost, is_stale, ..synced };
         };
-        if sync.is_settled {
-            rows.recovery.awaited.retain(|it| it != self.member());
-        }
         let history = &rows.histories[&query];
         let last = history.page.last_key_value().map_or(after, |(number, _)| *number);
         // Protobuf messages are merged by concatenating them.
@@ -54,7 +55,7 @@ impl Call {
             cursor: history.marks.get(&last).cloned(),
             changes: Changes::decode(&page[..]).ok(),
             has_more: last < history.newest,
-            ..Synced::default()
+            ..synced
         }
     }
 

@@ -145,6 +145,7 @@ impl Call {
             newest_rules: NEWEST_CHARTER_RULES,
             keeps_history: rows.consortium.keeps_history(),
             recovering_until: rows.recovering_until(),
+            is_partial: rows.is_partial(),
         }
     }
 }

@@ -158,11 +158,13 @@ impl States {
             self.report = report.clone();
         }
         let degraded = self.readiness.judge(&self.fresh).reasons;
+        let comparison = *self.counter_monitor.comparison.borrow();
         let mut state = LeaderState {
             term: self.last.term,
             beat: self.last.beat + 1,
             settings: self.last.settings.clone(),
-            counts_partial: self.counter_monitor.counts_are_partial(),
+            counts_partial: comparison.is_partial,
+            compared_after_switch: comparison.is_after_switch,
             ..state::encode(self.feed, &self.fresh, &self.report, degraded)
         };
         if let Some(previous) = &self.previous

@@ -150,7 +150,8 @@ impl LocalCopy {
             view.inherited_from = (state.term, new_at);
             view.settings_differ = !state.settings.is_empty() && state.settings != self.settings;
             view.is_mistimed = is_mistimed;
-            view.counts_partial = state.counts_partial;
+            view.comparison.is_partial = state.counts_partial;
+            view.comparison.is_after_switch = state.compared_after_switch;
         }
         self.mirror.publish(fresh, report);
         self.state = Some((state, seen_at));

@@ -54,7 +54,7 @@ use self::term::Term;
 use self::view::View;
 use crate::config::Reads;
 use crate::counter::Counter;
-use crate::readiness::cluster::{ClusterNode, Health, Overdue, not_current};
+use crate::readiness::cluster::{ClusterNode, Health, MemberComparison, Overdue, not_current};
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::startup::Node;
 
@@ -307,8 +307,8 @@ impl ClusterNode for Cluster {
         fitness::lowest_rules(self.view().nodes().iter().filter(|node| node.name != self.name))
     }
 
-    fn counts_are_partial(&self) -> bool {
-        self.view().counts_partial
+    fn member_comparison(&self) -> MemberComparison {
+        self.view().comparison
     }
 
     fn siblings(&self) -> Vec<(String, Channel)> {

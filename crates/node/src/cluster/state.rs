@@ -93,6 +93,8 @@ pub(super) fn is_news(new: &LeaderState, old: &LeaderState) -> bool {
     (&new.degraded, &new.unheard, &new.customers) != (&old.degraded, &old.unheard, &old.customers)
         || new.customer_cohorts != old.customer_cohorts
         || (new.complete_feed, new.confirmed_feed) != (old.complete_feed, old.confirmed_feed)
+        || new.counts_partial != old.counts_partial
+        || new.compared_after_switch != old.compared_after_switch
         || clock_state(new) != clock_state(old)
 }
 
@@ -193,6 +195,16 @@ mod tests {
         assert_eq!(estimate(&[40_000, 2_000_000], 2_000_000), 0);
         assert_eq!(estimate(&[40_000, 86_400_000_000], 86_400_000_000), 86_400_000_000, "a jump");
         assert_eq!(estimate(&[5_040_000, 5_002_000, 5_900_000], 5_900_000), 5_002_000);
+    }
+
+    #[test]
+    fn partial_counts_are_news_and_outlast_a_change_of_leader() {
+        let mut state = LeaderState::default();
+        assert!(is_news(&LeaderState { compared_after_switch: true, ..state.clone() }, &state));
+        let partial = LeaderState { counts_partial: true, ..state.clone() };
+        assert!(is_news(&partial, &state));
+        carry_over(&mut state, &partial);
+        assert!(state.counts_partial);
     }
 
     #[test]

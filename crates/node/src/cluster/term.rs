@@ -173,6 +173,8 @@ impl<N: Network> Candidate<N> {
         let (tokens, writer) = (handles.access.tokens().cloned(), handles.writer.clone());
         let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
         let settings = self.copy.lock().settings.clone();
+        // The result of an earlier term is outdated.
+        handles.read.counter_monitor.comparison.send_modify(|it| it.is_after_switch = false);
         let disk = LogDisk {
             lease,
             copy: self.copy.clone(),

@@ -12,7 +12,7 @@ use super::discarded::Discarded;
 use super::fitness::{Fitness, feed_of, utc_offsets_of};
 use super::state::RECONNECT_GRACE;
 use super::witnesses::{self, Witnesses};
-use crate::readiness::cluster::Health;
+use crate::readiness::cluster::{Health, MemberComparison};
 
 /// How long after its last complete round a node is degraded, whether or not a read waits.
 pub(super) const MAX_LAG: Duration = Duration::from_secs(1);
@@ -23,7 +23,6 @@ pub(super) const MAX_IDLE: Duration = Duration::from_secs(3);
 /// How long a leader must go on writing while this node cannot reach it, before that counts as a fault.
 const UNREACHABLE_AFTER: Duration = Duration::from_secs(3);
 
-#[expect(clippy::struct_excessive_bools, reason = "they are independent findings")]
 pub(super) struct View {
     name: String,
     pub term: u64,
@@ -40,8 +39,7 @@ pub(super) struct View {
     /// The term in which those were found, and when that state was known to be new.
     pub inherited_from: (u64, Option<Instant>),
     pub settings_differ: bool,
-    /// The leader's finding that some members use a counter and others the feeds.
-    pub counts_partial: bool,
+    pub comparison: MemberComparison,
     /// Whether this node's clock is far from the leader's time.
     pub is_mistimed: bool,
     pub database_error: Option<String>,
@@ -79,7 +77,7 @@ impl View {
             inherited: Vec::new(),
             inherited_from: (0, None),
             settings_differ: false,
-            counts_partial: false,
+            comparison: MemberComparison::default(),
             is_mistimed: false,
             database_error: None,
             write_error: None,

@@ -40,6 +40,7 @@ pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 pub(crate) use self::outbox::{keep_connected, keep_in_step};
 pub(crate) use self::progress::Stage;
+use self::reconcile::AwaitedSince;
 use crate::config::CounterConfig;
 use crate::runtime::startup::Node;
 use crate::services::{ReadContext, read_for_stream};
@@ -68,7 +69,9 @@ pub(crate) struct Counter {
     /// Held from reading copies until their changes are committed. It stays true if that is interrupted.
     updating_copies: Mutex<bool>,
     /// Held while the cursor or the progress of resending changes.
-    reconciling: Mutex<()>,
+    reconciling: Mutex<AwaitedSince>,
+    /// The members that have told the counter that they have moved their activity to it.
+    moved_members: watch::Sender<Vec<String>>,
     /// How many copies have been sent again.
     resent: AtomicU64,
 }
@@ -131,7 +134,8 @@ impl Counter {
             copying_disputes: Mutex::new(()),
             buffer: Arc::default(),
             updating_copies: Mutex::new(false),
-            reconciling: Mutex::new(()),
+            reconciling: Mutex::default(),
+            moved_members: watch::Sender::default(),
             resent: AtomicU64::new(0),
         }
     }

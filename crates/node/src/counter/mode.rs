@@ -10,6 +10,7 @@ use interlock_engine::local::CounterUse;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
+use super::progress::Progress;
 use super::{Counter, unavailable};
 use crate::config::MISSING_COUNTER;
 use crate::services::ReadContext;
@@ -54,7 +55,7 @@ impl ReadContext {
     }
 
     /// The charter's terms, once their starting time has come.
-    fn started_counter(&self) -> Option<CounterTerms> {
+    pub(super) fn started_counter(&self) -> Option<CounterTerms> {
         self.charters.now().counter().filter(|it| it.from <= self.now())
     }
 
@@ -68,11 +69,23 @@ impl ReadContext {
         OutboxRow::read(&self.store).is_ok_and(|it| it.awaits_move)
     }
 
+    /// Whether any member may have published an application or a loan.
+    pub(super) fn feeds_have_activity(&self) -> bool {
+        Feature::Activities.is_used_by(&self.store).unwrap_or(true)
+    }
+
     /// Whether this member has left the feeds, but the counter does not have all its activity yet.
     pub(super) fn has_uncounted_activity(&self) -> bool {
         match self.counter() {
             Ok(None) => false,
-            Ok(Some(counter)) => !counter.is_active() || self.awaits_activity_move(),
+            Ok(Some(counter)) => {
+                // The writer's first step with a counter finds out whether there is anything to move.
+                let is_decided = Feature::Counter.is_used_by(&self.store).unwrap_or(false);
+                !counter.is_active()
+                    || (!is_decided && self.feeds_have_activity())
+                    || self.awaits_activity_move()
+                    || Progress::read(&self.store).is_ok_and(|it| it.is_unawaited)
+            }
             Err(_) => true,
         }
     }

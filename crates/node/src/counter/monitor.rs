@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::time::Duration;
 
 use interlock_engine::charter::{COUNTER_RULES, NEWEST_CHARTER_RULES};
@@ -23,6 +22,7 @@ use tonic::Status;
 use super::{Counter, SLOW_TIMEOUT, describe};
 use crate::config::create_counter_marker;
 use crate::peers::{Capabilities, Links};
+use crate::readiness::cluster::MemberComparison;
 use crate::services::{ReadContext, read_for_stream};
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
@@ -38,32 +38,22 @@ const MAX_SEARCHED_STATEMENTS: usize = 10_000;
 pub(crate) struct CounterMonitor {
     /// By index in `counter.addresses`.
     instances: watch::Sender<Vec<v1::CounterInstance>>,
-    counts_partial: AtomicBool,
-    /// Whether this member used the feeds when `counts_partial` was computed.
-    used_feeds: AtomicBool,
-}
-
-impl CounterMonitor {
     /// The last result of [`compare_members`].
-    pub(crate) fn counts_are_partial(&self) -> bool {
-        self.counts_partial.load(SeqCst)
-    }
+    pub comparison: watch::Sender<MemberComparison>,
 }
 
 impl ReadContext {
     /// Whether a counter has only some members' activity.
     pub(crate) fn counts_are_partial(&self) -> bool {
-        // The last comparison may be from before the charter's starting time.
-        match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
-            Some(cluster) => {
-                cluster.counts_are_partial()
-                    || (self.awaits_counter_start() && self.has_uncounted_activity())
-            }
-            None => {
-                (self.counter_monitor.used_feeds.load(SeqCst) && self.uses_counter())
-                    || self.counter_monitor.counts_are_partial()
-            }
-        }
+        let comparison = match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
+            Some(cluster) => cluster.member_comparison(),
+            None => *self.counter_monitor.comparison.borrow(),
+        };
+        // The node has just started or switched, or its leader is of 0.3.0.
+        let is_unknown =
+            !comparison.is_after_switch && self.configured_counter.is_some() && self.uses_counter();
+        comparison.is_partial
+            || (is_unknown && (self.awaits_counter_start() || self.feeds_have_activity()))
     }
 
     pub(crate) fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
@@ -158,12 +148,13 @@ pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
     let compare = async {
         let mut searched = BTreeMap::new();
         loop {
-            let used_feeds = !node.uses_counter();
+            let is_after_switch = node.uses_counter();
             links.announce(node.capabilities());
             // A store that cannot be read is reported by the writer.
-            if let Ok(is_split) = is_activity_split(&node, &links, &mut searched).await {
-                node.counter_monitor.counts_partial.store(is_split, SeqCst);
-                node.counter_monitor.used_feeds.store(used_feeds, SeqCst);
+            if let Ok(is_partial) = is_activity_split(&node, &links, &mut searched).await {
+                node.counter_monitor
+                    .comparison
+                    .send_replace(MemberComparison { is_partial, is_after_switch });
             }
             let _ = timeout(CHECK_EVERY, links.greeting.notified()).await;
         }
@@ -192,6 +183,15 @@ async fn is_activity_split(
             }
             _ => {}
         }
+    }
+    // Every member then tells the counter, which stands in for the hello of one that is out of reach.
+    if let Some(counter) = node.started_counter().and(node.configured_counter.as_ref()) {
+        let moved = counter.moved_members.borrow().clone();
+        unreported.retain(|feed| moved.iter().all(|it| it != feed.member.as_str()));
+        let is_empty = |feed: FeedId| {
+            head_of(&node.store, feed).is_ok_and(|head| head.is_none_or(|it| it.sequence == 0))
+        };
+        return Ok(node.feeds_have_activity() && !unreported.into_iter().all(is_empty));
     }
     let since = node.now().minus(RECENT_ACTIVITY);
     for feed in unreported {

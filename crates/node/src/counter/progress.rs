@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{CopyKey, OutboxRow};
 use interlock_engine::ledger::{Ledger, LedgerError};
-use interlock_wire::counter::{Copies, Entry, EntryCopy};
+use interlock_wire::counter::{Copies, Entry, EntryCopy, Synced};
 
 use super::copies::CopyDraft;
 
@@ -20,6 +20,7 @@ pub(crate) enum Stage {
 
 /// Backups omit this row together with the copies, so a restored node starts again.
 #[derive(Clone, PartialEq, prost::Message)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent findings")]
 pub(super) struct Progress {
     #[prost(enumeration = "Stage", tag = "1")]
     pub stage: i32,
@@ -38,6 +39,15 @@ pub(super) struct Progress {
     /// Whether the counter has rejected copies after the last loss.
     #[prost(bool, tag = "6")]
     pub is_rejected: bool,
+    /// The counter's time when the first copy was complete; 0 once those copies have outlived a loss.
+    #[prost(sint64, optional, tag = "10")]
+    pub copied_at: Option<i64>,
+    /// Whether a loss came before that. It lasts until the counter's operator confirms this member.
+    #[prost(bool, tag = "11")]
+    pub has_gap: bool,
+    /// Whether the counter does not wait for the current resend, so that the nodes must mark the counts.
+    #[prost(bool, tag = "12")]
+    pub is_unawaited: bool,
 }
 
 impl Progress {
@@ -49,6 +59,39 @@ impl Progress {
         self.set_stage(stage);
         self.position.clear();
         self.is_after_loss &= stage != Stage::Done;
+    }
+
+    /// Whether the node lacks copies that a counter with this key would accept.
+    pub(super) fn is_copying(&self, public_key: &str) -> bool {
+        self.stage() != Stage::Done || self.copied_at.is_none() || self.public_key != public_key
+    }
+
+    pub(super) fn is_resending(&self) -> bool {
+        self.is_after_loss && self.stage() < Stage::Copy
+    }
+
+    /// Starts to send everything again.
+    pub(super) fn begin_resend(&mut self) {
+        (self.is_after_loss, self.is_rejected) = (true, false);
+        self.begin(Stage::ResendTombstones);
+    }
+
+    /// Applies the answer to a poll of the counter with this key.
+    pub(super) fn follow(&mut self, synced: &Synced, public_key: String) {
+        if synced.is_lost {
+            self.copied_at = self.copied_at.and(Some(0));
+            self.begin_resend();
+        } else if synced.is_stale {
+            self.begin(Stage::ResendTombstones);
+        } else if self.public_key != public_key {
+            self.begin(self.stage().min(Stage::Copy));
+        } else if self.copied_at.is_none() && self.stage() > Stage::Copy && !synced.has_more {
+            self.copied_at = synced.cursor.as_ref().map(|it| it.at);
+        }
+        self.is_unawaited = (self.is_unawaited || synced.is_lost)
+            && !synced.is_awaited
+            && (self.is_resending() || self.is_rejected);
+        (self.public_key, self.has_gap) = (public_key, synced.has_gap);
     }
 
     /// Whether the counter has everything that this node can give back.
@@ -77,6 +120,41 @@ mod tests {
     use prost::Message as _;
 
     use super::*;
+
+    fn synced() -> Synced {
+        let cursor = interlock_wire::counter::Mark { at: 7, ..Default::default() };
+        Synced { cursor: Some(cursor), ..Synced::default() }
+    }
+
+    #[test]
+    fn a_node_is_copying_until_a_poll_confirms_its_copy_and_again_after_a_key_change() {
+        let mut progress = Progress { public_key: "old".into(), ..Progress::default() };
+        progress.follow(&synced(), "old".into());
+        progress.begin(Stage::Done);
+        progress.follow(&Synced { has_more: true, ..synced() }, "old".into());
+        assert!(progress.is_copying("old"));
+        progress.follow(&synced(), "old".into());
+        assert!(!progress.is_copying("old") && progress.is_copying("new"));
+
+        progress.follow(&synced(), "new".into());
+        assert!(progress.is_copying("new"));
+        assert_eq!((progress.stage(), progress.copied_at), (Stage::Copy, Some(7)));
+        progress.follow(&Synced { is_lost: true, ..synced() }, "new".into());
+        assert_eq!(progress.copied_at, Some(0));
+    }
+
+    #[test]
+    fn a_node_marks_a_resend_that_the_counter_does_not_wait_for() {
+        for is_awaited in [false, true] {
+            let mut progress = Progress::default();
+            progress.follow(&Synced { is_lost: true, is_awaited, ..synced() }, String::new());
+            progress.follow(&synced(), String::new());
+            assert_eq!((progress.is_unawaited, progress.copied_at), (!is_awaited, None));
+            progress.begin(Stage::Copy);
+            progress.follow(&synced(), String::new());
+            assert!(!progress.is_unawaited);
+        }
+    }
 
     #[test]
     fn a_node_is_settled_once_its_copies_and_missing_loans_are_sent() {

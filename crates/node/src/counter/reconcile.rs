@@ -14,7 +14,7 @@ use interlock_wire::{timestamp, v1};
 use tokio::time::{Instant, sleep};
 use tonic::Status;
 
-use super::buffer::{CopyWriter, STORE_EVERY};
+use super::buffer::{CopyWriter, STORE_EVERY, STORE_TIMEOUT};
 use super::copies::CopyDraft;
 use super::keys::tags;
 use super::outbox::POLL_EVERY;
@@ -24,18 +24,35 @@ use crate::services::{ReadContext, read_for_stream, shutting_down};
 
 const EXPIRE_EVERY: Span = Span::from_days(1);
 
+/// When this node learnt that the counter waits for it after a loss.
+#[derive(Default)]
+pub(super) struct AwaitedSince(Option<Instant>);
+
+impl AwaitedSince {
+    fn follow(&mut self, synced: &Synced, now: Instant) {
+        let since = self.0.filter(|_| !synced.is_lost).unwrap_or(now);
+        self.0 = synced.is_awaited.then_some(since);
+    }
+
+    /// Whether the standbys have had time to pass on their marks from before the loss.
+    fn have_standbys_forwarded(&self, now: Instant) -> bool {
+        self.0.is_some_and(|since| since + STORE_EVERY + STORE_TIMEOUT <= now)
+    }
+}
+
 impl ReadContext {
     /// The part of the status that describes the copies.
     pub(super) fn recovery_status(&self) -> v1::CounterStatus {
         let Some(counter) = &self.configured_counter else { return v1::CounterStatus::default() };
         let usage = counter.health.borrow().clone().unwrap_or_default();
         let progress = Progress::read(&self.store).unwrap_or_default();
-        let is_done = progress.stage() == Stage::Done
-            && progress.public_key == counter.config.public_key.to_string();
+        let public_key = counter.config.public_key.to_string();
         v1::CounterStatus {
             keeps_history: usage.keeps_history,
-            copying: usage.keeps_history && !is_done,
-            resending: progress.is_after_loss && progress.stage() < Stage::Copy,
+            copying: usage.keeps_history && progress.is_copying(&public_key),
+            resending: progress.is_resending(),
+            entries_missing: usage.is_partial,
+            own_entries_missing: progress.has_gap,
             recovering_until: usage.recovering_until.map(|it| timestamp(time(it))),
             resent_entries: counter.resent.load(Relaxed),
             dropped_copies: counter.buffer.dropped.load(Relaxed),
@@ -90,8 +107,8 @@ impl CopyWriter<'_> {
             return Ok(false);
         }
         loop {
-            let _turn = self.counter.reconciling.lock().await;
-            let (mut progress, has_more) = Box::pin(self.sync()).await?;
+            let mut awaited = self.counter.reconciling.lock().await;
+            let (mut progress, has_more) = Box::pin(self.sync(&mut awaited)).await?;
             if has_more {
                 continue;
             }
@@ -106,7 +123,9 @@ impl CopyWriter<'_> {
     }
 
     /// Has the marks confirmed, and copies one page of changes. Also returns whether there is more of either.
-    async fn sync(self) -> Result<(Progress, bool), Status> {
+    async fn sync(self, awaited: &mut AwaitedSince) -> Result<(Progress, bool), Status> {
+        let has_all_marks =
+            self.node.cluster.is_none() || awaited.have_standbys_forwarded(Instant::now());
         self.store_buffer().await?;
         let store = self.node.store.clone();
         let (before, cursor, stored, outbox) = read_for_stream(move || {
@@ -115,31 +134,37 @@ impl CopyWriter<'_> {
             Ok((Progress::read(&store)?, cursor, draft.marks()?, OutboxRow::read(&store)?))
         })
         .await?;
-        let is_settled = before.is_settled(outbox) && !stored.has_more;
-        let request = counter::Sync { cursor: cursor.clone(), marks: stored.marks, is_settled };
-        let synced = self.counter.call(self.node, Operation::Sync(request)).await?.synced;
-        let Some(Synced { is_lost, is_stale, cursor: Some(next), changes, has_more }) = synced
-        else {
+        let request = counter::Sync {
+            cursor: cursor.clone(),
+            marks: stored.marks,
+            is_settled: before.is_settled(outbox) && has_all_marks && !stored.has_more,
+            // A further loss can take the counter's record of the gap.
+            copied_at: before.copied_at.filter(|_| !before.has_gap),
+            has_moved: self.node.started_counter().is_some() && !self.node.has_uncounted_activity(),
+        };
+        let response = self.counter.call(self.node, Operation::Sync(request)).await?;
+        let mut synced = response.synced.unwrap_or_default();
+        let Some(next) = synced.cursor.clone() else {
             return Err(unavailable("the counter has answered without its changes"));
         };
-        let public_key = self.counter.config.public_key.to_string();
-        let mut progress = Progress { public_key, ..before.clone() };
+        synced.has_more |= stored.has_more;
+        awaited.follow(&synced, Instant::now());
+        let mut progress = before.clone();
         // Rejected copies are offered once more after each start.
-        let is_retry = before.is_rejected && self.counter.resent.load(Relaxed) == 0;
-        if is_lost || is_retry {
+        if before.is_rejected && self.counter.resent.load(Relaxed) == 0 {
+            progress.begin_resend();
+        }
+        progress.follow(&synced, self.counter.config.public_key.to_string());
+        let Synced { is_lost, is_stale, changes, has_more, moved, .. } = synced;
+        if is_lost {
             tracing::warn!("the counter has lost entries of this member: sending them again");
-            if before.loans_queued.is_none() {
-                tracing::error!(
-                    "this node had not copied them all: of the rest, only reported loans return"
-                );
-            }
-            (progress.is_after_loss, progress.is_rejected) = (true, false);
         }
-        if is_lost || is_stale || is_retry {
-            progress.begin(Stage::ResendTombstones);
-        } else if progress.public_key != before.public_key {
-            progress.begin(progress.stage().min(Stage::Copy));
+        if progress.has_gap && !before.has_gap {
+            tracing::error!(
+                "the counter has lost data that this node had not copied: only reported loans return"
+            );
         }
+        self.counter.moved_members.send_replace(moved);
         self.copy_changes(changes.unwrap_or_default()).await?;
         let (changed, batches) = ((progress != before).then(|| progress.clone()), stored.batches);
         self.update(move |draft| {
@@ -158,7 +183,7 @@ impl CopyWriter<'_> {
             Ok(())
         })
         .await?;
-        Ok((progress, has_more || stored.has_more))
+        Ok((progress, has_more))
     }
 
     async fn copy_changes(self, changes: counter::Changes) -> Result<(), Status> {
@@ -281,3 +306,6 @@ impl CopyWriter<'_> {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -7,6 +7,15 @@ use interlock_wire::{ErrorReason, refusal, v1};
 use tonic::Status;
 use tonic::transport::Channel;
 
+/// The result of comparing how the members share their activity. The default stands for none yet.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct MemberComparison {
+    /// Whether a counter had only some members' activity.
+    pub is_partial: bool,
+    /// Whether this member already used the counter.
+    pub is_after_switch: bool,
+}
+
 /// This node as a part of its cluster.
 #[tonic::async_trait]
 pub(crate) trait ClusterNode: std::fmt::Debug + Send + Sync {
@@ -25,8 +34,8 @@ pub(crate) trait ClusterNode: std::fmt::Debug + Send + Sync {
     /// The newest charter rules that all registered nodes can read.
     fn lowest_rules(&self) -> u32;
 
-    /// Whether the leader has found that some members use a counter and others the feeds.
-    fn counts_are_partial(&self) -> bool;
+    /// What the leader has last found.
+    fn member_comparison(&self) -> MemberComparison;
 
     /// A channel to every other registered node, by name. It connects with its first call.
     fn siblings(&self) -> Vec<(String, Channel)>;

@@ -193,4 +193,4 @@ pub(crate) fn shutting_down() -> Status {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -43,8 +43,8 @@ use crate::writer::{self, WriterParts, WriterQueue, WriterSide, WriterView};
 const MAX_QUEUED: usize = interlock_engine::replica::BatchLimits::DEFAULT.queued_commands;
 
 /// A node of which nothing runs.
-pub(super) struct StoppedNode {
-    pub(super) handles: NodeHandles,
+pub(crate) struct StoppedNode {
+    pub(crate) handles: NodeHandles,
     replica: Replica,
     queue: WriterQueue,
     charters: watch::Sender<Arc<Charters>>,
@@ -53,7 +53,7 @@ pub(super) struct StoppedNode {
 }
 
 impl StoppedNode {
-    pub(super) fn new(store: Store, directory: &Path) -> Self {
+    pub(crate) fn new(store: Store, directory: &Path) -> Self {
         let feed = feed(0, 1);
         let reason = "there are no others".to_owned();
         let start = SigningPrecondition::Forced { reason, last_signed: None };
@@ -118,7 +118,7 @@ impl StoppedNode {
     }
 
     /// Starts its writer.
-    fn write(self) {
+    pub(crate) fn write(self) {
         let Self { handles, replica, queue, charters, signer, directory } = self;
         let NodeHandles { read, links, writer, .. } = handles;
         let ReadState { store, clock, feed, shutdown, .. } = ReadState::clone(&read);

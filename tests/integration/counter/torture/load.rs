@@ -188,12 +188,13 @@ impl Cohort {
         if answer.counts_recovering {
             assert_ne!(expect, Expect::Right, "{answer:?}");
         } else if expect != Expect::Anything {
+            assert!(expect != Expect::Right || !answer.counts_partial, "{answer:?}");
             let counts = answer.counts.expect("counts");
             let lenders = 1 + self.counted().filter(|it| it.0 == who).count();
             let loans = self.running_loans.iter().filter(|it| it.0 == who).count();
             assert_eq!(
-                (counts.lenders as usize, counts.loans as usize, answer.counts_partial),
-                (lenders, loans, false),
+                (counts.lenders as usize, counts.loans as usize),
+                (lenders, loans),
                 "person {who} after {}",
                 self.history.join(", ")
             );

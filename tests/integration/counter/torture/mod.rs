@@ -1,6 +1,7 @@
 //! The counter's database and a node lose data under load, and the counts heal without an operator.
 //!
-//! `SEED` selects the calls, but not how they interleave with the faults.
+//! `SEED` selects the calls, but not how they interleave with the faults. With an odd seed, the first
+//! lender is a cluster, and takes its calls at a standby.
 
 mod faults;
 mod load;
@@ -23,9 +24,11 @@ use interlock_trials::dice::Dice;
 use self::faults::{DatabaseFault, NodeFault, bring_back, prepare};
 use self::load::{Cohort, Expect, call};
 use self::ring::Ring;
+use super::gaps::confirm;
 use super::{Backing, KEY, Rig, application, check, found, open_disputes, stores, try_check};
 use crate::approvals::owner;
 use crate::backing_up::back_up;
+use crate::cluster::fixture::Cluster;
 use crate::consortium::Consortium;
 use crate::eventually;
 use crate::governed::all_at;
@@ -46,12 +49,15 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
     async fn counts_heal_after_each_kind_of_fault() {
-        Box::pin(run(&[
-            (DatabaseFault::Restore, NodeFault::Down),
-            (DatabaseFault::Crash, NodeFault::Restore),
-            (DatabaseFault::Empty, NodeFault::None),
-            (DatabaseFault::Failover, NodeFault::None),
-        ]))
+        Box::pin(run(
+            &[0],
+            &[
+                (DatabaseFault::Restore, NodeFault::Down),
+                (DatabaseFault::Crash, NodeFault::Restore),
+                (DatabaseFault::Empty, NodeFault::None),
+                (DatabaseFault::Failover, NodeFault::None),
+            ],
+        ))
         .await;
     }
 }
@@ -61,7 +67,7 @@ mod full {
     use super::{NodeFault, run};
 
     #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs PostgreSQL, and takes minutes"]
+    #[ignore = "needs PostgreSQL and HAProxy, and takes minutes"]
     async fn counts_heal_after_every_pair_of_faults() {
         let mut faults = Vec::new();
         for node in [NodeFault::Restore, NodeFault::None, NodeFault::Down] {
@@ -69,22 +75,25 @@ mod full {
         }
         // That would destroy both copies of the node's applications.
         faults.retain(|it| *it != (Empty, NodeFault::Restore));
-        Box::pin(run(&faults)).await;
+        Box::pin(run(&[0, 1], &faults)).await;
     }
 }
 
-async fn run(faults: &[(DatabaseFault, NodeFault)]) {
-    let seed = std::env::var("SEED").map_or(0, |it| it.parse().expect("a number"));
-    let mut torture = Box::pin(Torture::start(seed)).await;
-    torture.audit(Expect::Right).await;
-    for (database, node) in faults {
-        println!("SEED={seed} at {}: database {database:?}, node {node:?}", now());
-        Box::pin(torture.round(*database, *node)).await;
+async fn run(seeds: &[u64], faults: &[(DatabaseFault, NodeFault)]) {
+    for seed in crate::seeds().unwrap_or_else(|| seeds.to_vec()) {
+        let mut torture = Box::pin(Torture::start(seed)).await;
+        torture.audit(Expect::Right).await;
+        for (database, node) in faults {
+            println!("SEED={seed} at {}: database {database:?}, node {node:?}", now());
+            Box::pin(torture.round(*database, *node)).await;
+        }
+        torture.assert_private().await;
     }
-    torture.assert_private().await;
 }
 
 struct Torture {
+    /// The rest of the first lender's cluster.
+    _cluster: Option<Cluster>,
     rig: Rig,
     monitors: Vec<Monitor>,
     /// The first is left alone during faults, so that only recovery can bring its entries back.
@@ -101,9 +110,12 @@ impl Torture {
         postgres.set("synchronous_commit", "off").expect("the setting exists");
         let mut rig = rig.run().await;
         admit_auditor(&mut rig).await;
+        let cluster =
+            if seed % 2 == 1 { Some(Box::pin(form_cluster(&mut rig)).await) } else { None };
         let monitors = monitors(&mut rig).await;
         let mut dice = Dice::new(seed);
         let this = Self {
+            _cluster: cluster,
             rig,
             monitors,
             rings: Vec::new(),
@@ -116,7 +128,8 @@ impl Torture {
     async fn round(&mut self, database: DatabaseFault, node: NodeFault) {
         let loses_commits = database != DatabaseFault::Crash;
         // Nothing can bring back what both the counter and its owner have lost.
-        let active = if loses_commits && node == NodeFault::Restore { FAILING } else { LENDERS };
+        let has_gap = loses_commits && node == NodeFault::Restore;
+        let active = if has_gap { FAILING } else { LENDERS };
         let ring = Ring::begin(self.rings.len(), &self.rig.consortium.nodes, active - 1).await;
         let backup =
             (node == NodeFault::Restore).then(|| back_up(self.rig.node(FAILING), "backup"));
@@ -167,6 +180,10 @@ impl Torture {
             healed(&self.rig, &auditor).await;
         };
         under_load(&mut self.cohorts[1..], &lenders, detected, recovery).await;
+        if has_gap {
+            // The restored node cannot know that it has lost nothing.
+            confirm(&self.rig, super::LENDERS[FAILING]).await;
+        }
         self.note("HEALED");
         self.audit(Expect::Right).await;
         self.assert_disputes().await;
@@ -265,6 +282,19 @@ async fn admit_auditor(rig: &mut Rig) {
     dune.restart().await;
     rig.consortium.nodes.push(dune);
     rig.consortium.connected(LENDERS + 1).await;
+}
+
+/// Turns the first lender into a cluster, and puts a standby in its node's place.
+async fn form_cluster(rig: &mut Rig) -> Cluster {
+    let mut single = rig.consortium.nodes.remove(0);
+    single.terminate().await;
+    let mut cluster = Cluster::configure(single);
+    cluster.form().await;
+    let (_, [standby, _]) = cluster.roles().await;
+    let mut standby = cluster.nodes.remove(standby);
+    super::LENDERS[0].clone_into(&mut standby.name);
+    rig.consortium.nodes.insert(0, standby);
+    cluster
 }
 
 /// Keeps the cohorts busy until `event` is over.

@@ -1,5 +1,6 @@
 //! `interlock counter`: set up, run and examine a counter.
 
+mod confirm;
 mod report;
 mod run;
 mod setup;
@@ -22,6 +23,7 @@ pub(crate) enum CounterCommand {
     Init(setup::Init),
     Run(run::Run),
     Doctor(CounterDoctor),
+    Confirm(confirm::Confirm),
     Report(report::Report),
 }
 
@@ -32,6 +34,7 @@ impl CounterCommand {
             Self::Init(command) => block_on(command.run(output)),
             Self::Run(command) => command.run(),
             Self::Doctor(command) => block_on(command.run(output)),
+            Self::Confirm(command) => block_on(command.run(output)),
             Self::Report(command) => block_on(command.run(output)),
         };
         ended.map_err(|error| {

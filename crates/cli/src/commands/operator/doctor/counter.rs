@@ -69,6 +69,7 @@ pub(super) async fn check_running(
             findings.push(finding);
         }
         findings.extend(recovery(counter));
+        findings.extend(gaps(counter));
     } else if !Chain::fetch(node).await?.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
@@ -85,6 +86,18 @@ fn recovery(counter: &v1::CounterStatus) -> Option<Finding> {
     let (what, why) = (msg!(doctor_copies_resent), msg!(doctor_copies_resent_why));
     (counter.resending || counter.recovering_until.is_some())
         .then(|| Finding::warning("COUNTER_COPIES", what, why, msg!(doctor_copies_resent_fix)))
+}
+
+/// A warning, while entries that the counter has lost may still be missing.
+fn gaps(counter: &v1::CounterStatus) -> Option<Finding> {
+    let what = if counter.own_entries_missing {
+        msg!(doctor_own_entries_missing)
+    } else {
+        msg!(doctor_entries_missing)
+    };
+    let (why, fix) = (msg!(doctor_entries_missing_why), see(manual::COUNTER_GAPS));
+    (counter.own_entries_missing || counter.entries_missing)
+        .then(|| Finding::warning("COUNTER_GAPS", what, why, fix))
 }
 
 pub(super) fn old_policy() -> Finding {

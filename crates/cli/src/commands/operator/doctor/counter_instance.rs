@@ -79,6 +79,11 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
         Database::Counter.check(checks, findings);
     }
     findings.extend(recovery(health));
+    if !health.gaps.is_empty() {
+        let what = msg!(doctor_instance_gaps, members = health.gaps.join(", "));
+        let (why, fix) = (msg!(doctor_entries_missing_why), see(manual::COUNTER_GAPS));
+        findings.push(Finding::warning("COUNTER_GAPS", what, why, fix));
+    }
     findings.extend((!health.has_supported_policy).then(old_policy));
     findings.push(groups(health.groups));
     for (member, used) in &health.used {
@@ -105,6 +110,30 @@ fn recovery(health: &Health) -> Option<Finding> {
         ));
     }
     let what = msg!(doctor_instance_awaited, members = health.awaited.join(", "));
-    let (why, fix) = (msg!(doctor_instance_awaited_why), msg!(doctor_instance_awaited_fix));
+    let (why, fix) = (msg!(doctor_entries_missing_why), msg!(doctor_instance_awaited_fix));
     (!health.awaited.is_empty()).then(|| Finding::warning("COUNTER_RECOVERY", what, why, fix))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    #[test]
+    fn a_gap_is_reported_although_nobody_is_awaited() {
+        let health = Health {
+            database: None,
+            has_supported_policy: true,
+            groups: 5,
+            used: BTreeMap::new(),
+            schema: 2,
+            recovering_until: None,
+            awaited: Vec::new(),
+            gaps: vec!["acme".to_owned()],
+        };
+        let mut findings = Vec::new();
+        check_health(&health, &Limits::default(), &mut findings);
+        assert!(findings.iter().any(|it| it.check == "COUNTER_GAPS"));
+    }
 }

@@ -36,9 +36,16 @@ pub(super) async fn check(
         ));
     }
     // A node of release 0.3.0 reports neither its configured counter nor the history.
-    if status.configured_counter.is_some()
-        && status.counter.iter().any(|it| it.problem.is_empty() && !it.keeps_history)
-    {
+    let usable = status.counter.as_ref().filter(|it| it.problem.is_empty());
+    if usable.is_some() && status.configured_counter.is_none() {
+        let (what, why) = (msg!(doctor_counter_old_node), msg!(doctor_counter_old_node_why));
+        findings.push(Finding::note(
+            "COUNTER_OLD_NODE",
+            what,
+            why,
+            msg!(doctor_counter_old_node_fix),
+        ));
+    } else if usable.is_some_and(|it| !it.keeps_history) {
         let (what, why) =
             (msg!(doctor_counter_cannot_recover), msg!(doctor_counter_cannot_recover_why));
         findings.push(Finding::note(

@@ -1,0 +1,73 @@
+//! The leader's timing and interrupted updates, without a counter.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+
+use interlock_record::{Signer, SigningKey};
+use interlock_store::Store;
+use tokio::time::timeout;
+
+use super::*;
+use crate::config::CounterConfig;
+use crate::counter::{Counter, CounterKey};
+use crate::services::tests::StoppedNode;
+
+#[test]
+fn a_leader_waits_for_its_standbys_after_each_loss() {
+    let (mut awaited, mut now) = (AwaitedSince::default(), Instant::now());
+    for (is_awaited, is_lost, expected) in [
+        (true, false, false),
+        (true, false, true),
+        (true, true, false),
+        (true, false, true),
+        (false, false, false),
+    ] {
+        now += POLL_EVERY;
+        awaited.follow(&Synced { is_lost, is_awaited, ..Synced::default() }, now);
+        assert_eq!(awaited.have_standbys_forwarded(now), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
+    let stopped = StoppedNode::new(store, directory.path());
+    let handles = stopped.handles.clone();
+    let config = CounterConfig {
+        addresses: Vec::new(),
+        public_key: Signer::public(&SigningKey::from_seed([1; 32])),
+        key: directory.path().join("counter.key"),
+        wait_for_charter: false,
+        timeout: None,
+        review_people: None,
+        review_defaulted: None,
+    };
+    let counter = Counter::new(config, CounterKey::new(&[2; 32]));
+    let copies = CopyWriter { counter: &counter, node: &handles.read, writer: &handles.writer };
+    let has_read = Arc::new(AtomicBool::new(false));
+    let increment = || {
+        let has_read = has_read.clone();
+        Box::pin(copies.update(move |draft| {
+            has_read.store(true, Relaxed);
+            let mut cursor = draft.get::<Mark>(CopyKey::Cursor.prefix())?.unwrap_or_default();
+            cursor.number += 1;
+            draft.put(CopyKey::Cursor.prefix(), &cursor);
+            Ok(cursor.number)
+        }))
+    };
+    // The paused clock stands still while an update reads the store.
+    let patience = Duration::from_millis(1);
+    let mut first = increment();
+    while !has_read.load(Relaxed) {
+        timeout(patience, &mut first).await.expect_err("the writer has not started");
+    }
+    drop(first);
+    let mut second = increment();
+    timeout(patience, &mut second).await.expect_err("the writer has not started");
+    tokio::time::resume();
+    stopped.write();
+    assert_eq!(second.await.expect("it is committed"), 2);
+    handles.writer.shutdown().await;
+}

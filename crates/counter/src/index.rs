@@ -4,10 +4,11 @@
 use std::collections::BTreeMap;
 
 use interlock_wire::counter::{Entry, LinkRow, SubjectRow};
-use interlock_wire::v1::{ActivityKind, DisputeGround, IdType, Outcome, WithdrawCause};
+use interlock_wire::v1::{ActivityKind, IdType};
 use prost::Message as _;
 
 use crate::retention;
+use crate::stolen::is_stolen;
 use crate::store::Range;
 
 /// The length of a pseudonym or an entry's id.
@@ -128,16 +129,6 @@ fn uses<'a>(link: &'a Entry, row: &'a SubjectRow) -> impl Iterator<Item = &'a En
         .filter(move |it| it.is_true(now) || (keeps_stolen && is_stolen(it)))
 }
 
-/// Whether its lender has agreed that somebody else made an application in this person's name.
-fn is_stolen(application: &Entry) -> bool {
-    // The upheld NOT_MINE dispute of a flag closes the application with the same case number.
-    let is_conceded = application.cause() == WithdrawCause::DisputeUpheld;
-    application.dispute.as_ref().map_or(is_conceded, |dispute| {
-        let is_upheld = dispute.outcome() == Outcome::Upheld && !application.is_retracted();
-        dispute.ground() == DisputeGround::NotMine && (is_upheld || is_conceded)
-    })
-}
-
 /// `None` unless the entry is a link that counts.
 fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
     let time_of = |it: &Entry| if link.is_added { link.observed_at } else { it.observed_at };
@@ -162,6 +153,7 @@ fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
 #[cfg(test)]
 mod tests {
     use interlock_wire::counter::LoanDefault;
+    use interlock_wire::v1::WithdrawCause;
 
     use super::*;
 
@@ -186,6 +178,8 @@ mod tests {
             let mut row = ring_member(layout);
             assert_eq!(prefixes(&row), defaulted);
             row.entries[0].set_cause(WithdrawCause::DisputeUpheld);
+            assert_eq!(prefixes(&row), "e");
+            row.entries[0].is_disowned = true;
             assert_eq!(prefixes(&row), stolen);
         }
     }

@@ -23,6 +23,7 @@ mod recovery;
 pub mod report;
 mod retention;
 mod server;
+mod stolen;
 mod store;
 mod sweeper;
 mod tombstones;

@@ -148,3 +148,61 @@ fn require(is_valid: bool, expected: &str) -> Checked {
         Err(Status::invalid_argument(format!("the counter expected {expected}")))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::counter::{EntryCopy, Put, Tombstone};
+    use prost::Message as _;
+
+    use super::*;
+
+    /// Both operations that take copies must agree.
+    fn is_accepted(held: Copies) -> bool {
+        let put = Operation::Put(Put { held: Some(held.clone()), ..Put::default() });
+        let [put, resend] = [put, Operation::Resend(held)].map(|it| operation(&it, "acme").is_ok());
+        assert_eq!(put, resend);
+        put
+    }
+
+    #[test]
+    fn a_call_takes_a_limited_number_of_valid_tombstones() {
+        for (count, id_bytes, at, expected) in [
+            (MAX_TOMBSTONES, HASH_BYTES, 0, true),
+            (MAX_TOMBSTONES + 1, HASH_BYTES, 0, false),
+            (1, HASH_BYTES - 1, 0, false),
+            (1, HASH_BYTES, -1, false),
+        ] {
+            let tombstones = vec![Tombstone { id: vec![1; id_bytes], at, bars_loan: false }; count];
+            assert_eq!(is_accepted(Copies { entries: Vec::new(), tombstones }), expected);
+        }
+    }
+
+    #[test]
+    fn a_copy_without_a_proof_must_be_well_formed() {
+        let accepts = |subject_bytes: usize, entry: Vec<u8>| {
+            let copy = EntryCopy { subject: vec![1; subject_bytes], entry, proof: Vec::new() };
+            is_accepted(Copies { entries: vec![copy], tombstones: Vec::new() })
+        };
+        let valid = || Entry {
+            id: vec![2; HASH_BYTES],
+            member: "acme".into(),
+            kind: ActivityKind::Granted.into(),
+            ..Entry::default()
+        };
+        assert!(accepts(HASH_BYTES, valid().encode_to_vec()));
+        assert!(!accepts(1, valid().encode_to_vec()) && !accepts(HASH_BYTES, vec![0xff]));
+        for entry in [
+            Entry { member: "bolt".into(), ..valid() },
+            Entry { id: vec![2], ..valid() },
+            Entry { documents: vec![vec![3]], ..valid() },
+            Entry { joined: vec![vec![3]], ..valid() },
+            Entry { kind: 0, ..valid() },
+            Entry { linked: vec![3; HASH_BYTES], ..valid() },
+            Entry { observed_at: i64::MAX, ..valid() },
+            Entry { changed_at: i64::MAX, ..valid() },
+            Entry { defaulted_at: Some(i64::MAX), ..valid() },
+        ] {
+            assert!(!accepts(HASH_BYTES, entry.encode_to_vec()), "{entry:?}");
+        }
+    }
+}

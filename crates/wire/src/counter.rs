@@ -101,7 +101,8 @@ impl Entry {
 
     /// Whether closing it for this cause changes anything.
     pub fn is_closed_by(&self, cause: WithdrawCause) -> bool {
-        self.closed_at.is_none() || (cause.retracts() && !self.is_retracted())
+        let ends_device_use = self.is_disowned && cause != WithdrawCause::DisputeUpheld;
+        self.closed_at.is_none() || (cause.retracts() && (!self.is_retracted() || ends_device_use))
     }
 
     /// Whether the undo of an import removes it.

@@ -4,6 +4,8 @@ use interlock_record::{StatementId, hex};
 use interlock_wire::v1::{self, Outcome};
 use serde_json::json;
 
+use super::erasures::assert_withdrawn_from_feeds;
+use super::losses::erase;
 use super::naming::counts_partial;
 use super::{
     Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
@@ -73,6 +75,10 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
         assert_eq!(counts(bolt, who).await.1, loans, "person {who}");
     }
     acme.ask(&format!("erase {} --ground LAW", hex(&answer.activity))).success();
+    erase(acme, 2, "CONSENT_WITHDRAWN").await;
+    assert!(report(acme, 2, "CURRENT").to_string().contains("LOAN_ERASED"));
+    assert_withdrawn_from_feeds(acme, 1, "A-1").await;
+    assert_withdrawn_from_feeds(acme, 2, "L-2").await;
     assert_eq!(acme.ask("activity switch").success()["skipped"], 8);
     counts_partial(acme, false).await;
 }
@@ -124,6 +130,12 @@ async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed()
     assert_eq!(moved, json!({ "applications": 0, "loans": 520, "disputes": 0, "skipped": 0 }));
     acme.ask(&format!("flag withdraw {} --cause ERROR", hex(&first))).success();
     assert_eq!([counts(acme, 0).await.1, counts(acme, 519).await.1], [0, 1]);
+    // The dispute shows the entry's id, and ends with both of its copies.
+    about(acme, 518, "activity dispute");
+    let (counted, published) = queues(acme).await;
+    assert_eq!((counted.len(), published.len()), (1, 1));
+    acme.ask(&format!("erase {} --ground LAW", hex(&counted[0].flag))).success();
+    assert_eq!(open_disputes(acme).await, []);
     let request = v1::MoveActivityRequest { page_token: "1/x/0".into() };
     let refused = acme.activities().await.move_activity(request).await.expect_err("a wrong token");
     assert_eq!(refused.code(), tonic::Code::InvalidArgument);
@@ -149,8 +161,10 @@ async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_en
     resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld).await.expect("it is open");
     assert_eq!(counts(acme, 1).await.1, 0);
     assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
-    crate::eventually("no move is awaited", async || {
-        (!acme.status().await.awaits_activity_move).then_some(()).ok_or_else(String::new)
-    })
-    .await;
+    assert!(acme.status().await.awaits_activity_move);
+    rig.connect(rig.node(1), 1);
+    rig.consortium.nodes[1].restart().await;
+    for node in &rig.consortium.nodes {
+        counts_partial(node, true).await;
+    }
 }

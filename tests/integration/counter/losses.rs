@@ -44,7 +44,7 @@ async fn heals(node: &Node, expected: &[(u32, u32)]) {
 }
 
 /// Erases the person's loan. Recording it again returns its id.
-async fn erase(node: &Node, who: usize, ground: &str) {
+pub(super) async fn erase(node: &Node, who: usize, ground: &str) {
     let loan = v1::ActivityDraft {
         subject: Some(document(who)),
         kind: v1::ActivityKind::Granted.into(),
@@ -137,28 +137,6 @@ async fn a_restored_node_does_no_harm_and_still_resends_its_reported_loans() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_loan_erased_for_withdrawn_consent_stays_unshared_until_a_correction() {
-    let rig = Rig::new(found(2), Backing::Memory).run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
-    let record = |who: usize| {
-        about(acme, who, &format!("activity record --kind GRANTED --case-ref L-{who}"))
-    };
-    report(acme, 1, "CURRENT");
-    record(2);
-    for who in [1, 2] {
-        erase(acme, who, "CONSENT_WITHDRAWN").await;
-        let now = now();
-        about(acme, who, &format!("loan report L-{who} --as-of {now} --status CURRENT"));
-        assert!(report(acme, who, "CURRENT").to_string().contains("not counted"));
-        record(who);
-        assert_eq!(counts(bolt, who).await.1, 0);
-        report(acme, who, "CURRENT --correction");
-        assert!(!report(acme, who, "CURRENT").to_string().contains("not counted"));
-        assert_eq!(counts(bolt, who).await.1, 1);
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_new_signing_key_renews_the_copies_and_rejected_ones_are_not_confirmed() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     about(rig.node(0), 1, "activity record --kind GRANTED --case-ref L-1");
@@ -196,7 +174,7 @@ async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_nod
     let mut rig = Rig::new(found(2), Backing::Memory).run().await;
     report(rig.node(0), 1, "CURRENT");
     let (backup, dump) = (back_up(rig.node(0), "backup"), database(&rig).dump());
-    // The backup does not know the second loan, so only the counter can bar it.
+    // The backup does not know the second loan, so only its tombstone can bar it.
     for who in [1, 2] {
         erase(rig.node(0), who, "CONSENT_WITHDRAWN").await;
     }
@@ -211,8 +189,8 @@ async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_nod
     acme.signs().await;
     has_copied(acme).await;
     assert!(report(acme, 1, "CURRENT").to_string().contains("not counted"));
+    assert!(report(acme, 2, "CURRENT").to_string().contains("LOAN_ERASED"));
     about(acme, 2, "activity record --kind GRANTED --case-ref L-2");
-    report(acme, 2, "CURRENT");
     for who in [1, 2] {
         assert_eq!(counts(acme, who).await.1, 0);
         report(acme, who, "CURRENT --correction");
@@ -221,28 +199,6 @@ async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_nod
         about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
         report(acme, who, "CURRENT");
         assert_eq!(counts(acme, who).await.1, 1);
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_loan_deleted_before_history_is_barred_only_if_it_is_erased_again() {
-    let mut rig = Rig::new(found(1), Backing::Memory);
-    rig.options.limits.history = false;
-    let mut rig = rig.run().await;
-    for who in [1, 2] {
-        report(rig.node(0), who, "CURRENT");
-    }
-    // This leaves what any erasure left under 0.3.0.
-    erase(rig.node(0), 1, "OTHER").await;
-    about(rig.node(0), 2, "activity close --case-ref L-2 --cause ERROR");
-    rig.stop_counter().await;
-    rig.options.limits.history = true;
-    rig.start_counter().await;
-    has_copied(rig.node(0)).await;
-    erase(rig.node(0), 1, "CONSENT_WITHDRAWN").await;
-    for (who, loans) in [(1, 0), (2, 1)] {
-        report(rig.node(0), who, "CURRENT");
-        assert_eq!(counts(rig.node(0), who).await.1, loans);
     }
 }
 

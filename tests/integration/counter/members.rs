@@ -155,6 +155,7 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
     let put = |actions: Vec<Action>| {
         Operation::Put(Put {
             held: None,
+            position: None,
             updates: actions
                 .into_iter()
                 .map(|it| Update { id: id.clone(), action: Some(it) })

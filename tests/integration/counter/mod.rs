@@ -1,6 +1,7 @@
 //! Real nodes with a counter. Each test of the suite runs on both stores.
 
 mod checks;
+mod erasures;
 mod faults;
 mod from_feeds;
 mod gaps;

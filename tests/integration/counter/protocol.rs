@@ -1,5 +1,7 @@
 //! The counter's side of a recovery, mostly called without nodes.
 
+mod rechecks;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -59,7 +61,11 @@ fn check(who: u16, case: u16) -> Operation {
 }
 
 fn put(case: u16, action: Action, held: Option<Copies>) -> Operation {
-    Operation::Put(Put { updates: vec![Update { id: hash(case), action: Some(action) }], held })
+    Operation::Put(Put {
+        updates: vec![Update { id: hash(case), action: Some(action) }],
+        held,
+        position: None,
+    })
 }
 
 fn resend(response: &CallResponse) -> Operation {
@@ -285,7 +291,7 @@ async fn large_copies_and_changes_come_in_pages(backing: Backing) {
     for cases in [0..150, 150..300] {
         let actions = cases.map(|it| Action::Record(draft(it, it, ActivityKind::Granted)));
         let updates = actions.map(|it| Update { id: Vec::new(), action: Some(it) }).collect();
-        acme.call(Operation::Put(Put { updates, held: None })).await;
+        acme.call(Operation::Put(Put { updates, ..Put::default() })).await;
     }
     assert!(acme.try_call(erase(6_000..6_001)).await.is_err(), "tombstones are charged");
 
@@ -322,6 +328,10 @@ async fn a_copy_needs_its_owner_and_its_proof_unless_the_key_was_lost() {
             (acme.call(resend(&lost)).await.rejected, acme.entries(1).await.len()),
             expected
         );
+        let mut malformed = lost.copies.clone().expect("it has copies");
+        malformed.entries[0].subject.pop();
+        let refused = acme.try_call(Operation::Resend(malformed)).await.err().map(|it| it.code());
+        assert!(!accepts || refused == Some(Code::InvalidArgument), "{refused:?}");
         let bolt = Caller::connect(&rig, 1).await;
         assert!(bolt.try_call(resend(&lost)).await.is_err() && bolt.entries(1).await.is_empty());
     }

@@ -126,6 +126,16 @@ async fn answer_all(node: &Node, outcome: Outcome) {
     }
 }
 
+/// Flags a person's application, and upholds a `NOT_MINE` dispute of that flag.
+async fn disown_flag(node: &Node, who: usize) {
+    about(node, who, &format!("loan report A-{who} --as-of {} --status {WRITTEN_OFF}", now()));
+    let explained = about(node, who, "explain");
+    let flag = explained["flags"][0]["statement"].as_str().expect("a flag");
+    node.ask(&format!("dispute open {flag} --ground NOT_MINE")).success();
+    answer_all(node, Outcome::Upheld).await;
+    all_sent(node).await;
+}
+
 async fn a_thiefs_device_keeps_one_use_per_victim(backing: Backing) {
     let rig = Rig::new(found(2), backing).run().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
@@ -141,7 +151,10 @@ async fn a_thiefs_device_keeps_one_use_per_victim(backing: Backing) {
     }
     answer_all(acme, Outcome::Upheld).await;
     answer_all(bolt, Outcome::Upheld).await;
-    about(bolt, 5, "activity close --case-ref A-5 --cause DISPUTE_UPHELD");
+    disown_flag(bolt, 5).await;
+    check(bolt, 11, &DEVICE).await;
+    // Nobody has claimed that this identity was stolen.
+    about(bolt, 11, "activity close --case-ref A-11 --cause DISPUTE_UPHELD");
     let next = check(acme, 0, &DEVICE).await;
     assert_eq!((next.apply(), windows(&next)[3]), (Measure::Review, Some((10, 2, 0))));
     assert_eq!(windows(&check(acme, 0, &PHONE).await)[3], Some((5, 1, 0)));
@@ -163,6 +176,8 @@ async fn a_thiefs_device_keeps_one_use_per_victim(backing: Backing) {
     let link = open_disputes(bolt).await.into_iter().find(|it| it.case_ref == "A-4");
     resolve(bolt, &link.expect("it is disputed").flag, Outcome::Upheld).await.expect("it is open");
     assert_eq!(users(acme).await, Some((5, 2, 0)));
+    about(bolt, 5, "activity close --case-ref A-5 --cause ERROR");
+    assert_eq!(users(acme).await, Some((4, 2, 0)));
 }
 
 async fn write_off(node: &Node, people: std::ops::Range<usize>) {

@@ -136,7 +136,8 @@ async fn a_phone_counts_for_thirty_days_and_a_link_lasts_for_180(backing: Backin
     if let Some((postgres, _)) = &rig.postgres {
         rig.wait_days(1_200);
         eventually("the database is empty", async || {
-            let rows = "SELECT count(*) FROM (SELECT FROM counter_subjects UNION ALL SELECT FROM counter_index UNION ALL SELECT FROM counter_log) AS it";
+            // The position of each member's outbox stays.
+            let rows = "SELECT count(*) FROM (SELECT FROM counter_subjects UNION ALL SELECT FROM counter_index WHERE position('q' IN key) <> 1 UNION ALL SELECT FROM counter_log) AS it";
             let count = postgres.sql(super::DATABASE, rows).expect("it answers");
             if count.trim() == "0" { Ok(()) } else { Err(count) }
         }).await;

@@ -42,6 +42,11 @@ impl Call {
                 }
             });
         }
+        let repeats = if same.is_empty() {
+            Vec::new()
+        } else {
+            self.repeats(check, (&subject, &application), rows)
+        };
         let is_recovering = rows.recovering_until().is_some();
         let is_partial = rows.is_partial();
         let answer = Answer { is_recovering, is_partial, ..rows.answer(person, &check.shared) };
@@ -54,8 +59,9 @@ impl Call {
                 .sort_by_key(|it| (it.id == application.id, it.answer.as_ref().map(|it| it.at)));
             for (age, entry) in answered.into_iter().rev().enumerate() {
                 if entry.id == application.id {
-                    let exempt = exempt.clone().collect();
-                    entry.answer = Some(Answer { attributes: None, exempt, ..answer.clone() });
+                    let (exempt, repeats) = (exempt.clone().collect(), repeats.clone());
+                    entry.answer =
+                        Some(Answer { attributes: None, exempt, repeats, ..answer.clone() });
                 } else if age >= MAX_ANSWERS || entry.answer.iter().any(|it| it.at >= answer.at) {
                     entry.answer = None;
                 }
@@ -75,7 +81,7 @@ impl Call {
 }
 
 /// Notes that an application has named a phone, card or device.
-fn link(
+pub(super) fn link(
     entries: &mut Vec<Entry>,
     (subject, application): (&[u8], &Entry),
     identifier: &Identifier,

@@ -5,7 +5,9 @@ mod check;
 mod copy;
 mod dispute;
 mod list;
+mod position;
 mod put;
+mod recheck;
 mod restore;
 
 use std::collections::BTreeSet;
@@ -22,7 +24,7 @@ use interlock_wire::counter::{
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
-use self::restore::Held;
+use self::restore::HeldCopies;
 use crate::index;
 use crate::options::Options;
 use crate::store::{Pseudonym, Query, Question, SHARED_SUFFIX};
@@ -44,7 +46,7 @@ pub(crate) struct Call {
     pub charters: (Vec<u8>, usize),
     pub operation: Operation,
     /// The copies that were taken out of `operation`.
-    held: Held,
+    held: HeldCopies,
 }
 
 /// An entry, and the pseudonym that it is stored under.
@@ -60,7 +62,7 @@ impl Call {
         let held = match &mut operation {
             Operation::Put(put) => put.held.take().unwrap_or_default().into(),
             Operation::Resend(copies) => std::mem::take(copies).into(),
-            _ => Held::default(),
+            _ => HeldCopies::default(),
         };
         let Options { limits, key_check, .. } = options;
         Self {
@@ -92,6 +94,7 @@ impl Call {
             }
             Operation::Read(person) => want_person(Some(person)),
             Operation::Put(put) => {
+                query.ranges.extend(put.updates.is_empty().then(|| self.position_row()));
                 put.updates.iter().for_each(|it| self.want_update(it, rows, query));
             }
             Operation::Get(get) => self.want_entries(&get.ids, rows, query),
@@ -120,7 +123,10 @@ impl Call {
             Operation::Check(check) => self.check(check, rows, &mut response)?,
             Operation::Dispute(dispute) => self.dispute(dispute, rows, &mut response)?,
             Operation::Read(person) => self.read(&person.identifiers, rows, &mut response),
-            Operation::Put(put) => self.apply_updates(&put.updates, rows)?,
+            Operation::Put(put) => {
+                self.apply_updates(&put.updates, rows)?;
+                response.position = self.follow_outbox(put, rows);
+            }
             Operation::Get(get) => {
                 response.entries.extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
             }

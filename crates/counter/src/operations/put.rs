@@ -10,7 +10,7 @@ use interlock_wire::counter::{
     CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, MAX_EARLIER_DISPUTES,
     Tombstone, Undo, Update,
 };
-use interlock_wire::v1::{ActivityKind, WithdrawCause};
+use interlock_wire::v1::{ActivityKind, DisputeGround, WithdrawCause};
 
 use super::{Call, list, owned};
 use crate::retention::is_persons;
@@ -46,6 +46,9 @@ impl Call {
     pub(super) fn update(&self, update: &Update, rows: &mut Transaction) {
         let is_trustee = rows.consortium.charters.is_trustee_feed(self.feed);
         let (id, now) = (from_ref(&update.id), rows.now);
+        if update.action == Some(Action::Dispute(DisputeGround::NotMine.into())) {
+            self.change(id, rows, crate::stolen::note_ground);
+        }
         match &update.action {
             Some(Action::Close(cause)) => {
                 self.change(id, rows, |it| close(it, (*cause).try_into().unwrap_or_default(), now));
@@ -80,7 +83,7 @@ impl Call {
                     }
                 }
             }
-            Some(Action::Record(draft)) if !self.is_barred(draft, rows) => {
+            Some(Action::Record(draft)) if self.barred_since(draft, rows).is_none() => {
                 // An application's documents decide who counts as one person, so only a logged check sets them.
                 let documents = if draft.kind() == ActivityKind::Applied {
                     Vec::new()
@@ -113,6 +116,7 @@ impl Call {
             known.unwrap_or_else(|| (draft.subject.clone(), self.new_entry(draft, rows.now)));
         if let Some((subject, replaced)) = same.iter().find(|it| !is_known && it.1.id == entry.id) {
             entry.earlier_disputes = latest_disputes(replaced);
+            entry.generation = replaced.generation.saturating_add(1);
             if !replaced.is_true(rows.now) {
                 rows.update(subject, |row| {
                     for link in row.entries.iter_mut().filter(|it| it.member == replaced.member) {
@@ -156,7 +160,8 @@ impl Call {
         });
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
         let is_shared = !draft.subject.is_empty() && loan.has_run;
-        if known.is_empty() && is_shared && (loan.is_correction || !self.is_barred(draft, rows)) {
+        let lifts_bar = |since: i64| loan.is_correction && loan.as_of > since;
+        if known.is_empty() && is_shared && self.barred_since(draft, rows).is_none_or(lifts_bar) {
             known.push((draft.subject.clone(), self.new_entry(draft, now)));
         }
         for (mut subject, mut entry) in known {
@@ -194,9 +199,9 @@ impl Call {
         others.collect::<BTreeSet<_>>().into_iter().collect()
     }
 
-    fn is_barred(&self, draft: &Draft, rows: &Transaction) -> bool {
+    fn barred_since(&self, draft: &Draft, rows: &Transaction) -> Option<i64> {
         let left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
-        Tombstone::is_barred(left) && self.find(&draft.ids, rows).next().is_none()
+        Tombstone::barred_since(left).filter(|_| self.find(&draft.ids, rows).next().is_none())
     }
 
     fn change(&self, ids: &[Vec<u8>], rows: &mut Transaction, change: impl Fn(&mut Entry)) {
@@ -276,6 +281,7 @@ fn latest_disputes(entry: &Entry) -> Vec<EntryDispute> {
 }
 
 fn close(entry: &mut Entry, cause: WithdrawCause, now: i64) {
+    crate::stolen::note_close(entry, cause, now);
     if entry.is_closed_by(cause) {
         entry.set_cause(cause);
         entry.closed_at.get_or_insert(now);

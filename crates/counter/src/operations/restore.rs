@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::slice::from_ref;
 
 use interlock_record::Span;
-use interlock_wire::counter::{Copies, Entry, EntryDispute, Tombstone};
+use interlock_wire::counter::{Copies, Entry, EntryDispute, Expiry, Tombstone};
 use interlock_wire::v1::WithdrawCause;
 
+use super::recheck::EntriesById;
 use super::{Call, owned};
 use crate::store::{Pseudonym, Query};
 use crate::tombstones;
@@ -18,12 +19,12 @@ const MAX_AHEAD: i64 = Span::from_days(1).micros();
 
 /// The verified copies and the tombstones that a call brings.
 #[derive(Default)]
-pub(crate) struct Held {
+pub(crate) struct HeldCopies {
     entries: BTreeMap<Pseudonym, Vec<Entry>>,
     tombstones: Vec<Tombstone>,
 }
 
-impl From<Copies> for Held {
+impl From<Copies> for HeldCopies {
     fn from(Copies { entries: copies, tombstones }: Copies) -> Self {
         let mut entries = BTreeMap::<_, Vec<Entry>>::new();
         for copy in copies {
@@ -34,7 +35,7 @@ impl From<Copies> for Held {
     }
 }
 
-impl Held {
+impl HeldCopies {
     pub(super) fn ids(&self) -> BTreeSet<&Vec<u8>> {
         self.entries.values().flatten().map(|it| &it.id).collect()
     }
@@ -85,17 +86,29 @@ impl Call {
 
     /// One update takes all of a subject's copies, because links and applications keep each other.
     fn merge(&self, subject: &[u8], copies: &[Entry], rows: &mut Transaction) {
-        let by_id = |rows: &Transaction| -> BTreeMap<Vec<u8>, Entry> {
+        let by_id = |rows: &Transaction| -> EntriesById {
             self.entries_under(subject, rows).map(|it| (it.id.clone(), it.clone())).collect()
         };
         rows.touched.shown.extend(copies.iter().map(|it| (it.id.clone(), subject.to_vec())));
         let before = by_id(rows);
-        let mut merged = BTreeMap::<Vec<u8>, Entry>::new();
-        for entry in before.values().chain(copies) {
-            let Some(mut entry) = self.survivor(entry, rows) else { continue };
-            if let Some(known) = merged.get(&entry.id) {
-                entry = known.merged(&entry);
+        let mut merged = EntriesById::new();
+        // The links of a case that was recorded again must not extend the life of its predecessor.
+        let (stored, sent) = (Expiry::new(before.values()), Expiry::new(copies));
+        let is_replaced = |old: &Entry, expires_at: i64| {
+            let mut all = before.values().chain(copies);
+            expires_at <= rows.now
+                && all.any(|it| {
+                    it.id == old.id
+                        && it.recorded_at >= expires_at
+                        && it.created_at > old.created_at
+                })
+        };
+        let stored = before.values().filter(|it| !is_replaced(it, stored.of(it)));
+        for entry in stored.chain(copies.iter().filter(|it| !is_replaced(it, sent.of(it)))) {
+            if rows.tombstone(self.member(), &entry.id).is_some_and(|it| it.deletes(entry)) {
+                continue;
             }
+            let entry = merged.get(&entry.id).map_or_else(|| entry.clone(), |it| it.merged(entry));
             merged.insert(entry.id.clone(), with_dispute_subjects(entry, subject));
         }
         if merged == before {
@@ -117,29 +130,7 @@ impl Call {
             rows.touched.changed.insert((entry.member.clone(), entry.id.clone()), subject.to_vec());
             *rows.restored.entry(self.feed.member).or_default() += 1;
         }
-    }
-
-    /// What its tombstone leaves of an entry. A check that found a deleted application in a restored
-    /// database would otherwise have recorded the case again.
-    fn survivor(&self, entry: &Entry, rows: &Transaction) -> Option<Entry> {
-        let Some(tombstone) =
-            rows.tombstone(self.member(), &entry.id).filter(|it| it.deletes(entry))
-        else {
-            return Some(entry.clone());
-        };
-        let checked_at = entry.answer.as_ref().map(|it| it.at).filter(|at| *at > tombstone.at)?;
-        let closed_at = entry.closed_at.filter(|at| *at >= checked_at);
-        Some(Entry {
-            recorded_at: checked_at,
-            observed_at: checked_at,
-            created_at: checked_at,
-            changed_at: entry.changed_at.max(checked_at),
-            closed_at,
-            cause: closed_at.map_or(0, |_| entry.cause),
-            dispute: entry.dispute.clone().filter(|it| it.since >= checked_at),
-            earlier_disputes: Vec::new(),
-            ..entry.clone()
-        })
+        self.apply_checks_again(subject, &before, rows);
     }
 
     /// Opens a dispute from the feeds on the caller's entry, with no more time than a new one would get.

@@ -32,7 +32,7 @@ pub use customers::{
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use effects::{AuditLinkRow, EffectLimit, EffectRow};
-pub use entry_copies::{CopyChanges, CopyKey};
+pub use entry_copies::{CopyChanges, CopyKey, ErasedLoan};
 pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };

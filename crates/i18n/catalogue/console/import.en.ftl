@@ -553,6 +553,7 @@ ui_import_cause =
         [NOTHING_CORRECTED] This correction matches no report, and is stored as a new one. Check the date of the list.
         [NO_LOAN_TO_CORRECT] This correction matches no report, and is stored as the loan's first. Check the loan number.
         [NOT_A_REPAYMENT] A trustee can only report that a loan is settled or no longer overdue.
+        [LOAN_ERASED] The loan is not shared, because it was erased at the counter, for withdrawn consent or on another ground.
         [REPAYMENT_UNMATCHED] No flag is withdrawn, because this borrower has none with this loan number.
         [BEFORE_RESTORE] Not flagged: this report dates from before the node lost data, and may have been corrected or erased since. If the arrears are true, mark the list as a correction, or use today's list.
         [RECALL_INCOMPLETE] This node has lost data since, so the recall may miss loan flags that waited for the quota and were sent after its period. Recall by rule version alone, or correct those loans.

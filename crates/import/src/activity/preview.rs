@@ -119,7 +119,8 @@ impl Plan {
             }
             (None, ActivityState::Ended) => {
                 self.changes.known += 1;
-                self.set(id, RowOutcome::Skipped, STAYS_ENDED);
+                let why = if preview.why.is_empty() { STAYS_ENDED } else { preview.why.as_str() };
+                self.set(id, RowOutcome::Skipped, why);
             }
             (Some(_), ActivityState::Open) => self.changes.closed += 1,
             (Some(WithdrawCause::Error), _) if preview.history => self.changes.closed += 1,

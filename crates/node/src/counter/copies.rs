@@ -99,6 +99,7 @@ impl<'a> CopyDraft<'a> {
 
     fn add_to_row(&mut self, subject: &[u8], copies: &[EntryCopy]) -> Result<(), LedgerError> {
         let (mut row, mut is_changed) = (self.row(subject)?, false);
+        let expiry = Expiry::new(row.iter().map(|it| &it.0));
         for copy in copies {
             let Some(new) = copy.read() else { continue };
             let mut same = row.iter().filter(|(old, _)| old.id == new.id);
@@ -118,7 +119,9 @@ impl<'a> CopyDraft<'a> {
                 // A correction has removed a stranger's document.
                 self.changes.purged.push(CopyKey::Entries.of(subject));
             }
-            row.retain(|(old, _)| old.id != new.id || !new.covers(old));
+            let had_expired =
+                |old: &Entry| old.created_at < new.created_at && expiry.of(old) <= new.recorded_at;
+            row.retain(|(old, _)| old.id != new.id || !(had_expired(old) || new.covers(old)));
             row.push((new, copy.clone()));
             is_changed = true;
         }
@@ -250,12 +253,12 @@ impl<'a> CopyDraft<'a> {
         Ok(stored)
     }
 
-    fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>, LedgerError> {
+    pub(super) fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>, LedgerError> {
         let stored = self.get::<Tombstone>(&CopyKey::Tombstone.of(id))?;
         Ok(stored.map(|it| Tombstone { id: id.to_vec(), ..it }))
     }
 
-    fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    pub(super) fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         self.get(&CopyKey::Subject.of(id))
     }
 

@@ -56,7 +56,9 @@ impl CopyBuffer {
         updates: &[Update],
     ) -> Result<Vec<Put>, LedgerError> {
         let parts = self.split(ledger, updates, named_ids)?.into_iter();
-        Ok(parts.map(|(part, held)| Put { updates: part.to_vec(), held: Some(held) }).collect())
+        Ok(parts
+            .map(|(part, held)| Put { updates: part.to_vec(), held: Some(held), position: None })
+            .collect())
     }
 
     /// Splits items into parts that each fit in a call, together with their copies.

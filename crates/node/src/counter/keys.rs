@@ -113,13 +113,18 @@ impl CounterKey {
 
     /// The entry for an activity in the feeds, under the tag that it has there.
     pub(crate) fn moved_draft(&self, member: MemberId, moved: &FeedActivity) -> Draft {
-        let (activity, unique) = (&moved.activity, format!("\0{}", moved.id));
+        let (activity, unique) = (&moved.activity, Self::unnumbered_case(moved.id));
         let case = activity.case_ref.as_deref().unwrap_or(&unique);
         let borrower = [IdentifierTags::of_tag(activity.subject, Some(activity.id_type))];
         Draft {
             ids: self.ids(member, activity.kind, case, moved.tags.iter().copied()),
             ..self.draft(member, activity, &borrower, &unique)
         }
+    }
+
+    /// What stands for the case number of an activity in the feeds that has none.
+    pub(crate) fn unnumbered_case(id: StatementId) -> String {
+        format!("\0{id}")
     }
 
     /// `None` if the entry is not this member's.

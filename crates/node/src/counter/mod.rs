@@ -3,6 +3,7 @@
 
 mod buffer;
 mod copies;
+mod erasures;
 mod held;
 mod keys;
 mod mode;
@@ -36,6 +37,7 @@ use tonic_types::StatusExt as _;
 
 use self::buffer::CopyBuffer;
 pub(crate) use self::buffer::{CopyWriter, forward_copies};
+pub(crate) use self::erasures::{NamedLoan, erased_at};
 pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 pub(crate) use self::outbox::{keep_connected, keep_in_step};

@@ -7,14 +7,14 @@ use std::time::Duration;
 use interlock_engine::ledger::rows::{
     DisputeRow, FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow,
 };
-use interlock_engine::ledger::{LedgerError, row};
+use interlock_engine::ledger::{Ledger, LedgerError, row};
 use interlock_engine::replica::{CountedLoan, EvidenceReader, Input, counter_disputes};
 use interlock_record::{Activity, ActivityKind, MemberId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    Draft, Entry, EntryDispute, Loan, MAX_BATCH, MAX_IDS, Put, Undo, Update,
+    Draft, Entry, EntryDispute, Loan, MAX_BATCH, MAX_IDS, OutboxPosition, Put, Undo, Update,
 };
 use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
@@ -71,8 +71,16 @@ pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHan
     let Some(counter) = &node.configured_counter else { return };
     let copies = CopyWriter { counter, node: &node, writer: &writer };
     let send = async {
+        let mut inherited = OutboxRow::read(&node.store).ok().filter(|it| it.sent < it.last);
         loop {
-            match Box::pin(counter.send_next(copies)).await {
+            let step = async {
+                if let Some(outbox) = inherited {
+                    Box::pin(counter.skip_delivered(outbox, copies)).await?;
+                    inherited = None;
+                }
+                counter.send_next(copies).await
+            };
+            match Box::pin(step).await {
                 Ok(true) => {}
                 Ok(false) => _ = timeout(SEND_EVERY, counter.has_work.notified()).await,
                 Err(error) => {
@@ -86,16 +94,11 @@ pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHan
         }
     };
     let copy = async {
+        let mut has_erased = false;
         loop {
             // `keep_connected` reports an outage.
             let _ = counter.copy_disputes(&node, &writer).await;
-            // Nothing can be moved to a counter without history: its members import their activity.
-            if node.awaits_activity_move()
-                && node.charters.now().counter().is_none()
-                && Box::pin(counter.keeps_history(&node)).await.is_ok_and(|keeps| !keeps)
-            {
-                let _ = writer.commit(Input::ActivityMoved).await;
-            }
+            has_erased = has_erased || Box::pin(copies.erase_returned_loans()).await.is_ok();
             sleep(POLL_EVERY).await;
         }
     };
@@ -177,6 +180,25 @@ impl Counter {
         })
     }
 
+    /// Removes the items from before this node's start that the counter has applied. If they are from a
+    /// backup, repeating them would undo what the member has done since.
+    async fn skip_delivered(
+        &self,
+        outbox: OutboxRow,
+        copies: CopyWriter<'_>,
+    ) -> Result<(), Status> {
+        let answer = self.call(copies.node, Operation::Put(Put::default())).await?;
+        let Some(position) = answer.position else { return Ok(()) };
+        let store = copies.node.store.clone();
+        let last = read_for_stream(move || last_delivered(outbox, position, &store)).await?;
+        if last > outbox.sent {
+            // Their copies may not have been stored.
+            copies.reconcile(Stage::Copy).await?;
+            copies.writer.commit(Input::SentToCounter(last)).await.map_err(|_| shutting_down())?;
+        }
+        Ok(())
+    }
+
     /// Sends the oldest items. Returns whether there were any.
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
         let (node, this, reader) = (copies.node, self.clone(), copies.node.clone());
@@ -212,6 +234,7 @@ impl Counter {
     fn next_batch(&self, node: &ReadContext) -> Result<(u64, Option<Batch>), LedgerError> {
         let (store, outbox) = (&node.store, OutboxRow::read(&node.store)?);
         let (mut last, mut updates, mut undo) = (outbox.sent, Vec::new(), None);
+        let mut position = None;
         while last < outbox.last && updates.len() < MAX_BATCH && undo.is_none() {
             last += 1;
             let item = row::<OutboxItem>(store, &OutboxItem::key(last))?.unwrap_or_default();
@@ -232,14 +255,24 @@ impl Counter {
                     id,
                     action: Some(Action::Close(v1::WithdrawCause::DisputeUpheld.into())),
                 }));
+                // The ground of that close lets a thief's device keep its use.
+                let action = Some(Action::Dispute(v1::DisputeGround::NotMine.into()));
+                let ids = self.key.ids(node.me, ActivityKind::Applied, number, stored(&item.tags));
+                updates.extend(ids.into_iter().map(|id| Update { id, action: action.clone() }));
             }
             if let Some(named) = &item.followed {
                 updates.extend(self.follow(node, named)?);
             }
             undo = item.undo.map(|id| ImportRow::find(store, id)).transpose()?.flatten();
+            if undo.is_none() {
+                position = Some(OutboxPosition { number: last, queued_at: item.queued_at });
+            }
         }
         let undo = undo.map(|it| undo_of(&it, store)).transpose()?;
-        let puts = self.buffer.puts(store, &updates)?;
+        let mut puts = self.buffer.puts(store, &updates)?;
+        if let Some(put) = puts.last_mut() {
+            put.position = position;
+        }
         Ok((last, (last > outbox.sent).then_some(Batch { puts, undo })))
     }
 
@@ -311,10 +344,47 @@ impl Counter {
     }
 }
 
+/// The last item up to the counter's position. One that was queued later only has a reused number.
+fn last_delivered(
+    outbox: OutboxRow,
+    position: OutboxPosition,
+    ledger: &dyn Ledger,
+) -> Result<u64, LedgerError> {
+    let mut last = outbox.sent;
+    while last < outbox.last.min(position.number)
+        && row::<OutboxItem>(ledger, &OutboxItem::key(last + 1))?
+            .is_some_and(|it| it.queued_at <= position.queued_at)
+    {
+        last += 1;
+    }
+    Ok(last)
+}
+
 const fn carries_dispute(update: &Update) -> bool {
     matches!(update.action, Some(Action::Carry(_)))
 }
 
 fn stored(tags: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {
     tags.iter().filter_map(|it| SubjectTag::from_slice(it))
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::ledger::{self, MemoryLedger};
+
+    use super::*;
+
+    #[test]
+    fn an_item_is_delivered_only_if_its_number_and_its_time_say_so() {
+        let empty = MemoryLedger::default();
+        let mut ledger = ledger::Draft::new(&empty);
+        for (number, queued_at) in (1..).zip([10, 10, 30, 30]) {
+            ledger.put(OutboxItem::key(number), &OutboxItem { queued_at, ..OutboxItem::default() });
+        }
+        let outbox = OutboxRow { last: 3, ..OutboxRow::default() };
+        for (number, queued_at, expected) in [(9, 5, 0), (1, 10, 1), (9, 20, 2), (9, 40, 3)] {
+            let last = last_delivered(outbox, OutboxPosition { number, queued_at }, &ledger);
+            assert_eq!(last.ok(), Some(expected));
+        }
+    }
 }

@@ -269,6 +269,7 @@ impl CopyWriter<'_> {
 
     async fn compare_loans(self, progress: Progress) -> Result<Vec<u8>, Status> {
         let (key, member) = (self.counter.key.clone(), self.node.me);
+        let erasures = self.erasure_finder();
         self.update(move |draft| {
             let mut names = draft.page(LOANS, &progress.position)?;
             for name in &names {
@@ -282,8 +283,8 @@ impl CopyWriter<'_> {
                 let known = progress.loan_known_until(&ids, &held);
                 let has_entry =
                     held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
-                if !has_entry && Tombstone::is_barred(held.tombstones) {
-                    draft.changes.unshared_loans.push(loan_key);
+                if !has_entry && Tombstone::barred_since(held.tombstones).is_some() {
+                    erasures.note(loan.number(), tags(&counted.borrower), draft)?;
                 } else if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
                     draft.changes.loans.push(loan_key);
                 } else if let Some(at) = known.filter(|_| counted.has_run && !has_entry) {

@@ -58,6 +58,7 @@ impl Diagnose for NotCounted {
             Self::NoEffect(NoEffect::Repaid) => Code::CaseRepaid.into(),
             Self::NoEffect(NoEffect::Upheld) => Code::DisputeUpheld.into(),
             Self::NoEffect(NoEffect::Recorded) => Code::AlreadyRecorded.into(),
+            Self::NoEffect(NoEffect::Erased) => Code::LoanErased.into(),
             Self::NoEffect(NoEffect::Replaced) => Code::FlagReplaced.into(),
             Self::NoEffect(NoEffect::TakenBack) => Code::AlreadyWithdrawn.into(),
             Self::NoEffect(NoEffect::Older) => Code::NewerFlagExists.into(),
@@ -149,6 +150,11 @@ fn reason_of(why: NoEffect) -> &'static str {
         }
         NoEffect::Upheld => "an objection was upheld after its ground was observed",
         NoEffect::Recorded => "it was recorded before, with the same case number",
+        NoEffect::Erased => {
+            "not counted: the loan was erased at the counter, for withdrawn consent or on another \
+             ground. If you may share it again, report it as a correction with record_activity and \
+             a current as_of"
+        }
         NoEffect::Replaced => "a later flag has replaced it: withdraw that one",
         NoEffect::TakenBack => "it was taken back before",
         NoEffect::Older => "the flag that stands was observed later: say that it is new if it is",

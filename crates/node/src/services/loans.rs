@@ -124,6 +124,7 @@ impl LoansService {
         if let Action::Report(origin) = action {
             resolver.check_audited(origin, &[])?;
         }
+        self.write.bar_erased_loans(self.counted_loans(&reports)).await?;
         let author = match action {
             Action::Report(origin) => origin.account(),
             Action::Preview => Actor::node(),

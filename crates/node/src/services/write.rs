@@ -19,7 +19,7 @@ pub(super) use self::engine::{Previewed, Submission};
 use super::person::Origin;
 use super::{ReadContext, deref_to_read_context, shutting_down};
 use crate::access::TokenError;
-use crate::counter::{CopyWriter, Counter, Stage};
+use crate::counter::{CopyWriter, Counter, NamedLoan, Stage};
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::check_charter;
@@ -167,11 +167,22 @@ impl WriteContext {
         matches!(tokio::time::timeout(counter.config.timeout(), copy).await, Ok(Ok(())))
     }
 
-    /// Runs [`CopyWriter::reconcile`] ahead of the next poll.
+    /// Brings the copies and the known erasures up to date. Returns false if the counter keeps no history.
     pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool, Status> {
-        CopyWriter { counter, node: &self.read, writer: &self.handles.writer }
-            .reconcile(Stage::Done)
-            .await
+        let copies = CopyWriter { counter, node: &self.read, writer: &self.handles.writer };
+        Box::pin(copies.erase_returned_loans()).await?;
+        copies.reconcile(Stage::Done).await
+    }
+
+    /// Runs [`CopyWriter::bar_erased_loans`]. It only applies earlier erasures, so a preview may too.
+    pub(super) async fn bar_erased_loans(&self, loans: Vec<NamedLoan>) -> Result<(), Status> {
+        match &self.configured_counter {
+            Some(counter) if !loans.is_empty() && !self.writer.is_mirror() => {
+                let copies = CopyWriter { counter, node: &self.read, writer: &self.handles.writer };
+                Box::pin(copies.bar_erased_loans(loans)).await
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Fails as a write of statements would if the disk is full or the charter file is outdated.

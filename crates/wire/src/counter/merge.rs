@@ -1,6 +1,5 @@
 //! Merges two states of one entry, after the counter's database has lost one of them.
 
-use interlock_engine::replica::activity_kept;
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
@@ -20,9 +19,9 @@ impl EntryCopy {
 }
 
 impl Tombstone {
-    /// Whether a loan without an entry is barred, given the tombstones of its ids. The latest decides.
-    pub fn is_barred(tombstones: impl IntoIterator<Item = Self>) -> bool {
-        tombstones.into_iter().max_by_key(|it| it.at).is_some_and(|it| it.bars_loan)
+    /// Since when a loan without an entry is barred, given the tombstones of its ids. The latest decides.
+    pub fn barred_since(tombstones: impl IntoIterator<Item = Self>) -> Option<i64> {
+        tombstones.into_iter().max_by_key(|it| it.at).filter(|it| it.bars_loan).map(|it| it.at)
     }
 
     /// Whether it applies to this entry. A case that is recorded again outlives its tombstone, and so
@@ -35,29 +34,11 @@ impl Tombstone {
 
 impl Entry {
     /// The later of two states of one entry, with the disputes and applications of both, and the answer of `self`.
+    /// Callers leave out a state that has expired, which only its row shows.
     #[must_use]
     pub fn merged(&self, other: &Self) -> Self {
         let answer = self.answer.clone();
-        let (older, newer) =
-            if other.created_at < self.created_at { (other, self) } else { (self, other) };
-        let is_recreated = older.created_at != newer.created_at;
-        if is_recreated && older.has_expired(newer.recorded_at) {
-            return Self { answer, ..newer.clone() };
-        }
-        // Without the loss, checking the application again would have changed nothing.
-        let stands = older.stands_for(newer.id_type());
-        let is_repeat = is_recreated
-            && stands
-            && newer.kind() == ActivityKind::Applied
-            && newer.closed_at.is_none();
-        let rank = |it: &Self| (it.cause() == WithdrawCause::DisputeUpheld, it.changed_at);
-        let (kept, dropped) = if is_repeat {
-            (older, newer)
-        } else if rank(other) > rank(self) {
-            (other, self)
-        } else {
-            (self, other)
-        };
+        let (kept, dropped) = if other.outranks(self) { (other, self) } else { (self, other) };
         let changed_at = self.changed_at.max(other.changed_at);
         let mut merged = Self { answer, changed_at, ..kept.clone() };
         for id in &dropped.applications {
@@ -66,7 +47,16 @@ impl Entry {
                 merged.observed_at = merged.observed_at.max(dropped.observed_at);
             }
         }
-        if dropped.created_at < kept.created_at && !stands {
+        if kept.kind() == ActivityKind::Applied && dropped.changed_at > kept.changed_at {
+            // This is all that the later check would have changed without the loss.
+            if kept.documents.iter().all(|it| dropped.documents.contains(it)) {
+                merged.documents.clone_from(&dropped.documents);
+            }
+            if dropped.senders == [0] {
+                merged.senders = vec![0];
+            }
+        }
+        if dropped.created_at < kept.created_at && !dropped.stands_for(kept.id_type()) {
             merged.add_disputes(&dropped.dispute_results().collect::<Vec<_>>(), None);
         } else {
             merged.add_disputes(&dropped.earlier_disputes, dropped.dispute.as_ref());
@@ -79,10 +69,41 @@ impl Entry {
         self.merged(other) == *self
     }
 
-    /// Whether it may have expired. Links can extend an application's life, but only its row shows them.
-    fn has_expired(&self, now: i64) -> bool {
-        let life = self.kind().try_into().map_or(super::LINK_LIFE, activity_kept);
-        self.observed_at.saturating_add(life.micros()) <= now
+    fn outranks(&self, other: &Self) -> bool {
+        if self.repeats(other) || other.repeats(self) {
+            return other.repeats(self);
+        }
+        // A check may have changed an application whose close, or later recording, was lost.
+        let is_same = self.kind() == ActivityKind::Applied && self.created_at == other.created_at;
+        let rank = |it: &Self, rival: &Self| {
+            let is_closed = self.recorded_at == other.recorded_at && it.closed_at.is_some();
+            // A stolen identity's application can still be closed as a mistake, and then be recorded again.
+            let is_revoked = it.is_disowned
+                && rival.changed_at > it.changed_at
+                && (rival.is_retracted()
+                    || rival.earlier_disputes.len() > it.earlier_disputes.len());
+            let is_upheld = it.cause() == WithdrawCause::DisputeUpheld && !is_revoked;
+            (is_upheld, is_same.then_some((it.generation, is_closed)), it.changed_at)
+        };
+        rank(self, other) > rank(other, self)
+    }
+
+    /// Whether a check has recorded it only because the database had lost `earlier`.
+    fn repeats(&self, earlier: &Self) -> bool {
+        let is_recorded_twice = if self.created_at == earlier.created_at {
+            // 0.3.0 counted no generations.
+            self.generation > 0
+                && self.generation == earlier.generation
+                && self.recorded_at > earlier.recorded_at
+        } else {
+            self.created_at > earlier.created_at
+        };
+        let adds_nothing = if self.is_link() {
+            self.applications.iter().all(|id| earlier.applications.contains(id))
+        } else {
+            self.kind() == ActivityKind::Applied && earlier.stands_for(self.id_type())
+        };
+        is_recorded_twice && adds_nothing && self.closed_at.is_none()
     }
 
     fn add_disputes(&mut self, earlier: &[EntryDispute], current: Option<&EntryDispute>) {
@@ -173,7 +194,8 @@ mod tests {
     fn resumed(entry: &Entry, changed_at: i64) -> Entry {
         let mut all: Vec<_> = entry.dispute_results().collect();
         let earlier_disputes = all.split_off(all.len().saturating_sub(MAX_EARLIER_DISPUTES));
-        Entry { earlier_disputes, changed_at, ..application(entry.created_at) }
+        let generation = entry.generation + 1;
+        Entry { earlier_disputes, generation, changed_at, ..application(entry.created_at) }
     }
 
     #[track_caller]
@@ -234,6 +256,36 @@ mod tests {
     }
 
     #[test]
+    fn a_check_of_a_stale_application_only_adds_its_documents_and_sender() {
+        let stale = Entry { senders: vec![7], ..application(1) };
+        let checked = |it: &Entry| Entry {
+            documents: vec![vec![9]],
+            senders: vec![0],
+            changed_at: 5,
+            ..it.clone()
+        };
+        let again = |at| Entry { created_at: 1, generation: 1, ..application(at) };
+        for (lost, found) in [
+            (closed(&stale, WithdrawCause::Repaid, 2), stale.clone()),
+            (again(3), stale.clone()),
+            (again(3), again(5)),
+            (stale.clone(), application(5)),
+        ] {
+            assert_merges(&lost, &checked(&found), &checked(&lost));
+        }
+    }
+
+    #[test]
+    fn a_mistake_replaces_a_conceded_theft() {
+        let upheld = closed(&disputed(&application(1), 2), WithdrawCause::DisputeUpheld, 3);
+        let mistake = Entry { cause: WithdrawCause::Error.into(), changed_at: 4, ..upheld.clone() };
+        let stolen = Entry { is_disowned: true, ..upheld };
+        for later in [resumed(&mistake, 5), mistake] {
+            assert_merges(&stolen, &later, &later);
+        }
+    }
+
+    #[test]
     fn of_two_disputes_the_better_one_for_the_borrower_stays_current() {
         let [first, second] = [2, 4].map(|since| disputed(&application(1), since));
         assert_merges(&first, &second, &first);
@@ -252,8 +304,6 @@ mod tests {
         let mistake = closed(&first, WithdrawCause::Error, 3);
         let earlier_disputes = mistake.dispute_results().collect();
         assert_merges(&mistake, &second, &Entry { earlier_disputes, ..second.clone() });
-        let late = application(crate::counter::LINK_LIFE.micros());
-        assert_merges(&first, &late, &late);
         let tombstone = Tombstone { id: Vec::new(), at: 1, bars_loan: false };
         assert!(tombstone.deletes(&first) && !tombstone.deletes(&second));
     }

@@ -73,6 +73,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("NOTHING_CORRECTED", &["and is stored as a new one"]),
     ("NO_LOAN_TO_CORRECT", &["and is stored as the loan's first"]),
     ("NOT_A_REPAYMENT", &["a trustee reports only repayments"]),
+    ("LOAN_ERASED", &["the loan was erased at the counter"]),
     ("REPAYMENT_UNMATCHED", &["has none with this loan number"]),
     ("BEFORE_RESTORE", &["from before this node lost data"]),
     ("RECALL_INCOMPLETE", &["so the recall may miss loan flags"]),

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use interlock_record::SubjectTag;
+
 /// Changes of the copies that are committed together.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CopyChanges {
@@ -12,10 +14,23 @@ pub struct CopyChanges {
     pub purged: Vec<Vec<u8>>,
     /// The keys of the loans to send again.
     pub loans: Vec<Vec<u8>>,
-    /// The keys of the loans that only a correction may share again.
-    pub unshared_loans: Vec<Vec<u8>>,
+    /// The loans that only a correction may share again.
+    pub erased_loans: Vec<ErasedLoan>,
     /// The keys of the loans whose entries were deleted after the backup that the node runs on, and when, µs.
     pub deleted_loans: Vec<(Vec<u8>, i64)>,
+}
+
+/// An erasure that the replica does not know, because it was made under 0.3.0 or after a backup.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ErasedLoan {
+    /// The loan's number.
+    pub number: String,
+    /// The tag of its entry.
+    pub tag: SubjectTag,
+    /// When it was erased, µs.
+    pub at: i64,
+    /// The updates that erase it again, in case it has returned.
+    pub updates: Vec<Vec<u8>>,
 }
 
 /// The kinds of rows.
@@ -29,6 +44,12 @@ pub enum CopyKey {
     Progress,
     /// A batch of marks that the counter has yet to confirm.
     Marks,
+    /// When an entry was last erased according to the audit log, by its id.
+    Erasure,
+    /// The last audit entry that has been searched for erasures.
+    AuditPosition,
+    /// Set until the loans have been compared with the erasures that this search has found.
+    ErasuresPending,
     /// When an entry was deleted, by its id.
     Tombstone,
     /// The mark up to which the node has all changes.
@@ -43,6 +64,9 @@ impl CopyKey {
             Self::Subject => &[0xff, 7],
             Self::Progress => &[0xff, 8, 0],
             Self::Marks => &[0xff, 8, 1],
+            Self::Erasure => &[0xff, 8, 0x20],
+            Self::AuditPosition => &[0xff, 8, 0x21],
+            Self::ErasuresPending => &[0xff, 8, 0x22],
             Self::Tombstone => &[0xff, 9],
             Self::Cursor => &[0xff, 10],
         }

@@ -48,6 +48,9 @@ pub struct OutboxItem {
     /// Whether its latest state was corrected.
     #[prost(bool, tag = "8")]
     pub is_correction: bool,
+    /// When it was queued, µs; 0 if 0.3.0 has queued it.
+    #[prost(sint64, tag = "10")]
+    pub queued_at: i64,
 }
 
 /// Names an application or loan in this member's feeds.
@@ -88,7 +91,7 @@ pub struct CountedLoanRow {
     /// When a call last closed the entry, µs. Only a later report or a correction records it again.
     #[prost(sint64, optional, tag = "3")]
     pub closed_at: Option<i64>,
-    /// Whether the borrower has withdrawn consent to sharing it.
+    /// Whether its entry was erased, and no correction has shared it since.
     #[prost(bool, tag = "4")]
     pub is_unshared: bool,
 }
@@ -108,9 +111,6 @@ pub struct CounterWrite {
     /// If it upholds the dispute of a loan: that dispute's deadline, µs.
     #[prost(sint64, optional, tag = "4")]
     pub upholds_until: Option<i64>,
-    /// Whether it erases entries because the borrower has withdrawn consent.
-    #[prost(bool, tag = "6")]
-    pub withdraws_consent: bool,
     /// Whether it closes entries.
     #[prost(bool, tag = "5")]
     pub closes: bool,
@@ -140,6 +140,17 @@ pub struct CounterWriteItem {
     /// The application's number, if it deletes an application and thus its checks.
     #[prost(string, optional, tag = "10")]
     pub deleted_application: Option<String>,
+    /// Whether nothing is recorded, because the loan was erased.
+    #[prost(bool, tag = "11")]
+    pub is_erased: bool,
+    /// The ids of the same activity in this member's feeds, which are withdrawn with the entry.
+    #[prost(bytes = "vec", repeated, tag = "12")]
+    pub feed_copies: Vec<Vec<u8>>,
+}
+
+impl CounterWrite {
+    /// The `act` of an erasure.
+    pub const ERASE: &str = "ERASE";
 }
 
 impl OutboxRow {

@@ -37,7 +37,8 @@ pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
 pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
-    work.draft.put(OutboxItem::key(outbox.last), item);
+    let item = OutboxItem { queued_at: work.now.micros(), ..item.clone() };
+    work.draft.put(OutboxItem::key(outbox.last), &item);
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(())
 }

@@ -135,6 +135,17 @@ fn copies_and_tombstones_expire_as_at_the_counter() {
 }
 
 #[test]
+fn an_application_that_a_link_keeps_is_not_replaced_by_its_repeat() {
+    let link =
+        Entry { id: vec![2; 32], kind: 0, applications: vec![vec![1; 32]], ..application(1) };
+    let (mut rows, entries) = (Rows::default(), [application(1), link, application(100 * DAY)]);
+    for entry in &entries {
+        rows.add(&copy(entry));
+    }
+    assert_eq!(rows.entries(), entries);
+}
+
+#[test]
 fn a_reused_number_replaces_no_mark_and_a_call_takes_only_so_many() {
     let mut rows = Rows::default();
     let mark = |number, token| Mark { number, token, ..Mark::default() };

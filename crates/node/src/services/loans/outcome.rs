@@ -1,6 +1,6 @@
 //! Converts the outcome of a loan report, with a sentence and a code for each caveat.
 
-use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, WriteWarning};
+use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, NoEffect, WriteWarning};
 use interlock_record::Statement;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{sentence_and_code, timestamp};
@@ -98,6 +98,7 @@ pub(in crate::services) fn describe(
         LoanCaveat::Held(sequence) => return shared(NotCounted::Held { groups, sequence }),
         LoanCaveat::OverQuota(_) => return shared(NotCounted::OverQuota),
         LoanCaveat::NoAppliedMeasure => return shared(NotCounted::NoAppliedMeasure),
+        LoanCaveat::Erased => return shared(NotCounted::NoEffect(NoEffect::Erased)),
         LoanCaveat::NoCureRule => return sentence_and_code(Some(&NotAchieved(WriteWarning::NoCureRule))),
         LoanCaveat::DisputeMoot(until) => return sentence_and_code(Some(&NotAchieved(WriteWarning::MootDispute(until)))),
         LoanCaveat::NoWeight => (Code::NoWeight.into(), "the policy gives these arrears no weight".into()),

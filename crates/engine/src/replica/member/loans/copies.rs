@@ -1,8 +1,8 @@
 //! Stores the copies of this member's entries at the counter, and what they show about its loans.
 
-use crate::ledger::rows::{CopyChanges, OutboxItem, PackedLoanRow};
+use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, PackedLoanRow};
 use crate::ledger::{Column, LedgerError};
-use crate::replica::member::loans::consent::withdraw_consent;
+use crate::replica::member::loans::erased::bar_loan;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
@@ -26,13 +26,12 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
             work.draft.put(key, &row);
         }
     }
-    for key in changes.unshared_loans {
-        if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
-            && let Some(tag) = row.borrower().first().map(|it| it.current)
-        {
-            withdraw_consent(row.number(), tag, work);
-            row.counted.get_or_insert_default().is_unshared = true;
-            work.draft.put(key, &row);
+    for ErasedLoan { number, tag, at, updates } in changes.erased_loans {
+        if ErasedLoan::known_until(&work.draft, &number, tag)? < Some(at) {
+            bar_loan(&number, tag, at, work)?;
+            for update in updates {
+                enqueue(&OutboxItem { update: Some(update), ..OutboxItem::default() }, work)?;
+            }
         }
     }
     for key in changes.loans {

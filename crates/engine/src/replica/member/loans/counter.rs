@@ -125,7 +125,7 @@ pub(super) fn queue(
     {
         return Ok(());
     }
-    loan.store_consent(number, row, work);
+    loan.lift_bar(number, row, work)?;
     let mut counted = reader(feeds, work).assess(number, row)?;
     counted.closed_at.take_if(|_| loan.is_correction || loan.borrower_corrected);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
@@ -147,13 +147,13 @@ pub(super) fn queue(
 /// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not
 /// exist yet, and forgets a borrower who is reported in error.
 pub(crate) fn keep_upheld(number: &str, tag: SubjectTag, work: &mut Work<'_>) {
-    keep_marker(marker_key(UPHELD, number, tag), work);
+    keep_marker(marker_key(UPHELD, number, tag), work.now.micros(), work);
 }
 
-/// Stores the current time under `key`, for as long as a loan's entry can last.
-pub(super) fn keep_marker(key: Vec<u8>, work: &mut Work<'_>) {
+/// Stores a time under `key`, for as long as a loan's entry can last.
+pub(super) fn keep_marker(key: Vec<u8>, time: i64, work: &mut Work<'_>) {
     let kept_until = Some(work.now.plus(activity_kept(ActivityKind::Granted)).micros());
-    let row = RequestRow { time: work.now.micros(), kept_until, ..RequestRow::default() };
+    let row = RequestRow { time, kept_until, ..RequestRow::default() };
     work.draft.put(key, &row);
 }
 

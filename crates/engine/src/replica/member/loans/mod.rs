@@ -5,7 +5,6 @@
 mod activity;
 mod adopt;
 mod audit;
-mod consent;
 mod copies;
 mod counter;
 mod defaults;
@@ -13,6 +12,7 @@ mod derive;
 mod disputes;
 mod documents;
 mod easing;
+mod erased;
 mod flags;
 mod history;
 mod limits;
@@ -27,10 +27,10 @@ mod switch;
 mod undo;
 mod waiting;
 
-pub(crate) use consent::withdraw_consent;
 pub(crate) use copies::store_copies;
 pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
+pub(crate) use erased::bar_loan;
 pub(crate) use recovery::Recovery;
 pub use replay::{LoanReplay, ReplayError};
 pub use switch::FeedActivity;

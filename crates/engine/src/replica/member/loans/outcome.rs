@@ -78,7 +78,7 @@ pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) ->
     let is_warning = |it: &It| match it {
         // Withdrawals are signed even if a limit refuses the report.
         It::BorrowerChanged | It::FlagLeft(_) | It::RepaymentLeft(_) => true,
-        It::BorrowerAssumed | It::NothingCorrected(_) | It::FlaggedAfterSale(_) => {
+        It::Erased | It::BorrowerAssumed | It::NothingCorrected(_) | It::FlaggedAfterSale(_) => {
             result != LoanResult::Refused && merged.dropped().is_none()
         }
         _ => false,
@@ -152,6 +152,7 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         | It::NoAppliedMeasure
         | It::NoWeight
         | It::NotCounted
+        | It::Erased
         | It::BelowMinimum
         | It::SoldToMember
         | It::SoldWithoutBuyer

@@ -3,18 +3,19 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{StatementId, SubjectTag};
+use interlock_record::{StatementId, SubjectTag, WithdrawCause};
+use prost::Message as _;
 
 use super::{Executor, Outcome};
-use crate::ledger::rows::{CounterWrite, CounterWriteItem, OutboxItem};
-use crate::ledger::{LedgerError, loan_key};
+use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, OutboxItem};
+use crate::ledger::{Column, LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
-use crate::replica::member::loans::{keep_upheld, withdraw_consent};
+use crate::replica::member::loans::{bar_loan, keep_upheld};
 use crate::replica::member::outbox::enqueue;
-use crate::replica::publish::reader;
+use crate::replica::publish::{reader, withdrawal};
 use crate::replica::step::idempotency::{PriorRequest, remember};
 use crate::replica::step::interface::{
-    IdempotencyKey, NoEffect, Published, Repeated, StatementOutcome, WriteOutcome,
+    IdempotencyKey, NoEffect, Published, Repeated, SaltedDraft, StatementOutcome, WriteOutcome,
 };
 
 impl Executor<'_, '_> {
@@ -28,6 +29,9 @@ impl Executor<'_, '_> {
         if let PriorRequest::Done(row) = PriorRequest::of(request.as_ref(), &self.work.draft)? {
             return Ok(Ok(WriteOutcome::Statements(Published::earlier(&row, now))));
         }
+        if let Err(refused) = self.withdraw_feed_copies(write)? {
+            return Ok(Err(refused));
+        }
         let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
         for item in &write.items {
             if item.update.is_some() {
@@ -37,13 +41,14 @@ impl Executor<'_, '_> {
                 )?;
             }
             self.note_in_loan(write, item)?;
+            self.note_deletion(write, item)?;
             // A person answers for each borrower. Other callers get one entry for the call.
             if write.is_audited
                 && !item.detail.is_empty()
                 && audited.insert(author.person.as_ref().map(|_| &item.subject))
             {
-                let subject =
-                    SubjectTag::from_slice(&item.subject).filter(|_| write.act != "ERASE");
+                let subject = SubjectTag::from_slice(&item.subject)
+                    .filter(|_| write.act != CounterWrite::ERASE);
                 let entry = AuditEntry {
                     person: author,
                     act: &write.act,
@@ -53,16 +58,11 @@ impl Executor<'_, '_> {
                 append_audit(&mut self.work.draft, now, entry)?;
             }
             let stands = StatementId::from_slice(&item.id);
-            if let Some(case_ref) = item.deleted_application.as_deref()
-                && let Some(application) = SubjectTag::from_slice(&item.subject).zip(stands)
-            {
-                self.feeds.erasures.checks.delete_application(
-                    application,
-                    Some(case_ref),
-                    self.work,
-                )?;
-            }
-            let why = if write.closes { NoEffect::TakenBack } else { NoEffect::Recorded };
+            let why = match (write.closes, item.is_erased) {
+                (true, _) => NoEffect::TakenBack,
+                (false, true) => NoEffect::Erased,
+                (false, false) => NoEffect::Recorded,
+            };
             statements.push(stands.unwrap_or(StatementId([0; 32])));
             outcomes.push(if item.is_repeat {
                 StatementOutcome::NoEffect { why, stands }
@@ -86,6 +86,48 @@ impl Executor<'_, '_> {
         Ok(Ok(WriteOutcome::Statements(published)))
     }
 
+    /// Only a withdrawal as an error also removes an activity from the borrower's history.
+    fn withdraw_feed_copies(&mut self, write: &CounterWrite) -> Outcome<()> {
+        let ids = write.items.iter().flat_map(|it| &it.feed_copies);
+        let ids: Vec<_> = ids.filter_map(|id| StatementId::from_slice(id)).collect();
+        if ids.is_empty() {
+            return Ok(Ok(()));
+        }
+        let mut seed = match self.seed() {
+            Ok(seed) => seed,
+            Err(refused) => return Ok(Err(refused)),
+        };
+        let draft = |id| SaltedDraft::new(seed.bytes(), withdrawal(id, WithdrawCause::Error));
+        let request = self.publish_request(ids.into_iter().map(draft).collect(), None, None)?;
+        Ok(self.publish(vec![request])?.remove(0).map(drop))
+    }
+
+    /// Removes the checks of a deleted application, and keeps an erased entry from being sent again.
+    fn note_deletion(
+        &mut self,
+        write: &CounterWrite,
+        item: &CounterWriteItem,
+    ) -> Result<(), LedgerError> {
+        let (tag, now) = (SubjectTag::from_slice(&item.subject), self.work.now.micros());
+        if let Some(case_ref) = item.deleted_application.as_deref()
+            && let Some(application) = tag.zip(StatementId::from_slice(&item.id))
+        {
+            self.feeds.erasures.checks.delete_application(
+                application,
+                Some(case_ref),
+                self.work,
+            )?;
+        }
+        if write.act == CounterWrite::ERASE {
+            let key = CopyKey::Erasure.of(&item.id);
+            self.work.draft.put_bytes(Column::Retention, key, now.encode_to_vec());
+            if let Some((number, tag)) = item.loan.as_deref().zip(tag) {
+                bar_loan(number, tag, now, self.work)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Later reports must respect a closed entry and an upheld dispute, which the feed does not show.
     fn note_in_loan(
         &mut self,
@@ -96,10 +138,6 @@ impl Executor<'_, '_> {
         if let Some(tag) = write.upholds_until.and(SubjectTag::from_slice(&item.subject)) {
             keep_upheld(number, tag, self.work);
         }
-        if let Some(tag) = SubjectTag::from_slice(&item.subject).filter(|_| write.withdraws_consent)
-        {
-            withdraw_consent(number, tag, self.work);
-        }
         let (row, now) =
             (reader(self.feeds, self.work).loan_row(number)?, Some(self.work.now.micros()));
         if let Some(mut row) =
@@ -108,7 +146,6 @@ impl Executor<'_, '_> {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
             if let Some(counted) = row.counted.as_mut().filter(|_| write.closes) {
                 counted.closed_at = now;
-                counted.is_unshared |= write.withdraws_consent;
             }
             self.work.draft.put(loan_key(number), &row);
         }

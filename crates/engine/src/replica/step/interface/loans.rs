@@ -242,6 +242,8 @@ pub enum LoanCaveat {
     NotARepayment,
     /// A trustee has reported a repayment under a loan number that the borrower's records do not have.
     UnmatchedRepayment,
+    /// The loan is not shared, because its entry at the counter was erased.
+    Erased,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.
     FlagLeft(Time),
     /// An undo leaves the repayment or sale that was signed at this time, which belongs to no stored report.

@@ -46,9 +46,11 @@ pub enum NoEffect {
     Older,
     /// This member has recorded the application or loan before, with the same case number.
     Recorded,
+    /// The loan's entry at the counter was erased.
+    Erased,
 }
 
-const ALL: [NoEffect; 8] = [
+const ALL: [NoEffect; 9] = [
     NoEffect::Repeated,
     NoEffect::Expired,
     NoEffect::Repaid,
@@ -57,6 +59,7 @@ const ALL: [NoEffect; 8] = [
     NoEffect::TakenBack,
     NoEffect::Older,
     NoEffect::Recorded,
+    NoEffect::Erased,
 ];
 const HELD: u32 = 1;
 const OVER_DAILY_LIMIT: u32 = 2;

@@ -5,7 +5,7 @@ use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::replica::{IdempotencyKey, activities_of_case, subject_evidence};
-use interlock_record::{ActivityKind, EraseGround, Outcome, Statement, SubjectTag, hex};
+use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag, hex};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Entry, Undo, Update, time};
@@ -48,6 +48,7 @@ impl CounterSharing<'_> {
             update: Some(encoded(entry.id.clone(), action)),
             detail: format!("of {}, {detail}", hex(&entry.id)),
             loan: owned.map(|it| it.case_ref).filter(|_| entry.kind() == v1::ActivityKind::Granted),
+            ..CounterWriteItem::default()
         }
     }
 }
@@ -62,7 +63,6 @@ impl WriteContext {
         let Some(id) = statement.target().filter(|it| it.is_of_counter()) else { return Ok(None) };
         let Some(counter) = self.counter()? else { return Ok(None) };
         let mut write = CounterWrite {
-            withdraws_consent: matches!(statement, Statement::Erase(it) if it.ground == EraseGround::ConsentWithdrawn),
             act: statement.kind().to_ascii_uppercase(),
             closes: matches!(statement, Statement::Withdraw(_) | Statement::Erase(_)),
             ..CounterWrite::default()
@@ -84,10 +84,7 @@ impl WriteContext {
                 Action::Close(v1::WithdrawCause::from(it.cause).into()),
                 format!("cause {}", it.cause),
             ),
-            Statement::Erase(it) => (
-                Action::Erase(!(is_loan && write.withdraws_consent)),
-                format!("ground {}", it.ground),
-            ),
+            Statement::Erase(it) => (Action::Erase(!is_loan), format!("ground {}", it.ground)),
             Statement::Resolve(it) if is_answered => {
                 (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
             }
@@ -110,7 +107,15 @@ impl WriteContext {
                 ));
             }
         };
-        write.items.push(CounterSharing { node: self, counter }.item(&entry, action, &detail));
+        let mut item = CounterSharing { node: self, counter }.item(&entry, action, &detail);
+        if matches!(statement, Statement::Erase(_)) {
+            let (node, key) = (self.clone(), counter.key.clone());
+            item.feed_copies = read_store(move || node.feed_copies(&key, &entry)).await?;
+        }
+        if !item.feed_copies.is_empty() {
+            self.check_can_sign()?;
+        }
+        write.items.push(item);
         Ok(Some(write))
     }
 

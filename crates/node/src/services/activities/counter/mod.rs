@@ -4,6 +4,7 @@
 
 mod check;
 mod entries;
+mod erased;
 mod person;
 mod switch;
 
@@ -12,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::local::{Actor, Mode};
 use interlock_engine::replica::{ActivityChange, IdempotencyKey, Published, Repeated, Write};
-use interlock_record::{ActivityKind, IdType, Statement, StatementId, WithdrawCause, hex, unhex};
+use interlock_record::{ActivityKind, IdType, Statement, WithdrawCause, hex, unhex};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
@@ -80,12 +81,8 @@ impl Sharing for CounterSharing<'_> {
         let (mut items, mut added) = (Vec::new(), BTreeSet::new());
         let barred = self.barred(&drafts).await?;
         for (((activity, draft), same), barred) in entries.into_iter().zip(found).zip(barred) {
-            if let Some(id) = barred {
-                items.push(CounterWriteItem {
-                    id: id.0.to_vec(),
-                    is_repeat: true,
-                    ..CounterWriteItem::default()
-                });
+            if let Some(item) = barred {
+                items.push(item);
                 continue;
             }
             let known = recorded(&same, activity.id_type);
@@ -215,25 +212,37 @@ impl Sharing for CounterSharing<'_> {
             ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
         });
         let found = self.find_cases(cases.collect()).await?;
+        let mut loans = Vec::new();
+        for (borrower, change) in &changes {
+            loans.push(match change {
+                ActivityChange::Record(it) if undo.is_none() => {
+                    erased::named_loan(it, borrower.tags().collect())
+                }
+                _ => None,
+            });
+        }
+        let found: Vec<_> = found.into_iter().zip(self.are_erased(loans).await?).collect();
         let undone = match undo.clone() {
             Some(import) => Some(self.node.undo_at_counter(import).await?),
             None => None,
         };
         let public = FeedSharing(self.node).preview(changes.clone(), undo).await?.previews;
-        let previews =
-            changes.iter().zip(found).zip(public).map(|(((_, change), same), public)| {
+        let previews = changes.iter().zip(found).zip(public).map(
+            |(((_, change), (same, is_erased)), public)| {
                 let (open, closed) = (
                     same.iter().find(|it| it.closed_at.is_none()),
                     same.iter().find(|it| it.closed_at.is_some()),
                 );
                 match change {
+                    _ if is_erased => erased::preview(),
                     ActivityChange::Record(it) => {
                         preview_of(recorded(&same, it.id_type).or(closed), undone.as_ref())
                     }
                     ActivityChange::Close(..) if same.is_empty() => public,
                     ActivityChange::Close(..) => preview_of(open.or(closed), undone.as_ref()),
                 }
-            });
+            },
+        );
         // Measures would make a preview a question that is neither logged nor charged.
         Ok(v1::PreviewActivityResponse {
             previews: previews.collect(),
@@ -280,26 +289,6 @@ impl CounterSharing<'_> {
             .iter()
             .map(|ids| ids.iter().filter_map(|id| by_id.get(id).copied().cloned()).collect())
             .collect())
-    }
-
-    /// For each activity that a dispute in the feeds or withdrawn consent has ended, the id that it had.
-    async fn barred(&self, drafts: &[Draft]) -> Result<Vec<Option<StatementId>>, Status> {
-        let named: Vec<_> =
-            drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
-        let (node, key) = (self.node.clone(), self.counter.key.clone());
-        let find = move |(statement, tags): (Statement, Vec<_>)| {
-            let Statement::Activity(activity) = statement else { return Ok(None) };
-            let charters = node.charters.now();
-            let reader = node.evidence_reader(&charters);
-            if let (ActivityKind::Granted, Some(number)) = (activity.kind, &activity.case_ref)
-                && reader.lacks_consent(number, tags.iter().copied())?
-            {
-                let ids = key.ids(node.me, activity.kind, number, [activity.subject].into_iter());
-                return Ok(StatementId::from_slice(&ids[0]));
-            }
-            reader.disproved_copy(&activity, tags)
-        };
-        read_store(move || named.into_iter().map(find).collect()).await
     }
 
     async fn find_cases(&self, cases: Vec<OwnCase>) -> Result<Vec<Vec<Entry>>, Status> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
 use interlock_engine::replica::{FeedActivity, Input, activity_kept, record_at};
-use interlock_record::{ActivityKind, WithdrawCause};
+use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
 use interlock_wire::counter::Entry;
 use interlock_wire::counter::update::Action;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
@@ -13,8 +13,9 @@ use tonic::Status;
 
 use super::CounterSharing;
 use super::entries::encoded;
-use crate::counter::unavailable;
+use crate::counter::{Counter, erased_at, unavailable};
 use crate::services::person::Origin;
+use crate::services::requests::Draft;
 use crate::services::write::AuditedChange;
 use crate::services::{ReadContext, WriteContext, read_store};
 
@@ -49,15 +50,40 @@ impl WriteContext {
         }
         let node = self.clone();
         let (activities, mut page) = read_store(move || node.feed_activities(from)).await?;
+        Box::pin(self.move_page(origin, counter, activities, &mut page)).await?;
+        if page.next_page_token.is_empty() && self.awaits_activity_move() {
+            let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
+            self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved))).await?;
+        }
+        Ok(page)
+    }
+
+    /// Sends what the counter lacks, and withdraws from the feeds what 0.3.0 has erased only at the counter.
+    async fn move_page(
+        &self,
+        origin: &Origin,
+        counter: &Counter,
+        activities: Vec<(FeedActivityRef, FeedActivity)>,
+        page: &mut v1::MoveActivityResponse,
+    ) -> Result<(), Status> {
         let drafts: Vec<_> =
             activities.iter().map(|(_, it)| counter.key.moved_draft(self.me, it)).collect();
         let ids: Vec<_> = drafts.iter().map(|it| it.ids.clone()).collect();
         let found = CounterSharing { node: self, counter }.find(ids.clone()).await?;
         let tombstones = counter.held(self, &ids.concat()).await?.tombstones;
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
-        let mut moved = Vec::new();
+        let node = self.clone();
+        let erased = read_store(move || node.erased_among(ids.concat())).await?;
+        let (mut moved, mut withdrawals) = (Vec::new(), Vec::new());
         for (((named, state), draft), entries) in activities.into_iter().zip(drafts).zip(found) {
+            let is_erased = entries.is_empty() && draft.ids.iter().any(|id| erased.contains(id));
+            if is_erased && !state.is_retracted {
+                let withdraw = Withdraw { statement: state.id, cause: WithdrawCause::Error };
+                let index = withdrawals.len();
+                withdrawals.push(Draft::new(index, Statement::Withdraw(withdraw), Vec::new()));
+            }
             let is_new = entries.is_empty()
+                && !is_erased
                 && !draft.ids.iter().any(|id| deleted.contains(id))
                 && needs_entry(&state);
             if !is_new && !entries.iter().any(|it| lacks_dispute(it, &state)) {
@@ -78,17 +104,24 @@ impl WriteContext {
             let entry = origin
                 .entry("ACTIVITY", format!("{} moved from the feeds to the counter", moved.len()));
             self.submit(origin, AuditedChange(entry, Some(Input::MoveActivity(moved)))).await?;
-            counter.flush(self).await?;
         }
-        if page.next_page_token.is_empty() && self.awaits_activity_move() {
-            let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
-            self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved))).await?;
-        }
-        Ok(page)
+        self.publish_some(origin, None, withdrawals, Some(origin.account())).await?;
+        counter.flush(self).await
     }
 }
 
 impl ReadContext {
+    /// Blocks.
+    fn erased_among(&self, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, LedgerError> {
+        let mut erased = BTreeSet::new();
+        for id in ids {
+            if erased_at(&self.store, &id)?.is_some() {
+                erased.insert(id);
+            }
+        }
+        Ok(erased)
+    }
+
     /// A page of current activities, and a response with the number of the others and the next token. Blocks.
     fn feed_activities(
         &self,

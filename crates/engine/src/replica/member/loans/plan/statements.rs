@@ -69,7 +69,10 @@ impl Planner<'_> {
             derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
         }
         if self.settings.uses_counter {
-            derived.caveat = derived.caveat.or(loan.follow_consent(number, self.reader)?);
+            let erased = loan.follow_erasure(number, self.reader.ledger)?;
+            derived.caveat.take_if(|it| erased.is_some() && *it == LoanCaveat::NotCounted);
+            derived.caveat = derived.caveat.or(erased);
+            derived.advice = derived.advice.or(erased);
         }
         Ok((derived, simulated))
     }

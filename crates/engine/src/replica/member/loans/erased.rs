@@ -1,0 +1,108 @@
+//! Keeps an erased loan from the counter, until a correction as of a later time shares it again.
+
+use interlock_record::SubjectTag;
+
+use crate::ledger::rows::{ErasedLoan, LoanRow, PackedLoanRow, RequestRow};
+use crate::ledger::{Column, Ledger, LedgerError, loan_key, row};
+use crate::replica::member::loans::counter::{keep_marker, marker_key};
+use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::step::interface::LoanCaveat;
+use crate::replica::step::work::Work;
+
+/// The marker of a loan that may not be shared.
+const BARRED: &str = "interlock/unshared/v1\0";
+/// This marker outlasts the other, so that an erasure which is found again does not undo a correction.
+const KNOWN: &str = "interlock/erased/v1\0";
+
+impl ErasedLoan {
+    /// The time up to which the erasures of a loan have been applied.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn known_until(
+        ledger: &dyn Ledger,
+        number: &str,
+        tag: SubjectTag,
+    ) -> Result<Option<i64>, LedgerError> {
+        Ok(row::<RequestRow>(ledger, &marker_key(KNOWN, number, tag))?.map(|it| it.time))
+    }
+
+    /// When a borrower's loan was erased, if it may still not be shared.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn barred_since(
+        ledger: &dyn Ledger,
+        number: &str,
+        tags: impl Iterator<Item = SubjectTag>,
+    ) -> Result<Option<i64>, LedgerError> {
+        let mut latest = None;
+        for tag in tags {
+            let marker = row::<RequestRow>(ledger, &marker_key(BARRED, number, tag))?;
+            latest = latest.max(marker.map(|it| it.time));
+        }
+        Ok(latest)
+    }
+}
+
+/// Remembers an erasure, even if the loan has never been reported.
+pub(crate) fn bar_loan(
+    number: &str,
+    tag: SubjectTag,
+    erased_at: i64,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    for domain in [BARRED, KNOWN] {
+        keep_marker(marker_key(domain, number, tag), erased_at, work);
+    }
+    let key = loan_key(number);
+    if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
+        && row.borrower().iter().any(|it| it.all.contains(&tag))
+        && let Some(counted) = &mut row.counted
+    {
+        counted.is_unshared = true;
+        work.draft.put(key, &row);
+    }
+    Ok(())
+}
+
+impl MergedLoan {
+    /// Notes in the row whether the loan is barred. Returns a caveat if the report asks to share it regardless.
+    pub(super) fn follow_erasure(
+        &mut self,
+        number: &str,
+        ledger: &dyn Ledger,
+    ) -> Result<Option<LoanCaveat>, LedgerError> {
+        let is_unshared = (self.row.grant.is_some() || self.row.counted.is_some())
+            && ErasedLoan::barred_since(ledger, number, self.tags())?
+                .is_some_and(|at| !self.shares_again(&self.row, at));
+        if is_unshared || self.row.counted.is_some() {
+            self.row.counted.get_or_insert_default().is_unshared = is_unshared;
+        }
+        Ok((is_unshared && self.row.latest.granted_at.is_some()).then_some(LoanCaveat::Erased))
+    }
+
+    /// Removes the bar if the latest report in `row` shares the loan again.
+    pub(super) fn lift_bar(
+        &self,
+        number: &str,
+        row: &LoanRow,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        if self.is_correction
+            && let Some(erased_at) = ErasedLoan::barred_since(&work.draft, number, self.tags())?
+            && self.shares_again(row, erased_at)
+        {
+            for tag in self.tags() {
+                work.draft.remove(Column::Requests, marker_key(BARRED, number, tag));
+                keep_marker(marker_key(KNOWN, number, tag), row.latest.as_of, work);
+            }
+        }
+        Ok(())
+    }
+
+    /// A nightly job may ask to share every loan, and old corrections are resent after a restore.
+    const fn shares_again(&self, row: &LoanRow, erased_at: i64) -> bool {
+        self.is_correction && row.latest.granted_at.is_some() && row.latest.as_of > erased_at
+    }
+}

@@ -1,0 +1,125 @@
+//! Keeps erased and disproved activity from being recorded again, and finds its copies in the feeds.
+
+use std::collections::BTreeSet;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::{CounterWriteItem, ErasedLoan};
+use interlock_engine::replica::{LoanReport, NoEffect, activities_of_case, subject_evidence};
+use interlock_record::{Activity, ActivityKind, Statement, SubjectTag};
+use interlock_wire::counter::Entry;
+use interlock_wire::{sentence_and_code, v1};
+use tonic::Status;
+
+use super::CounterSharing;
+use crate::counter::{CounterKey, NamedLoan, UnsealedEntry};
+use crate::services::borrower::Borrower;
+use crate::services::diagnostics::NotCounted;
+use crate::services::requests::Draft;
+use crate::services::{ReadContext, read_store};
+
+impl CounterSharing<'_> {
+    /// Whether each of these is a loan that may not be shared.
+    pub(super) async fn are_erased(
+        &self,
+        loans: Vec<Option<NamedLoan>>,
+    ) -> Result<Vec<bool>, Status> {
+        let named: Vec<_> = loans.iter().flatten().cloned().collect();
+        self.node.bar_erased_loans(named).await?;
+        let store = self.node.store.clone();
+        let is_erased = move |loan: Option<NamedLoan>| -> Result<bool, LedgerError> {
+            let Some((number, tags)) = loan else { return Ok(false) };
+            Ok(ErasedLoan::barred_since(&store, &number, tags.into_iter())?.is_some())
+        };
+        read_store(move || loans.into_iter().map(is_erased).collect()).await
+    }
+
+    /// For each activity that an erasure or a dispute in the feeds has ended, an item without effect.
+    pub(super) async fn barred(
+        &self,
+        drafts: &[Draft],
+    ) -> Result<Vec<Option<CounterWriteItem>>, Status> {
+        let (mut named, mut loans) = (Vec::new(), Vec::new());
+        for draft in drafts {
+            if let Statement::Activity(activity) = &draft.statement {
+                loans.push(named_loan(activity, draft.named_tags()));
+                named.push((activity.clone(), draft.named_tags()));
+            }
+        }
+        let erased = self.are_erased(loans).await?;
+        let (node, key) = (self.node.clone(), self.counter.key.clone());
+        read_store(move || {
+            let (charters, mut items) = (node.charters.now(), Vec::new());
+            for ((activity, tags), is_erased) in named.into_iter().zip(erased) {
+                let id = if let Some(number) = activity.case_ref.as_ref().filter(|_| is_erased) {
+                    key.ids(node.me, activity.kind, number, [activity.subject].into_iter()).pop()
+                } else {
+                    let copy = node.evidence_reader(&charters).disproved_copy(&activity, tags)?;
+                    copy.map(|id| id.0.to_vec())
+                };
+                let repeat = CounterWriteItem { is_repeat: true, is_erased, ..Default::default() };
+                items.push(id.map(|id| CounterWriteItem { id, ..repeat }));
+            }
+            Ok(items)
+        })
+        .await
+    }
+}
+
+impl ReadContext {
+    /// The loans of these reports, if this member uses a counter.
+    pub(in crate::services) fn counted_loans(&self, reports: &[LoanReport]) -> Vec<NamedLoan> {
+        let name = |report: &LoanReport| -> NamedLoan {
+            let tags = report.borrower.iter().flat_map(|it| it.all.iter().copied());
+            (report.loan.clone(), tags.collect())
+        };
+        if self.uses_counter() { reports.iter().map(name).collect() } else { Vec::new() }
+    }
+
+    /// The ids of this member's statements of the same application or loan as an entry. Blocks.
+    pub(super) fn feed_copies(
+        &self,
+        key: &CounterKey,
+        entry: &Entry,
+    ) -> Result<Vec<Vec<u8>>, LedgerError> {
+        let (Some(UnsealedEntry { subject, case_ref }), Ok(kind)) =
+            (key.open(self.me, entry), ActivityKind::try_from(entry.kind()))
+        else {
+            return Ok(Vec::new());
+        };
+        let charters = self.charters.now();
+        let loan = self.evidence_reader(&charters).loan(&case_ref)?;
+        let reported = loan.map(|it| it.identifiers()).unwrap_or_default();
+        let mut tags: BTreeSet<_> = reported.into_iter().flat_map(|it| it.all).collect();
+        if !tags.contains(&subject) {
+            tags.clear();
+        }
+        tags.extend(self.expand(Borrower::of_tag(subject))?.tags());
+        let mut copies = Vec::new();
+        for tag in tags {
+            let known = subject_evidence(&self.store, &charters, tag)?;
+            if case_ref.is_empty() {
+                let ids = known.statements.iter().map(|it| it.id);
+                copies.extend(ids.filter(|id| {
+                    let case = CounterKey::unnumbered_case(*id);
+                    key.ids(self.me, kind, &case, [tag].into_iter()).contains(&entry.id)
+                }));
+            } else {
+                let own = activities_of_case(&known, self.me, (tag, &case_ref)).into_iter();
+                copies.extend(own.filter(|it| it.kind == kind && !it.is_retracted).map(|it| it.id));
+            }
+        }
+        Ok(copies.into_iter().map(|id| id.0.to_vec()).collect())
+    }
+}
+
+/// `None` unless it is a loan with a number.
+pub(super) fn named_loan(activity: &Activity, tags: Vec<SubjectTag>) -> Option<NamedLoan> {
+    Some((activity.case_ref.clone().filter(|_| activity.kind == ActivityKind::Granted)?, tags))
+}
+
+/// The preview of recording an erased loan.
+pub(super) fn preview() -> v1::ActivityPreview {
+    let (why, why_diagnostic) = sentence_and_code(Some(&NotCounted::NoEffect(NoEffect::Erased)));
+    let state = v1::ActivityState::Ended.into();
+    v1::ActivityPreview { state, why, why_diagnostic, ..Default::default() }
+}

@@ -1,0 +1,159 @@
+//! An erased entry does not return through a report, the switch, an upgrade or a restored node.
+
+use interlock_node::system::clock::now;
+use interlock_record::hex;
+use interlock_wire::v1;
+
+use super::losses::{erase, has_copied};
+use super::{Backing, Rig, about, all_sent, check, counts, document, found, report};
+use crate::backing_up::{back_up, restored};
+use crate::eventually;
+use crate::importing::day;
+use crate::node::Node;
+use crate::released::releases::RELEASE_0AC3781C;
+
+async fn preview(node: &Node, request: v1::PreviewActivityRequest) -> v1::ActivityPreview {
+    let answer = node.activities().await.preview_activity(request).await;
+    answer.expect("it answers").into_inner().previews.remove(0)
+}
+
+/// The preview of closing a case that has no entry shows its state in the feeds.
+pub(super) async fn assert_withdrawn_from_feeds(node: &Node, who: usize, case: &str) {
+    let (subject, case_ref) = (Some(document(who)), case.to_owned());
+    let close = vec![v1::ActivityCase { subject, case_ref, ..Default::default() }];
+    let found = preview(node, v1::PreviewActivityRequest { close, ..Default::default() }).await;
+    assert_eq!((found.state(), found.history), (v1::ActivityState::Withdrawn, false), "{case}");
+}
+
+fn record(node: &Node, who: usize) -> serde_json::Value {
+    about(node, who, &format!("activity record --kind GRANTED --case-ref L-{who}"))
+}
+
+fn warns(answer: &serde_json::Value) -> bool {
+    answer.to_string().contains("erased at the counter, for withdrawn consent")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erased_loan_stays_unshared_until_a_later_correction() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    report(acme, 1, "CURRENT");
+    let earlier = format!("--as-of {} --record-activity --granted-at {}", now(), day(5));
+    for (who, ground) in (1..).zip(["CONSENT_WITHDRAWN", "LAW", "RETENTION", "ERROR", "OTHER"]) {
+        erase(acme, who, ground).await;
+        let old = format!("loan report L-{who} {earlier} --status CURRENT --correction");
+        for answer in [about(acme, who, &old), report(acme, who, "CURRENT"), record(acme, who)] {
+            assert!(warns(&answer), "{ground}: {answer}");
+        }
+        assert_eq!(counts(acme, who).await.1, 0);
+    }
+    let overdue = report(acme, 3, "OVERDUE --days-overdue 40 --applied-measure NONE");
+    assert!(warns(&overdue), "another remark does not hide it: {overdue}");
+    let record = vec![v1::ActivityDraft {
+        subject: Some(document(1)),
+        kind: v1::ActivityKind::Granted.into(),
+        case_ref: "L-1".into(),
+        ..Default::default()
+    }];
+    let found = preview(acme, v1::PreviewActivityRequest { record, ..Default::default() }).await;
+    assert!(found.state() == v1::ActivityState::Ended && warns(&found.why.as_str().into()));
+    for who in [1, 2] {
+        report(acme, who, "CURRENT --correction");
+        assert!(!warns(&report(acme, who, "CURRENT")));
+        assert_eq!(counts(acme, who).await.1, 1);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_node_sends_only_the_writes_that_never_arrived() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    rig.stop_counter().await;
+    for who in 1..=3 {
+        report(rig.node(0), who, "CURRENT --correction");
+    }
+    let backup = back_up(rig.node(0), "backup");
+    rig.start_counter().await;
+    all_sent(rig.node(0)).await;
+    erase(rig.node(0), 1, "LAW").await;
+    about(rig.node(0), 2, "activity close --case-ref L-2 --cause ERROR");
+    report(rig.node(0), 3, "SETTLED");
+    rig.stop_counter().await;
+
+    let acme = &mut rig.consortium.nodes[0];
+    acme.terminate().await;
+    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+    restored(&backup, acme, &[]);
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    // This write gets a number that the counter has seen.
+    report(acme, 4, "CURRENT");
+    acme.restart().await;
+    rig.start_counter().await;
+    has_copied(rig.node(0)).await;
+    for (who, loans) in (1..).zip([0, 0, 0, 1]) {
+        assert_eq!(counts(rig.node(0), who).await.1, loans, "person {who}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_the_released_program_has_erased_stays_erased() {
+    let Some(released) = RELEASE_0AC3781C.program() else { return };
+    let mut rig = Rig::new(found(1), Backing::Memory);
+    rig.options.limits.history = false;
+    rig.start_counter().await;
+    rig.node(0).reconfigure(|config| drop(config.remove("counter")));
+    // The same activity goes to the feeds, and then to the counter.
+    for is_switched in [false, true] {
+        if is_switched {
+            rig.consortium.nodes[0].terminate().await;
+            rig.connect(rig.node(0), 0);
+        }
+        let acme = &mut rig.consortium.nodes[0];
+        acme.start_program(&released);
+        acme.answers().await;
+        acme.signs().await;
+        check(acme, 0, &[]).await;
+        record(acme, 1);
+    }
+    let acme = rig.node(0);
+    acme.ask(&format!("erase {} --ground LAW", hex(&check(acme, 0, &[]).await.activity))).success();
+    for who in 1..=2 {
+        erase(acme, who, "CONSENT_WITHDRAWN").await;
+    }
+    record(acme, 2);
+    // This one returns under another document.
+    let passport = "--passport DE:C01X00T47";
+    let recorded =
+        acme.ask(&format!("activity record --kind GRANTED --case-ref L-3 {passport}")).success();
+    let id = recorded["statements"][0].as_str().expect("an id");
+    acme.ask(&format!("erase {id} --ground LAW")).success();
+    report(acme, 3, &format!("CURRENT {passport}"));
+    report(acme, 4, "CURRENT");
+    about(acme, 4, "activity close --case-ref L-4 --cause ERROR");
+    assert_eq!([counts(acme, 2).await.1, counts(acme, 3).await.1], [1, 1]);
+
+    rig.consortium.nodes[0].restart().await;
+    eventually("the loans that had returned are erased again", async || {
+        let loans = [counts(rig.node(0), 2).await.1, counts(rig.node(0), 3).await.1];
+        if loans == [0, 0] { Ok(()) } else { Err(format!("{loans:?}")) }
+    })
+    .await;
+    rig.stop_counter().await;
+    rig.options.limits.history = true;
+    rig.start_counter().await;
+    let acme = rig.node(0);
+    has_copied(acme).await;
+    acme.signs().await;
+    assert_eq!(acme.ask("activity switch").success()["skipped"], 2);
+    assert_withdrawn_from_feeds(acme, 0, "A-0").await;
+    assert_withdrawn_from_feeds(acme, 1, "L-1").await;
+    assert!(!check(acme, 0, &[]).await.known);
+    for (who, loans) in (1..).zip([0, 0, 0, 1]) {
+        assert_eq!(warns(&report(acme, who, "CURRENT")), loans == 0, "person {who}");
+        assert_eq!(counts(acme, who).await.1, loans);
+    }
+    report(acme, 1, "CURRENT --correction");
+    assert!(!warns(&report(acme, 1, "CURRENT")));
+    assert_eq!(counts(acme, 1).await.1, 1);
+}

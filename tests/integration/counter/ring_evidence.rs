@@ -76,6 +76,9 @@ async fn a_default_counts_from_when_it_began_and_a_backfill_creates_none(backing
     send(5, 150, &overdue(95), "--backfill");
     all_sent(acme).await;
     assert_eq!(users(acme).await, Some((5, 1, 2)), "person 5 defaulted before the use");
+    send(5, 120, "CURRENT", "--backfill");
+    all_sent(acme).await;
+    assert_eq!(users(acme).await, Some((5, 1, 2)), "a back-fill raises no count");
 }
 
 async fn a_default_waits_under_a_document_without_entries(backing: Backing) {

@@ -20,7 +20,8 @@ impl LoanRow {
         candidates.flat_map(move |it| it.run_from(from)).filter(|it| default_date(it).is_some())
     }
 
-    /// The start of the default that the loan was in at `as_of`. Only catching up ends a default.
+    /// The start of the default that the loan was in at `as_of`. Only catching up ends a default, but not
+    /// in a back-fill: a later date could raise a count.
     pub(super) fn default_began(&self, as_of: i64) -> Option<i64> {
         let oldest = self.history.first()?.state.as_of;
         // A full history may have dropped the state that gave the date.
@@ -28,7 +29,7 @@ impl LoanRow {
         let mut began = known.filter(|at| *at < oldest && self.state_count() >= MAX_STATES);
         for dated in self.states_from(oldest).take_while(|it| it.state.as_of <= as_of) {
             let earliest = began.into_iter().chain(default_date(&dated)).min();
-            began = earliest.filter(|_| !dated.state.is_caught_up());
+            began = earliest.filter(|_| dated.is_backfilled || !dated.state.is_caught_up());
         }
         began
     }
@@ -71,6 +72,13 @@ mod tests {
         for (day, began) in [(100, None), (130, Some(101)), (400, Some(101)), (460, Some(460))] {
             assert_eq!(row.default_began(day * DAY_MICROS).map(|at| at / DAY_MICROS), began);
         }
+    }
+
+    #[test]
+    fn a_backfilled_repayment_does_not_give_a_default_a_later_date() {
+        let mut row = loan([(100, Overdue, 90), (130, Current, 0), (260, WrittenOff, 0)]);
+        row.history[1].is_backfilled = true;
+        assert_eq!(row.default_began(i64::MAX), Some(100 * DAY_MICROS));
     }
 
     #[test]

@@ -91,6 +91,7 @@ impl Store {
     /// [`StoreError`]; the caller must try again.
     pub fn destroy_applicant_rows(&self) -> Result<usize, StoreError> {
         const PAGE_ROWS: usize = 16_384;
+        self.bury_loans(&self.live_summaries()?.into_iter().collect())?;
         let (mut from, mut count) = (APPLICANT_ROWS.start.to_vec(), 0);
         loop {
             let rows = self.range(Column::Retention, &from, APPLICANT_ROWS.end, PAGE_ROWS);

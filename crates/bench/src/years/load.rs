@@ -229,6 +229,7 @@ impl<'a> Load<'a> {
                 },
                 correction: false,
                 new_facts: false,
+                granted_at: None,
             };
             self.repayments.entry(self.day + LOAN_DAYS).or_default().push(report.clone());
             reports.push(report);

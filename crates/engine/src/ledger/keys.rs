@@ -216,7 +216,9 @@ pub const LOANS: &[u8] = &[0xff, 1];
 pub const PURGES: &[u8] = &[0xff, 3];
 /// The key prefix of application checks in the column `retention`.
 pub const CHECKS: &[u8] = &[0xff, 5];
-/// The keys of checks and of the copies of entries at the counter. Like activities, they are in no backup.
+/// The key prefix of the summaries of checks that loans keep, in the column `retention`.
+pub const LOAN_CHECKS: &[u8] = &[0xff, 8, 0x10];
+/// The keys of checks and of the copies of entries at the counter. Backups have only [`LOAN_CHECKS`].
 pub const APPLICANT_ROWS: std::ops::Range<&[u8]> = CHECKS..[0xff, 9].as_slice();
 
 /// The key prefix of a feed's statements that retention has yet to erase, in the column `retention`.

@@ -24,8 +24,8 @@ pub(crate) use forecast::ForecastLedger;
 pub use format::{BASE_FORMAT, Feature, NEWEST_FORMAT, format_of_backup};
 pub use keys::{
     APPLICANT_ROWS, APPROVALS, BRAKE_WINDOW, BRAKED, CHECKS, CUSTOMER_CHANGES, CUSTOMERS,
-    DisputeOf, EXPIRIES, LOANS, MetaKey, PENDING_ERASURES, PURGES, RECALL_TASKS, approval_key,
-    brake_window_key, braked_key, branch_key, charter_key, customer_key, dispute_day,
+    DisputeOf, EXPIRIES, LOAN_CHECKS, LOANS, MetaKey, PENDING_ERASURES, PURGES, RECALL_TASKS,
+    approval_key, brake_window_key, braked_key, branch_key, charter_key, customer_key, dispute_day,
     dispute_day_key, dispute_key, expiry_key, feed_key, feed_of_key, fork_key, hole_key,
     hole_of_key, index_key, loan_key, number_key, number_of_key, place_of_target, recall_key,
     recall_of_task, recall_task_key, record_of_expiry, reference_of_key, release_key, seen_key,

@@ -12,6 +12,7 @@ mod entry_copies;
 mod evidence;
 mod imports;
 mod journal;
+mod loan_checks;
 mod loans;
 mod local;
 mod outbox;
@@ -40,6 +41,7 @@ pub use imports::{
     ImportFile, ImportKind, ImportRow, ImportState, ImportedRecord, MeasureChangeRow,
 };
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
+pub use loan_checks::LoanCheckRow;
 pub use loans::{
     DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
     LoanStatus, PackedLoanRow, Repeats, WaitingFlag,
@@ -117,6 +119,7 @@ macro_rules! stored {
 stored! {
     IndexRow => Index,
     CheckRow => Retention,
+    LoanCheckRow => Retention,
     HeadRow => Heads,
     JournalRow => Journal,
     RequestRow => Requests,

@@ -194,7 +194,12 @@ impl LoanList {
         let mut repeated = Vec::new();
         for group in items.groups() {
             let (key, first) = (items.key(group[0]), items.get(group[0]).data);
-            let facts = |id| (items.get(id).data.without_details(), items.text(id).borrower());
+            let facts = |id| {
+                (
+                    Loan { stated_grant: None, ..items.get(id).data.without_details() },
+                    items.text(id).borrower(),
+                )
+            };
             // Rows for the instalments of one loan have a part of its amounts each, even if equal.
             if group.len() > 1 {
                 let buyer = items.text(group[0]).buyer;
@@ -293,7 +298,7 @@ impl Plan {
                 days_overdue: loan.days_overdue.into(),
                 applied_measure: loan.applied_measure.map(wire),
                 record_activity: loan.granted_at.is_some(),
-                granted_at: loan.granted_at.map(timestamp),
+                granted_at: loan.granted_at.or(loan.stated_grant).map(timestamp),
                 correction: self.options.correction,
                 notice_ref: text.note,
                 rule_version: self.options.rule_version.clone(),

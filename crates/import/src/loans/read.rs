@@ -26,6 +26,8 @@ pub(super) struct Loan {
     pub applied_measure: Option<Measure>,
     /// Set if the activity is to be recorded.
     pub granted_at: Option<Time>,
+    /// The grant date, even if the activity is not recorded.
+    pub stated_grant: Option<Time>,
     pub amounts: Amounts,
     /// Whether the buyer in its text is sent.
     pub has_buyer: bool,
@@ -78,7 +80,7 @@ impl Reader for LoanReader<'_> {
         let (key, as_of) = (number(row)?, self.options.as_of);
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
-        // The loan date is only a cross-check, unless the activity is recorded.
+        // The loan date is optional, unless the activity is recorded.
         let granted_at = match row.date(Field::GrantedAt) {
             Err(_) if !self.options.record_activity => None,
             date => date?,
@@ -91,6 +93,8 @@ impl Reader for LoanReader<'_> {
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
         let is_running = is_in_arrears || status == LoanStatus::Current;
+        let stated_grant =
+            granted_at.map(|it| it.0).filter(|at| *at <= self.end_of_day()).map(|at| at.min(as_of));
         let granted_at = match granted_at.map(|it| it.0) {
             _ if !(self.options.record_activity && is_running) => None,
             None => return Err("granted_at: expected the loan date, to record the activity".into()),
@@ -112,7 +116,15 @@ impl Reader for LoanReader<'_> {
         let has_buyer = !buyer.is_empty();
         let text =
             Text { key, note: row.value(Field::Notice)?.unwrap_or_default(), buyer, identifiers };
-        let data = Loan { status, days_overdue, applied_measure, granted_at, amounts, has_buyer };
+        let data = Loan {
+            status,
+            days_overdue,
+            applied_measure,
+            granted_at,
+            stated_grant,
+            amounts,
+            has_buyer,
+        };
         Ok(Usable { text, data, warnings })
     }
 }

@@ -1,12 +1,12 @@
-//! Loan rows as erasable content: sealed in backups under a content key of their own, and destroyed
-//! with it.
+//! Loan rows and the summaries of their checks as erasable content: each is sealed in backups under a
+//! content key of its own, and destroyed with it.
 
 use std::collections::BTreeSet;
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use interlock_engine::ledger::rows::{PackedLoanRow, PurgeRow, StoredRow as _};
-use interlock_engine::ledger::{Column, LOANS, LedgerError, PURGES};
+use interlock_engine::ledger::rows::{LoanCheckRow, PackedLoanRow, PurgeRow, StoredRow};
+use interlock_engine::ledger::{Column, LOAN_CHECKS, LOANS, LedgerError, PURGES};
 use interlock_record::StatementId;
 use prost::Message as _;
 use rocksdb::WriteBatch;
@@ -61,8 +61,19 @@ impl Store {
         self.write(batch)
     }
 
+    /// The ids of the content keys of the loans' summaries of checks.
+    pub(crate) fn live_summaries(&self) -> Result<Vec<StatementId>, StoreError> {
+        let (mut ids, mut from) = (Vec::new(), Some(LOAN_CHECKS.to_vec()));
+        while let Some(key) = from {
+            let (rows, next) = LoanCheckRow::page(self, &key).map_err(StoreError::Unreadable)?;
+            ids.extend(rows.iter().filter_map(LoanCheckRow::content_key));
+            from = next;
+        }
+        Ok(ids)
+    }
+
     fn live_loans(&self) -> Result<Vec<StatementId>, StoreError> {
-        let (mut ids, mut failed) = (Vec::new(), None);
+        let (mut ids, mut failed) = (self.live_summaries()?, None);
         let scanned = self.scan(Column::Retention, |key, value| {
             match key.starts_with(LOANS).then(|| PackedLoanRow::decode(value)) {
                 Some(Ok(PackedLoanRow(row))) => {
@@ -80,9 +91,15 @@ impl Store {
 /// Seals the loan rows among rows of their column, keys included, and drops the purge queue.
 pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result<(), BackupError> {
     rows.retain(|row| !row.key.starts_with(PURGES));
-    let loans: Vec<_> = rows.extract_if(.., |row| row.key.starts_with(LOANS)).collect();
+    let loans: Vec<_> = rows
+        .extract_if(.., |row| row.key.starts_with(LOANS) || row.key.starts_with(LOAN_CHECKS))
+        .collect();
     let ids = loans.iter().map(|row| {
-        let id = StatementId::from_slice(&PackedLoanRow::decode(&row.value)?.0.content_id);
+        let id = if row.key.starts_with(LOANS) {
+            StatementId::from_slice(&PackedLoanRow::decode(&row.value)?.0.content_id)
+        } else {
+            <LoanCheckRow as StoredRow>::decode(&row.value)?.content_key()
+        };
         let (column, what) = (Column::Retention.name(), "a loan without a content id");
         id.ok_or_else(|| LedgerError::Corrupt { column, what: what.to_owned() })
     });

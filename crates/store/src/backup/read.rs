@@ -5,7 +5,7 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use interlock_engine::ledger::rows::{LogRow, RestoreRow, StoredRow};
+use interlock_engine::ledger::rows::{LoanCheckRow, LogRow, RestoreRow, StoredRow};
 use interlock_engine::ledger::{Column, MetaKey, Origin};
 use interlock_record::{
     Digest, Entry, RecordError, Signature, SignedRecord, StatementId, Time, peek_header, record_id,
@@ -234,7 +234,9 @@ impl Restore<'_> {
             if let Some(id) = sealed_loan(column, &row) {
                 let found = self.keys.map(|keys| keys.find(&[id])).transpose()?;
                 let Some([Found::Key(key)]) = found.as_deref() else {
-                    self.loans_dropped += 1;
+                    if !id.0.starts_with(LoanCheckRow::ID_PREFIX) {
+                        self.loans_dropped += 1;
+                    }
                     continue;
                 };
                 let misfit = || frames.damaged("a loan does not fit its content key");

@@ -6,7 +6,8 @@ use std::sync::PoisonError;
 
 use interlock_engine::ledger::rows::{LogRow, StoredRow};
 use interlock_engine::ledger::{
-    APPLICANT_ROWS, BASE_FORMAT, Column, LedgerError, MetaKey, Origin, format_of_backup,
+    APPLICANT_ROWS, BASE_FORMAT, Column, LOAN_CHECKS, LedgerError, MetaKey, Origin,
+    format_of_backup,
 };
 use interlock_record::{Digest, Entry, Statement, StatementId, Time, VerifiedRecord, statement_id};
 use prost::Message as _;
@@ -179,7 +180,9 @@ impl Backup<'_> {
         for row in rows(self.store, snapshot, column) {
             let (key, value) = row.map_err(crate::fault)?;
             if (column == Column::Meta && !travels(&key))
-                || (column == Column::Retention && APPLICANT_ROWS.contains(&&*key))
+                || (column == Column::Retention
+                    && APPLICANT_ROWS.contains(&&*key)
+                    && !key.starts_with(LOAN_CHECKS))
             {
                 continue;
             }

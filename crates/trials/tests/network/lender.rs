@@ -59,6 +59,7 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         state: LoanState { as_of, status: status.into(), applied_measure, ..LoanState::default() },
         correction: false,
         new_facts: false,
+        granted_at: None,
     }
 }
 

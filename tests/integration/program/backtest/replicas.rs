@@ -136,7 +136,18 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
     let (days, buyer) = (state.days_overdue, state.buyer.as_deref().unwrap_or_default());
     writeln!(row, "{name},{days},{overdue},{balance},{buyer}").expect("a string");
     let (loan, epochs) = (format!("L{loan}"), vec![1]);
-    (row, LoanReport { loan, borrower, epochs, state, correction: false, new_facts: false })
+    (
+        row,
+        LoanReport {
+            loan,
+            borrower,
+            epochs,
+            state,
+            correction: false,
+            new_facts: false,
+            granted_at: None,
+        },
+    )
 }
 
 /// Three members under the sample policy, each of which gets the others' records at once.

@@ -123,6 +123,9 @@ pub struct ReportRow {
     /// Whether the arrears are new since an upheld dispute.
     #[prost(bool, tag = "6")]
     pub new_facts: bool,
+    /// The grant date, µs.
+    #[prost(sint64, optional, tag = "7")]
+    pub granted_at: Option<i64>,
 }
 
 /// A customer to register.

@@ -47,9 +47,6 @@ pub struct CheckRow {
     /// What the counter's answer implies for any activity rule. Empty without a counter.
     #[prost(message, repeated, tag = "11")]
     pub lender_ranges: Vec<LenderRange>,
-    /// The keys of the loans that have a copy of the summary.
-    #[prost(bytes = "vec", repeated, tag = "12")]
-    pub loans: Vec<Vec<u8>>,
 }
 
 /// The part of a check that a granted loan keeps.

@@ -279,9 +279,10 @@ pub struct LoanRow {
     /// The latest `as_of` of a state that was dropped as void, or `i64::MIN`. Releases up to 0.3.0 do not set it.
     #[prost(sint64, optional, tag = "24")]
     pub last_dropped: Option<i64>,
-    /// The application check that led to the loan. It outlasts the check's own row.
-    #[prost(message, optional, tag = "40")]
-    pub check: Option<super::CheckSummary>,
+    /// The grant dates in the reports, whether or not the loan is shared, ordered by `as_of`. Of consecutive
+    /// reports with one date, only the first and the last are listed.
+    #[prost(message, repeated, tag = "41")]
+    pub grant_dates: Vec<GrantRow>,
 }
 
 /// A document that a report has named.
@@ -295,7 +296,7 @@ pub struct DocumentRow {
     pub as_of: i64,
 }
 
-/// A request to record a loan's activity.
+/// The grant date in one report.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
 pub struct GrantRow {
     /// The `as_of` of the report.

@@ -1,7 +1,7 @@
 //! What is stored with the answer to a check, in the feeds and with a counter alike.
 
 use interlock_engine::evidence::assemble;
-use interlock_engine::ledger::rows::{CheckRow, PositionedStatement, StatementRow};
+use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow, PositionedStatement, StatementRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::subject_evidence;
@@ -93,7 +93,8 @@ impl ReadContext {
 }
 
 impl WriteContext {
-    /// Removes the checks of mistaken applications that were never recorded, which no withdrawal names.
+    /// Removes the checks of mistaken applications that no withdrawal names: those that were never
+    /// recorded, and expired ones of which a loan has a summary.
     pub(super) async fn forget_unrecorded(&self, cases: Vec<OwnCase>) -> Result<(), Status> {
         if cases.is_empty() {
             return Ok(());
@@ -105,6 +106,12 @@ impl WriteContext {
                 let (id, borrower) =
                     (CheckRow::unrecorded_id(&case.case_ref), node.expand(case.borrower)?);
                 let tags: Vec<_> = borrower.tags().collect();
+                for tag in &tags {
+                    let kept = LoanCheckRow::under(&node.store, &tag.0)?;
+                    let same = kept.iter().filter(|it| it.check.case_ref == case.case_ref);
+                    let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
+                    found.extend(ids.map(|id| (*tag, id, Time::MAX)));
+                }
                 if node.checks.read(&node, &tags)?.iter().any(|it| it.application == id.0) {
                     found.extend(tags.into_iter().map(|tag| (tag, id, Time::MAX)));
                 }

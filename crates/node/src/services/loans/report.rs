@@ -70,6 +70,10 @@ impl LoansService {
         let (borrower, state) = violations.finish(borrower.zip(state))?;
         let gap = borrower.gap;
         let peppers: Vec<u32> = self.peppers.all().map(|(epoch, _)| epoch).collect();
+        // Released nodes ignore the date of a loan that is not shared, so an impossible one is not refused.
+        let granted_at =
+            event_time(at("granted_at"), item.granted_at.as_ref(), &mut Violations::default());
+        let granted_at = granted_at.flatten().map(Time::micros).filter(|it| *it <= state.as_of);
         let report = LoanReport {
             loan: item.loan.clone(),
             borrower: borrower.identifiers,
@@ -77,6 +81,7 @@ impl LoansService {
             state,
             correction: item.correction,
             new_facts: item.new_facts,
+            granted_at,
         };
         Ok((report, gap))
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{
-    CheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
+    LoanCheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
 };
 use interlock_engine::ledger::{
     Column, LOANS, Ledger as _, LedgerError, Row, evidence_of, loan_key,
@@ -88,8 +88,8 @@ fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found
     for (key, value) in rows {
         let Some(loan) = search.loan(context, key, value)? else { continue };
         let PackedLoanRow(row) = decode_row(value)?;
-        if let Some(summary) = row.check.filter(|it| search.checked_at.insert(it.at)) {
-            let check = CheckRow { summary, subject: loan.subject.clone(), ..CheckRow::default() };
+        let kept = LoanCheckRow::of_loan(&context.store, key, &row)?.map(|it| it.check);
+        if let Some(check) = kept.filter(|it| search.checked_at.insert(it.summary.at)) {
             checks
                 .push(v1::RecordedCheck { expires_at: loan.expires_at, ..recorded_check(&check) });
         }

@@ -59,8 +59,8 @@ pub(crate) struct Report {
     /// Let other members count the loan while it runs.
     #[arg(long, requires = "granted_at")]
     record_activity: bool,
-    /// When the loan was granted.
-    #[arg(long, value_name = "TIME", value_parser = times::since, requires = "record_activity")]
+    /// When the loan was granted. The node uses it to find the loan's application check.
+    #[arg(long, value_name = "TIME", value_parser = times::since)]
     granted_at: Option<Moment>,
     /// Replace a different report with the same --as-of.
     #[arg(long)]

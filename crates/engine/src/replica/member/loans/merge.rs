@@ -4,6 +4,7 @@
 mod batch;
 mod borrower;
 mod documents;
+mod grant_date;
 mod imports;
 mod intent;
 mod past;
@@ -151,7 +152,8 @@ impl MergedLoan {
 
     /// Merges a report, or refuses it and changes nothing.
     fn merge(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
-        let merged = if self.is_backfill || report.state.as_of < self.newest_as_of() {
+        let is_new = self.row.state_at(report.state.as_of).is_none();
+        let mut merged = if self.is_backfill || report.state.as_of < self.newest_as_of() {
             self.merge_past(report)?
         } else {
             let result = self.merge_latest(report)?;
@@ -159,6 +161,13 @@ impl MergedLoan {
         };
         if merged.dropped().is_none() {
             self.reported.push(report.state.as_of);
+            let is_redated = report.correction && report.granted_at != self.row.granted_at();
+            if (is_new || is_redated)
+                && self.note_grant_date(report)
+                && merged.result == LoanResult::Unchanged
+            {
+                merged.result = LoanResult::Stored;
+            }
         }
         Ok(merged)
     }
@@ -259,6 +268,7 @@ impl MergedLoan {
         row.leading_types.clear();
         row.documents.clear();
         row.history.clear();
+        row.grant_dates.clear();
         (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
     }
 
@@ -273,6 +283,7 @@ impl MergedLoan {
         row.history.retain(|it| it.state.as_of >= as_of);
         row.previous.take_if(|it| it.as_of < as_of);
         row.grant.take_if(|it| it.as_of < as_of);
+        row.grant_dates.retain(|it| it.as_of >= as_of);
         row.new_facts_at.take_if(|it| *it < as_of);
         self.remove_documents(|_, named_at| named_at <= as_of);
     }

@@ -277,7 +277,7 @@ fn store(
         if let Some(previous) = work.draft.row::<LoanRow>(&key)? {
             destroy_loan(&key, &previous, work);
         }
-        (row.content_id, row.check) = (seed.bytes::<32>().to_vec(), None);
+        row.content_id = seed.bytes::<32>().to_vec();
     }
     if loan.stored.simulated {
         // The current flag is derived again, and so replaced.

@@ -43,8 +43,15 @@ impl ChangeRow {
             }
             Write::Loans(batch) => {
                 (row.is_backfill, row.within_quota) = (batch.is_backfill, batch.within_quota);
-                for LoanReport { loan, borrower, epochs, state, correction, new_facts } in
-                    batch.reports.clone()
+                for LoanReport {
+                    loan,
+                    borrower,
+                    epochs,
+                    state,
+                    correction,
+                    new_facts,
+                    granted_at,
+                } in batch.reports.clone()
                 {
                     row.reports.push(ReportRow {
                         loan,
@@ -53,6 +60,7 @@ impl ChangeRow {
                         state,
                         correction,
                         new_facts,
+                        granted_at,
                     });
                 }
             }
@@ -110,7 +118,8 @@ impl ChangeRow {
             Write::Statements { drafts: drafts.collect::<Option<_>>()?, is_audited: true }
         } else if !self.reports.is_empty() {
             let reports = self.reports.iter().cloned().map(|it| {
-                let ReportRow { loan, borrower, epochs, state, correction, new_facts } = it;
+                let ReportRow { loan, borrower, epochs, state, correction, new_facts, granted_at } =
+                    it;
                 LoanReport {
                     loan,
                     borrower: identifiers(&borrower),
@@ -118,6 +127,7 @@ impl ChangeRow {
                     state,
                     correction,
                     new_facts,
+                    granted_at,
                 }
             });
             let batch = LoanBatch::new(reports.collect(), seed, author);

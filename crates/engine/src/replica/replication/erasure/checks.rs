@@ -3,24 +3,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{ActivityKind, Span, StatementId, SubjectTag, Time};
+use interlock_record::{Span, StatementId, SubjectTag, Time};
 
 use crate::charter::day_of;
-use crate::ledger::rows::{CheckPage, CheckRow, LoanRow, PackedLoanRow};
-use crate::ledger::{Column, LedgerError, loan_key};
+use crate::ledger::rows::{
+    CheckPage, CheckRow, CheckSummary, LoanCheckRow, LoanRow, PackedLoanRow,
+};
+use crate::ledger::{Column, LOAN_CHECKS, LedgerError};
 use crate::local::IdentifierTags;
-use crate::replica::replication::erasure::aged::activity_kept;
-use crate::replica::replication::erasure::queue::purge;
+use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::work::Work;
 
 /// How many deleted applications are remembered at most.
 const MAX_DELETED: usize = 65_536;
 /// How long they are remembered at least.
 const DELETED_KEPT: Span = Span::from_secs(3_600);
-/// How long before a loan's grant its check may be.
-const BEFORE_GRANT: Span = Span::from_days(30);
-/// How long after it: many grants are dated at midnight.
-const AFTER_GRANT: Span = Span::from_days(1);
+/// For how long after a loan's grant its check may still be stored.
+const MATCHED_FOR: Span = Span::from_days(180);
 /// Midnight in any time zone is a multiple of this.
 const ZONE_STEP: Span = Span::from_secs(900);
 
@@ -33,6 +32,8 @@ pub(crate) struct StoredChecks {
     day: Option<i64>,
     /// Where that scan continues.
     next_tag: Option<Vec<u8>>,
+    /// Where the scan of the loans' summaries continues.
+    next_summary: Option<Vec<u8>>,
 }
 
 impl StoredChecks {
@@ -58,7 +59,8 @@ impl StoredChecks {
             self.deleted.pop_first();
         }
         self.deleted.insert(id, work.now);
-        let rows = CheckRow::under(&work.draft, &subject.0)?;
+        let mut rows = CheckRow::under(&work.draft, &subject.0)?;
+        rows.extend(LoanCheckRow::under(&work.draft, &subject.0)?.into_iter().map(|it| it.check));
         let same = rows.iter().filter(|it| Some(it.case_ref.as_str()) == case_ref);
         let ids: BTreeSet<_> =
             same.filter_map(|it| StatementId::from_slice(&it.application)).chain([id]).collect();
@@ -66,16 +68,17 @@ impl StoredChecks {
     }
 
     pub(super) const fn is_expiring(&self) -> bool {
-        self.next_tag.is_some()
+        self.next_tag.is_some() || self.next_summary.is_some()
     }
 
     /// Continues the daily scan. Readers ignore an expired check at once.
     pub(super) fn expire(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let now = work.horizon();
-        if self.next_tag.is_none() && self.day.replace(day_of(now)) != Some(day_of(now)) {
-            self.next_tag = Some(Vec::new());
+        if !self.is_expiring() && self.day.replace(day_of(now)) != Some(day_of(now)) {
+            (self.next_tag, self.next_summary) = (Some(Vec::new()), Some(LOAN_CHECKS.to_vec()));
             self.deleted.retain(|_, at| now < at.plus(DELETED_KEPT));
         }
+        self.expire_summaries(work)?;
         let Some(from) = self.next_tag.take() else { return Ok(()) };
         let page = CheckPage::read(&work.draft, &from)?;
         for rows in page.tags.into_values() {
@@ -90,9 +93,23 @@ impl StoredChecks {
         self.next_tag = page.next;
         Ok(())
     }
+
+    /// Destroys the summaries whose loans are gone, or have another borrower or grant date.
+    fn expire_summaries(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        let Some(from) = self.next_summary.take() else { return Ok(()) };
+        let (summaries, next) = LoanCheckRow::page(&work.draft, &from)?;
+        for summary in summaries {
+            let loan = work.draft.row::<PackedLoanRow>(&summary.loan)?;
+            if loan.is_none_or(|it| !summary.fits(&it.0)) {
+                destroy_summary(&summary, work);
+            }
+        }
+        self.next_summary = next;
+        Ok(())
+    }
 }
 
-/// Removes each application's checks up to a time, and their summaries in loans. That includes the checks of
+/// Removes each application's checks up to a time, and the loans' summaries of them. That includes the checks of
 /// its case number from before it was recorded.
 pub(crate) fn forget_checks(
     applications: &[(SubjectTag, StatementId, Time)],
@@ -100,57 +117,62 @@ pub(crate) fn forget_checks(
 ) -> Result<(), LedgerError> {
     for (subject, id, until) in applications {
         let mut rows = CheckRow::under(&work.draft, &subject.0)?;
+        let mut summaries = LoanCheckRow::under(&work.draft, &subject.0)?;
         rows.retain(|it| it.summary.at <= until.micros());
-        let Some(named) = rows.iter().find(|it| it.application == id.0) else { continue };
+        summaries.retain(|it| it.check.summary.at <= until.micros());
+        let mut all = rows.iter().chain(summaries.iter().map(|it| &it.check));
+        let Some(named) = all.find(|it| it.application == id.0) else { continue };
         let unrecorded = CheckRow::unrecorded_id(&named.case_ref);
-        for row in rows.iter().filter(|it| it.application == id.0 || it.application == unrecorded.0)
-        {
+        let is_deleted = |it: &CheckRow| it.application == id.0 || it.application == unrecorded.0;
+        for row in rows.iter().filter(|it| is_deleted(it)) {
             destroy(row.key(), work);
-            for key in &row.loans {
-                if let Some(mut loan) = work.draft.row::<PackedLoanRow>(key)?
-                    && loan.0.check.take_if(|it| *it == row.summary).is_some()
-                {
-                    work.draft.put(key.clone(), &loan);
-                    purge(Column::Retention, key, work);
-                }
-            }
+        }
+        for summary in summaries.iter().filter(|it| is_deleted(&it.check)) {
+            destroy_summary(summary, work);
         }
     }
     Ok(())
 }
 
-/// Gives a loan the summary of the check that led to it. Returns whether the loan has changed.
+/// Gives a recent loan the summary of the check that most likely led to it.
 pub(super) fn link_check(
     key: &[u8],
-    loan: &mut LoanRow,
+    loan: &LoanRow,
     work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
-    let Some(granted_at) = loan.grant.and_then(|it| Time::from_micros(it.granted_at)) else {
-        return Ok(loan.check.take().is_some());
+) -> Result<(), LedgerError> {
+    let began = loan.granted_at().or_else(|| Some(loan.history.first()?.state.as_of));
+    let Some(began) = began.filter(|at| *at > work.now.minus(MATCHED_FOR).micros()) else {
+        return Ok(());
     };
-    let period = granted_at.minus(BEFORE_GRANT).micros()..=granted_at.plus(AFTER_GRANT).micros();
-    let is_corrected = loan.check.take_if(|it| !period.contains(&it.at)).is_some();
-    let due = granted_at.plus(AFTER_GRANT)..granted_at.plus(activity_kept(ActivityKind::Applied));
-    if loan.check.is_some() || !due.contains(&work.now) {
-        return Ok(is_corrected);
-    }
     let mut borrower = loan.borrower();
     IdentifierTags::retain_personal(&mut borrower);
     let tags = borrower.into_iter().flat_map(|it| it.all);
     let checks = CheckRow::of_person(&work.draft, tags, Vec::new(), work.now)?;
-    let near = checks.into_iter().filter(|it| period.contains(&it.summary.at));
-    let is_date = granted_at.micros() % ZONE_STEP.micros() == 0;
-    let latest = if is_date { *period.end() } else { granted_at.micros() };
-    let rank = |it: &CheckRow| {
-        (loan_key(&it.case_ref) != key, it.summary.at > latest, it.summary.at.abs_diff(latest))
+    let is_date = began % ZONE_STEP.micros() == 0;
+    let latest = if is_date { began + LoanCheckRow::AFTER_GRANT.micros() } else { began };
+    let rank = |it: &LoanCheckRow| {
+        let CheckSummary { at, measure, .. } = it.check.summary;
+        (!it.has_loan_number(), at > latest, at.abs_diff(latest), measure.is_none())
     };
-    let Some(mut check) = near.min_by_key(rank) else {
-        return Ok(is_corrected);
-    };
-    loan.check = Some(check.summary);
-    check.loans.push(key.to_vec());
-    work.draft.put(check.key(), &check);
-    Ok(true)
+    let candidates = checks.into_iter().map(|it| LoanCheckRow::new(key, loan, it, work.now));
+    let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(rank) else { return Ok(()) };
+    let known = LoanCheckRow::of_loan(&work.draft, key, loan)?;
+    if known.as_ref().is_none_or(|it| rank(&best) < rank(it)) {
+        // A summary that no longer fits may still have the new one's key.
+        let overwritten = work.draft.row::<LoanCheckRow>(&best.key())?;
+        for old in known.iter().chain(overwritten.iter().filter(|it| Some(*it) != known.as_ref())) {
+            destroy_summary(old, work);
+        }
+        work.draft.put(best.key(), &best);
+    }
+    Ok(())
+}
+
+fn destroy_summary(summary: &LoanCheckRow, work: &mut Work<'_>) {
+    destroy(summary.key(), work);
+    if let Some(id) = summary.content_key() {
+        destroy_key(id, work);
+    }
 }
 
 fn destroy(key: Vec<u8>, work: &mut Work<'_>) {

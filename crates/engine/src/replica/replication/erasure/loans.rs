@@ -53,8 +53,8 @@ impl LoanExpiry {
                 self.expired.push(key.clone());
                 continue;
             }
-            let is_linked = link_check(key, &mut row, work)?;
-            if row.drop_expired_states(retention, now) || unpacks || is_linked {
+            link_check(key, &row, work)?;
+            if row.drop_expired_states(retention, now) || unpacks {
                 row.unpack(|_| unpacks);
                 work.draft.put(key.clone(), &row);
             }

@@ -55,6 +55,8 @@ pub struct LoanReport {
     pub correction: bool,
     /// Whether the arrears are new since an upheld dispute.
     pub new_facts: bool,
+    /// The grant date in µs, even if the report does not ask to share the loan.
+    pub granted_at: Option<i64>,
 }
 
 impl LoanReport {
@@ -67,6 +69,7 @@ impl LoanReport {
             state: state.clone(),
             correction: false,
             new_facts: false,
+            granted_at: None,
         })
     }
 }

@@ -4,7 +4,7 @@
 use interlock_record::IdType;
 
 use super::*;
-use crate::ledger::rows::{CheckSummary, CountersRow, GrantRow, LoanIdentifierRow};
+use crate::ledger::rows::{CountersRow, GrantRow, LoanIdentifierRow};
 use crate::ledger::{CHECKS, Ledger as _, MemoryLedger, loan_key, row};
 use crate::local::Mode;
 use crate::replica::replication::erasure::loans::LoanExpiry;
@@ -66,6 +66,11 @@ impl Member {
 
     fn loan(&self) -> LoanRow {
         row(&self.ledger, &loan_key("L-1")).unwrap().unwrap_or_default()
+    }
+
+    /// The stored summary, even if it no longer fits the loan.
+    fn summary(&self) -> Option<CheckSummary> {
+        LoanCheckRow::page(&self.ledger, LOAN_CHECKS).unwrap().0.pop().map(|it| it.check.summary)
     }
 
     fn grant(&mut self, on: Option<u16>) {
@@ -133,9 +138,13 @@ fn a_granted_loan_keeps_the_summary_of_its_borrowers_last_check() {
     let mut member = Member::with(&[check(20), check(37), stranger, check(42)]);
     member.grant(Some(40));
     member.scan(40);
-    assert_eq!(member.loan().check, None, "a later check may still follow");
-    member.scan(43);
-    assert_eq!((member.scan(300), member.loan().check), (0, Some(check(37).summary)));
+    let rebuilt = CheckRow { answered_at: None, ..check(37) };
+    member.step(41, |checks, work| checks.store(&[rebuilt], work));
+    member.step(41, |_, work| {
+        LoanExpiry::default().step(Span::from_days(1_800), work).unwrap();
+        assert_eq!(work.destruction.statements, [], "an equal check replaces nothing");
+    });
+    assert_eq!((member.scan(300), member.summary()), (0, Some(check(37).summary)));
 }
 
 #[test]
@@ -144,14 +153,14 @@ fn a_loan_loses_the_summary_with_its_application_or_its_grant_date() {
         let mut member = Member::with(&[check(1)]);
         member.grant(Some(2));
         member.scan(3);
-        assert!(member.loan().check.is_some());
+        assert!(member.summary().is_some());
         member.grant(granted);
         if is_deleted {
             member
                 .step(4, |checks, work| checks.delete_application((TAG, ID), None, work).unwrap());
         }
         member.scan(50);
-        assert_eq!(member.loan().check, None, "{granted:?}");
+        assert_eq!(member.summary(), None, "{granted:?}");
     }
 }
 
@@ -172,7 +181,7 @@ fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
         let loan = LoanRow { grant, ..member.loan() };
         member.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
         member.scan(12);
-        assert_eq!(member.loan().check.map(|it| it.at), Some(minute(expected)), "{granted}");
+        assert_eq!(member.summary().map(|it| it.at), Some(minute(expected)), "{granted}");
     }
 }
 
@@ -185,4 +194,48 @@ fn deleting_a_moved_application_removes_its_checks_from_before_the_counter() {
         });
         assert_eq!(member.scan(2), left);
     }
+}
+
+#[test]
+fn an_application_that_is_deleted_without_its_checks_loses_its_summary_and_content_key() {
+    for (id, case_ref) in [(ID, None), (StatementId([9; 32]), Some("A-1"))] {
+        let mut member = Member::with(&[check(1)]);
+        member.grant(Some(2));
+        member.scan(3);
+        member.step(4, |checks, work| {
+            work.draft.remove(Column::Retention, check(1).key());
+            checks.delete_application((TAG, id), case_ref, work).unwrap();
+            assert_eq!(work.destruction.statements.len(), 1);
+        });
+        assert_eq!(member.summary(), None);
+    }
+}
+
+#[test]
+fn a_replaced_summary_loses_its_content_key() {
+    for later in [10, 50] {
+        let mut member = Member::with(&[check(1), check(later)]);
+        member.grant(Some(2));
+        member.scan(3);
+        member.grant(Some(later));
+        member.step(51, |_, work| {
+            LoanExpiry::default().step(Span::from_days(1_800), work).unwrap();
+            assert_eq!(work.destruction.statements.len(), 1);
+        });
+        assert_eq!(member.summary(), Some(check(later).summary));
+    }
+}
+
+#[test]
+fn a_scan_destroys_every_summary_without_a_loan() {
+    let mut member = Member::default();
+    member.step(0, |_, work| {
+        for number in 0..600 {
+            let key = loan_key(&format!("L-{number}"));
+            let summary = LoanCheckRow::new(&key, &LoanRow::default(), check(1), day(1));
+            work.draft.put(summary.key(), &summary);
+        }
+    });
+    member.scan(2);
+    assert_eq!(member.summary(), None);
 }

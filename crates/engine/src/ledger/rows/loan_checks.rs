@@ -1,0 +1,114 @@
+//! The summary of the application check that led to a loan. It has a row and a content key of its own,
+//! so that deleting the application finds it by the tag, and removes it from backups without the loan.
+
+use interlock_record::{Span, StatementId, Time};
+use sha2::{Digest as _, Sha256};
+
+use super::{CheckRow, LoanRow, StoredRow as _};
+use crate::ledger::{Column, LOAN_CHECKS, Ledger, LedgerError, end_of_prefix, loan_key, row};
+
+/// How long before a loan's grant its check may be.
+const BEFORE_GRANT: Span = Span::from_days(30);
+const ROWS_PER_PAGE: usize = 256;
+
+/// What a loan keeps of its check.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct LoanCheckRow {
+    /// The id of the content key that seals the row in backups, 32 bytes.
+    #[prost(bytes = "vec", tag = "1")]
+    pub content_id: Vec<u8>,
+    /// The loan's key.
+    #[prost(bytes = "vec", tag = "2")]
+    pub loan: Vec<u8>,
+    /// The check, with only its summary, subject, application and case number.
+    #[prost(message, required, tag = "3")]
+    pub check: CheckRow,
+}
+
+impl LoanCheckRow {
+    /// The start of every `content_id`. It tells a sealed summary from a sealed loan.
+    pub const ID_PREFIX: &[u8] = b"summary\0";
+    /// How long after a loan's grant its check may be: many grants are dated at midnight.
+    pub(crate) const AFTER_GRANT: Span = Span::from_days(1);
+
+    pub(crate) fn new(key: &[u8], loan: &LoanRow, check: CheckRow, now: Time) -> Self {
+        let CheckRow { summary, subject, application, case_ref, .. } = check;
+        let times = [summary.at, now.micros()].map(i64::to_be_bytes);
+        let digest = Sha256::digest([loan.content_id.as_slice(), times.as_flattened()].concat());
+        Self {
+            content_id: [Self::ID_PREFIX, &digest[Self::ID_PREFIX.len()..]].concat(),
+            loan: key.to_vec(),
+            check: CheckRow { summary, subject, application, case_ref, ..CheckRow::default() },
+        }
+    }
+
+    /// The summary of the loan with this key, if it still fits the loan's borrower and grant date.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn of_loan(
+        ledger: &dyn Ledger,
+        key: &[u8],
+        loan: &LoanRow,
+    ) -> Result<Option<Self>, LedgerError> {
+        for tag in loan.identifiers.iter().flat_map(|it| &it.tags) {
+            let stored = row::<Self>(ledger, &[LOAN_CHECKS, tag.as_slice(), key].concat())?;
+            if stored.as_ref().is_some_and(|it| it.fits(loan)) {
+                return Ok(stored);
+            }
+        }
+        Ok(None)
+    }
+
+    /// The summaries of the checks under a tag.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>, LedgerError> {
+        let rows = ledger.prefix(Column::Retention, &[LOAN_CHECKS, tag].concat())?;
+        rows.iter().map(|(_, value)| Self::decode(value)).collect()
+    }
+
+    /// Some summaries from a key on, and the key at which the next page starts.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn page(
+        ledger: &dyn Ledger,
+        from: &[u8],
+    ) -> Result<(Vec<Self>, Option<Vec<u8>>), LedgerError> {
+        let rows = ledger.range(
+            Column::Retention,
+            from,
+            &end_of_prefix(LOAN_CHECKS),
+            ROWS_PER_PAGE + 1,
+        )?;
+        let page = rows.iter().take(ROWS_PER_PAGE).map(|(_, value)| Self::decode(value));
+        Ok((page.collect::<Result<_, _>>()?, rows.get(ROWS_PER_PAGE).map(|(key, _)| key.clone())))
+    }
+
+    /// The id of its content key.
+    pub fn content_key(&self) -> Option<StatementId> {
+        StatementId::from_slice(&self.content_id)
+    }
+
+    /// Its key in the column `retention`.
+    pub fn key(&self) -> Vec<u8> {
+        [LOAN_CHECKS, self.check.subject.as_slice(), self.loan.as_slice()].concat()
+    }
+
+    /// Whether the application has the loan's number.
+    pub(crate) fn has_loan_number(&self) -> bool {
+        loan_key(&self.check.case_ref) == self.loan
+    }
+
+    /// Whether the check can have led to the loan. Without a grant date, only the number tells.
+    pub(crate) fn fits(&self, loan: &LoanRow) -> bool {
+        let is_near = |at: i64| {
+            (at - BEFORE_GRANT.micros()..=at + Self::AFTER_GRANT.micros())
+                .contains(&self.check.summary.at)
+        };
+        loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
+            && loan.granted_at().map_or_else(|| self.has_loan_number(), is_near)
+    }
+}

@@ -164,6 +164,16 @@ test("an import of activity and its undo say why they show no measures", async (
   await checkAllWidths(page);
 });
 
+test("a policy preview says what the stored checks cover, and whom they cannot judge", async (t) => {
+  const page = await enter(t, "li.na");
+  await page.goto("/policy/preview");
+  const rule = '[[activity]]\nkind = "APPLIED"\nwithin = "6d"\nlenders = 2\nmeasure = "REDUCE_LIMIT"';
+  await page.locator("#text").fill(`${await page.locator("#text").inputValue()}\n${rule}\n`);
+  await follow(page.locator("main form button.primary"));
+  const notes = await page.locator("#effect .warning").allInnerTexts();
+  assert.match(notes.join(), /only for your own applicants.*only their flags count: [1-9]/s);
+});
+
 test("the Consortium page shows the counter, or who can read activity without one", async (t) => {
   const page = await enter(t, "li.na");
   await page.goto("/consortium");

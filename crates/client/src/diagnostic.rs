@@ -32,6 +32,11 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::ReviewUnjudgedApplicants => {
             msg!(node_review_unjudged, number = diagnostic.arg("count")?)
         }
+        Code::ReviewChangedChecks => msg!(
+            node_review_changed_checks,
+            stricter = diagnostic.arg("stricter")?,
+            milder = diagnostic.arg("milder")?
+        ),
         Code::ReviewSimulated => msg!(node_review_simulated),
         Code::ReviewNewPepper => msg!(node_review_new_pepper),
         Code::ReviewNewCounter => msg!(node_review_new_counter),

@@ -920,6 +920,7 @@ node_import_removes_customer = a customer who is not in the file is removed
 node_import_moves_loan = a loan was reported for another borrower before, and those reports are withdrawn as mistakes
 node_measure_interrupted = a measure ends and is announced again, so its notice delay restarts, and a manual measure must be confirmed again
 node_review_no_customers = no customers are registered, so only the figures for all borrowers show the effect
+node_review_changed_checks = in your application checks of the last 30 days, the activity rules would have been stricter for { $stricter } and milder for { $milder }
 node_review_unjudged = applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: { $number }
 node_review_simulated = this node applies nothing in simulated mode, so only the figures for all borrowers show the effect
 node_review_new_pepper = flags under the new pepper will reach only the customers that you import after installing it

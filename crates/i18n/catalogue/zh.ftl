@@ -900,6 +900,7 @@ node_import_removes_customer = 不在文件中的客户将被移除
 node_import_moves_loan = 贷款此前报送在另一借款人名下，原报送将按错误撤回
 node_measure_interrupted = 措施将先解除再重新发出，预告期重新计算，需人工确认的措施须重新确认
 node_review_no_customers = 尚未登记客户，请以全部借款人的数据判断影响
+node_review_changed_checks = 若按新的多头规则，本机构近 30 天的申请核查中有 { $stricter } 次结果更严，{ $milder } 次更宽
 node_review_unjudged = 有 { $number } 名申请人无法根据已保存的计数判断是否触发多头规则，仅按其标记计算
 node_review_simulated = 本节点处于模拟模式，不执行任何措施，请以全部借款人的数据判断影响
 node_review_new_pepper = 安装新一期密钥（pepper）后须重新导入客户，否则新的标记不会关联到这些客户

@@ -124,6 +124,9 @@ impl Diagnose for ReviewCaveat {
         match self {
             Self::NoCustomers => Code::ReviewNoCustomers.into(),
             Self::UnjudgedApplicants(count) => Code::ReviewUnjudgedApplicants.with("count", count),
+            Self::ChangedChecks { stricter, milder } => {
+                Code::ReviewChangedChecks.with("stricter", stricter).with("milder", milder)
+            }
             Self::Simulated => Code::ReviewSimulated.into(),
             Self::NewPepper => Code::ReviewNewPepper.into(),
             Self::Counter => Code::ReviewCounter.into(),

@@ -88,6 +88,7 @@ impl Preview {
         let caveats = [
             self.context.uses_counter().then_some(ReviewCaveat::Counter),
             (unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)),
+            self.comparison.borrowers.changed_checks(),
         ];
         let last = Message {
             subjects: self.comparison.subjects,

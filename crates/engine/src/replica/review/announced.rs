@@ -1,11 +1,13 @@
 //! Compares the consortium's announced measures with and without a change, tag by tag. With a counter,
-//! the last stored check of each applicant stands in for their activity.
+//! the last stored check of each applicant stands in for their activity. Without one, the recent checks are
+//! evaluated again from the feeds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{Measure, Span, SubjectTag, Time};
 
+use super::ReviewCaveat;
 use super::applicants::possible_measures;
 use crate::charter::Charters;
 use crate::evidence::Evidence;
@@ -14,10 +16,12 @@ use crate::ledger::{Column, Feature, Ledger, LedgerError};
 use crate::local::Moves;
 use crate::policy::{Policy, Schedule};
 use crate::replica::evidence::index::subject_evidence;
-use crate::timeline::{EvaluationContext, Perspective, timeline};
+use crate::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
 
 /// How many rows a scan reads at once.
 pub(super) const ROWS_PER_PAGE: usize = 1_000;
+/// How old the checks are at most that are evaluated again.
+const REPLAYED: Span = Span::from_days(30);
 
 /// A scan of all evidence. In every pair, the state without the change comes first.
 #[derive(Debug)]
@@ -42,6 +46,10 @@ pub struct AnnouncedMoves {
     pub kept: Moves,
     /// The applicants whose stored counts do not show whether an activity rule is met. Only their flags count.
     pub unjudged: u64,
+    /// Without a counter: the recent checks for which the activity rules would have called for a stricter measure.
+    pub stricter_checks: u64,
+    /// Those for which they would have called for a milder one.
+    pub milder_checks: u64,
 }
 
 /// An announced measure.
@@ -103,6 +111,10 @@ impl AnnouncedComparison {
         self.next = keys.iter().nth(ROWS_PER_PAGE).cloned().into_iter().chain(next_checked).min();
         keys.retain(|key| self.next.as_ref().is_none_or(|next| key < next));
         let ([without, with], mut page) = (&self.evaluators, Vec::new());
+        let backdated = [without, with]
+            .map(|side| side.policies.map(|_| Policy::clone(side.policies.at(self.at))));
+        let replays = backdated[0].at(self.at) != backdated[1].at(self.at)
+            && !Feature::Counter.is_used_by(ledger)?;
         // Longer keys are further rows of the same subject.
         for tag in keys.iter().filter_map(|key| SubjectTag::from_slice(key)) {
             self.subjects += 1;
@@ -110,6 +122,14 @@ impl AnnouncedComparison {
             let new = changed.map(|changed| with.evidence(changed, tag)).transpose()?;
             let new = new.as_ref().unwrap_or(&old);
             let mut pair = [without.announced(&old, self.at), with.announced(new, self.at)];
+            if replays && !old.activities.is_empty() {
+                for at in recent_checks(ledger, tag, self.at)? {
+                    let before = without.activity_measure(&backdated[0], &old, at);
+                    let after = with.activity_measure(&backdated[1], new, at);
+                    self.borrowers.stricter_checks += u64::from(after > before);
+                    self.borrowers.milder_checks += u64::from(after < before);
+                }
+            }
             if let Some(check) = checks.get(tag.0.as_slice()) {
                 match self.with_check(pair, check) {
                     Some(raised) => pair = raised,
@@ -155,7 +175,20 @@ impl AnnouncedComparison {
     }
 }
 
+/// The times of the recent checks under a tag.
+fn recent_checks(ledger: &dyn Ledger, tag: SubjectTag, at: Time) -> Result<Vec<Time>, LedgerError> {
+    let checks = CheckRow::of_person(ledger, [tag], Vec::new(), at)?;
+    let times = checks.iter().filter_map(|it| Time::from_micros(it.summary.at));
+    Ok(times.filter(|it| at < it.plus(REPLAYED)).collect())
+}
+
 impl AnnouncedMoves {
+    /// A note on the past checks that the change would have affected, if there are any.
+    pub fn changed_checks(&self) -> Option<ReviewCaveat> {
+        let (stricter, milder) = (self.stricter_checks, self.milder_checks);
+        (stricter + milder > 0).then_some(ReviewCaveat::ChangedChecks { stricter, milder })
+    }
+
     /// Counts one borrower.
     pub fn add(&mut self, [without, with]: [Announced; 2], name: &impl ToString) {
         self.moves.add((without.measure, with.measure), name);
@@ -196,6 +229,19 @@ impl Evaluator {
         let measure = self.measure_under(&self.policies, evidence, at);
         let entered = if measure == Measure::None { measure } else { self.entered(evidence, at) };
         Announced { measure, entered }
+    }
+
+    /// The most severe measure of the activity rules that are met.
+    fn activity_measure(
+        &self,
+        policies: &Schedule,
+        evidence: &Evidence,
+        at: Time,
+    ) -> Option<Measure> {
+        let setting =
+            EvaluationContext { policies, members: self.charters.member_ids(), view: self.view };
+        let accounts = activity_accounts(&setting, evidence, at);
+        accounts.iter().filter(|it| it.until.is_some()).map(|it| it.rule.measure).max()
     }
 
     fn measure_under(&self, policies: &Schedule, evidence: &Evidence, at: Time) -> Measure {

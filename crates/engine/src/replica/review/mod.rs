@@ -102,6 +102,16 @@ pub enum ReviewCaveat {
         "applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: {0}"
     )]
     UnjudgedApplicants(u64),
+    /// Recent checks would have had other results.
+    #[error(
+        "in your application checks of the last 30 days, the activity rules would have been stricter for {stricter} and milder for {milder}"
+    )]
+    ChangedChecks {
+        /// See [`AnnouncedMoves::stricter_checks`].
+        stricter: u64,
+        /// See [`AnnouncedMoves::milder_checks`].
+        milder: u64,
+    },
     /// The node is in simulated mode.
     #[error(
         "this node applies nothing in simulated mode, so only the figures for all borrowers show the effect"
@@ -166,6 +176,9 @@ impl ReviewedNode<'_> {
         let today = if_effective_today.as_ref().map_or(0, |it| it.borrowers.unjudged);
         let unjudged = borrowers.unjudged.max(today);
         caveats.extend((unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)));
+        caveats.extend(
+            if_effective_today.as_ref().map_or(&borrowers, |it| &it.borrowers).changed_checks(),
+        );
         let mut customers = CustomerComparison::new([without, with], budget)?;
         Ok(CharterReview {
             accounts,

@@ -183,7 +183,16 @@ test("the Consortium page shows the counter, or who can read activity without on
   assert.equal(await other.locator("#counter").count(), 0);
   assert.match(await text(other, "#sharing"), /a member can read from its own node/);
   await search(other, idNumber(1));
-  assert.doesNotMatch(await text(other), /counter|Unknown|Dispute a phone/);
+  assert.doesNotMatch(await text(other), /The counter|Unknown|Dispute a phone/);
+});
+
+test("without a counter, the case shows the last check and warns of partial counts", async (t) => {
+  await bolt.cli(["activity", "check", "--id-number", idNumber(3), "--case-ref", "A-3"]);
+  const page = await signIn(t, await bolt.startConsole(), await bolt.createToken("wang"));
+  await search(page, idNumber(3));
+  assert.match(await text(page, "#check"), /Last application check/);
+  assert.match(await text(page, "#answer"), /loans may be too low.*last check may be too low/s);
+  await checkAllWidths(page);
 });
 
 test("an outage is attributed to the counter, and shows no counts", async (t) => {

@@ -371,6 +371,8 @@ explain_end_cause =
 ## Explanations for staff: notes
 
 explain_note = note: { $note }
+explain_note_counts_partial = the counts of applications and loans may be too low, because some members now use a counter
+explain_note_check_partial = the counts of the last check may be too low, because some applications and loans could not be counted then
 # $problem is in English.
 explain_note_counter = applications and loans are unknown, and the last check may be missing: { $problem }
 # Empty, and then not shown, in a language whose name for the reason already says this.

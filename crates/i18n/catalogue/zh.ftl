@@ -379,6 +379,8 @@ explain_end_cause =
 ## Explanations for staff: notes
 
 explain_note = 注意：{ $note }
+explain_note_counts_partial = 部分机构已改用计数服务，申请和借款的计数可能偏低
+explain_note_check_partial = 最近一次核查时，部分申请和借款未能计入，计数可能偏低
 # $problem is in English.
 explain_note_counter = 计数服务不可用，申请和借款情况未知，最近一次核查可能缺失（{ $problem }）
 # Empty, and then not shown, in a language whose name for the reason already says this.

@@ -35,21 +35,25 @@ class KnownFlag:
 
 @dataclass(frozen=True)
 class LastCheck:
-    """The counter's answer to this member's latest check of a borrower. `measure` ignores flags and manual actions."""
+    """This member's latest check of a borrower. `measure` ignores flags and manual actions.
+
+    If `counts_partial` is true, the counts may be too low.
+    """
 
     at: datetime
     measure: Measure
     counts: ActivityCounts | None
     met_rules: tuple[MetRule, ...]
     shared_identifiers: tuple[SharedIdentifier, ...]
+    counts_partial: bool = False
 
 
 @dataclass(frozen=True)
 class Explanation:
     """The evidence behind a decision, for staff. `details` also has the rules, transitions and manual actions.
 
-    With a counter, `counts` is None, and `last_check` is set if this member has checked the borrower. If there is a
-    `counter_problem`, the last check is unknown.
+    `counts` is None with a counter, and may be too low if `counts_partial` is true. `last_check` is set if this member
+    has checked the borrower. If there is a `counter_problem`, it may be missing or outdated.
     """
 
     decision: SubjectAnswer
@@ -58,6 +62,7 @@ class Explanation:
     details: platform_pb2.ExplainResponse = field(repr=False)
     last_check: LastCheck | None = None
     counter_problem: str = ""
+    counts_partial: bool = False
 
 
 @dataclass(frozen=True)
@@ -132,13 +137,16 @@ def read_explanation(pages: list[platform_pb2.ExplainResponse]) -> Explanation:
     whole.flags.extend(flag for page in rest for flag in page.flags)
     whole.ClearField("next_page_token")
     decision = subject_answer(whole.decision, read_freshness(whole.freshness))
+    # Nodes of 0.3.0 have the check only in the counter's part.
+    part = whole.counter if whole.HasField("counter") else whole
     return Explanation(
         decision=decision,
         flags=tuple(map(read_flag, whole.flags)),
         counts=None if whole.HasField("counter") else read_counts(whole.counts),
         details=whole,
-        last_check=_last_check(whole.counter.last_check) if whole.counter.HasField("last_check") else None,
+        last_check=_last_check(part.last_check) if part.HasField("last_check") else None,
         counter_problem=whole.counter.problem,
+        counts_partial=whole.counts_partial,
     )
 
 
@@ -180,6 +188,7 @@ def _last_check(check: decision_pb2.LastCheck) -> LastCheck:
         counts=read_counts(check.counts) if check.HasField("counts") else None,
         met_rules=tuple(map(read_rule, check.activities)),
         shared_identifiers=tuple(read_shared(it, None) for it in check.shared_identifiers),
+        counts_partial=check.counts_partial,
     )
 
 

@@ -4,12 +4,12 @@ use std::fmt;
 
 use interlock_client::explanation::shared_counts;
 use interlock_client::view::{
-    ActivityView, CounterPartView, ExplanationView, SeenView, SharedIdentifierView,
+    ActivityView, ExplanationView, LastCheckView, SeenView, SharedIdentifierView,
 };
 use interlock_i18n::Language;
 
 use super::{Render, time_or_dash};
-use crate::output::{counted, printable};
+use crate::output::counted;
 use crate::screen::worded;
 use crate::table::Table;
 
@@ -50,16 +50,12 @@ impl Render for Vec<ActivityView> {
     }
 }
 
-impl Render for CounterPartView {
+impl Render for LastCheckView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(check) = &self.last_check else {
-            let why = self.problem.as_deref().unwrap_or("no application check is on record here");
-            return writeln!(f, "\napplications and loans are unknown: {}", printable(why));
-        };
-        let at = time_or_dash(check.at);
-        writeln!(f, "\nlast check, {at}: {}; {}", check.measure, check.seen.shown())?;
-        let shared = check.shared_identifiers.iter().map(|it| (it.id_type.to_string(), it));
-        write!(f, "{}{}", check.activities.shown(), SharedTables(shared.collect()))
+        let at = time_or_dash(self.at);
+        writeln!(f, "\nlast check, {at}: {}; {}", self.measure, self.seen.shown())?;
+        let shared = self.shared_identifiers.iter().map(|it| (it.id_type.to_string(), it));
+        write!(f, "{}{}", self.activities.shown(), SharedTables(shared.collect()))
     }
 }
 

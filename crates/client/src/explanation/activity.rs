@@ -1,4 +1,4 @@
-//! Applications and loans in an explanation: the feeds' counts, or the counter's last answer.
+//! Applications and loans in an explanation: the feeds' counts, and those of the last check.
 
 use interlock_i18n::{Message, msg};
 use interlock_record::Measure;
@@ -7,7 +7,7 @@ use super::ColumnKind::{Number, Text};
 use super::sections::plain;
 use super::summary::because_of;
 use super::{ABSENT, Body, Writer, activity_reason, duration, name};
-use crate::view::{ActivityView, LastCheckView, SeenView, SharedWindowView};
+use crate::view::{ActivityView, ExplanationDetails, LastCheckView, SeenView, SharedWindowView};
 
 impl Writer<'_> {
     /// The activity in the feeds. With a counter, only rules from before the switch are left.
@@ -49,8 +49,8 @@ impl Writer<'_> {
     }
 
     pub(super) fn check_counts(&self) -> Option<(Message, Body)> {
-        let counter = self.account.counter.as_ref()?;
-        let Some(check) = &counter.last_check else {
+        let Some(check) = self.last_check() else {
+            let counter = self.account.counter.as_ref()?;
             return counter.problem.is_none().then(|| (msg!(explain_no_check), Body::Empty));
         };
         let SeenView { lenders, within, loans } = check.seen?;
@@ -75,8 +75,8 @@ impl Writer<'_> {
         Some((msg!(explain_shared), self.table(rows)?))
     }
 
-    fn last_check(&self) -> Option<&LastCheckView> {
-        self.account.counter.as_ref()?.last_check.as_ref()
+    const fn last_check(&self) -> Option<&LastCheckView> {
+        self.details.last_check.as_ref()
     }
 
     fn activity_rules(&self, rules: &[ActivityView]) -> Option<Body> {
@@ -91,6 +91,13 @@ impl Writer<'_> {
             ]
         }))
     }
+}
+
+/// A note for each set of counts that may be too low.
+pub fn partial_counts(details: &ExplanationDetails) -> Vec<Message> {
+    let current = details.counts_partial.then(|| msg!(explain_note_counts_partial));
+    let checked = details.last_check_partial.then(|| msg!(explain_note_check_partial));
+    current.into_iter().chain(checked).collect()
 }
 
 /// A window's other people, their lenders and their defaults, as table cells.

@@ -10,10 +10,10 @@ use interlock_record::{Measure, Span, Time};
 use jiff::Timestamp;
 pub use jiff::tz::TimeZone;
 
-pub use self::activity::shared_counts;
+pub use self::activity::{partial_counts, shared_counts};
 pub use self::sections::percent;
 pub use self::summary::activity_reason;
-use crate::view::{CureTimes, ExplanationView, FlagView, Term, group_periods};
+use crate::view::{ExplanationDetails, ExplanationView, FlagView, Term, group_periods};
 
 /// An [`ExplanationView`] as sentences and tables.
 ///
@@ -56,7 +56,7 @@ pub enum Topic {
     Rules,
     /// Counted applications and loans.
     Activities,
-    /// With a counter: the counts and met rules of this member's latest check.
+    /// The counts and met rules of this member's latest check.
     LastCheck,
     /// The other users of that application's phones, cards and devices.
     SharedIdentifiers,
@@ -109,19 +109,31 @@ pub enum ColumnKind {
 impl Explanation {
     /// Explains `account` in `language`, with all times in `zone`.
     pub fn new(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
-        let rows = account.flags.iter().map(|flag| vec![flag]).collect();
-        Self::write(&Writer { account, rows, language, zone })
+        let last_check = account.counter.as_ref().and_then(|it| it.last_check.clone());
+        let details = ExplanationDetails { last_check, ..ExplanationDetails::default() };
+        Self::with_details(account, &details, language, zone)
     }
 
-    /// As [`Self::new`], but each [period](group_periods) has one row, with the id of its last flag.
-    pub fn with_periods(
+    /// As [`Self::new`], but it also notes partial counts, and shows the last check without a counter.
+    pub fn with_details(
         account: &ExplanationView,
-        cures: &CureTimes,
+        details: &ExplanationDetails,
         language: Language,
         zone: &TimeZone,
     ) -> Self {
-        let rows = group_periods(&account.flags, cures, |flag| flag);
-        Self::write(&Writer { account, rows, language, zone })
+        let rows = account.flags.iter().map(|flag| vec![flag]).collect();
+        Self::write(&Writer { account, details, rows, language, zone })
+    }
+
+    /// As [`Self::with_details`], but each [period](group_periods) has one row, with the id of its last flag.
+    pub fn with_periods(
+        account: &ExplanationView,
+        details: &ExplanationDetails,
+        language: Language,
+        zone: &TimeZone,
+    ) -> Self {
+        let rows = group_periods(&account.flags, &details.cures, |flag| flag);
+        Self::write(&Writer { account, details, rows, language, zone })
     }
 
     fn write(writer: &Writer<'_>) -> Self {
@@ -142,6 +154,7 @@ const ABSENT: &str = "-";
 
 struct Writer<'a> {
     account: &'a ExplanationView,
+    details: &'a ExplanationDetails,
     /// The flags of each numbered row. No row is empty.
     rows: Vec<Vec<&'a FlagView>>,
     language: Language,

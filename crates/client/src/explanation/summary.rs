@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Measure, Reason, Time};
 
-use super::{Writer, duration, name};
+use super::{Writer, duration, name, partial_counts};
 use crate::diagnostic;
 use crate::view::{
     ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
@@ -110,6 +110,7 @@ impl Writer<'_> {
         let caution = is_suspected.then(|| msg!(explain_note_suspicion));
         let caution = caution.filter(|caution| !caution.text(self.language).is_empty());
         let hints = hints.iter().filter_map(|hint| self.hint(hint)).chain(self.counter_problem());
+        let hints = hints.chain(partial_counts(self.details));
         caution.into_iter().chain(hints).map(|note| msg!(explain_note, note)).collect()
     }
 

@@ -8,8 +8,8 @@ use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 
 use crate::view::{
-    ApplicationView, CureTimes, CustomerPage, ExplanationView, FlagPage, FlagView, LookupView,
-    Notice,
+    ApplicationView, CustomerPage, ExplanationDetails, ExplanationView, FlagPage, FlagView,
+    LookupView, Notice,
 };
 use crate::{Borrower, Client, Error, Paged as _};
 
@@ -45,18 +45,18 @@ impl Client {
         borrower: impl Into<Borrower>,
         at: Option<Time>,
     ) -> Result<ExplanationView, Error> {
-        Ok(self.explain_with_cures(borrower, at).await?.0)
+        Ok(self.explain_with_details(borrower, at).await?.0)
     }
 
-    /// As [`Self::explain`], with the times that divide the flags into periods.
+    /// As [`Self::explain`], with the last check, the marks of partial counts and the times of cures.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn explain_with_cures(
+    pub async fn explain_with_details(
         &self,
         borrower: impl Into<Borrower>,
         at: Option<Time>,
-    ) -> Result<(ExplanationView, CureTimes), Error> {
+    ) -> Result<(ExplanationView, ExplanationDetails), Error> {
         let (subject, borrower) = borrower.into().into_fields();
         let request =
             v1::ExplainRequest { subject, borrower, at: at.map(timestamp), ..Default::default() };
@@ -67,8 +67,8 @@ impl Client {
                 response.flags.extend(page.flags);
             }
         }
-        let cures = CureTimes::new(&response.flags);
-        Ok((response.into(), cures))
+        let details = ExplanationDetails::from(&response);
+        Ok((response.into(), details))
     }
 
     /// The notice for a borrower about the decision at an instant, or now.

@@ -5,8 +5,8 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::{
-    ActivityView, BorrowerView, CounterPartView, FlagView, FreshnessView, Hint, LocalActView,
-    MeasureView, SeenView, SubjectView, TransitionView, time,
+    ActivityView, BorrowerView, CounterPartView, CureTimes, FlagView, FreshnessView, Hint,
+    LastCheckView, LocalActView, MeasureView, SeenView, SubjectView, TransitionView, time,
 };
 
 /// One subject's decision, the arithmetic behind it, and what people did about it.
@@ -69,5 +69,37 @@ impl From<v1::ExplainResponse> for ExplanationView {
         };
         account.hints = Hint::all(&account);
         account
+    }
+}
+
+/// The parts of an explanation that [`ExplanationView`] lacks.
+#[derive(Debug, Clone, Default, Serialize)]
+#[non_exhaustive]
+pub struct ExplanationDetails {
+    /// The times that divide the flags into periods.
+    #[serde(skip)]
+    pub cures: CureTimes,
+    /// This member's latest check of the borrower, with or without a counter.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_check: Option<LastCheckView>,
+    /// Whether the counts of that check may be too low.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub last_check_partial: bool,
+    /// Whether [`ExplanationView::counts`] may be too low.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub counts_partial: bool,
+}
+
+impl From<&v1::ExplainResponse> for ExplanationDetails {
+    fn from(response: &v1::ExplainResponse) -> Self {
+        // Nodes of 0.3.0 have the check only in the counter's part.
+        let counted = response.counter.as_ref().and_then(|it| it.last_check.as_ref());
+        let check = response.last_check.as_ref().or(counted);
+        Self {
+            cures: CureTimes::new(&response.flags),
+            last_check: check.cloned().map(Into::into),
+            last_check_partial: check.is_some_and(|it| it.counts_partial),
+            counts_partial: response.counts_partial,
+        }
     }
 }

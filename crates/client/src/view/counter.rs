@@ -51,7 +51,7 @@ pub struct CounterPartView {
     pub last_check: Option<LastCheckView>,
 }
 
-/// An earlier answer of the counter. Check again for current counts.
+/// The counts in an earlier application check. Check again for current counts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct LastCheckView {
     /// When the application was checked.

@@ -37,7 +37,7 @@ use interlock_record::{Time, hex};
 use prost_types::Timestamp;
 
 pub use crate::term::Term;
-pub use account::{Account, ExplanationView};
+pub use account::{Account, ExplanationDetails, ExplanationView};
 pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};

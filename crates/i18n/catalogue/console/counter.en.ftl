@@ -21,6 +21,7 @@ ui_check_spread =
        *[EXACT] at { $lenders }; { $defaulted } defaulted
     }
 ui_check_shared_hint = Do not give the borrower the numbers in this table: they are about other people. “Defaulted” means that a loan was later written off or 90 days overdue.
+ui_check_partial = Note that { $note }.
 ui_check_hint = These are the counts at the time of the check. Later applications and disputes show only in a new check.
 ui_unknown = Unknown
 ui_attribute_activity_unknown = Applications and loans are counted only when an application is checked.

@@ -21,6 +21,7 @@ ui_check_spread =
        *[EXACT] 涉及 { $lenders }，{ $defaulted } 人违约
     }
 ui_check_shared_hint = 表中数字涉及他人，请勿告知借款人。“违约”指此后有借款被核销或逾期达 90 天。
+ui_check_partial = 请注意：{ $note }。
 ui_check_hint = 以上为核查当时的数字。此后的申请和异议，须重新核查才会体现。
 ui_unknown = 未知
 ui_attribute_activity_unknown = 申请和借款数量只在核查借款申请时统计。

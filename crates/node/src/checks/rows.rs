@@ -93,7 +93,8 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
 
 /// The counts of a check, and the measure that they called for.
 pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
-    v1::LastCheck::decode(row.findings.as_deref()?).ok()
+    let findings = v1::LastCheck::decode(row.findings.as_deref()?).ok()?;
+    Some(v1::LastCheck { counts_partial: row.summary.is_partial, ..findings })
 }
 
 /// What a borrower may see of the findings: not how many others have used an identifier.

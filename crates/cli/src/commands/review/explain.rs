@@ -5,19 +5,20 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::explanation::Explanation;
+use interlock_client::explanation::{Explanation, partial_counts};
 use interlock_client::view::{
-    CureTimes, DecisionView, EndingView, ExplanationView, Hint, group_periods,
+    DecisionView, EndingView, ExplanationDetails, ExplanationView, Hint, group_periods,
 };
 use interlock_i18n::{Language, msg};
 use jiff::tz::TimeZone;
+use serde::Serialize;
 
 use staff::ForStaff;
 
 use crate::client::{BorrowerArgs, NodeArgs, warn_of_gap};
 use crate::exit::{Exit, say};
 use crate::language;
-use crate::output::Output;
+use crate::output::{Output, printable};
 use crate::screen;
 use crate::times::{self, Moment};
 use crate::view::{ActivityTable, Arithmetic, Render, standing_name, time_or_dash};
@@ -72,17 +73,17 @@ impl Explain {
             output.result(&notice.shown())?;
             return Ok(Exit::Done);
         }
-        let (account, cures) = node.explain_with_cures(subject, at).await?;
+        let (account, details) = node.explain_with_details(subject, at).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff(if self.all_flags || !screen::is_for_people() {
-                Explanation::new(&account, language, &zone)
+                Explanation::with_details(&account, &details, language, &zone)
             } else {
-                in_periods(&account, &cures, language, &zone)
+                in_periods(&account, &details, language, &zone)
             }))?;
         } else {
             warn_of_gap([&account.decision]);
-            output.result(&account.shown())?;
+            output.result(&Explained { account, details }.shown())?;
         }
         Ok(Exit::Done)
     }
@@ -91,12 +92,12 @@ impl Explain {
 /// The explanation with periods and, if there are any, a note on how to see their flags.
 fn in_periods(
     account: &ExplanationView,
-    cures: &CureTimes,
+    details: &ExplanationDetails,
     language: Language,
     zone: &TimeZone,
 ) -> Explanation {
-    let mut explanation = Explanation::with_periods(account, cures, language, zone);
-    if group_periods(&account.flags, cures, |flag| flag).len() < account.flags.len() {
+    let mut explanation = Explanation::with_periods(account, details, language, zone);
+    if group_periods(&account.flags, &details.cures, |flag| flag).len() < account.flags.len() {
         let note = msg!(explain_note, note = msg!(explain_note_periods));
         explanation.notes.push(note.text(language));
     }
@@ -104,11 +105,20 @@ fn in_periods(
 }
 
 /// The fixed form, for programs. People get the text for staff.
-impl Render for ExplanationView {
+#[derive(Debug, Serialize)]
+struct Explained {
+    #[serde(flatten)]
+    account: ExplanationView,
+    #[serde(flatten)]
+    details: ExplanationDetails,
+}
+
+impl Render for Explained {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let decision = &self.decision;
+        let Self { account, details } = self;
+        let decision = &account.decision;
         writeln!(f, "subject  {}", decision.subject)?;
-        writeln!(f, "at       {}", time_or_dash(self.at))?;
+        writeln!(f, "at       {}", time_or_dash(account.at))?;
         let until = decision.apply_until.map(|until| format!(", until {until}"));
         let until = until.unwrap_or_default();
         writeln!(f, "apply    {} ({}){until}", decision.apply, decision.because)?;
@@ -116,32 +126,41 @@ impl Render for ExplanationView {
             writeln!(f, "{whose}: {}", sentence(held))?;
         }
         if let Some(EndingView { measure, because, flag, since, at: Some(at) }) =
-            &self.borrower.ended
+            &account.borrower.ended
         {
             let flag = flag.as_ref().map(|flag| format!(", flag {flag}")).unwrap_or_default();
             let since = since.map(|since| format!("in force since {since}, ")).unwrap_or_default();
             writeln!(f, "ended: {measure}, {since}until {at}: {because}{flag}")?;
         }
-        for act in &self.local {
+        for act in &account.local {
             writeln!(f, "local: {}", act.shown())?;
         }
-        if self.flags.is_empty() {
+        if account.flags.is_empty() {
             writeln!(f, "\nno flag is known")?;
         }
         let arithmetic = Arithmetic {
-            flags: (1..).zip(&self.flags).collect(),
-            measures: &self.measures,
-            transitions: &self.transitions,
-            now: self.freshness.as_of.max(self.at),
+            flags: (1..).zip(&account.flags).collect(),
+            measures: &account.measures,
+            transitions: &account.transitions,
+            now: account.freshness.as_of.max(account.at),
             standing_name,
         };
-        write!(f, "{arithmetic}{}", ActivityTable(self))?;
-        self.counter.iter().try_for_each(|counter| counter.render(f))?;
-        for hint in &self.hints {
+        write!(f, "{arithmetic}{}", ActivityTable(account))?;
+        if let Some(check) = &details.last_check {
+            check.render(f)?;
+        } else if let Some(counter) = &account.counter {
+            let why =
+                counter.problem.as_deref().unwrap_or("no application check is on record here");
+            writeln!(f, "\napplications and loans are unknown: {}", printable(why))?;
+        }
+        for note in partial_counts(details) {
+            writeln!(f, "\nhint: {}", note.text(Language::English))?;
+        }
+        for hint in &account.hints {
             let text = if screen::is_for_people() { for_terminal(hint) } else { hint.to_string() };
             writeln!(f, "\nhint: {text}")?;
         }
-        write!(f, "\n{}", self.freshness.shown())
+        write!(f, "\n{}", account.freshness.shown())
     }
 }
 

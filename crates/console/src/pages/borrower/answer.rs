@@ -1,7 +1,7 @@
 //! The answer that comes first: which measure, since when, until when and why.
 
 use askama::Template;
-use interlock_client::explanation::activity_reason;
+use interlock_client::explanation::{activity_reason, partial_counts};
 use interlock_client::view::{AppliedBecause, EndedBecause, Term};
 use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
@@ -45,7 +45,10 @@ impl<'a> Answer<'a> {
         let text = |message: &Message| message.text(staff.locale.language);
         let mut warnings = warnings(staff, subject, case);
         let (mut measure, mut meaning) = (measure, msg!(ui_answer_meaning, measure));
-        if let Some(check) = case.last_check().filter(|it| it.measure > measure) {
+        // Without a counter, the account's measure already reflects today's applications and loans.
+        if case.account.counter.is_some()
+            && let Some(check) = case.last_check().filter(|it| it.measure > measure)
+        {
             let date = check.at.map(|at| staff.locale.date(at)).unwrap_or_default();
             if is_restricted || !case.account.local.is_empty() {
                 let measure = msg!(ui_measure, measure = check.measure);
@@ -177,6 +180,8 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         warnings.push((msg!(explain_note_incomplete, problem), None));
     }
     warnings.extend(case.is_counter_unavailable().then(|| (msg!(ui_check_unavailable), None)));
+    let partial = partial_counts(&case.details).into_iter();
+    warnings.extend(partial.map(|note| (msg!(ui_check_partial, note), None)));
     warnings.extend(decision.verify_identity.then(|| (msg!(ui_answer_verify_identity), None)));
     warnings.extend(subject.shared_type().map(|id_type| {
         (msg!(ui_answer_only_identifier, identifier = msg!(notice_identifier, id_type)), None)

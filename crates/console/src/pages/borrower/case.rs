@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use interlock_client::view::{
-    ActivityView, CureTimes, ExplanationView, FlagView, LastCheckView, LoanView, Notice, Standing,
-    Term,
+    ActivityView, CureTimes, ExplanationDetails, ExplanationView, FlagView, LastCheckView,
+    LoanView, Notice, Standing, Term,
 };
 use interlock_client::{Error, Language, Reason, Severity, v1};
 use interlock_i18n::{Message, msg};
@@ -23,7 +23,7 @@ pub(crate) struct Case {
     /// The rules on applications and loans that trigger the measure.
     pub activity_rules: Vec<ActivityView>,
     pub flags: Vec<FlagHistory>,
-    pub cures: CureTimes,
+    pub details: ExplanationDetails,
     pub disputes: Vec<Dispute>,
     pub follow_ups: Vec<FollowUp>,
     pub loans: Vec<LoanView>,
@@ -70,8 +70,10 @@ impl Case {
         let rules = explanation.borrower.as_ref().map(|part| part.activities.clone());
         let attributes = explanation.decision.iter().filter_map(|it| it.attributes.as_ref());
         let flags = case.flags.iter().filter_map(|it| it.flag.as_ref());
+        let mut details = ExplanationDetails::from(&explanation);
+        details.cures = CureTimes::new(flags.chain(&explanation.flags));
         Ok(Self {
-            cures: CureTimes::new(flags.chain(&explanation.flags)),
+            details,
             overdue: attributes.flat_map(|it| it.overdue.iter().copied()).collect(),
             account: explanation.into(),
             notice: notice.into(),
@@ -95,8 +97,8 @@ impl Case {
         })
     }
 
-    pub(crate) fn last_check(&self) -> Option<&LastCheckView> {
-        self.account.counter.as_ref()?.last_check.as_ref()
+    pub(crate) const fn last_check(&self) -> Option<&LastCheckView> {
+        self.details.last_check.as_ref()
     }
 
     pub(crate) fn is_counter_unavailable(&self) -> bool {

@@ -1,4 +1,4 @@
-//! The counter's answer to this member's last application check.
+//! The counts in this member's last application check.
 
 use askama::Template;
 use interlock_client::Measure;

@@ -117,8 +117,12 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
     for issuer in account.flags.iter_mut().map(|it| &mut it.issuer).chain(in_hints) {
         *issuer = staff.member_name(issuer).into();
     }
-    let mut explanation =
-        Explanation::with_periods(&account, &case.cures, staff.locale.language, &staff.locale.zone);
+    let mut explanation = Explanation::with_periods(
+        &account,
+        &case.details,
+        staff.locale.language,
+        &staff.locale.zone,
+    );
     explanation
         .sections
         .retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions | Topic::Ids));

@@ -82,7 +82,7 @@ impl Timeline {
                 axis.bars(at, until, action.measure),
             )
         }));
-        let flags = group_periods(&case.flags, &case.cures, |it| &it.flag);
+        let flags = group_periods(&case.flags, &case.details.cures, |it| &it.flag);
         let flags = flags.into_iter().filter_map(|period| {
             let it = period.into_iter().find(|it| it.flag.time >= Some(axis.from))?;
             let at = it.flag.time?;

@@ -83,6 +83,7 @@ impl Sharing for FeedSharing<'_> {
             counts: response.counts,
             activities: std::mem::take(&mut found.met_rules),
             shared_identifiers: Vec::new(),
+            counts_partial: response.counts_partial,
         };
         let row = new_row(at, Some(&findings), application.activity.observed_at);
         node.keep_check(row, &application, &found, &response);

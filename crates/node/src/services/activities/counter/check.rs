@@ -179,6 +179,7 @@ impl Counter {
             at: Some(timestamp(interlock_wire::counter::time(answer.at))),
             measure: measure_number(measure.unwrap_or(Measure::None)),
             counts: answer.counts,
+            counts_partial: answer.is_partial || answer.is_recovering,
             activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
             shared_identifiers: answer
                 .shared

@@ -161,10 +161,11 @@ impl CountedPerson {
         explanation: &mut v1::ExplainResponse,
         at: Option<Time>,
     ) {
+        explanation.last_check = self.last_check(at);
         if let Some(part) = &mut explanation.counter {
             part.problem =
                 self.error.as_ref().map(|it| it.message().to_owned()).unwrap_or_default();
-            part.last_check = self.last_check(at);
+            part.last_check.clone_from(&explanation.last_check);
         }
         match &mut explanation.borrower {
             Some(borrower) if at.is_none() => self.tell(borrower),
@@ -190,11 +191,16 @@ impl CountedPerson {
     }
 
     fn check_reasons(&self, part: &v1::BorrowerPart, at: Option<Time>) -> Option<v1::CheckReasons> {
-        // Activity in the feeds restricts the account too, and the letter then gives that reason already.
-        let answered = self.last_row(at).and_then(|it| it.summary.measure);
-        let is_unexplained =
-            part.activities.is_empty() && answered > Some(part.measure.unsigned_abs());
-        reasons(&self.last_check(at).filter(|_| self.uses_counter || is_unexplained)?)
+        let reasons = reasons(&self.last_check(at)?)?;
+        // Activity in the feeds restricts the account too, so the letter may give the same reason already.
+        let facts = |it: &v1::ActivityAccount| (it.kind, it.within, it.counted);
+        let is_told = reasons
+            .activities
+            .iter()
+            .all(|it| part.activities.iter().any(|told| facts(told) == facts(it)));
+        // An exemption or simulated mode may have left the applicant without any measure.
+        let had_effect = self.last_row(at).and_then(|it| it.summary.measure) > Some(0);
+        (self.uses_counter || (had_effect && !is_told)).then_some(reasons)
     }
 
     /// Adds what the borrower may see: the reasons, but not how many others have used an identifier.

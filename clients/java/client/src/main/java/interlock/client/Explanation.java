@@ -39,11 +39,20 @@ public final class Explanation {
         : Optional.empty();
   }
 
+  /** Whether {@link #counts} may be too low, because some members use a counter. */
+  public boolean areCountsPartial() {
+    return message.getCountsPartial();
+  }
+
   /**
-   * With a counter: this member's latest check of the borrower. Empty if there is none, or if there
-   * is a {@link #counterProblem}.
+   * This member's latest check of the borrower. It may be missing or outdated if there is a {@link
+   * #counterProblem}.
    */
   public Optional<LastCheck> lastCheck() {
+    if (message.hasLastCheck()) {
+      return Optional.of(new LastCheck(message.getLastCheck()));
+    }
+    // Nodes of 0.3.0 have the check only in the counter's part.
     return message.getCounter().hasLastCheck()
         ? Optional.of(new LastCheck(message.getCounter().getLastCheck()))
         : Optional.empty();

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The counter's answer to this member's latest check of a borrower. */
+/** This member's latest check of a borrower. */
 public final class LastCheck {
   private final DecisionOuterClass.LastCheck message;
 
@@ -28,6 +28,11 @@ public final class LastCheck {
     return message.hasCounts()
         ? Optional.of(new ActivityCounts(message.getCounts()))
         : Optional.empty();
+  }
+
+  /** Whether the counts of this check may be too low. */
+  public boolean areCountsPartial() {
+    return message.getCountsPartial();
   }
 
   /** The activity rules that were met. */

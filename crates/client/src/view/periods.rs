@@ -13,7 +13,7 @@ const MIN_FLAGS: usize = 3;
 const MAX_GAP: Span = Span::from_days(35);
 
 /// When flags were first cured, which a [`FlagView`] does not say. Empty for nodes up to release 0.3.0.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CureTimes(BTreeMap<String, Time>);
 
 impl CureTimes {

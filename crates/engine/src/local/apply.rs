@@ -107,7 +107,10 @@ impl ApplyInputs<'_> {
     }
 
     fn combine(&self, in_force: Measure, at: Time) -> Applied {
-        let decided = self.decided(in_force, at);
+        self.adjust(self.decided(in_force, at), at)
+    }
+
+    fn adjust(&self, decided: Applied, at: Time) -> Applied {
         if let Some(act) = holding(self.local.overriding.as_ref(), decided.measure, at) {
             let measure = act.measure().min(MAX_OVERRIDE);
             return Applied { measure, because: AppliedReason::Overridden };
@@ -244,6 +247,14 @@ impl ApplyInputs<'_> {
 
 fn to(step: &TransitionRow) -> Measure {
     measure(step.to)
+}
+
+impl LocalRow {
+    /// What the override, the exemption and the group limit make of a measure.
+    pub fn adjusted(&self, measure: Measure, policies: &Schedule, at: Time) -> Measure {
+        let inputs = ApplyInputs { scope: &ScopeRow::default(), policies, local: self };
+        inputs.adjust(Applied { measure, because: AppliedReason::Decided }, at).measure
+    }
 }
 
 /// An exemption or override, if it is in force and does not give way to the decided measure.

@@ -9,6 +9,8 @@ use crate::ledger::{Column, LOAN_CHECKS, Ledger, LedgerError, end_of_prefix, loa
 
 /// How long before a loan's grant its check may be.
 const BEFORE_GRANT: Span = Span::from_days(30);
+/// Midnight in any time zone is a multiple of this.
+const ZONE_STEP: Span = Span::from_secs(900);
 const ROWS_PER_PAGE: usize = 256;
 
 /// What a loan keeps of its check.
@@ -28,8 +30,6 @@ pub struct LoanCheckRow {
 impl LoanCheckRow {
     /// The start of every `content_id`. It tells a sealed summary from a sealed loan.
     pub const ID_PREFIX: &[u8] = b"summary\0";
-    /// How long after a loan's grant its check may be: many grants are dated at midnight.
-    pub(crate) const AFTER_GRANT: Span = Span::from_days(1);
 
     pub(crate) fn new(key: &[u8], loan: &LoanRow, check: CheckRow, now: Time) -> Self {
         let CheckRow { summary, subject, application, case_ref, .. } = check;
@@ -104,11 +104,21 @@ impl LoanCheckRow {
 
     /// Whether the check can have led to the loan. Without a grant date, only the number tells.
     pub(crate) fn fits(&self, loan: &LoanRow) -> bool {
-        let is_near = |at: i64| {
-            (at - BEFORE_GRANT.micros()..=at + Self::AFTER_GRANT.micros())
-                .contains(&self.check.summary.at)
-        };
+        let at = self.check.summary.at;
+        let is_recent = loan.granted_at().is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
         loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
-            && loan.granted_at().map_or_else(|| self.has_loan_number(), is_near)
+            && Some(at) < loan.granted_before()
+            && (is_recent || self.has_loan_number())
+    }
+}
+
+impl LoanRow {
+    /// A time by which it had been granted, µs. A date stands for its whole day, and a full second for that second.
+    pub(crate) fn granted_before(&self) -> Option<i64> {
+        let at = self.granted_at().or_else(|| Some(self.history.first()?.state.as_of))?;
+        let second = Span::from_secs(1);
+        let units = [(ZONE_STEP, Span::from_days(1)), (second, second)];
+        let unit = units.into_iter().find(|(step, _)| at % step.micros() == 0);
+        Some(at + unit.map_or(1, |(_, length)| length.micros()))
     }
 }

@@ -18,7 +18,7 @@ use super::own::OwnCase;
 /// What the feeds say of an applicant, beside the decision.
 #[derive(Default)]
 pub(super) struct FeedFindings {
-    /// The measure that this member's flags alone call for, if it has any.
+    /// The measure that this member's flags and manual actions alone call for.
     own_measure: Option<Measure>,
     pub met_rules: Vec<v1::ActivityAccount>,
     /// The ids that the application may have, each with its tag. A repeated check may prefer another tag.
@@ -58,11 +58,15 @@ impl ReadContext {
             for bytes in &rows.stored_local().simulated_flags {
                 own.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
             }
-            if !own.is_empty() {
+            let flagged = if own.is_empty() {
+                Measure::None
+            } else {
                 own.sort_by_key(|it| it.position);
-                let measure = timeline(&setting, &assemble(&own).0).announced(at);
-                found.own_measure = found.own_measure.max(Some(measure));
-            }
+                timeline(&setting, &assemble(&own).0).announced(at)
+            };
+            let measure =
+                profile.local(rows, &self.settings).adjusted(flagged, setting.policies, at);
+            found.own_measure = found.own_measure.max(Some(measure));
         }
         Ok(found)
     }

@@ -262,7 +262,7 @@ impl ReportsService {
             customers: profile
                 .customers
                 .keys()
-                .map(|it| person.of_customer(it, self.epoch()))
+                .map(|it| person.of_customer(it, &self.required_peppers()))
                 .collect(),
             borrower: Some(part),
             decision: Some(decision),

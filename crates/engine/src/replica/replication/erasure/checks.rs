@@ -1,6 +1,7 @@
 //! Keeps this member's application checks for as long as their applications, and gives a granted loan
 //! the summary of its check.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, StatementId, SubjectTag, Time};
@@ -20,8 +21,6 @@ const MAX_DELETED: usize = 65_536;
 const DELETED_KEPT: Span = Span::from_secs(3_600);
 /// For how long after a loan's grant its check may still be stored.
 const MATCHED_FOR: Span = Span::from_days(180);
-/// Midnight in any time zone is a multiple of this.
-const ZONE_STEP: Span = Span::from_secs(900);
 
 /// Writes and removes the rows of checks.
 #[derive(Debug, Default)]
@@ -140,19 +139,16 @@ pub(super) fn link_check(
     loan: &LoanRow,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let began = loan.granted_at().or_else(|| Some(loan.history.first()?.state.as_of));
-    let Some(began) = began.filter(|at| *at > work.now.minus(MATCHED_FOR).micros()) else {
+    if loan.granted_before() < Some(work.now.minus(MATCHED_FOR).micros()) {
         return Ok(());
-    };
+    }
     let mut borrower = loan.borrower();
     IdentifierTags::retain_personal(&mut borrower);
     let tags = borrower.into_iter().flat_map(|it| it.all);
     let checks = CheckRow::of_person(&work.draft, tags, Vec::new(), work.now)?;
-    let is_date = began % ZONE_STEP.micros() == 0;
-    let latest = if is_date { began + LoanCheckRow::AFTER_GRANT.micros() } else { began };
     let rank = |it: &LoanCheckRow| {
         let CheckSummary { at, measure, .. } = it.check.summary;
-        (!it.has_loan_number(), at > latest, at.abs_diff(latest), measure.is_none())
+        (!it.has_loan_number(), Reverse(at), measure.is_none())
     };
     let candidates = checks.into_iter().map(|it| LoanCheckRow::new(key, loan, it, work.now));
     let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(rank) else { return Ok(()) };

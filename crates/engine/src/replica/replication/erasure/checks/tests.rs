@@ -167,9 +167,12 @@ fn a_loan_loses_the_summary_with_its_application_or_its_grant_date() {
 #[test]
 fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
     let minute = |number: i64| day(10).micros() + number * 60_000_000;
-    for (granted, first_case, expected) in
-        [(0, "A-1", 600), (599, "A-1", -240), (-241, "A-1", -240), (0, "L-1", -240)]
-    {
+    for (granted, first_case, expected) in [
+        (0, "A-1", Some(600)),
+        (599, "A-1", Some(-240)),
+        (-241, "L-1", None),
+        (0, "L-1", Some(-240)),
+    ] {
         let rows = [(-240, first_case), (600, "A-2")].map(|(at, case_ref)| CheckRow {
             summary: CheckSummary { at: minute(at), ..CheckSummary::default() },
             case_ref: case_ref.to_owned(),
@@ -181,7 +184,7 @@ fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
         let loan = LoanRow { grant, ..member.loan() };
         member.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
         member.scan(12);
-        assert_eq!(member.summary().map(|it| it.at), Some(minute(expected)), "{granted}");
+        assert_eq!(member.summary().map(|it| it.at), expected.map(minute), "{granted}");
     }
 }
 
@@ -238,4 +241,12 @@ fn a_scan_destroys_every_summary_without_a_loan() {
     });
     member.scan(2);
     assert_eq!(member.summary(), None);
+}
+
+#[test]
+fn a_grant_date_covers_its_day_and_a_full_second_covers_that_second() {
+    for (granted_at, end) in [(0, day(1).micros()), (1_000_000, 2_000_000), (7, 8)] {
+        let loan = LoanRow { grant: Some(GrantRow { as_of: 0, granted_at }), ..LoanRow::default() };
+        assert_eq!(loan.granted_before(), Some(end));
+    }
 }

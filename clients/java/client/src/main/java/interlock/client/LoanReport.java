@@ -41,10 +41,14 @@ public final class LoanReport {
     return new LoanReport(message.toBuilder().setAppliedMeasure(Wire.measure(measure)));
   }
 
+  /** When the loan was granted, so that the node can find its check. This shares nothing. */
+  public LoanReport grantedAt(Instant grantedAt) {
+    return new LoanReport(message.toBuilder().setGrantedAt(Wire.timestamp(grantedAt)));
+  }
+
   /** Lets other members count the loan while it runs. */
   public LoanReport recordActivity(Instant grantedAt) {
-    return new LoanReport(
-        message.toBuilder().setRecordActivity(true).setGrantedAt(Wire.timestamp(grantedAt)));
+    return new LoanReport(message.toBuilder().setRecordActivity(true)).grantedAt(grantedAt);
   }
 
   /**

@@ -32,6 +32,7 @@ pages! { check,
         "guides/troubleshooting";
     audit: "guides/audit";
     backtest: "guides/backtest";
+    checks: "reference/checks";
     collective_lock: "guides/collective-lock";
     configuration: "reference/configuration";
     counter: "guides/counter";

@@ -21,6 +21,7 @@ from test_manual import PAGE, blocks
 
 import interlock_client
 from interlock_client import Client, IdType, Measure, SharedCounts, Unavailable, device, id_number, phone
+from interlock_client.explanations import read_explanation
 
 OWES = id_number("999999199001010091")
 OUTAGE = id_number("999999199001010120")
@@ -68,6 +69,15 @@ def test_a_ring_is_checked_explained_and_disputed(sandbox: str) -> None:
 
         assert client.dispute_identifiers(RING).disputed == 1
         until(lambda: [it.shared_id_type for it in client.list_disputes()] == [IdType.DEVICE], "it is listed")
+
+
+def test_an_explanation_without_a_counter_has_the_last_check_and_marks_partial_counts() -> None:
+    response = platform_pb2.ExplainResponse(counts_partial=True)
+    response.last_check.counts_partial = True
+    explanation = read_explanation([response])
+    assert explanation.counts_partial
+    assert explanation.last_check
+    assert explanation.last_check.counts_partial
 
 
 def test_only_a_check_knows_loans(sandbox: str) -> None:

@@ -122,7 +122,7 @@ pub fn discard(path: &Path) -> Result<(), StoreError> {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use interlock_engine::ledger::rows::{LoanRow, StoredRow};
+    use interlock_engine::ledger::rows::{LoanCheckRow, LoanRow, StoredRow};
     use interlock_engine::ledger::{LOANS, Ledger as _};
     use interlock_record::StatementId;
 
@@ -154,6 +154,21 @@ mod tests {
             keys.find(&[ended, live]).unwrap()[..],
             [Found::Destroyed, Found::Key(_)]
         ));
+    }
+
+    #[test]
+    fn the_key_of_a_summary_is_listed_and_is_destroyed_with_all_checks() {
+        let directory = tempfile::tempdir().unwrap();
+        let (store, id) = (copy(directory.path()), StatementId([7; 32]));
+        let keys = ContentKeys::open(&directory.path().join("keys")).unwrap();
+        keys.for_backup(&[id]).unwrap();
+        let summary = LoanCheckRow { content_id: id.0.to_vec(), ..LoanCheckRow::default() };
+        let (key, row) = (summary.key(), StoredRow::encode(&summary));
+        store.apply([(Column::Retention, &*key, Some(&*row))].into_iter()).unwrap();
+        assert_eq!(store.loan_content_ids().unwrap(), [id].into());
+        assert_eq!(store.destroy_applicant_rows().unwrap(), 1);
+        store.destroy_queued(&keys).unwrap();
+        assert!(matches!(keys.find(&[id]).unwrap()[..], [Found::Destroyed]));
     }
 
     #[test]

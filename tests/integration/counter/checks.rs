@@ -34,7 +34,7 @@ fn kept_for(node: &Node, case: &str) -> Span {
 
 async fn last_check(node: &Node, who: usize, at: Option<Timestamp>) -> Option<v1::LastCheck> {
     let request = v1::ExplainRequest { subject: Some(document(who)), at, ..Default::default() };
-    owner(node).call(&request).await.expect("it answers").counter?.last_check
+    owner(node).call(&request).await.expect("it answers").last_check
 }
 
 async fn letter(node: &Node, who: usize, at: Option<Timestamp>) -> String {
@@ -85,7 +85,11 @@ async fn an_answer_outlasts_new_settings_a_second_check_and_an_outage() {
     assert_eq!(exported(rig.node(0), "B-7", &["complete"]), json!([]));
 }
 
-async fn close_as_error(node: &Node, borrower: v1::Borrower, case: &str) -> Result<(), String> {
+pub(super) async fn close_as_error(
+    node: &Node,
+    borrower: v1::Borrower,
+    case: &str,
+) -> Result<(), String> {
     let case = v1::ActivityCase {
         borrower: Some(borrower),
         case_ref: case.to_owned(),
@@ -148,6 +152,15 @@ async fn checks_leave_the_disk_with_their_application_and_lost_ones_are_rebuilt(
     assert_eq!(exported(rig.node(0), "A-3", &["apply"]), json!([]), "a disputed mistake is not");
 }
 
+/// What the first member is told about a proposed policy.
+async fn review_and_preview(consortium: &Consortium, file: &std::path::Path) -> [Value; 2] {
+    let acme = &consortium.nodes[0];
+    let (draft, _) = consortium.propose(acme, &["--policy", word(file), "--effective-from", "+1h"]);
+    let draft = std::fs::read_to_string(draft).expect("the program wrote it");
+    let review = owner(acme).review_charter(draft, |_| ()).await.expect("a review");
+    [json!(review), acme.ask(&format!("policy preview {}", word(file))).success()]
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
@@ -162,12 +175,7 @@ async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
         ("\"7d\"", "\"3d\"", json!([]), 1),
     ] {
         std::fs::write(&file, POLICY.replace(from, to)).expect("it is writable");
-        let words = ["--policy", word(&file), "--effective-from", "+1h"];
-        let (draft, _) = rig.consortium.propose(acme, &words);
-        let draft = std::fs::read_to_string(draft).expect("the program wrote it");
-        let review = owner(acme).review_charter(draft, |_| ()).await.expect("a review");
-        let preview = acme.ask(&format!("policy preview {}", word(&file))).success();
-        for answer in [json!(review), preview] {
+        for answer in review_and_preview(&rig.consortium, &file).await {
             let listed = answer["borrowers"].as_array().expect("a list").iter();
             let listed: Value =
                 listed.map(|it| json!([it["from"], it["to"], it["count"]])).collect();
@@ -205,10 +213,37 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
         check(node, 1, &[]).await;
         assert_eq!(exported(node, "A-1", &["apply", "own_measure"]), json!([expected]));
     }
+    assert!(!letter(acme, 1, None).await.contains("When we checked"), "it gives the reason once");
     about(bolt, 1, "activity close --case-ref A-1 --cause ERROR");
     consortium.agreed().await;
     let text = letter(acme, 1, None).await;
     assert!(text.contains("When we checked") && text.contains("at 2 lenders"), "{text}");
+    assert!(!letter(simulating, 1, None).await.contains("When we checked"));
+    let explained = about(acme, 1, "explain");
+    assert_eq!(
+        [&explained["seen"]["lenders"], &explained["last_check"]["seen"]["lenders"]],
+        [1, 2]
+    );
+
+    let file = consortium.path("proposed.toml");
+    for (from, to, note) in [
+        ("\"REVIEW\"", "\"REDUCE_LIMIT\"", "stricter for 1 and milder for 0"),
+        ("lenders = 2", "lenders = 3", "stricter for 0 and milder for 1"),
+    ] {
+        std::fs::write(&file, policy.replace(from, to)).expect("it is writable");
+        for answer in review_and_preview(&consortium, &file).await {
+            assert!(answer["caveats"].to_string().contains(note), "{answer}");
+        }
+    }
+
+    let signed = "--until 30d --by li --why test";
+    about(acme, 1, &format!("review override --measure LOCK {signed}"));
+    assert!(letter(acme, 1, None).await.contains("When we checked"), "a lock hides no reason");
+    about(bolt, 1, &format!("review exempt --greatest NONE {signed}"));
+    for (node, measure) in [(acme, "LOCK"), (bolt, "NONE")] {
+        try_check(node, application(1, "B-1", &[])).await.expect("it is answered");
+        assert_eq!(exported(node, "B-1", &["own_measure"]), json!([[measure]]));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -224,6 +259,21 @@ async fn partial_counts_are_stored_as_partial() {
         assert_eq!(about(node, 1, "activity check --case-ref A-1")["counts_partial"], true);
         assert_eq!(exported(node, "A-1", &["complete", "counts_partial"]), json!([[true, true]]));
         let (person, page) = (crate::importing::person(1), node.path("person.html"));
+        let explained = about(node, 1, "explain");
+        let has_counts = explained["counter"].is_null();
+        assert_eq!(explained["last_check_partial"], true);
+        assert_eq!(explained["counts_partial"] == true, has_counts);
+        for language in [&[][..], &["--lang", "en"]] {
+            let text =
+                run(&[&["explain", "--id-number", &person, "--node", &node.api()], language]
+                    .concat());
+            assert_eq!(
+                text.matches("may be too low").count(),
+                1 + usize::from(has_counts),
+                "{text}"
+            );
+            assert!(text.contains("last check, "), "{text}");
+        }
         run(&[
             "report",
             "person",

@@ -6,6 +6,7 @@ mod faults;
 mod from_feeds;
 mod gaps;
 mod histories;
+mod loan_checks;
 mod losses;
 mod members;
 mod naming;

@@ -39,6 +39,7 @@ mod lender;
 mod liars;
 mod limits;
 mod loan_documents;
+mod loan_grant_dates;
 mod loan_history;
 mod loan_intent;
 mod loan_packing;

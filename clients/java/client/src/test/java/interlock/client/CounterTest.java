@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import interlock.v1.PlatformOuterClass.ExplainResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,6 +138,15 @@ class CounterTest {
       assertFalse(answer.isComplete() || answer.isRecorded());
       assertFalse(answer.areCountsPartial() || answer.areCountsRecovering());
     }
+  }
+
+  @Test
+  void anExplanationWithoutACounterHasTheLastCheckAndMarksPartialCounts() {
+    ExplainResponse.Builder response = ExplainResponse.newBuilder().setCountsPartial(true);
+    response.getLastCheckBuilder().setCountsPartial(true);
+    Explanation explanation = new Explanation(response.build());
+    assertTrue(explanation.areCountsPartial());
+    assertTrue(explanation.lastCheck().orElseThrow().areCountsPartial());
   }
 
   /**

@@ -1,0 +1,94 @@
+//! The summary of its check that a loan keeps: in reports, corrections and backups.
+
+use std::path::Path;
+
+use interlock_counter::{Memory, Store};
+use interlock_node::system::clock::now;
+use interlock_record::hex;
+
+use super::checks::close_as_error;
+use super::{Backing, Rig, about, application, borrower, check, found, stores, try_check};
+use crate::backing_up::{back_up, restored};
+use crate::eventually;
+use crate::governed::word;
+use crate::importing::{day, person};
+use crate::node::Node;
+
+const CASE: &str = "Zq8-wXk4-Ju7p";
+
+/// The people whose report lists the answer to a check.
+fn answered(node: &Node) -> Vec<usize> {
+    let has_answer = |who: &usize| {
+        let report = about(node, *who, "report person");
+        report["checks"].as_array().into_iter().flatten().any(|it| it["apply"] == "NONE")
+    };
+    (1..=6).filter(has_answer).collect()
+}
+
+async fn restore(node: &mut Node, backup: &Path) {
+    node.terminate().await;
+    std::fs::remove_dir_all(node.path("data")).expect("the store exists");
+    let dropped = restored(backup, node, &[])["loans_dropped"].as_u64();
+    assert_eq!(dropped.unwrap_or(0), 0);
+    node.start();
+    node.answers().await;
+    node.signs().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
+    let mut rig = Rig::new(found(1), Backing::Memory);
+    // Nothing is rebuilt or sent again, so only the backup can have a summary.
+    rig.options.limits.history = false;
+    let mut rig = rig.run().await;
+    let acme = &mut rig.consortium.nodes[0];
+    let id = try_check(acme, application(1, CASE, &[])).await.expect("it is answered").activity;
+    for who in 2..=6 {
+        check(acme, who, &[]).await;
+    }
+    let at = now();
+    let report = |node: &Node, who: usize, words: &str| {
+        about(node, who, &format!("loan report {words} --as-of {at} --status CURRENT"));
+    };
+    for who in 1..=3 {
+        report(acme, who, &format!("L-{who} --granted-at {at}"));
+    }
+    report(acme, 4, "A-4");
+    // A date after `as_of` is ignored, and this loan's number is not its application's.
+    report(acme, 5, &format!("L-5 --granted-at {}", now()));
+    let file = acme.path("book.csv");
+    let text = format!("loan,id_number,granted_at,status\nL-6,{},{at},CURRENT\n", person(6));
+    std::fs::write(&file, text).expect("it is writable");
+    acme.ask(&format!("loan import {} --as-of {at}", word(&file))).success();
+
+    // The daily scan also runs at a start.
+    acme.terminate().await;
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    assert_eq!(about(acme, 1, "report person")["checks"].as_array().map(Vec::len), Some(1));
+    let backup = back_up(acme, "one.backup");
+    restore(acme, &backup).await;
+    assert_eq!(answered(acme), [1, 2, 3, 4, 6]);
+
+    acme.ask(&format!("erase {} --ground LAW", hex(&id))).success();
+    assert_eq!(answered(acme), [2, 3, 4, 6]);
+    eventually("it is purged", async || {
+        if stores(acme, CASE.as_bytes()) { Err("it is stored".to_owned()) } else { Ok(()) }
+    })
+    .await;
+    restore(acme, &backup).await;
+    assert_eq!(answered(acme), [2, 3, 4, 6], "the old backup has lost it too");
+
+    report(acme, 2, &format!("L-2 --correction --granted-at {}", day(60)));
+    report(acme, 7, &format!("L-3 --correction --granted-at {at}"));
+    assert!(!about(acme, 7, "report person").to_string().contains("A-3"));
+    // An expired application is as unknown as one that the counter has lost.
+    rig.stop_counter().await;
+    rig.options.store = Store::Memory(Memory::default());
+    rig.start_counter().await;
+    let acme = rig.node(0);
+    eventually("the counter answers", async || close_as_error(acme, borrower(4, &[]), "A-4").await)
+        .await;
+    assert_eq!(answered(acme), [6]);
+}

@@ -12,7 +12,7 @@ use prost::Message as _;
 use crate::changes::Touched;
 use crate::store::{
     ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, Pseudonym, Query, RECOVERY_KEY,
-    Range, Snapshot, Stamps, StoreError,
+    Range, Snapshot, StampClock, StoreError,
 };
 use crate::{index, retention};
 
@@ -45,7 +45,7 @@ pub(crate) struct Transaction {
     pub touched: Touched,
     /// How many entries each member's copies have added or changed.
     pub restored: BTreeMap<MemberId, u64>,
-    pub stamps: Stamps,
+    pub stamps: StampClock,
     changes: BTreeMap<String, Changes>,
     subjects: BTreeMap<Pseudonym, Subject>,
     ranges: BTreeMap<Range, BTreeMap<Vec<u8>, Vec<u8>>>,

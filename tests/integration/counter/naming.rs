@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use interlock_node::transport::Dial as _;
 use interlock_record::hex;
+use interlock_wire::counter::call_request::Operation;
 use interlock_wire::peer::FetchPeppersRequest;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::reply_frame::Kind;
@@ -12,6 +13,7 @@ use interlock_wire::peer::reply_frame::Kind;
 use super::{
     Backing, KEY, Rig, all_sent, check, counts, found, refusal, report, stores, write_secret,
 };
+use crate::backing_up::{back_up, restored};
 use crate::doctoring::{self, doctor, doctor_output};
 use crate::eventually;
 use crate::governed::{CommandOutput, alike, all_at, said, say, word};
@@ -318,9 +320,29 @@ async fn a_counter_follows_the_charters_key_and_keeps_history() {
     assert_eq!(rig.options.health().await.expect("the store works").schema, 2);
     let mut acme = super::members::Caller::connect(&rig, 0).await;
     acme.request.key_check = vec![1; 32];
-    let call = interlock_wire::counter::call_request::Operation::CopyFrom(Vec::new());
+    let call = Operation::CopyFrom(Vec::new());
     let error = acme.try_call(call).await.expect_err("it is refused");
     assert!(error.message().contains("not the one in the charter"), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_node_reports_no_move_before_it_has_its_records() {
+    let mut rig = prepared().await;
+    name_counter(&rig, "+0s").await;
+    let backup = back_up(rig.node(0), "backup");
+    rig.consortium.nodes.iter_mut().for_each(Node::kill);
+    rig.stop_counter().await;
+    rig.options.store = interlock_counter::Store::Memory(interlock_counter::Memory::default());
+    rig.start_counter().await;
+    let acme = &mut rig.consortium.nodes[0];
+    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+    restored(&backup, acme, &[]);
+    acme.start();
+    acme.answers().await;
+    super::losses::has_copied(acme).await;
+    let bolt = super::members::Caller::connect(&rig, 1).await;
+    let polled = bolt.try_call(Operation::Sync(interlock_wire::counter::Sync::default())).await;
+    assert_eq!(polled.expect("it answers").synced.map(|it| it.moved), Some(Vec::new()));
 }
 
 mod full {

@@ -8,14 +8,15 @@ use interlock_wire::counter::Mark;
 
 use super::{
     ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
-    Marks, Pseudonym, Query, Question, RECOVERY_KEY, Settings, Snapshot, Stamps, StoreError, mark,
+    Marks, Pseudonym, Query, Question, RECOVERY_KEY, Settings, Snapshot, StampClock, StoreError,
+    mark,
 };
 
 /// A store in memory. Clones share it.
 #[derive(Debug, Clone, Default)]
 pub struct Memory {
     tables: Arc<Mutex<Tables>>,
-    pub(super) stamps: Stamps,
+    pub(super) stamps: StampClock,
 }
 
 #[derive(Debug, Clone, Default)]

@@ -103,9 +103,9 @@ pub(crate) struct History {
 
 /// Gives out times that increase even if the clock stands still. Clones share the last one.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Stamps(Arc<AtomicI64>);
+pub(crate) struct StampClock(Arc<AtomicI64>);
 
-impl Stamps {
+impl StampClock {
     pub(crate) fn next(&self, now: i64) -> i64 {
         self.0.fetch_max(now, Relaxed);
         self.0.fetch_add(1, Relaxed)
@@ -215,7 +215,7 @@ impl Store {
         }
     }
 
-    pub(crate) const fn stamps(&self) -> &Stamps {
+    pub(crate) const fn stamps(&self) -> &StampClock {
         match self {
             Self::Memory(it) => &it.stamps,
             Self::Postgres(it) => &it.stamps,

@@ -8,7 +8,7 @@ use interlock_record::{Time, hex};
 
 use super::{
     ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
-    Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, Stamps, StoreError, mark,
+    Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, StoreError, mark,
 };
 
 /// The first column names the part of the snapshot that a row belongs to.
@@ -94,7 +94,7 @@ const TRIM_LOG: &str = "
 #[derive(Clone)]
 pub struct Postgres {
     session: Arc<Session>,
-    pub(super) stamps: Stamps,
+    pub(super) stamps: StampClock,
 }
 
 impl From<Error> for StoreError {
@@ -105,7 +105,7 @@ impl From<Error> for StoreError {
 
 impl From<Session> for Postgres {
     fn from(session: Session) -> Self {
-        Self { session: Arc::new(session), stamps: Stamps::default() }
+        Self { session: Arc::new(session), stamps: StampClock::default() }
     }
 }
 

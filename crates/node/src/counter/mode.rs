@@ -10,7 +10,7 @@ use interlock_engine::local::CounterUse;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
-use super::progress::Progress;
+use super::progress::ReconcileProgress;
 use super::{Counter, unavailable};
 use crate::config::MISSING_COUNTER;
 use crate::services::ReadContext;
@@ -69,6 +69,14 @@ impl ReadContext {
         OutboxRow::read(&self.store).is_ok_and(|it| it.awaits_move)
     }
 
+    /// Whether the charter's counter has all of this member's activity from the feeds. A restored node
+    /// cannot tell until it has its own records back.
+    pub(super) fn has_moved_activity(&self) -> bool {
+        self.started_counter().is_some()
+            && self.writer.latest_report().is_some_and(|it| it.has_own_records)
+            && !self.has_uncounted_activity()
+    }
+
     /// Whether any member may have published an application or a loan.
     pub(super) fn feeds_have_activity(&self) -> bool {
         Feature::Activities.is_used_by(&self.store).unwrap_or(true)
@@ -84,7 +92,7 @@ impl ReadContext {
                 !counter.is_active()
                     || (!is_decided && self.feeds_have_activity())
                     || self.awaits_activity_move()
-                    || Progress::read(&self.store).is_ok_and(|it| it.is_unawaited)
+                    || ReconcileProgress::read(&self.store).is_ok_and(|it| it.is_unawaited)
             }
             Err(_) => true,
         }

@@ -23,7 +23,7 @@ use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
-use super::{Counter, SLOW_TIMEOUT, Stage, unavailable, undo_of};
+use super::{Counter, ReconcileStage, SLOW_TIMEOUT, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
@@ -193,7 +193,7 @@ impl Counter {
         let last = read_for_stream(move || last_delivered(outbox, position, &store)).await?;
         if last > outbox.sent {
             // Their copies may not have been stored.
-            copies.reconcile(Stage::Copy).await?;
+            copies.reconcile(ReconcileStage::Copy).await?;
             copies.writer.commit(Input::SentToCounter(last)).await.map_err(|_| shutting_down())?;
         }
         Ok(())
@@ -217,10 +217,10 @@ impl Counter {
         }
         if let Some(undo) = undo {
             // An undo names no entries, so the counter must have all of them.
-            copies.reconcile(Stage::Copy).await?;
+            copies.reconcile(ReconcileStage::Copy).await?;
             while !self.call(node, Operation::Undo(undo.clone())).await?.next.is_empty() {}
             // Unlike other writes, a repeated undo does not return the tombstones of the first attempt.
-            copies.reconcile(Stage::Copy).await?;
+            copies.reconcile(ReconcileStage::Copy).await?;
         }
         self.sent.send_modify(|it| *it = Ok(last));
         let acknowledge = copies.update(move |draft| {

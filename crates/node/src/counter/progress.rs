@@ -9,7 +9,7 @@ use super::copies::CopyDraft;
 /// The stages that follow a loss, in order. A node without copies goes through them too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
 #[repr(i32)]
-pub(crate) enum Stage {
+pub(crate) enum ReconcileStage {
     ResendTombstones = 0,
     ResendEntries = 1,
     Copy = 2,
@@ -21,8 +21,8 @@ pub(crate) enum Stage {
 /// Backups omit this row together with the copies, so a restored node starts again.
 #[derive(Clone, PartialEq, prost::Message)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent findings")]
-pub(super) struct Progress {
-    #[prost(enumeration = "Stage", tag = "1")]
+pub(super) struct ReconcileProgress {
+    #[prost(enumeration = "ReconcileStage", tag = "1")]
     pub stage: i32,
     /// Where the stage continues.
     #[prost(bytes = "vec", tag = "2")]
@@ -50,30 +50,32 @@ pub(super) struct Progress {
     pub is_unawaited: bool,
 }
 
-impl Progress {
+impl ReconcileProgress {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         Ok(CopyDraft::new(ledger).get::<Self>(CopyKey::Progress.prefix())?.unwrap_or_default())
     }
 
-    pub(super) fn begin(&mut self, stage: Stage) {
+    pub(super) fn begin(&mut self, stage: ReconcileStage) {
         self.set_stage(stage);
         self.position.clear();
-        self.is_after_loss &= stage != Stage::Done;
+        self.is_after_loss &= stage != ReconcileStage::Done;
     }
 
     /// Whether the node lacks copies that a counter with this key would accept.
     pub(super) fn is_copying(&self, public_key: &str) -> bool {
-        self.stage() != Stage::Done || self.copied_at.is_none() || self.public_key != public_key
+        self.stage() != ReconcileStage::Done
+            || self.copied_at.is_none()
+            || self.public_key != public_key
     }
 
     pub(super) fn is_resending(&self) -> bool {
-        self.is_after_loss && self.stage() < Stage::Copy
+        self.is_after_loss && self.stage() < ReconcileStage::Copy
     }
 
     /// Starts to send everything again.
     pub(super) fn begin_resend(&mut self) {
         (self.is_after_loss, self.is_rejected) = (true, false);
-        self.begin(Stage::ResendTombstones);
+        self.begin(ReconcileStage::ResendTombstones);
     }
 
     /// Applies the answer to a poll of the counter with this key.
@@ -82,10 +84,13 @@ impl Progress {
             self.copied_at = self.copied_at.and(Some(0));
             self.begin_resend();
         } else if synced.is_stale {
-            self.begin(Stage::ResendTombstones);
+            self.begin(ReconcileStage::ResendTombstones);
         } else if self.public_key != public_key {
-            self.begin(self.stage().min(Stage::Copy));
-        } else if self.copied_at.is_none() && self.stage() > Stage::Copy && !synced.has_more {
+            self.begin(self.stage().min(ReconcileStage::Copy));
+        } else if self.copied_at.is_none()
+            && self.stage() > ReconcileStage::Copy
+            && !synced.has_more
+        {
             self.copied_at = synced.cursor.as_ref().map(|it| it.at);
         }
         self.is_unawaited = (self.is_unawaited || synced.is_lost)
@@ -96,7 +101,7 @@ impl Progress {
 
     /// Whether the counter has everything that this node can give back.
     pub(super) fn is_settled(&self, outbox: OutboxRow) -> bool {
-        self.stage() >= Stage::Copy
+        self.stage() >= ReconcileStage::Copy
             && !self.is_rejected
             && self.loans_queued.is_some_and(|last| last <= outbox.sent)
     }
@@ -128,9 +133,10 @@ mod tests {
 
     #[test]
     fn a_node_is_copying_until_a_poll_confirms_its_copy_and_again_after_a_key_change() {
-        let mut progress = Progress { public_key: "old".into(), ..Progress::default() };
+        let mut progress =
+            ReconcileProgress { public_key: "old".into(), ..ReconcileProgress::default() };
         progress.follow(&synced(), "old".into());
-        progress.begin(Stage::Done);
+        progress.begin(ReconcileStage::Done);
         progress.follow(&Synced { has_more: true, ..synced() }, "old".into());
         assert!(progress.is_copying("old"));
         progress.follow(&synced(), "old".into());
@@ -138,7 +144,7 @@ mod tests {
 
         progress.follow(&synced(), "new".into());
         assert!(progress.is_copying("new"));
-        assert_eq!((progress.stage(), progress.copied_at), (Stage::Copy, Some(7)));
+        assert_eq!((progress.stage(), progress.copied_at), (ReconcileStage::Copy, Some(7)));
         progress.follow(&Synced { is_lost: true, ..synced() }, "new".into());
         assert_eq!(progress.copied_at, Some(0));
     }
@@ -146,11 +152,11 @@ mod tests {
     #[test]
     fn a_node_marks_a_resend_that_the_counter_does_not_wait_for() {
         for is_awaited in [false, true] {
-            let mut progress = Progress::default();
+            let mut progress = ReconcileProgress::default();
             progress.follow(&Synced { is_lost: true, is_awaited, ..synced() }, String::new());
             progress.follow(&synced(), String::new());
             assert_eq!((progress.is_unawaited, progress.copied_at), (!is_awaited, None));
-            progress.begin(Stage::Copy);
+            progress.begin(ReconcileStage::Copy);
             progress.follow(&synced(), String::new());
             assert!(!progress.is_unawaited);
         }
@@ -159,12 +165,16 @@ mod tests {
     #[test]
     fn a_node_is_settled_once_its_copies_and_missing_loans_are_sent() {
         for (stage, loans_queued, expected) in [
-            (Stage::ResendEntries, Some(5), false),
-            (Stage::Copy, None, false),
-            (Stage::Copy, Some(5), true),
-            (Stage::Done, Some(6), false),
+            (ReconcileStage::ResendEntries, Some(5), false),
+            (ReconcileStage::Copy, None, false),
+            (ReconcileStage::Copy, Some(5), true),
+            (ReconcileStage::Done, Some(6), false),
         ] {
-            let progress = Progress { stage: stage.into(), loans_queued, ..Progress::default() };
+            let progress = ReconcileProgress {
+                stage: stage.into(),
+                loans_queued,
+                ..ReconcileProgress::default()
+            };
             assert_eq!(
                 progress.is_settled(OutboxRow { awaits_move: false, sent: 5, last: 9 }),
                 expected
@@ -185,7 +195,7 @@ mod tests {
             ([2, 3], true, Some(30)),
             ([3, 2], true, None),
         ] {
-            let progress = Progress { is_after_loss, ..Progress::default() };
+            let progress = ReconcileProgress { is_after_loss, ..ReconcileProgress::default() };
             assert_eq!(progress.loan_known_until(&ids.map(|it| vec![it]), &held), expected);
         }
     }

@@ -18,7 +18,7 @@ use super::buffer::{CopyWriter, STORE_EVERY, STORE_TIMEOUT};
 use super::copies::CopyDraft;
 use super::keys::tags;
 use super::outbox::POLL_EVERY;
-use super::progress::{Progress, Stage};
+use super::progress::{ReconcileProgress, ReconcileStage};
 use super::unavailable;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
 
@@ -45,7 +45,7 @@ impl ReadContext {
     pub(super) fn recovery_status(&self) -> v1::CounterStatus {
         let Some(counter) = &self.configured_counter else { return v1::CounterStatus::default() };
         let usage = counter.health.borrow().clone().unwrap_or_default();
-        let progress = Progress::read(&self.store).unwrap_or_default();
+        let progress = ReconcileProgress::read(&self.store).unwrap_or_default();
         let public_key = counter.config.public_key.to_string();
         v1::CounterStatus {
             keeps_history: usage.keeps_history,
@@ -74,7 +74,11 @@ impl CopyWriter<'_> {
         let reconcile = async {
             let mut problem = None;
             loop {
-                let why = self.reconcile(Stage::Done).await.err().map(|it| it.message().to_owned());
+                let why = self
+                    .reconcile(ReconcileStage::Done)
+                    .await
+                    .err()
+                    .map(|it| it.message().to_owned());
                 // `keep_connected` reports an outage.
                 let why = why.filter(|_| self.counter.health.borrow().is_ok());
                 if why.is_some() && why != problem {
@@ -102,7 +106,7 @@ impl CopyWriter<'_> {
     }
 
     /// Works until it has all changes and has reached a stage. Returns false if the counter keeps no history.
-    pub(crate) async fn reconcile(self, until: Stage) -> Result<bool, Status> {
+    pub(crate) async fn reconcile(self, until: ReconcileStage) -> Result<bool, Status> {
         if !Box::pin(self.counter.keeps_history(self.node)).await? {
             return Ok(false);
         }
@@ -123,7 +127,7 @@ impl CopyWriter<'_> {
     }
 
     /// Has the marks confirmed, and copies one page of changes. Also returns whether there is more of either.
-    async fn sync(self, awaited: &mut AwaitedSince) -> Result<(Progress, bool), Status> {
+    async fn sync(self, awaited: &mut AwaitedSince) -> Result<(ReconcileProgress, bool), Status> {
         let has_all_marks =
             self.node.cluster.is_none() || awaited.have_standbys_forwarded(Instant::now());
         self.store_buffer().await?;
@@ -131,7 +135,7 @@ impl CopyWriter<'_> {
         let (before, cursor, stored, outbox) = read_for_stream(move || {
             let draft = CopyDraft::new(&store);
             let cursor = draft.get::<Mark>(CopyKey::Cursor.prefix())?;
-            Ok((Progress::read(&store)?, cursor, draft.marks()?, OutboxRow::read(&store)?))
+            Ok((ReconcileProgress::read(&store)?, cursor, draft.marks()?, OutboxRow::read(&store)?))
         })
         .await?;
         let request = counter::Sync {
@@ -140,7 +144,7 @@ impl CopyWriter<'_> {
             is_settled: before.is_settled(outbox) && has_all_marks && !stored.has_more,
             // A further loss can take the counter's record of the gap.
             copied_at: before.copied_at.filter(|_| !before.has_gap),
-            has_moved: self.node.started_counter().is_some() && !self.node.has_uncounted_activity(),
+            has_moved: self.node.has_moved_activity(),
         };
         let response = self.counter.call(self.node, Operation::Sync(request)).await?;
         let mut synced = response.synced.unwrap_or_default();
@@ -220,28 +224,34 @@ impl CopyWriter<'_> {
     }
 
     /// Does one page of the current stage.
-    async fn advance(self, mut progress: Progress) -> Result<Progress, Status> {
+    async fn advance(self, mut progress: ReconcileProgress) -> Result<ReconcileProgress, Status> {
         let (position, next) = match progress.stage() {
-            Stage::ResendTombstones => {
-                (self.resend(CopyKey::Tombstone, &mut progress).await?, Stage::ResendEntries)
+            ReconcileStage::ResendTombstones => (
+                self.resend(CopyKey::Tombstone, &mut progress).await?,
+                ReconcileStage::ResendEntries,
+            ),
+            ReconcileStage::ResendEntries => {
+                (self.resend(CopyKey::Entries, &mut progress).await?, ReconcileStage::Copy)
             }
-            Stage::ResendEntries => {
-                (self.resend(CopyKey::Entries, &mut progress).await?, Stage::Copy)
-            }
-            Stage::Copy => {
-                let next =
-                    if progress.loans_queued.is_some() { Stage::Done } else { Stage::CompareLoans };
+            ReconcileStage::Copy => {
+                let next = if progress.loans_queued.is_some() {
+                    ReconcileStage::Done
+                } else {
+                    ReconcileStage::CompareLoans
+                };
                 (self.fetch(Operation::CopyFrom(progress.position.clone())).await?, next)
             }
-            Stage::CompareLoans => (self.compare_loans(progress.clone()).await?, Stage::Done),
-            Stage::Done => return Ok(progress),
+            ReconcileStage::CompareLoans => {
+                (self.compare_loans(progress.clone()).await?, ReconcileStage::Done)
+            }
+            ReconcileStage::Done => return Ok(progress),
         };
         progress.position = position;
         if progress.position.is_empty() {
             progress.begin(next);
         }
         self.update(move |draft| {
-            if progress.stage() == Stage::Done && progress.loans_queued.is_none() {
+            if progress.stage() == ReconcileStage::Done && progress.loans_queued.is_none() {
                 progress.loans_queued = Some(OutboxRow::read(draft.ledger)?.last);
             }
             draft.put(CopyKey::Progress.prefix(), &progress);
@@ -250,7 +260,11 @@ impl CopyWriter<'_> {
         .await
     }
 
-    async fn resend(self, kind: CopyKey, progress: &mut Progress) -> Result<Vec<u8>, Status> {
+    async fn resend(
+        self,
+        kind: CopyKey,
+        progress: &mut ReconcileProgress,
+    ) -> Result<Vec<u8>, Status> {
         let after = progress.position.clone();
         let (page, last) = self.update(move |draft| draft.resend_page(kind, &after)).await?;
         if page != Copies::default() {
@@ -267,7 +281,7 @@ impl CopyWriter<'_> {
         Ok(last)
     }
 
-    async fn compare_loans(self, progress: Progress) -> Result<Vec<u8>, Status> {
+    async fn compare_loans(self, progress: ReconcileProgress) -> Result<Vec<u8>, Status> {
         let (key, member) = (self.counter.key.clone(), self.node.me);
         let erasures = self.erasure_finder();
         self.update(move |draft| {

@@ -19,7 +19,7 @@ pub(super) use self::engine::{Previewed, Submission};
 use super::person::Origin;
 use super::{ReadContext, deref_to_read_context, shutting_down};
 use crate::access::TokenError;
-use crate::counter::{CopyWriter, Counter, NamedLoan, Stage};
+use crate::counter::{CopyWriter, Counter, NamedLoan, ReconcileStage};
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::check_charter;
@@ -171,7 +171,7 @@ impl WriteContext {
     pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool, Status> {
         let copies = CopyWriter { counter, node: &self.read, writer: &self.handles.writer };
         Box::pin(copies.erase_returned_loans()).await?;
-        copies.reconcile(Stage::Done).await
+        copies.reconcile(ReconcileStage::Done).await
     }
 
     /// Runs [`CopyWriter::bar_erased_loans`]. It only applies earlier erasures, so a preview may too.

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::Context as _;
+use futures_util::future::join_all;
 use interlock_node::config::MetricsConfig;
 use interlock_node::custody::TransportKeys;
 use interlock_node::system::shutdown::{Shutdown, ShutdownTrigger};
@@ -18,7 +19,10 @@ use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::counter_server::{self, CounterServer};
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::{self, CallRequest, CallResponse, List, MAX_MESSAGE_BYTES, Mark};
+use interlock_wire::counter::{
+    self, CallRequest, CallResponse, CheckBatchRequest, CheckBatchResponse, List,
+    MAX_MESSAGE_BYTES, Mark,
+};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
@@ -247,17 +251,45 @@ struct Service {
 #[tonic::async_trait]
 impl counter_server::Counter for Service {
     async fn call(&self, request: Request<CallRequest>) -> Result<Response<CallResponse>, Status> {
-        let peer = request.extensions().get::<PeerIdentity>();
-        let feed =
-            peer.ok_or_else(|| Status::unauthenticated("the connection has no member"))?.feed();
-        let call = self.shared.meters.begin(feed.member, request.get_ref().operation.as_ref());
-        let answer = self.answer(feed, request.into_inner()).await;
-        call.end(&answer);
-        answer.map(Response::new)
+        self.answer_metered(caller(&request)?, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn check_batch(
+        &self,
+        request: Request<CheckBatchRequest>,
+    ) -> Result<Response<CheckBatchResponse>, Status> {
+        let (feed, checks) = (caller(&request)?, request.into_inner().checks);
+        let is_check = |it: &CallRequest| matches!(it.operation, Some(Operation::Check(_)));
+        if checks.len() > counter::MAX_BATCH || !checks.iter().all(is_check) {
+            let most = counter::MAX_BATCH;
+            return Err(Status::invalid_argument(format!(
+                "a batch takes only checks, and at most {most}"
+            )));
+        }
+        let answers = join_all(checks.into_iter().map(|it| self.answer_metered(feed, it))).await;
+        Ok(Response::new(CheckBatchResponse {
+            results: answers.into_iter().map(Into::into).collect(),
+        }))
     }
 }
 
+fn caller<T>(request: &Request<T>) -> Result<FeedId, Status> {
+    let peer = request.extensions().get::<PeerIdentity>();
+    Ok(peer.ok_or_else(|| Status::unauthenticated("the connection has no member"))?.feed())
+}
+
 impl Service {
+    async fn answer_metered(
+        &self,
+        feed: FeedId,
+        request: CallRequest,
+    ) -> Result<CallResponse, Status> {
+        let call = self.shared.meters.begin(feed.member, request.operation.as_ref());
+        let answer = self.answer(feed, request).await;
+        call.end(&answer);
+        answer
+    }
+
     async fn answer(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse, Status> {
         let (CallRequest { key_check, charter, charters, operation, keeps_copies }, options) =
             (request, &self.shared.options);

@@ -7,7 +7,7 @@ use interlock_record::{FeedId, FeedNumber, Span, Time};
 pub use crate::generated::counter::v1::*;
 use crate::v1::{ActivityKind, IdType, Outcome, WithdrawCause};
 
-/// The most updates in one `Put`, and the most entries in one page.
+/// The most updates in one `Put`, checks in one batch, and entries in one page.
 pub const MAX_BATCH: usize = 256;
 /// The most ids in one `Get`, or for one entry.
 pub const MAX_IDS: usize = 2_048;
@@ -27,6 +27,26 @@ pub const MAX_PEOPLE: u32 = 30;
 pub const WINDOW_DAYS: [u16; 4] = [1, 7, 30, 180];
 /// How long a link between a person and an identifier lasts.
 pub const LINK_LIFE: Span = Span::from_days(180);
+
+impl From<Result<CallResponse, tonic::Status>> for CheckResult {
+    fn from(result: Result<CallResponse, tonic::Status>) -> Self {
+        match result {
+            Ok(response) => Self { response: Some(response), ..Self::default() },
+            Err(error) => Self {
+                response: None,
+                code: error.code().into(),
+                message: error.message().to_owned(),
+                details: error.details().to_vec(),
+            },
+        }
+    }
+}
+
+impl From<CheckResult> for Result<CallResponse, tonic::Status> {
+    fn from(CheckResult { response, code, message, details }: CheckResult) -> Self {
+        response.ok_or_else(|| tonic::Status::with_details(code.into(), message, details.into()))
+    }
+}
 
 /// The feed that a counter's certificate names. Its key is in no charter, so peers refuse it.
 #[expect(clippy::missing_panics_doc, reason = "the name is a constant")]

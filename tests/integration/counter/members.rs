@@ -15,14 +15,16 @@ use interlock_wire::counter::counter_client::CounterClient;
 use interlock_wire::counter::counter_server::{self, CounterServer};
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    self, Answer, CallRequest, CallResponse, Ids, List, MetRule, Put, Update, list::Of,
+    self, Answer, CallRequest, CallResponse, CheckBatchRequest, CheckBatchResponse, Ids, List,
+    MetRule, Put, Update, list::Of,
 };
 use interlock_wire::v1::{self, IdType, Measure};
 use tonic::{Code, Request, Response, Status};
+use tonic_types::StatusExt as _;
 
 use super::{
-    Backing, KEY, LENDERS, Rig, about, check, counts, found, on_both_stores, open_disputes,
-    refusal, report, write_secret,
+    Backing, KEY, LENDERS, Rig, about, application, check, counts, found, on_both_stores,
+    open_disputes, refusal, report, write_secret,
 };
 use crate::doctoring::doctor_output;
 use crate::eventually;
@@ -143,6 +145,36 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     assert_eq!(counts(acme, 3).await.1, 0, "a trustee's report closes the loan too");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn each_check_of_a_batch_is_charged_and_refused_by_itself() {
+    let mut rig = Rig::new(found(2), Backing::Memory).stepped();
+    rig.options.limits.budgets.insert("acme".parse().expect("a member"), 41);
+    let rig = rig.run().await;
+    check(rig.node(0), 0, &[]).await;
+    let (client, mut checks) = (rig.node(0).activities().await, tokio::task::JoinSet::new());
+    for who in 1..=64 {
+        let mut client = client.clone();
+        checks.spawn(async move { client.check_application(application(who, "A-1", &[])).await });
+    }
+    let refused = checks.join_all().await.into_iter().filter_map(Result::err);
+    let reasons: Vec<_> =
+        refused.map(|it| it.get_details_error_info().expect("a reason").reason).collect();
+    assert_eq!(reasons, ["COUNTER_BUDGET_USED"; 24]);
+
+    let caller = Caller::connect(&rig, 1).await;
+    let mut client = CounterClient::new(caller.dialled.channel.clone());
+    for (operation, count) in [
+        (Operation::Put(Put::default()), 1),
+        (Operation::Check(counter::Check::default()), counter::MAX_BATCH + 1),
+    ] {
+        let checks =
+            vec![CallRequest { operation: Some(operation), ..caller.request.clone() }; count];
+        let refused =
+            client.check_batch(CheckBatchRequest { checks }).await.expect_err("it is invalid");
+        assert_eq!(refused.code(), Code::InvalidArgument);
+    }
+}
+
 async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing) {
     let rig = Rig::new(found(2), backing).run().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
@@ -238,6 +270,13 @@ struct Locking;
 
 #[tonic::async_trait]
 impl counter_server::Counter for Locking {
+    async fn check_batch(
+        &self,
+        _: Request<CheckBatchRequest>,
+    ) -> Result<Response<CheckBatchResponse>, Status> {
+        Err(Status::unimplemented("as in 0.3.0"))
+    }
+
     async fn call(&self, _: Request<CallRequest>) -> Result<Response<CallResponse>, Status> {
         let account =
             Some(v1::ActivityAccount { measure: Measure::Lock.into(), ..Default::default() });

@@ -1,6 +1,7 @@
 //! The node's side of the counter: `keys` hides what is sent, this module makes the calls, and `outbox`
 //! sends what the replica has queued. `services/activities` decides whether any of it is used.
 
+mod batching;
 mod buffer;
 mod copies;
 mod erasures;
@@ -23,18 +24,15 @@ use interlock_engine::local::Mode;
 use interlock_engine::replica::signed_charters;
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::counter_client::CounterClient;
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::{
-    self, CallRequest, CallResponse, Entry, List, MAX_IDS, MAX_MESSAGE_BYTES, Usage,
-};
+use interlock_wire::counter::{self, CallRequest, CallResponse, Entry, List, MAX_IDS, Usage};
 use interlock_wire::{ErrorReason, refusal, v1};
 use tokio::sync::{Mutex, Notify, watch};
 use tokio::time::{Instant, timeout_at};
-use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
+use self::batching::InstanceClient;
 use self::buffer::CopyBuffer;
 pub(crate) use self::buffer::{CopyWriter, forward_copies};
 pub(crate) use self::erasures::{NamedLoan, erased_at};
@@ -57,7 +55,7 @@ pub(crate) struct Counter {
     pub key: CounterKey,
     /// A cluster switches as a whole, when a leader with `[counter]` has marked the store.
     is_active: AtomicBool,
-    channels: OnceLock<Vec<Channel>>,
+    channels: OnceLock<Vec<Arc<InstanceClient>>>,
     /// The index of the instance to ask first.
     preferred: AtomicUsize,
     /// The result of the last poll.
@@ -156,7 +154,7 @@ impl Counter {
             config
                 .addresses
                 .iter()
-                .map(|it| transport.channel(it, counter::feed().member))
+                .map(|it| InstanceClient::new(transport.channel(it, counter::feed().member)))
                 .collect()
         });
     }
@@ -206,7 +204,7 @@ impl Counter {
 
     async fn call_at(
         &self,
-        channel: &Channel,
+        client: &Arc<InstanceClient>,
         node: &ReadContext,
         operation: &Operation,
     ) -> Result<CallResponse, Status> {
@@ -218,10 +216,8 @@ impl Counter {
             operation: Some(operation),
             keeps_copies: true,
         };
-        let mut client =
-            CounterClient::new(channel.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
         for _ in 0..2 {
-            let mut response = client.call(request(operation.clone())).await?.into_inner();
+            let mut response = client.call(request(operation.clone())).await?;
             if !response.needs_charters {
                 if matches!(operation, Operation::Check(_)) {
                     self.buffer.push_unless_full(&mut response);

@@ -1,0 +1,207 @@
+//! The connection to one instance of the counter. Under load, checks share a gRPC call, because the call
+//! costs more CPU time than the check.
+
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::counter_client::CounterClient;
+use interlock_wire::counter::{
+    CallRequest, CallResponse, CheckBatchRequest, MAX_BATCH, MAX_MESSAGE_BYTES,
+};
+use prost::Message as _;
+use tokio::sync::{Semaphore, oneshot};
+use tokio::time::sleep;
+use tonic::Status;
+use tonic::transport::Channel;
+
+/// Up to this many simultaneous checks are sent at once, each in its own call.
+const MAX_UNBATCHED: usize = 8;
+/// How long a further check waits for others.
+const LINGER: Duration = Duration::from_millis(1);
+/// A larger check is sent alone, so that a batch and its response fit in a message.
+const MAX_CHECK_BYTES: usize = 2_048;
+
+type Reply = oneshot::Sender<Result<CallResponse, Status>>;
+
+pub(super) struct InstanceClient {
+    client: CounterClient<Channel>,
+    unbatched: Semaphore,
+    waiting: Mutex<Vec<(CallRequest, Reply)>>,
+    /// Whether its latest answer to a check came with a mark. An instance of 0.3.0 has neither marks nor batches.
+    takes_batches: AtomicBool,
+}
+
+impl InstanceClient {
+    pub(super) fn new(channel: Channel) -> Arc<Self> {
+        Arc::new(Self {
+            client: CounterClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES),
+            unbatched: Semaphore::new(MAX_UNBATCHED),
+            waiting: Mutex::default(),
+            takes_batches: AtomicBool::new(false),
+        })
+    }
+
+    pub(super) async fn call(
+        self: &Arc<Self>,
+        mut request: CallRequest,
+    ) -> Result<CallResponse, Status> {
+        let is_check = matches!(request.operation, Some(Operation::Check(_)));
+        let permit = self.unbatched.try_acquire();
+        if is_check
+            && permit.is_err()
+            && self.takes_batches.load(Relaxed)
+            && request.encoded_len() <= MAX_CHECK_BYTES
+            && let Some(reply) = self.enqueue(&mut request)
+        {
+            return reply
+                .await
+                .unwrap_or_else(|_| Err(Status::unavailable("its batch has no result")));
+        }
+        let response = Box::pin(self.client.clone().call(request)).await?.into_inner();
+        if is_check {
+            self.takes_batches.store(response.mark.is_some(), Relaxed);
+        }
+        Ok(response)
+    }
+
+    /// Moves a check into the next batch, unless that is full.
+    fn enqueue(
+        self: &Arc<Self>,
+        check: &mut CallRequest,
+    ) -> Option<oneshot::Receiver<Result<CallResponse, Status>>> {
+        let ((reply, receiver), mut waiting) = (oneshot::channel(), self.waiting());
+        match waiting.len() {
+            0 => drop(tokio::spawn(self.clone().send_batch())),
+            MAX_BATCH => return None,
+            _ => {}
+        }
+        waiting.push((std::mem::take(check), reply));
+        Some(receiver)
+    }
+
+    async fn send_batch(self: Arc<Self>) {
+        sleep(LINGER).await;
+        let waiting = std::mem::take(&mut *self.waiting());
+        let (checks, mut replies): (Vec<_>, Vec<_>) =
+            waiting.into_iter().filter(|(_, reply)| !reply.is_closed()).unzip();
+        let abandoned = async {
+            for reply in &mut replies {
+                reply.closed().await;
+            }
+        };
+        let mut client = self.client.clone();
+        let answered = tokio::select! {
+            biased;
+            () = abandoned => return,
+            answered = client.check_batch(CheckBatchRequest { checks }) => answered,
+        };
+        match answered {
+            Ok(response) => {
+                for (reply, result) in replies.into_iter().zip(response.into_inner().results) {
+                    let _ = reply.send(result.into());
+                }
+            }
+            Err(error) => {
+                // The callers try again, and then send their checks alone, in case the instance was rolled back.
+                self.takes_batches.store(false, Relaxed);
+                for reply in replies {
+                    let _ = reply.send(Err(error.clone()));
+                }
+            }
+        }
+    }
+
+    fn waiting(&self) -> MutexGuard<'_, Vec<(CallRequest, Reply)>> {
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::counter::counter_server::{Counter, CounterServer};
+    use interlock_wire::counter::{Check, CheckBatchResponse, Mark};
+    use tokio::task::JoinSet;
+    use tonic::transport::server::TcpIncoming;
+    use tonic::transport::{Endpoint, Server};
+    use tonic::{Request, Response};
+
+    use super::*;
+
+    /// Echoes each check's `charter`, and sets `known` if the check came in a batch.
+    struct Echo {
+        is_released: bool,
+    }
+
+    #[tonic::async_trait]
+    impl Counter for Echo {
+        async fn call(
+            &self,
+            request: Request<CallRequest>,
+        ) -> Result<Response<CallResponse>, Status> {
+            let mark = (!self.is_released).then(Mark::default);
+            Ok(Response::new(CallResponse {
+                id: request.into_inner().charter,
+                mark,
+                ..Default::default()
+            }))
+        }
+
+        async fn check_batch(
+            &self,
+            request: Request<CheckBatchRequest>,
+        ) -> Result<Response<CheckBatchResponse>, Status> {
+            let checks = request.into_inner().checks;
+            if self.is_released || checks.len() > MAX_BATCH {
+                return Err(Status::unimplemented(""));
+            }
+            let echo = |it: CallRequest| CallResponse {
+                id: it.charter,
+                known: true,
+                ..Default::default()
+            };
+            let results = checks.into_iter().map(|it| Ok(echo(it)).into()).collect();
+            Ok(Response::new(CheckBatchResponse { results }))
+        }
+    }
+
+    fn connect(echo: Echo) -> Arc<InstanceClient> {
+        let incoming = TcpIncoming::bind(([127, 0, 0, 1], 0).into()).expect("a free port");
+        let url = format!("http://{}", incoming.local_addr().expect("it is bound"));
+        tokio::spawn(Server::builder().serve_with_incoming(CounterServer::new(echo), incoming));
+        InstanceClient::new(Endpoint::from_shared(url).expect("a URL").connect_lazy())
+    }
+
+    async fn is_batched(client: Arc<InstanceClient>, size: usize) -> Option<bool> {
+        let operation = Some(Operation::Check(Check::default()));
+        let request = CallRequest { charter: vec![1; size], operation, ..Default::default() };
+        let response = client.call(request).await.ok()?;
+        assert_eq!(response.id.len(), size, "each caller gets its own response");
+        Some(response.known)
+    }
+
+    #[tokio::test]
+    async fn only_small_checks_under_load_are_batched() {
+        let client = connect(Echo { is_released: false });
+        for _ in 0..2 {
+            assert_eq!(is_batched(client.clone(), 1).await, Some(false));
+        }
+        client.unbatched.forget_permits(MAX_UNBATCHED);
+        assert_eq!(is_batched(client.clone(), MAX_CHECK_BYTES).await, Some(false));
+        let checks: JoinSet<_> =
+            (0..MAX_BATCH + 9).map(|it| is_batched(client.clone(), it)).collect();
+        let batched = checks.join_all().await.into_iter().filter(|it| it.expect("it is answered"));
+        assert!(batched.count() >= MAX_BATCH);
+    }
+
+    #[tokio::test]
+    async fn an_instance_that_was_rolled_back_gets_no_second_batch() {
+        let client = connect(Echo { is_released: true });
+        client.unbatched.forget_permits(MAX_UNBATCHED);
+        client.takes_batches.store(true, Relaxed);
+        for expected in [None, Some(false), Some(false)] {
+            assert_eq!(is_batched(client.clone(), 1).await, expected);
+        }
+    }
+}

@@ -1,6 +1,6 @@
 //! The counts in the answer to a check: lenders by the engine's rules, and the users of shared identifiers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::slice::from_ref;
 
 use interlock_engine::evidence::{Activity, Evidence};
@@ -18,8 +18,8 @@ use crate::index;
 use crate::store::{Query, Range};
 use crate::transaction::Transaction;
 
-/// How many of an identifier's links are read: at first, if it has more, and if those are of too few people.
-pub(crate) const LINKS_READ: [usize; 3] = [MAX_PEOPLE as usize + 2, 128, 1_024];
+/// How many of an identifier's links are read: at first, and if those are of too few people.
+pub(crate) const LINKS_READ: [usize; 2] = [128, 1_024];
 
 /// One of the people who have used an identifier.
 struct User {
@@ -78,31 +78,14 @@ impl Transaction {
 
     /// Asks for as many of an identifier's links as it takes to count its users.
     pub(crate) fn want_links(&self, person: &[Identifier], index: u32, query: &mut Query) {
-        query.ranges.extend(self.counted_ranges(person, &person[index as usize]));
-    }
-
-    /// The ranges to count, as far as those read so far show. Each pepper's links, and those with
-    /// defaults, have limits of their own, so that none displace others.
-    fn counted_ranges(&self, person: &[Identifier], identifier: &Identifier) -> Vec<Range> {
-        let [first, more, most] = LINKS_READ;
-        let mut ranges = Vec::new();
-        for pseudonym in &identifier.pseudonyms {
-            let newest = index::links(pseudonym, first);
-            if self.cut_at(&newest).is_some() {
-                for range in
-                    [index::links(pseudonym, more), index::defaulted_links(pseudonym, more)]
-                {
-                    if self.cut_at(&range).is_some()
-                        && self.other_users(person, from_ref(&range)).len() < MAX_PEOPLE as usize
-                    {
-                        ranges.push(Range { limit: most, ..range.clone() });
-                    }
-                    ranges.push(range);
-                }
+        for range in newest_links(&person[index as usize]) {
+            if self.cut_at(&range).is_some()
+                && self.other_users(person, from_ref(&range)).len() < MAX_PEOPLE as usize
+            {
+                query.ranges.insert(extended(&range));
             }
-            ranges.push(newest);
+            query.ranges.insert(range);
         }
-        ranges
     }
 
     fn evidence<'a>(&self, subjects: impl Iterator<Item = &'a Vec<u8>>) -> Evidence {
@@ -114,13 +97,18 @@ impl Transaction {
     fn shared_identifier(&self, person: &[Identifier], index: u32) -> v1::SharedIdentifier {
         let (identifier, policy) =
             (&person[index as usize], self.consortium.charters.policy_at(time(self.now)));
-        let users = self.other_users(person, &self.counted_ranges(person, identifier));
+        let ranges: Vec<_> = newest_links(identifier)
+            .map(|it| Some(extended(&it)).filter(|it| self.has_read(it)).unwrap_or(it))
+            .collect();
+        let users = self.other_users(person, &ranges);
         let windows = WINDOW_DAYS.map(|days| {
             let is_recent =
                 |(_, at): &&(MemberId, i64)| self.now - at < Span::from_days(days).micros();
             let users = || users.iter().filter(|it| it.uses.iter().any(|it| is_recent(&it)));
             let uses = users().flat_map(|it| &it.uses).filter(is_recent);
-            let lenders: BTreeSet<_> = uses.map(|(member, _)| policy.group_of(*member)).collect();
+            let mut members: Vec<_> = uses.map(|(member, _)| member).collect();
+            members.dedup();
+            let lenders: BTreeSet<_> = members.into_iter().map(|it| policy.group_of(*it)).collect();
             let [people, lenders, defaulted] =
                 [users().count(), lenders.len(), users().filter(|it| it.has_defaulted).count()]
                     .map(|count| u32::try_from(count).unwrap_or(MAX_PEOPLE));
@@ -146,6 +134,7 @@ impl Transaction {
         // A link may be in several ranges, under keys that differ at most in their first byte.
         let rows = ranges.iter().flat_map(|it| self.range(it));
         let links: BTreeMap<_, _> = rows.map(|(key, value)| (&key[1..], value)).collect();
+        let (mut seen, mut has_repeats) = (HashSet::with_capacity(links.len()), false);
         for value in links.into_values() {
             let link = LinkRow::decode(index::split(value).1).unwrap_or_default();
             let Some(member) = trusted(&link.member) else { continue };
@@ -155,9 +144,15 @@ impl Transaction {
                 uses: vec![(member, link.used_at)],
                 has_defaulted,
             };
-            while let Some(same) = by_lender
-                .iter()
-                .position(|it| it.has_any(&user.documents) && it.uses[0].0 == member)
+            let mut is_repeat = false;
+            for document in &user.documents {
+                is_repeat |= !seen.insert(*document);
+            }
+            has_repeats |= is_repeat;
+            while is_repeat
+                && let Some(same) = by_lender
+                    .iter()
+                    .position(|it| it.has_any(&user.documents) && it.uses[0].0 == member)
             {
                 let same = by_lender.swap_remove(same);
                 user.documents.extend(&same.documents);
@@ -167,6 +162,9 @@ impl Transaction {
         }
         let own: Vec<_> = documents(person).map(|it| index::short(it)).collect();
         by_lender.retain(|it| !it.has_any(&own));
+        if !has_repeats {
+            return by_lender;
+        }
         by_lender.sort_by_key(|it| it.documents.len());
         let mut users: Vec<User> = Vec::new();
         for user in by_lender {
@@ -177,6 +175,19 @@ impl Transaction {
         }
         users
     }
+}
+
+/// Each pepper's links, and those with defaults, have limits of their own, so that none displace others.
+fn newest_links(identifier: &Identifier) -> impl Iterator<Item = Range> {
+    let limit = LINKS_READ[0];
+    identifier
+        .pseudonyms
+        .iter()
+        .flat_map(move |it| [index::links(it, limit), index::defaulted_links(it, limit)])
+}
+
+fn extended(range: &Range) -> Range {
+    Range { limit: LINKS_READ[1], ..range.clone() }
 }
 
 pub(crate) fn link_ranges(identifier: &Identifier, limit: usize) -> Vec<Range> {

@@ -99,7 +99,7 @@ impl Transaction {
     /// Removes from a query what has been read.
     pub(crate) fn skip_loaded(&self, query: &mut Query) {
         query.subjects.retain(|it| !self.subjects.contains_key(it));
-        query.ranges.retain(|it| !self.ranges.contains_key(it));
+        query.ranges.retain(|it| !self.has_read(it));
         query.histories.retain(|it| !self.histories.contains_key(it));
     }
 
@@ -132,6 +132,10 @@ impl Transaction {
             stored.chain(added).map(|(key, value)| (&key[..], &value[..])).collect();
         rows.sort_unstable();
         rows
+    }
+
+    pub(crate) fn has_read(&self, range: &Range) -> bool {
+        self.ranges.contains_key(range)
     }
 
     /// The last key that was read of a range, if the store may have more.

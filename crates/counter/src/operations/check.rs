@@ -51,7 +51,8 @@ impl Call {
         let is_partial = rows.is_partial();
         let answer = Answer { is_recovering, is_partial, ..rows.answer(person, &check.shared) };
         let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
-        rows.update(&subject, |row| {
+        // Answers are in no copy, so no owner needs to be told.
+        rows.rewrite(&subject, |row| {
             let own = row.entries.iter_mut().filter(|it| it.member == self.member());
             let mut answered: Vec<_> =
                 own.filter(|it| it.id == application.id || it.answer.is_some()).collect();

@@ -15,7 +15,7 @@ use crate::store::Query;
 use crate::transaction::Transaction;
 
 /// How many of an identifier's links one dispute covers, the most recent first.
-const MAX_LINKS_DISPUTED: usize = LINKS_READ[1];
+const MAX_LINKS_DISPUTED: usize = LINKS_READ[0];
 
 pub(super) fn want(request: &Dispute, rows: &Transaction, query: &mut Query) {
     let person = identifiers(request.person.as_ref());

@@ -12,21 +12,24 @@ use super::{
 };
 
 /// The first column names the part of the snapshot that a row belongs to.
-const READ: &str = "
+macro_rules! read_subjects { () => { "
     WITH clock AS (
         SELECT coalesce($1::bigint, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint) AS now)
     SELECT 'now', now, (SELECT count(*) FROM counter_settings WHERE id = 1), ''::bytea, ''::bytea FROM clock
     UNION ALL SELECT 'settings', revision, created_at, identity, charters
         FROM counter_settings WHERE id = 1 AND revision <> $2
     UNION ALL SELECT 'recovery', 0, 0, key, value FROM counter_index
-        WHERE key = $8 AND (SELECT revision <> $2 FROM counter_settings WHERE id = 1)
+        WHERE key = $4 AND (SELECT revision <> $2 FROM counter_settings WHERE id = 1)
     UNION ALL SELECT 'usage', day, used, convert_to(account, 'UTF8'), '' FROM counter_usage
-    UNION ALL SELECT 'subject', version, 0, subject, value FROM counter_subjects WHERE subject = ANY ($3)
+    UNION ALL SELECT 'subject', version, 0, subject, value FROM counter_subjects WHERE subject = ANY ($3)" }; }
+
+/// Most checks need only [`read_subjects`], and even an unused branch takes time to start.
+const READ: &str = concat!(read_subjects!(), "
     UNION ALL (SELECT 'subject', version, 0, subject, value FROM counter_subjects
-        WHERE due_at <= (SELECT now FROM clock) ORDER BY due_at LIMIT $4)
+        WHERE due_at <= (SELECT now FROM clock) ORDER BY due_at LIMIT $8)
     UNION ALL SELECT 'index', r.number - 1, 0, i.key, i.value
         FROM unnest($5::bytea[], $6::bytea[], $7::bigint[]) WITH ORDINALITY AS r (low, high, most, number),
-        LATERAL (SELECT * FROM counter_index WHERE key >= r.low AND key < r.high ORDER BY key LIMIT r.most) i";
+        LATERAL (SELECT * FROM counter_index WHERE key >= r.low AND key < r.high ORDER BY key LIMIT r.most) i");
 
 /// A member's first and last numbers, its marks with the numbers `$2`, and the page after `$3`.
 const HISTORY: &str = "
@@ -51,8 +54,10 @@ const COMMIT_WITH_HISTORY: &str = concat!(
     durable!()
 );
 
-const CREATE: &str = concat!("SELECT ", durable!(), ";", include_str!("schema.sql"));
-const ADD_HISTORY: &str = concat!("SELECT ", durable!(), ";", include_str!("history.sql"));
+const CREATE: &str =
+    concat!("SELECT ", durable!(), ";", include_str!("schema.sql"), include_str!("commit.sql"));
+const ADD_HISTORY: &str =
+    concat!("SELECT ", durable!(), ";", include_str!("history.sql"), include_str!("commit.sql"));
 
 const HAS_TABLES: &str =
     "SELECT coalesce(to_regclass('counter_settings'), to_regclass('counter_subjects')) IS NOT NULL";
@@ -145,22 +150,22 @@ impl Postgres {
 
     pub(super) async fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
         let Query { subjects, ranges, histories, due, revision, now } = query;
-        let rows = self
-            .session
-            .query(
-                READ,
-                &[
-                    &now.map(Time::micros),
-                    revision,
-                    &column(subjects, |it| it),
-                    &bigint(*due),
-                    &column(ranges, Range::start),
-                    &column(ranges, Range::end),
-                    &column(ranges, |it| bigint(it.limit)),
-                    &RECOVERY_KEY,
-                ],
-            )
-            .await?;
+        let parameters: Parameters<'_> = &[
+            &now.map(Time::micros),
+            revision,
+            &column(subjects, |it| it),
+            &RECOVERY_KEY,
+            &column(ranges, Range::start),
+            &column(ranges, Range::end),
+            &column(ranges, |it| bigint(it.limit)),
+            &bigint(*due),
+        ];
+        let (statement, count) = if ranges.is_empty() && *due == 0 {
+            (read_subjects!(), 4)
+        } else {
+            (READ, parameters.len())
+        };
+        let rows = self.session.query(statement, &parameters[..count]).await?;
         let mut snapshot =
             Snapshot { ranges: vec![BTreeMap::new(); ranges.len()], ..Snapshot::default() };
         let mut recovery = None;

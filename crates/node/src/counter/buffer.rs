@@ -10,7 +10,7 @@ use interlock_engine::ledger::rows::CopyChanges;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::replica::Input;
 use interlock_record::StatementId;
-use interlock_wire::counter::{CallResponse, Copies, Entry, time};
+use interlock_wire::counter::{CallResponse, Copies, Entry, EntryCopy, time};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{SubmitRequest, submit_request};
 use interlock_wire::v1::ActivityKind;
@@ -39,25 +39,22 @@ pub(crate) struct CopyBuffer {
     pub(super) dropped: AtomicU64,
 }
 
-struct Buffered {
-    /// Only `copies` and `mark` are set.
-    response: CallResponse,
-    /// The ids of its entries.
-    ids: Vec<Vec<u8>>,
-}
-
+/// A length-delimited response with only `copies` and `mark`.
+type Buffered = [u8];
 type Batch = Vec<Arc<Buffered>>;
+
+fn decode(buffered: &Buffered) -> CallResponse {
+    CallResponse::decode_length_delimited(buffered).expect("`push` has encoded it")
+}
 
 impl CopyBuffer {
     /// Moves a response's copies and mark into the buffer.
     pub(super) fn push(&self, response: &mut CallResponse) {
         let (copies, mark) = (response.copies.take(), response.mark.take());
         if copies.is_some() || mark.is_some() {
-            let entries = copies.iter().flat_map(|it| &it.entries);
-            let deleted = copies.iter().flat_map(|it| &it.tombstones).map(|it| it.id.clone());
-            let ids = entries.filter_map(|it| Some(it.read()?.id)).chain(deleted).collect();
             let response = CallResponse { copies, mark, ..CallResponse::default() };
-            self.queue().push_back(Arc::new(Buffered { response, ids }));
+            let encoded = response.encode_length_delimited_to_vec().into();
+            self.queue().push_back(encoded);
         }
     }
 
@@ -89,9 +86,13 @@ impl CopyBuffer {
     ) -> Result<Copies, LedgerError> {
         // The buffer is read first, because a response leaves it only once it is stored.
         let (buffered, mut draft) = (self.queue().clone(), CopyDraft::new(ledger));
-        let named = buffered.iter().filter(|it| it.ids.iter().any(|id| ids.contains(id)));
-        for copies in named.flat_map(|it| &it.response.copies) {
-            draft.add(copies)?;
+        for copies in buffered.iter().filter_map(|it| decode(it).copies) {
+            let mut entries = copies.entries.iter().filter_map(EntryCopy::read);
+            if entries.any(|it| ids.contains(&it.id))
+                || copies.tombstones.iter().any(|it| ids.contains(&it.id))
+            {
+                draft.add(&copies)?;
+            }
         }
         draft.held(ids)
     }
@@ -99,7 +100,7 @@ impl CopyBuffer {
     fn batches(&self) -> Vec<Batch> {
         let (buffered, mut batches, mut bytes) = (self.queue().clone(), Vec::<Batch>::new(), 0);
         for next in buffered {
-            let size = next.response.encoded_len();
+            let size = next.len();
             bytes += size;
             if let Some(batch) = batches.last_mut().filter(|_| bytes <= MAX_BATCH_BYTES) {
                 batch.push(next);
@@ -124,9 +125,7 @@ impl CopyBuffer {
     async fn forward(&self, leader: Option<Channel>) {
         let Some(mut leader) = leader.map(SiblingClient::new) else { return };
         for batch in self.batches() {
-            let encoded: Vec<u8> =
-                batch.iter().flat_map(|it| it.response.encode_length_delimited_to_vec()).collect();
-            let input = Some(submit_request::Input::CounterCopies(encoded));
+            let input = Some(submit_request::Input::CounterCopies(batch.concat()));
             match timeout(STORE_TIMEOUT, leader.submit(SubmitRequest { input })).await {
                 Ok(Ok(_)) => {}
                 // The leader is of an older release, or the batch is too large.
@@ -203,10 +202,12 @@ impl CopyWriter<'_> {
         let (store, buffered) = (self.node.store.clone(), batch.clone());
         let (result, changes, deleted, sent) = read_for_stream(move || {
             let mut draft = CopyDraft::new(&store);
-            for copies in buffered.iter().flat_map(|it| &it.response.copies) {
-                draft.add(copies)?;
+            let mut marks = Vec::new();
+            for response in buffered.iter().map(|it| decode(it)) {
+                draft.add(&response.copies.unwrap_or_default())?;
+                marks.extend(response.mark);
             }
-            draft.add_marks(buffered.iter().filter_map(|it| it.response.mark.clone()).collect());
+            draft.add_marks(marks);
             let result = change(&mut draft)?;
             Ok((result, draft.changes, draft.deleted, draft.sent))
         })

@@ -4,6 +4,8 @@
 mod database;
 mod deployment;
 
+use std::path::PathBuf;
+
 use anyhow::ensure;
 use clap::Args;
 use interlock_wire::counter::MAX_PEOPLE;
@@ -33,12 +35,19 @@ pub(crate) struct Counter {
     /// The entries in the small database, and the users of the shared device.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u64).range(640..))]
     subjects: u64,
+    /// Instead, compare the time per check with that of this program, such as an earlier release.
+    #[arg(long, value_name = "FILE")]
+    reference: Option<PathBuf>,
 }
 
 impl Counter {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let (site, few) = (&self.site, self.subjects);
         let database = Database::start(&site.directory.join("postgres"), few)?;
+        if let Some(interlock) = self.reference.clone() {
+            let reference = Site { interlock, directory: site.directory.clone() };
+            return Box::pin(self.compare_with(&reference, &database, schedule)).await;
+        }
         let mut large = Deployment::start(site, &database, "large").await?;
         let many = large.fill(few * GROWTH / COPIES, Device::None).await? * COPIES;
         large.multiply(COPIES).await?;
@@ -68,7 +77,7 @@ impl Counter {
             one_plain,
         ];
         let names = [many, few].map(|it| format!("{it} entries"));
-        rows.extend(growth(&names, &[with_many, with_few, one_with_many, one_with_few]));
+        rows.extend(growth(&names, &[with_many, with_few, one_with_many, one_with_few], "<= 1.5"));
 
         // So far, nearly every check of the large database has changed index pages for the first time since
         // the checkpoint, so PostgreSQL has logged them whole.
@@ -88,7 +97,36 @@ impl Counter {
             small.case(1, Device::Own).await?,
         ];
         let names = [format!("a device of {few} people"), "a new device".to_owned()];
-        rows.extend(growth(&names, &schedule.compare(cases).await?));
+        rows.extend(growth(&names, &schedule.compare(cases).await?, "<= 1.5"));
+        Ok(rows)
+    }
+
+    async fn compare_with(
+        &self,
+        reference: &Site,
+        database: &Database,
+        schedule: Schedule,
+    ) -> anyhow::Result<Vec<Row>> {
+        let new = Deployment::start(&self.site, database, "measured").await?;
+        let old = Deployment::start(reference, database, "reference").await?;
+        for deployment in [&new, &old] {
+            deployment.fill(self.subjects, Device::Spreading).await?;
+        }
+        let mut rows = Vec::new();
+        for (name, device) in [
+            ("checks", Device::None),
+            ("a new device", Device::Own),
+            ("a popular device", Device::Shared),
+        ] {
+            let cases = [
+                new.case(CALLERS, device).await?,
+                old.case(CALLERS, device).await?,
+                new.case(1, device).await?,
+                old.case(1, device).await?,
+            ];
+            let names = [name, "the reference"].map(str::to_owned);
+            rows.extend(growth(&names, &schedule.compare(cases).await?, "<= 1.15"));
+        }
         Ok(rows)
     }
 }
@@ -97,6 +135,7 @@ impl Counter {
 fn growth(
     [name, floor]: &[String; 2],
     [busy, busy_floor, lone, lone_floor]: &[Measured; 4],
+    target: &'static str,
 ) -> [Row; 4] {
     let floor = format!("  floor: {floor}");
     let (busy_floor, lone_floor) =
@@ -104,9 +143,9 @@ fn growth(
     [
         busy.micros(format!("{name}, {CALLERS} callers"), "µs/check")
             .beside(&busy_floor)
-            .aim("<= 1.5"),
+            .aim(target),
         busy_floor,
-        lone.latency(format!("{name}, one caller")).beside(&lone_floor).aim("<= 1.5"),
+        lone.latency(format!("{name}, one caller")).beside(&lone_floor).aim(target),
         lone_floor,
     ]
 }

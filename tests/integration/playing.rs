@@ -42,6 +42,19 @@ fn arrears_that_become_graver_for_a_year() {
 }
 
 #[test]
+fn monthly_reports_that_lenders_make_together_and_withdraw() {
+    let settings = [
+        "borrowers.count=3",
+        "borrowers.lenders=[{count=2,weight=1}]",
+        "cause.wrong-account.share_ppm=1000000",
+        "cause.wrong-account.together_ppm=1000000",
+        "cause.wrong-account.withdrawn.after=50d",
+    ];
+    let report = played("missed-payments", "3", &settings);
+    assert!(count(&report, "statements") >= 24, "{report}");
+}
+
+#[test]
 fn a_policy_that_changes_on_the_way() {
     let shipped = concat!(env!("CARGO_MANIFEST_DIR"), "/../sim/scenarios/frozen-account");
     let read = |name: &str| std::fs::read_to_string(format!("{shipped}/{name}")).expect("shipped");

@@ -84,7 +84,7 @@ impl Applicant {
                 let gossip = scenario.delays.of(platform).gossip;
                 let review = &scenario.review;
                 let refused_ppm = match repays_after {
-                    None => review.confirms_true_ppm,
+                    None => scenario.proof_stops_ppm(),
                     Some(_) => review.confirms_false_ppm,
                 };
                 Application {

@@ -25,6 +25,14 @@ pub(super) enum Stream {
     Applicant = 8,
     /// The same for a borrower who applies because of a cause.
     Applications = 9,
+    /// Whether a request for proof stops a borrower's draws at a platform.
+    Proof = 10,
+    /// Whether all of a borrower's lenders notice an episode, and what the further ones publish.
+    Together = 11,
+    /// How long a platform's repeated reports take to arrive.
+    Reports = 12,
+    /// Whether a borrower who is cut off defaults, and on how much.
+    CutOff = 13,
 }
 
 /// The dice of one thing: of the stream, say, of borrower `one` and cause `two`.

@@ -9,9 +9,10 @@ use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{ActivityKind, IdType, Measure, Position, Span, Time};
 
 use super::applications::{Applicant, Application};
-use super::enforcement::without_person;
+use super::enforcement::{measure_at, without_person};
+use super::live::own_changes;
 use super::plan::{Act, FEED};
-use super::scenario::PPM;
+use super::scenario::Knowledge;
 use super::world::World;
 
 /// The journey of somebody who asks through a marketplace: nobody has more than one.
@@ -19,15 +20,6 @@ const JOURNEY: &str = "marketplace";
 
 /// Whoever compares offers and takes several takes them so far apart.
 const BETWEEN_LOANS: Span = Span::from_secs(60);
-
-/// What lenders know of an applicant.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Knowledge {
-    /// What it has asked for and got from themselves.
-    Own,
-    /// What it has asked for and got anywhere.
-    Shared,
-}
 
 /// What came of somebody's applications.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -185,29 +177,18 @@ impl Lending<'_> {
         let Application { platform, amount, gossip, .. } = self.applicant.applications[index];
         self.see(platform, ActivityKind::Applied, now, gossip.0);
         let measure = self.decides(platform, now);
-        if measure == Measure::Review {
-            return self.asks(index, amount, now);
+        let offer = self.world.scenario.payable(measure, amount);
+        if self.world.scenario.asks_for_proof(measure) {
+            return self.asks(index, measure, offer, now);
         }
-        Answer { at: now, is_asked: false, measure, offer: self.lends_at(measure, amount) }
+        Answer { at: now, is_asked: false, measure, offer }
     }
 
     /// Somebody at a lender looks before it offers so much.
-    fn asks(&self, index: usize, offer: u64, now: Time) -> Answer {
+    fn asks(&self, index: usize, measure: Measure, offer: u64, now: Time) -> Answer {
         let (after, is_refused) = self.applicant.applications[index].review;
         let offer = if is_refused { 0 } else { offer };
-        Answer { at: now.plus(after), measure: Measure::Review, is_asked: true, offer }
-    }
-
-    /// How much of an amount is lent at a measure.
-    fn lends_at(&self, measure: Measure, amount: u64) -> u64 {
-        match measure {
-            Measure::None | Measure::Observe | Measure::Review => amount,
-            Measure::ReduceLimit => {
-                let share = u128::from(self.world.scenario.platforms.reduced_ppm);
-                u64::try_from(u128::from(amount) * share / u128::from(PPM)).unwrap_or(amount)
-            }
-            Measure::ZeroLimit | Measure::Freeze | Measure::Lock | Measure::Close => 0,
-        }
+        Answer { at: now.plus(after), measure, is_asked: true, offer }
     }
 
     /// A lender's answer is there.
@@ -253,12 +234,12 @@ impl Lending<'_> {
         };
         if self.world.scenario.platforms.checks_payout && now > at {
             let measure = self.decides(platform, now);
-            if measure == Measure::Review && !answer.is_asked {
-                answer = self.asks(index, answer.offer, now);
+            if self.world.scenario.asks_for_proof(measure) && !answer.is_asked {
+                answer = self.asks(index, measure, answer.offer, now);
                 self.answers[index] = Some(answer);
                 return Payout::Asked(answer.at);
             }
-            let lends = self.lends_at(measure, amount).min(answer.offer);
+            let lends = self.world.scenario.payable(measure, amount).min(answer.offer);
             if lends < answer.offer {
                 answer = Answer { at: now, measure, offer: lends, ..answer };
                 self.answers[index] = Some(answer);
@@ -300,7 +281,7 @@ impl Lending<'_> {
     }
 
     /// The measure that a lender enforces on an application: what is announced at once, as far as it needs no
-    /// confirmation.
+    /// confirmation. With `[effects]`, its own measure counts too, as it does for draws.
     fn decides(&self, platform: u32, now: Time) -> Measure {
         let known = self.seen.iter().filter_map(|seen| {
             let own = seen.platform == platform;
@@ -314,8 +295,10 @@ impl Lending<'_> {
                 .filter(|_| own || seen.end_arrives.is_some_and(|arrives| arrives <= now));
             Some(activity)
         });
+        let own_view = Perspective::Member(self.world.members[platform as usize]);
         let is_known = |act: &&Act| {
-            act.arrives <= now || (act.platform == platform && act.placed.position.time <= now)
+            let is_own = act.platform == platform && act.placed.position.time <= now;
+            is_own || (act.arrives <= now && self.knowledge.includes(own_view, &act.placed))
         };
         let acts: Vec<_> = self.acts.iter().filter(is_known).map(|it| it.placed.clone()).collect();
         let (mut evidence, _) = assemble(&acts);
@@ -325,8 +308,11 @@ impl Lending<'_> {
             evidence.activities.sort_by_key(|activity| activity.position);
         }
         let policies = &self.world.kind(platform).schedule;
-        let setting =
-            EvaluationContext { policies, members: &self.world.all, view: Perspective::Consortium };
-        without_person(policies.at(now), timeline(&setting, &evidence).announced(now))
+        let (view, own) = match self.world.scenario.effects {
+            Some(_) => (own_view, measure_at(&own_changes(self.world, self.acts, platform), now)),
+            None => (Perspective::Consortium, Measure::None),
+        };
+        let setting = EvaluationContext { policies, members: &self.world.all, view };
+        without_person(policies.at(now), timeline(&setting, &evidence).announced(now)).max(own)
     }
 }

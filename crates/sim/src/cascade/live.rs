@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Hold, assemble};
+use interlock_engine::evidence::{Evidence, Hold, assemble};
 use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_engine::policy::Schedule;
 use interlock_engine::timeline::{EvaluationContext, Perspective, Timeline, timeline};
@@ -11,6 +11,7 @@ use interlock_record::{Statement, Time};
 
 use super::enforcement::{Change, push};
 use super::plan::{Act, Plan};
+use super::scenario::Knowledge;
 use super::world::World;
 
 /// Some platforms that see a borrower alike.
@@ -32,12 +33,27 @@ pub(super) struct KnownStatements {
     waiting: Vec<usize>,
 }
 
+impl Knowledge {
+    /// Whether a statement ever reaches a viewer. A dispute of an unknown flag has no effect.
+    pub(super) fn includes(self, view: Perspective, placed: &PositionedStatement) -> bool {
+        self == Self::Shared
+            || view == Perspective::Member(placed.position.member)
+            || matches!(placed.statement, Statement::Dispute(_))
+    }
+}
+
 impl KnownStatements {
     /// Nothing has arrived.
     pub(super) fn nothing(plan: &Plan) -> Self {
         let mut waiting: Vec<usize> = (0..plan.acts.len()).collect();
         waiting.sort_by_key(|index| std::cmp::Reverse((plan.acts[*index].arrives, *index)));
         Self { placed: Vec::with_capacity(plan.acts.len()), waiting }
+    }
+
+    /// The evidence of a viewer that acts alone.
+    fn own_evidence(&self, view: Perspective) -> Evidence {
+        let own = self.placed.iter().filter(|it| Knowledge::Own.includes(view, it));
+        assemble(&own.cloned().collect::<Vec<_>>()).0
     }
 
     /// When something arrives next.
@@ -73,7 +89,10 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
         .acts
         .iter()
         .filter(|act| match &act.placed.statement {
-            Statement::Flag(flag) => world.kind(act.platform).private.contains(&flag.reason),
+            Statement::Flag(flag) => {
+                world.scenario.knowledge == Knowledge::Own
+                    || world.kind(act.platform).private.contains(&flag.reason)
+            }
             _ => false,
         })
         .map(|act| act.platform)
@@ -94,12 +113,16 @@ pub(super) fn in_force(world: &World<'_>, plan: &Plan, viewers: &[Viewer]) -> Ve
     while let Some(now) = known.next(plan).filter(|now| *now <= end) {
         known.advance(plan, now);
         let until = known.next(plan).unwrap_or(Time::MAX);
-        let (evidence, _) = assemble(&known.placed);
+        let shared =
+            (world.scenario.knowledge == Knowledge::Shared).then(|| assemble(&known.placed).0);
         for (viewer, changes) in viewers.iter().zip(&mut changes) {
             let schedule = &world.kinds[viewer.kind].schedule;
             let setting =
                 EvaluationContext { policies: schedule, members: &world.all, view: viewer.view };
-            let timeline = timeline(&setting, &evidence);
+            let timeline = match &shared {
+                Some(evidence) => timeline(&setting, evidence),
+                None => timeline(&setting, &known.own_evidence(viewer.view)),
+            };
             within(&timeline, schedule, (now, until.min(end)), changes);
         }
     }
@@ -131,27 +154,30 @@ pub(super) fn own(world: &World<'_>, plan: &Plan) -> Vec<(u32, Vec<Change>)> {
         plan.acts.iter().filter(|act| is_first_hand(act)).map(|act| act.platform).collect();
     platforms.sort_unstable();
     platforms.dedup();
-    platforms
-        .into_iter()
-        .map(|platform| {
-            let acts: Vec<PositionedStatement> = plan
-                .acts
-                .iter()
-                .filter(|act| act.platform == platform || act.flag.is_none())
-                .map(|act| act.placed.clone())
-                .collect();
-            let (mut evidence, _) = assemble(&acts);
-            for flag in &mut evidence.flags {
-                flag.hold = Hold::Free;
-            }
-            let view = Perspective::Member(world.members[platform as usize]);
-            let setting = EvaluationContext { policies: &world.own, members: &world.all, view };
-            let timeline = timeline(&setting, &evidence);
-            let end = world.scenario.end();
-            let changes = timeline.transitions.iter().filter(|step| step.at <= end);
-            (platform, changes.map(|step| Change { at: step.at, measure: step.to }).collect())
-        })
-        .collect()
+    platforms.into_iter().map(|it| (it, own_changes(world, &plan.acts, it))).collect()
+}
+
+/// The measures that one platform applies because of its own flags among `acts`.
+pub(super) fn own_changes(world: &World<'_>, acts: &[Act], platform: u32) -> Vec<Change> {
+    if !acts.iter().any(|act| act.platform == platform && is_first_hand(act)) {
+        return Vec::new();
+    }
+    let view = Perspective::Member(world.members[platform as usize]);
+    let acts: Vec<PositionedStatement> = acts
+        .iter()
+        .filter(|act| act.platform == platform || act.flag.is_none())
+        .filter(|act| world.scenario.knowledge.includes(view, &act.placed))
+        .map(|act| act.placed.clone())
+        .collect();
+    let (mut evidence, _) = assemble(&acts);
+    for flag in &mut evidence.flags {
+        flag.hold = Hold::Free;
+    }
+    let setting = EvaluationContext { policies: &world.own, members: &world.all, view };
+    let timeline = timeline(&setting, &evidence);
+    let end = world.scenario.end();
+    let changes = timeline.transitions.iter().filter(|step| step.at <= end);
+    changes.map(|step| Change { at: step.at, measure: step.to }).collect()
 }
 
 fn is_first_hand(act: &Act) -> bool {

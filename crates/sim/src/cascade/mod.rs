@@ -3,7 +3,7 @@
 //! platform did is evidence for the next.
 //!
 //! `scenario` is what is simulated, `plan` what is said whatever anybody decides, `live` and `feedback`
-//! what is decided, `enforcement` what platforms make of it, `tally` and `row` what it came to.
+//! what is decided, `enforcement` what platforms make of it, `tally`, `gain` and `row` what it came to.
 //!
 //! In other scenarios people ask for money: `applications` is who asks whom, `lending` what lenders answer.
 
@@ -13,6 +13,7 @@ mod draw;
 mod enforcement;
 mod events;
 mod feedback;
+mod gain;
 mod graphs;
 mod harm;
 mod held;
@@ -38,6 +39,7 @@ pub use draw::seed_of_run;
 pub use enforcement::Change;
 pub use events::{Log, MAX_LOGGED_LINES};
 pub use feedback::{MAX_RECEIPTS_PER_PLATFORM, NoConvergence};
+pub use gain::Gain;
 pub use harm::{Example, Harm};
 pub use loan_tally::LoanTally;
 pub use plan::{Act, Draw, FlagTruth, Plan, Rightness, Truth, tag};
@@ -46,6 +48,7 @@ pub use points::{Point, best, points};
 pub use row::{Column, Value, column, columns};
 pub use run::{Logged, Run, RunError, Runs, SweepError, sweep as run_sweep};
 pub use scenario::{Scenario, Topic};
+pub(crate) use shipped::SAMPLE_POLICY;
 pub use shipped::{SHIPPED, Shipped};
 pub use stats::{CONFIDENCE, Estimate, QUANTILES, Summary, quantile};
 pub use tally::Tally;

@@ -8,13 +8,14 @@ mod loans;
 
 use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{
-    FeedId, FeedNumber, Measure, MemberId, Position, Release, Statement, StatementId, SubjectTag,
-    Time,
+    ActivityKind, FeedId, FeedNumber, Measure, MemberId, Position, Release, Statement, StatementId,
+    SubjectTag, Time,
 };
 
 use super::applications::Applicant;
 use super::draw::{Stream, dice, happens};
 use super::held::HeldStatements;
+use super::lending::Course;
 use super::scenario::{Cause, Lenders, Observers, Platforms, Releases, Scenario, Sizes};
 use interlock_trials::dice::Dice;
 
@@ -34,10 +35,14 @@ pub struct Plan {
     pub acts: Vec<Act>,
     /// What the borrower deserves, and when.
     pub truths: Vec<Truth>,
-    /// When it draws money that is lost unless a platform has frozen it.
+    /// When it draws money that is lost unless a measure stops it.
     pub draws: Vec<Draw>,
     /// Where it applies for loans, for each cause with `applies`.
     pub(super) applicants: Vec<Applicant>,
+    /// The same with the lenders' answers, once they have answered.
+    pub(super) answered: Vec<(Applicant, Course)>,
+    /// Whether it has draws or real arrears that are never cured, whatever lenders do.
+    pub(super) defaults_anyway: bool,
 }
 
 /// One statement of the plan.
@@ -141,6 +146,8 @@ impl Plan {
             truths: Vec::new(),
             draws: Vec::new(),
             applicants: Vec::new(),
+            answered: Vec::new(),
+            defaults_anyway: false,
         }
     }
 
@@ -148,6 +155,15 @@ impl Plan {
     pub fn deserves(&self, at: Time) -> Measure {
         let then = self.truths.iter().filter(|truth| truth.from <= at && at < truth.until);
         then.map(|truth| truth.deserves).max().unwrap_or(Measure::None)
+    }
+
+    /// The platforms at which the borrower has an account, and since when. A loan opens one.
+    pub(super) fn accounts(&self) -> impl Iterator<Item = (u32, Time)> {
+        let loans = self.acts.iter().filter(|act| {
+            matches!(&act.placed.statement, Statement::Activity(it) if it.kind == ActivityKind::Granted)
+        });
+        let existing = self.lenders.iter().map(|platform| (*platform, Time::MIN));
+        existing.chain(loans.map(|act| (act.platform, act.placed.position.time)))
     }
 
     /// The flags, with what is true of them.

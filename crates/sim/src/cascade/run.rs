@@ -9,13 +9,14 @@ use super::applications::Applicant;
 use super::draw::seed_of_run;
 use super::events::Log;
 use super::feedback::NoConvergence;
+use super::gain::Gain;
 use super::harm::Harm;
 use super::held::{HeldStatements, seen};
-use super::lending::{Course, Knowledge};
+use super::lending::Course;
 use super::loan_tally::LoanTally;
 use super::output::Row;
 use super::plan::Plan;
-use super::scenario::{Scenario, Setting};
+use super::scenario::{Knowledge, Scenario, Setting};
 use super::stories;
 use super::tally::Tally;
 use super::world::World;
@@ -116,13 +117,14 @@ fn run(
         let mut log = logged.then(Log::default);
         for borrower in first..count.min(first.saturating_add(CHUNK)) {
             if let Some(applicant) = Applicant::of(scenario, seed, borrower) {
-                let [alone, together] = [Knowledge::Own, Knowledge::Shared]
+                let [alone, together] = [Knowledge::Own, scenario.knowledge]
                     .map(|knowledge| Course::of(&world, &applicant, knowledge));
                 if let Some(log) = &mut log {
                     log.applicant(&world, &applicant, &together);
                 }
                 let loans = LoanTally::of(&applicant, &alone, &together);
                 tally.harm.add(Harm::of_applicant(borrower, &loans, &together));
+                tally.gain.add(Gain::of_applicant(&world, applicant, together, &loans));
                 tally.loans.add(loans);
                 continue;
             }
@@ -132,7 +134,7 @@ fn run(
             if let Some(log) = &mut log {
                 log.borrower(&world, &plan, &stories);
             }
-            tally.add(Tally::of(scenario, &plan, &stories, loans));
+            tally.add(Tally::of(&world, &plan, &stories, loans));
         }
         Ok::<_, RunError>((tally, log))
     };
@@ -151,6 +153,13 @@ fn run(
             Ok::<_, RunError>(())
         },
     )?;
+    if scenario.effects.is_some() {
+        // Sums over people miss those who took a larger loan after a refusal.
+        let Tally { amount_contained, harm, gain, .. } = &mut run.tally;
+        let excess = amount_contained.saturating_sub(gain.prevented);
+        *amount_contained -= excess;
+        harm.amount_contained = harm.amount_contained.saturating_sub(excess);
+    }
     Ok(run)
 }
 

@@ -5,11 +5,13 @@ mod applicants;
 mod borrowers;
 mod cause;
 mod delays;
+mod effects;
 mod reach;
 mod read;
 mod read_cause;
 mod read_parts;
 mod settings;
+mod variants;
 
 use interlock_engine::charter::Quota;
 use interlock_engine::local::Overlay;
@@ -19,11 +21,14 @@ use interlock_record::{Measure, MemberId, Span, Time};
 pub use applicants::{Applicants, Repayment};
 pub use borrowers::{Borrowers, Lenders};
 pub use cause::{
-    Cause, Cures, Disputes, Drawdowns, EchoOrigin, Echoes, Observers, Recalls, Stage, Withdrawals,
+    Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, Observers, Recalls, Stage,
+    Withdrawals,
 };
 pub use delays::{Delay, Delays};
+pub use effects::{CutOff, Effects};
 pub use read::Load;
 pub use settings::{BadSetting, Setting};
+pub use variants::{Assumption, Knowledge};
 
 use interlock_trials::dice::Dice;
 
@@ -62,6 +67,15 @@ pub struct Scenario {
     pub start: Time,
     /// How long it goes on.
     pub horizon: Span,
+    /// The default number of runs.
+    pub runs: u32,
+    /// Whether platforms share their evidence. A scenario file always does; see [`Self::alone`].
+    pub knowledge: Knowledge,
+    /// What each measure does to draws and applications. Without it, no measure below `FREEZE`
+    /// affects a draw.
+    pub effects: Option<Effects>,
+    /// The defaults of people who can get credit nowhere, if they are modelled.
+    pub cut_off: Option<CutOff>,
     /// What the report calls a lock: this measure or a graver one.
     pub watch: Measure,
     /// From which share of all platforms on a lock is collective, per mille.
@@ -100,7 +114,8 @@ pub struct Platforms {
     pub overlays: Vec<OverlayFor>,
     /// The breaker of each platform's feed, where it has one.
     pub breaker: Option<Breaker>,
-    /// Which share of what somebody asks for is lent at `REDUCE_LIMIT`, in parts per million.
+    /// Which share of what somebody asks for is lent at `REDUCE_LIMIT`, in parts per million,
+    /// in a scenario without [`Effects`].
     pub reduced_ppm: u64,
     /// Whether lenders check applicants again when they pay out a loan.
     pub checks_payout: bool,

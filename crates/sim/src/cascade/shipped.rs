@@ -14,31 +14,48 @@ pub struct Shipped {
     files: &'static [(&'static str, &'static str)],
 }
 
+/// The sample policy `automatic`.
+pub(crate) const SAMPLE_POLICY: &str = include_str!("../../../../node-config/policy.toml");
+
+/// The scenario of a directory, with the policy in that directory unless another is given.
 macro_rules! shipped {
-    ($name:literal, $($file:literal),+) => {
+    ($name:literal) => {
+        shipped!($name, include_str!(concat!("../../scenarios/", $name, "/policy.toml")))
+    };
+    ($name:literal, $policy:expr) => {
         Shipped {
             name: $name,
             readme: include_str!(concat!("../../scenarios/", $name, "/README.md")),
-            files: &[$((
-                $file,
-                include_str!(concat!("../../scenarios/", $name, "/", $file)),
-            )),+],
+            files: &[
+                (
+                    "scenario.toml",
+                    include_str!(concat!("../../scenarios/", $name, "/scenario.toml")),
+                ),
+                ("policy.toml", $policy),
+            ],
         }
     };
 }
 
 /// All of them.
 pub const SHIPPED: &[Shipped] = &[
-    shipped!("collective-lock", "scenario.toml", "policy.toml"),
-    shipped!("limit-zeroed-after-settlement", "scenario.toml", "policy.toml"),
-    shipped!("overdue-forgotten", "scenario.toml", "policy.toml"),
-    shipped!("frozen-account", "scenario.toml", "policy.toml"),
-    shipped!("limit-cut-after-repayment", "scenario.toml", "policy.toml"),
-    shipped!("one-platform-fault", "scenario.toml", "policy.toml"),
-    shipped!("herding", "scenario.toml", "policy.toml"),
-    shipped!("loan-stacking", "scenario.toml", "policy.toml"),
-    shipped!("industry", "scenario.toml", "policy.toml"),
-    shipped!("collective-lock-loans", "scenario.toml", "policy.toml"),
+    shipped!("collective-lock"),
+    shipped!("limit-zeroed-after-settlement"),
+    shipped!("overdue-forgotten"),
+    shipped!("frozen-account"),
+    shipped!("limit-cut-after-repayment"),
+    shipped!("one-platform-fault"),
+    shipped!("herding"),
+    shipped!("loan-stacking"),
+    shipped!("industry"),
+    shipped!("collective-lock-loans"),
+    shipped!("account-takeover", SAMPLE_POLICY),
+    shipped!("borrowing-everywhere", SAMPLE_POLICY),
+    shipped!("missed-payments", SAMPLE_POLICY),
+    shipped!("zeroed-after-settlement", SAMPLE_POLICY),
+    shipped!("cut-after-repayment", SAMPLE_POLICY),
+    shipped!("shared-vendor", SAMPLE_POLICY),
+    shipped!("stacking-ring", SAMPLE_POLICY),
 ];
 
 impl Shipped {

@@ -16,7 +16,9 @@ use super::world::World;
 pub(super) struct Stories {
     /// What each platform did, of those of which it matters, by number.
     pub platforms: Vec<Story>,
-    /// The gravest measure that came into force for those of which it does not.
+    /// The other platforms that had a warning, if the borrower has an account or draws there.
+    pub warned: Vec<Story>,
+    /// The gravest measure that came into force outside `platforms`.
     pub others: Measure,
     /// The same without platforms whose decision differs because of their own flags.
     pub shared: Measure,
@@ -29,10 +31,18 @@ impl Stories {
     pub(super) const fn nothing() -> Self {
         Self {
             platforms: Vec::new(),
+            warned: Vec::new(),
             others: Measure::None,
             shared: Measure::None,
             decisions: Vec::new(),
         }
+    }
+
+    /// The measures of a platform at which the borrower has an account or draws. They may be left
+    /// out if all are below `REVIEW`.
+    pub(super) fn done_by(&self, platform: u32) -> &[Change] {
+        let story = self.platforms.iter().chain(&self.warned).find(|it| it.platform == platform);
+        story.map_or(&[][..], |it| it.done.as_slice())
     }
 }
 
@@ -83,6 +93,8 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
         return feedback::stories(world, eyes, plan, &own, &viewers, &decided);
     }
     let mut stories = Stories::nothing();
+    let accounts = plan.accounts().map(|(platform, _)| platform);
+    let used: BTreeSet<u32> = accounts.chain(plan.draws.iter().map(|it| it.platform)).collect();
     let lone: BTreeSet<u32> = viewers.iter().filter_map(|viewer| viewer.alone).collect();
     for (viewer, changes) in viewers.iter().zip(decided) {
         let kind = &world.kinds[viewer.kind];
@@ -96,12 +108,15 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
                 continue;
             }
             let own = own_of(*platform);
-            if gravest < kind.floor && own.is_empty() {
+            let list = if gravest >= kind.floor || !own.is_empty() {
+                &mut stories.platforms
+            } else if gravest >= Measure::Review && used.contains(platform) {
+                &mut stories.warned
+            } else {
                 continue;
-            }
+            };
             let put = puts(world, plan, *platform, &changes);
-            let done = greater(&put, own);
-            stories.platforms.push(Story { platform: *platform, done, begun: None });
+            list.push(Story { platform: *platform, done: greater(&put, own), begun: None });
         }
         if gravest < kind.floor {
             stories.others = stories.others.max(gravest);

@@ -2,12 +2,14 @@
 
 use interlock_record::{Measure, Span, Statement, Time};
 
-use super::enforcement::{Change, measure_at};
+use super::enforcement::Change;
+use super::gain::{Gain, paid, refused_by_issuers};
 use super::harm::Harm;
 use super::loan_tally::LoanTally;
 use super::plan::{Plan, Rightness};
 use super::scenario::Scenario;
 use super::stories::{Stories, Story, gravest};
+use super::world::World;
 
 /// Micros of a day.
 pub(super) const DAY_MICROS: i64 = 86_400_000_000;
@@ -52,6 +54,8 @@ macro_rules! tally {
             pub loans: LoanTally,
             /// Who was affected at other platforms, and how.
             pub harm: Harm,
+            /// The losses that measures prevented, and what they cost good borrowers.
+            pub gain: Gain,
         }
 
         impl Tally {
@@ -72,6 +76,7 @@ macro_rules! tally {
                 add_up(&mut self.daily_wrongful, other.daily_wrongful);
                 self.loans.add(other.loans);
                 self.harm.add(other.harm);
+                self.gain.add(other.gain);
             }
         }
     };
@@ -117,7 +122,7 @@ tally! {
     draws,
     /// What they tried to draw.
     amount_tried,
-    /// What they could not draw, because the platform had frozen or locked them.
+    /// What they could not draw, because of the platform's measure.
     amount_contained,
 }
 
@@ -139,13 +144,10 @@ enum Deserved {
 
 impl Tally {
     /// What one borrower came to.
-    pub(super) fn of(
-        scenario: &Scenario,
-        plan: &Plan,
-        stories: &Stories,
-        loans: LoanTally,
-    ) -> Self {
-        let mut tally = Self { loans, ..Self::default() };
+    pub(super) fn of(world: &World<'_>, plan: &Plan, stories: &Stories, loans: LoanTally) -> Self {
+        let scenario = world.scenario;
+        let gain = Gain::of(world, plan, stories, &loans);
+        let mut tally = Self { loans, gain, ..Self::default() };
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
         tally.statements(plan);
         let mut worst = stories.others;
@@ -175,7 +177,7 @@ impl Tally {
         tally.gravest[usize::from(worst.number())] += 1;
         tally.persons(scenario, plan, &wrongful);
         tally.collective(scenario, plan, locked);
-        tally.money(plan, stories);
+        tally.money(world, plan, stories);
         tally.harm = Harm::of(scenario, plan, stories, &tally);
         tally
     }
@@ -297,23 +299,19 @@ impl Tally {
         }
     }
 
-    fn money(&mut self, plan: &Plan, stories: &Stories) {
+    fn money(&mut self, world: &World<'_>, plan: &Plan, stories: &Stories) {
         let (alone, together) = (self.loans.alone.lent, self.loans.together.lent);
         self.amount_tried += alone;
         self.amount_contained += alone.saturating_sub(together);
-        self.harm.amount_contained += alone.saturating_sub(together);
+        let own = if world.scenario.effects.is_some() { refused_by_issuers(plan) } else { 0 };
+        self.harm.amount_contained += alone.saturating_sub(together + own);
         for draw in &plan.draws {
             self.draws += 1;
             self.amount_tried += draw.amount;
-            let found =
-                stories.platforms.binary_search_by_key(&draw.platform, |story| story.platform);
-            let measure = found
-                .map_or(Measure::None, |index| measure_at(&stories.platforms[index].done, draw.at));
-            if measure >= Measure::Freeze {
-                self.amount_contained += draw.amount;
-                if !has_flagged(plan, draw.platform, draw.at) {
-                    self.harm.amount_contained += draw.amount;
-                }
+            let stopped = draw.amount - paid(world, plan, stories, draw);
+            self.amount_contained += stopped;
+            if !has_flagged(plan, draw.platform, draw.at) {
+                self.harm.amount_contained += stopped;
             }
         }
     }

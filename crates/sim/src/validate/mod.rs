@@ -11,6 +11,7 @@ mod granovetter;
 mod herding;
 mod real_log;
 mod repeat;
+mod small_cases;
 mod watts;
 mod wrongful;
 
@@ -42,6 +43,8 @@ pub enum Case {
     FalseLocks,
     /// A log of real lists.
     RealLog,
+    /// Losses and costs in scenarios that are small enough to work out by hand.
+    SmallCases,
 }
 
 /// How much is done.
@@ -100,7 +103,7 @@ pub struct Means<'a> {
 
 impl Case {
     /// All of them, in the order of the table.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::Granovetter,
         Self::Watts,
         Self::GleesonCahalane,
@@ -108,6 +111,7 @@ impl Case {
         Self::Herding,
         Self::FalseLocks,
         Self::RealLog,
+        Self::SmallCases,
     ];
 
     /// Its name on the command line.
@@ -120,6 +124,7 @@ impl Case {
             Self::Herding => "herding",
             Self::FalseLocks => "false-locks",
             Self::RealLog => "real-log",
+            Self::SmallCases => "small-cases",
         }
     }
 
@@ -136,6 +141,7 @@ impl Case {
             Self::Herding => Ok(herding::rows(means)),
             Self::FalseLocks => Ok(wrongful::rows(means)),
             Self::RealLog => Ok(real_log::rows(means.log)),
+            Self::SmallCases => Ok(small_cases::rows()),
         }
     }
 }

@@ -48,6 +48,11 @@ fn false_locks() {
 }
 
 #[test]
+fn small_cases() {
+    passes(Case::SmallCases);
+}
+
+#[test]
 fn the_real_log_is_passed_over_where_it_is_not_there() {
     let rows = rows(Case::RealLog, 1);
     assert_eq!(rows.len(), 16);

@@ -1,13 +1,15 @@
 //! What one cause does to one borrower: its episodes, who flags them, and what becomes of the flags.
 
 use interlock_record::{
-    Cure, Dispute, Flag, Outcome, Recall, Resolve, Statement, StatementId, Time, Withdraw,
-    WithdrawCause,
+    Cure, Dispute, Flag, Measure, Outcome, Reason, Recall, Resolve, Statement, StatementId, Time,
+    Withdraw, WithdrawCause,
 };
 
 use super::{Draw, FlagTruth, Rightness, Script, Truth, tag};
-use crate::cascade::draw::happens;
-use crate::cascade::scenario::{Cause, Disputes, Drawdowns, EchoOrigin, Echoes, Stage};
+use crate::cascade::draw::{Stream, dice, happens};
+use crate::cascade::scenario::{
+    Cause, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, Knowledge, Observers, Stage,
+};
 use interlock_trials::dice::Dice;
 
 /// One episode of a cause.
@@ -57,27 +59,44 @@ impl Script<'_> {
             let case = format!("{}-{nth}", cause.name);
             let episode = Episode::of(number, cause, (begin, case), dice);
             self.truths(&episode);
+            self.plan.defaults_anyway |= episode.is_default();
             if let Some(draws) = &cause.draws {
                 self.draws(draws, begin, dice);
             }
-            for platform in self.candidates(cause.seers, dice) {
-                if happens(dice, cause.seen_ppm) {
-                    self.flags(&episode, platform, dice);
-                }
-            }
+            let seers = self.candidates(cause.seers, dice);
+            self.notice(&episode, &seers, dice);
+            self.notice_together(&episode, nth, &seers);
             begin = begin.plus(cause.every.draw(dice));
         }
         self.recall(cause, first, dice);
     }
 
+    /// Each of `seers` may notice the episode and flag it.
+    fn notice(&mut self, episode: &Episode<'_>, seers: &[u32], dice: &mut Dice) {
+        for platform in seers {
+            if happens(dice, episode.cause.seen_ppm) {
+                self.flags(episode, *platform, dice);
+            }
+        }
+    }
+
+    /// With `together_ppm`, the lenders other than `seers` may notice the `nth` episode too.
+    fn notice_together(&mut self, episode: &Episode<'_>, nth: u64, seers: &[u32]) {
+        let Some(ppm) = episode.cause.together_ppm else { return };
+        let key = (u64::from(episode.number) << 32) | nth;
+        let mut dice = dice(self.seed, Stream::Together, self.borrower.into(), key);
+        if happens(&mut dice, ppm) {
+            let mut others = self.candidates(Observers::Lenders, &mut dice);
+            others.retain(|it| !seers.contains(it));
+            self.notice(episode, &others, &mut dice);
+        }
+    }
+
     fn truths(&mut self, episode: &Episode<'_>) {
-        let last = episode.stages.last().map_or(Time::MIN, |(at, _)| *at);
-        let lasts = episode.cause.lasts.map_or(Time::MAX, |lasts| last.plus(lasts));
-        let end = episode.cured_at.map_or(lasts, |cured| cured.min(lasts));
-        for (index, (from, stage)) in episode.stages.iter().enumerate() {
-            let next = episode.stages.get(index + 1).map_or(end, |(at, _)| (*at).min(end));
-            if *from < next {
-                self.plan.truths.push(Truth { from: *from, until: next, deserves: stage.deserves });
+        for (from, stage) in &episode.stages {
+            let until = episode.stage_end(*from);
+            if *from < until {
+                self.plan.truths.push(Truth { from: *from, until, deserves: stage.deserves });
             }
         }
     }
@@ -85,10 +104,14 @@ impl Script<'_> {
     fn draws(&mut self, draws: &Drawdowns, begin: Time, dice: &mut Dice) {
         for _ in 0..draws.count.draw(dice) {
             let at = begin.plus(draws.within.draw(dice));
-            let platform = dice.below(u64::from(self.scenario.platforms.count));
+            let platform = match draws.at {
+                DrawsAt::Platforms => {
+                    u32::try_from(dice.below(self.scenario.platforms.count.into())).ok()
+                }
+                DrawsAt::Lenders => self.candidates(Observers::OneLender, dice).pop(),
+            };
             let amount = draws.amount.draw(dice);
-            if at <= self.scenario.end() {
-                let platform = u32::try_from(platform).unwrap_or(0);
+            if let Some(platform) = platform.filter(|_| at <= self.scenario.end()) {
                 self.plan.draws.push(Draw { at, platform, amount });
             }
         }
@@ -178,11 +201,13 @@ impl Script<'_> {
     ) {
         let cause = episode.cause;
         let mut end = recalled;
+        let mut withdrawal = None;
         if let Some(withdrawn) = cause.withdrawn
             && happens(dice, withdrawn.share_ppm)
         {
             let at = raised.at.plus(withdrawn.after.draw(dice));
             self.withdraw(raised, at, withdrawn.cause, dice);
+            withdrawal = Some((at, withdrawn.cause));
             end = earliest(end, Some(at));
         }
         if let Some(disputed) = cause.disputed
@@ -191,8 +216,38 @@ impl Script<'_> {
             end = earliest(end, self.dispute(raised, &disputed, dice));
         }
         self.take_back(raised.index, end);
+        self.report_again(episode, raised, end, withdrawal);
         if let Some(echoed) = cause.echoed {
+            let before = self.plan.acts.len();
             self.echo(episode, raised, &echoed, end, dice);
+            // Copies are drawn even without sharing, so that all later draws stay the same.
+            if self.scenario.knowledge == Knowledge::Own {
+                self.plan.acts.truncate(before);
+            }
+        }
+    }
+
+    /// With `reported_every`, the issuer repeats a flag until its stage ends or it is `taken_back`.
+    fn report_again(
+        &mut self,
+        episode: &Episode<'_>,
+        first: &RaisedFlag,
+        taken_back: Option<Time>,
+        withdrawal: Option<(Time, WithdrawCause)>,
+    ) {
+        let Some(every) = episode.cause.reported_every else { return };
+        let mut dice =
+            dice(self.seed, Stream::Reports, self.borrower.into(), first.platform.into());
+        let until = episode.stage_end(first.begun).min(taken_back.unwrap_or(Time::MAX));
+        let mut at = first.at.plus(every);
+        while at < until.min(self.scenario.end()) {
+            let report = RaisedFlag { at, begun: at, ..*first };
+            let report = self.raise(episode, report, Origin::Own, &mut dice);
+            self.take_back(report.index, taken_back);
+            if let Some((withdrawn_at, cause)) = withdrawal {
+                self.withdraw(&report, withdrawn_at, cause, &mut dice);
+            }
+            at = at.plus(every);
         }
     }
 
@@ -302,6 +357,20 @@ impl<'a> Episode<'a> {
             stages.push((at, *stage));
         }
         Self { number, cause, case, stages, cured_at }
+    }
+
+    /// When the stage that began at `begun` ends.
+    fn stage_end(&self, begun: Time) -> Time {
+        let next = self.stages.iter().map(|(at, _)| *at).find(|at| *at > begun);
+        let end = next.or_else(|| self.cause.lasts.map(|lasts| begun.plus(lasts)));
+        earliest(end, self.cured_at).unwrap_or(Time::MAX)
+    }
+
+    /// Whether it has draws or real arrears, and is never cured.
+    fn is_default(&self) -> bool {
+        let is_in_arrears = self.cause.reason == Reason::Overdue
+            && self.stages.iter().any(|(_, stage)| stage.deserves > Measure::None);
+        self.cured_at.is_none() && (is_in_arrears || self.cause.draws.is_some())
     }
 }
 

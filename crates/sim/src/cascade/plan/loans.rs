@@ -6,9 +6,9 @@ use interlock_record::{Activity, Position, Statement, StatementId, Time, Withdra
 use super::{Act, Plan, Script, place, statement_id, tag};
 use crate::cascade::applications::Applicant;
 use crate::cascade::draw::{Stream, dice};
-use crate::cascade::lending::{Course, Knowledge, Seen};
+use crate::cascade::lending::{Course, Seen};
 use crate::cascade::loan_tally::LoanTally;
-use crate::cascade::scenario::Cause;
+use crate::cascade::scenario::{Cause, Knowledge};
 use crate::cascade::world::World;
 
 impl Script<'_> {
@@ -35,11 +35,13 @@ impl Plan {
         applicants.sort_by_key(|it| it.applications.first().map(|first| first.at));
         for applicant in applicants {
             let alone = Course::of(world, &applicant, Knowledge::Own);
-            let together = Course::amid(&self.acts, world, &applicant, Knowledge::Shared);
+            let mut together =
+                Course::amid(&self.acts, world, &applicant, world.scenario.knowledge);
             tally.add(LoanTally::of(&applicant, &alone, &together));
-            for seen in together.seen {
+            for seen in std::mem::take(&mut together.seen) {
                 self.record(seen);
             }
+            self.answered.push((applicant, together));
             self.acts.retain(|act| act.placed.position.time <= world.scenario.end());
             self.acts.sort_by_key(|act| act.placed.position);
         }

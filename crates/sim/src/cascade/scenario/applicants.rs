@@ -7,8 +7,8 @@ use super::read::{Files, Read};
 use super::read_cause::{MAX_AMOUNT, name};
 use super::read_parts::{numbers, overlays, sizes, small, spread};
 use super::{
-    Borrowers, Follows, Lenders, MAX_BORROWERS, MAX_PLATFORMS, Numbers, PPM, Platforms, Receipts,
-    Spread,
+    Borrowers, Effects, Follows, Lenders, MAX_BORROWERS, MAX_PLATFORMS, Numbers, PPM, Platforms,
+    Receipts, Spread,
 };
 
 /// The most groups of people who apply.
@@ -132,8 +132,18 @@ fn repays(item: &Item<'_>) -> Read<Repayment> {
 }
 
 /// The platforms as far as they matter to people who apply.
-pub(super) fn asked_platforms(table: &mut Table<'_>, files: &Files<'_>) -> Read<Platforms> {
+pub(super) fn asked_platforms(
+    table: &mut Table<'_>,
+    files: &Files<'_>,
+    effects: Option<Effects>,
+) -> Read<Platforms> {
     let count = small(&table.require("count")?, 1..=MAX_PLATFORMS)?;
+    let reduced_ppm = table.optional("reduced_ppm", |item| match effects {
+        Some(_) => {
+            Err(item.key_error("expected only effects.reduced_ppm, which replaces this key"))
+        }
+        None => item.whole(0..=PPM),
+    })?;
     Ok(Platforms {
         count,
         follows: Follows::Nobody,
@@ -141,7 +151,7 @@ pub(super) fn asked_platforms(table: &mut Table<'_>, files: &Files<'_>) -> Read<
         receipts: Receipts::Named,
         overlays: overlays(table, count, files)?,
         breaker: None,
-        reduced_ppm: table.optional("reduced_ppm", |item| item.whole(0..=PPM))?.unwrap_or(0),
+        reduced_ppm: reduced_ppm.unwrap_or(0),
         checks_payout: table.optional("checks_payout", Item::boolean)?.unwrap_or(false),
     })
 }

@@ -23,8 +23,12 @@ pub struct Cause {
     pub seers: Observers,
     /// The chance that each of them does, in parts per million.
     pub seen_ppm: u64,
+    /// The chance that all lenders can see an episode instead of one, in parts per million.
+    pub together_ppm: Option<u64>,
     /// From the beginning of a stage until a platform flags it.
     pub noticed: Spread,
+    /// How often a platform repeats its flag while the stage lasts.
+    pub reported_every: Option<Span>,
     /// Why it is flagged.
     pub reason: Reason,
     /// How sure a platform is, percent.
@@ -47,7 +51,7 @@ pub struct Cause {
     pub disputed: Option<Disputes>,
     /// Other platforms repeat the flags.
     pub echoed: Option<Echoes>,
-    /// The borrower draws money that is lost unless a platform has frozen it.
+    /// The borrower draws money that is lost unless a measure stops it.
     pub draws: Option<Drawdowns>,
     /// The borrower applies for loans. The platforms that are asked are then its lenders for this cause.
     pub applies: Option<Applicants>,
@@ -151,10 +155,21 @@ pub enum EchoOrigin {
     FirstHand,
 }
 
+/// The platforms from which each draw picks one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DrawsAt {
+    /// All of them, even where the borrower has no account.
+    Platforms,
+    /// The borrower's own lenders.
+    Lenders,
+}
+
 /// The borrower draws money.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Drawdowns {
-    /// How often, each time at any platform.
+    /// Where.
+    pub at: DrawsAt,
+    /// How often.
     pub count: Numbers,
     /// How long after the onset.
     pub within: Spread,

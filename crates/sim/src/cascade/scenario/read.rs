@@ -9,9 +9,10 @@ use interlock_record::{Measure, Span, Time};
 use super::applicants::{applicants, asked_platforms, everybody};
 use super::borrowers::borrowers;
 use super::delays::delays;
+use super::effects::{cut_off, effects};
 use super::read_cause::{cause, statements};
-use super::read_parts::{platforms, review};
-use super::{MAX_CAUSES, MAX_STATEMENTS, Scenario, Setting, Topic, settings};
+use super::read_parts::{platforms, review, small};
+use super::{Cause, Knowledge, MAX_CAUSES, MAX_STATEMENTS, Scenario, Setting, Topic, settings};
 
 pub(super) type Read<T> = Result<T, FileError>;
 
@@ -21,6 +22,8 @@ pub type Load<'a> = dyn Fn(&str) -> Result<String, String> + 'a;
 const FORMAT: u64 = 1;
 const DEFAULT_START: &str = "2026-01-01T00:00:00Z";
 const DEFAULT_COLLECTIVE_PERMILLE: u64 = 900;
+/// The most runs that a scenario can ask for.
+const MAX_RUNS: u64 = 1_000_000;
 /// The most policies that follow the first.
 const MAX_LATER_POLICIES: usize = 16;
 /// Settings of the policy file begin so.
@@ -123,11 +126,11 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
             policies = later(&item, policies, start, files)?;
         }
     }
-    let read_platforms = match topic {
-        Topic::Locks => platforms,
-        Topic::Loans => asked_platforms,
-    };
-    let platforms = table.require("platforms")?.table(|table| read_platforms(table, files))?;
+    let effects = table.optional("effects", |item| item.table(effects))?;
+    let platforms = table.require("platforms")?.table(|table| match topic {
+        Topic::Locks => platforms(table, files),
+        Topic::Loans => asked_platforms(table, files, effects),
+    })?;
     if let Some(breaker) = &platforms.breaker {
         let release_k = breaker.release_k;
         policies = policies.map(|policy| Policy { release_k, ..policy.clone() });
@@ -150,23 +153,19 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         .unwrap_or_default();
     let review = table.optional("review", |item| item.table(review))?.unwrap_or_default();
     let causes = match topic {
-        Topic::Locks => causes(table, platforms.count)?,
+        Topic::Locks => causes(table, platforms.count, borrowers.most_lenders(), horizon)?,
         Topic::Loans => Vec::new(),
     };
-    let most_lenders = borrowers.most_lenders();
-    let most: u64 =
-        causes.iter().map(|cause| statements(cause, platforms.count, most_lenders)).sum();
-    if most > MAX_STATEMENTS {
-        return Err(table.error(format!(
-            "expected causes that lead to at most {MAX_STATEMENTS} statements about one borrower, got {most}"
-        )));
-    }
     let texts = files.texts.borrow().clone();
     Ok(Scenario {
         name,
         about,
         start,
         horizon,
+        runs: table.optional("runs", |item| small(item, 1..=MAX_RUNS))?.unwrap_or(1),
+        knowledge: Knowledge::Shared,
+        effects,
+        cut_off: table.optional("cut_off", |item| item.table(cut_off))?,
         watch,
         collective_permille,
         policies,
@@ -197,8 +196,13 @@ fn later(item: &Item<'_>, policies: Schedule, start: Time, files: &Files<'_>) ->
     })
 }
 
-fn causes(table: &mut Table<'_>, platforms: u32) -> Read<Vec<super::Cause>> {
-    let mut causes: Vec<super::Cause> = Vec::new();
+fn causes(
+    table: &mut Table<'_>,
+    platforms: u32,
+    most_lenders: u64,
+    horizon: Span,
+) -> Read<Vec<Cause>> {
+    let mut causes: Vec<Cause> = Vec::new();
     let item = table.require("cause")?;
     for entry in item.list(MAX_CAUSES)? {
         let read = entry.table(|table| cause(table, platforms))?;
@@ -209,6 +213,12 @@ fn causes(table: &mut Table<'_>, platforms: u32) -> Read<Vec<super::Cause>> {
             )));
         }
         causes.push(read);
+    }
+    let most: u64 = causes.iter().map(|it| statements(it, platforms, most_lenders, horizon)).sum();
+    if most > MAX_STATEMENTS {
+        return Err(table.error(format!(
+            "expected causes that lead to at most {MAX_STATEMENTS} statements about one borrower, got {most}"
+        )));
     }
     Ok(causes)
 }

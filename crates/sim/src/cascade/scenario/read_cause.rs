@@ -7,8 +7,8 @@ use super::applicants::{MAX_ASKED, applying};
 use super::read::{Read, span};
 use super::read_parts::{numbers, platform_of, spread};
 use super::{
-    Cause, Cures, Disputes, Drawdowns, EchoOrigin, Echoes, MAX_EPISODES, MAX_STAGES, Numbers,
-    Observers, PPM, Recalls, Spread, Stage, Withdrawals,
+    Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, MAX_EPISODES, MAX_STAGES,
+    Numbers, Observers, PPM, Recalls, Spread, Stage, Withdrawals,
 };
 
 /// The longest name of a cause in bytes: that of a rule version.
@@ -35,7 +35,9 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
         every: table.optional("every", spread)?.unwrap_or(now),
         seers: seers(&table.require("seers")?, platforms)?,
         seen_ppm: table.optional("seen_ppm", share)?.unwrap_or(PPM),
+        together_ppm: table.optional("together_ppm", share)?,
         noticed: table.optional("noticed", spread)?.unwrap_or(now),
+        reported_every: table.optional("reported_every", |item| span(item, Span::from_days(1)))?,
         reason: table.require("reason")?.parse()?,
         confidence: table.optional("confidence", |item| numbers(item, 1..=100))?.unwrap_or(CERTAIN),
         id_type: table.optional("id_type", Item::parse)?.unwrap_or(IdType::IdNumber),
@@ -57,11 +59,19 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
     if read.episodes.most > 1 && read.every.least == Span::ZERO {
         return Err(table.error("every: required above 0s where there is more than one episode"));
     }
+    if read.together_ppm.is_some() && read.seers != Observers::OneLender {
+        return Err(table.error("together_ppm: expected only with seers = \"one-lender\""));
+    }
+    if read.applies.is_some() && read.draws.is_some_and(|it| it.at == DrawsAt::Lenders) {
+        return Err(table.error(
+            "draws.at: expected \"platforms\" for a cause with `applies`, whose lenders may refuse to open an account",
+        ));
+    }
     Ok(read)
 }
 
 /// The most statements that a cause can lead to about one borrower.
-pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64) -> u64 {
+pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64, horizon: Span) -> u64 {
     let asked = cause.applies.as_ref().map(|_| MAX_ASKED.min(platforms.into()));
     let most_lenders = asked.unwrap_or(most_lenders);
     let number = |seers: Observers| match seers {
@@ -72,9 +82,12 @@ pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64) -> u6
     let echoes = cause.echoed.map_or(0, |echoed| 2 * number(echoed.by));
     // The flag, its withdrawal, recall, cure, objection and answer, two releases, and the echoes.
     let of_a_flag = 8 + echoes;
-    let flags = cause.episodes.most * cause.stages.len() as u64 * number(cause.seers);
+    // Each repeated report, its withdrawal and two releases.
+    let repeats = cause.reported_every.map_or(0, |every| 4 * (horizon.micros() / every.micros()));
+    let of_a_seer = cause.stages.len() as u64 * of_a_flag + repeats.unsigned_abs();
+    let seers = if cause.together_ppm.is_some() { most_lenders } else { number(cause.seers) };
     // An application, a loan and its repayment at each lender.
-    flags.saturating_mul(of_a_flag).saturating_add(3 * asked.unwrap_or(0))
+    (cause.episodes.most * seers).saturating_mul(of_a_seer).saturating_add(3 * asked.unwrap_or(0))
 }
 
 pub(super) fn name(item: &Item<'_>) -> Read<String> {
@@ -178,7 +191,9 @@ fn echoed(table: &mut Table<'_>, platforms: u32) -> Read<Echoes> {
 }
 
 fn draws(table: &mut Table<'_>) -> Read<Drawdowns> {
+    let places = [("platforms", DrawsAt::Platforms), ("lenders", DrawsAt::Lenders)];
     Ok(Drawdowns {
+        at: table.choice("at", &places)?.unwrap_or(DrawsAt::Platforms),
         count: numbers(&table.require("count")?, 1..=MAX_DRAWS)?,
         within: spread(&table.require("within")?)?,
         amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,

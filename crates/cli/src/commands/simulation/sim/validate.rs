@@ -23,7 +23,7 @@ use crate::table::Table;
 /// The most threads.
 const MAX_JOBS: u16 = 1_024;
 
-/// Validate the engine against published models and a log of real lists, with fixed seeds.
+/// Validate the engine against published models, small cases and a log of real lists, with fixed seeds.
 ///
 /// Runs each case through the engine with its policy files and compares each result with its known
 /// value. Exits with code 0 if all match, and 1 otherwise. Skipped checks are listed and do not

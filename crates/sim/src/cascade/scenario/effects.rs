@@ -1,0 +1,71 @@
+//! `[effects]` and `[cut_off]`: what measures do to requests for money, and to the people who make them.
+
+use interlock_engine::text::Table;
+use interlock_record::{Measure, Span};
+
+use super::read::{Read, span};
+use super::read_cause::MAX_AMOUNT;
+use super::read_parts::numbers;
+use super::{Numbers, PPM, Scenario};
+
+/// What the measures below `ZERO_LIMIT` do, to draws and applications alike.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Effects {
+    /// The chance that a lender's request for proof stops a loss, in parts per million.
+    pub proof_stops_ppm: u64,
+    /// The share that is still paid at `REDUCE_LIMIT`, in parts per million.
+    pub reduced_ppm: u64,
+}
+
+/// People who can get credit nowhere may miss payments that they would have made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CutOff {
+    /// How long all of a borrower's lenders must pay nothing, without a break. An applicant who is
+    /// refused everywhere, and has no account that pays, is cut off at once.
+    pub after: Span,
+    /// The chance of a default then, in parts per million.
+    pub defaults_ppm: u64,
+    /// What each default costs, in the smallest unit of a currency.
+    pub amount: Numbers,
+}
+
+impl Scenario {
+    /// The chance that a request for proof stops someone who will not repay, in parts per million.
+    pub fn proof_stops_ppm(&self) -> u64 {
+        self.effects.map_or(self.review.confirms_true_ppm, |it| it.proof_stops_ppm)
+    }
+
+    /// Whether a lender asks for proof before it pays. With [`Effects`], a reduced limit includes the
+    /// request, so that a more severe measure never pays more.
+    pub(in crate::cascade) fn asks_for_proof(&self, measure: Measure) -> bool {
+        measure == Measure::Review || (measure == Measure::ReduceLimit && self.effects.is_some())
+    }
+
+    /// How much of an amount a lender pays, once it has any proof that it asked for.
+    pub(in crate::cascade) fn payable(&self, measure: Measure, amount: u64) -> u64 {
+        match measure {
+            Measure::None | Measure::Observe | Measure::Review => amount,
+            Measure::ReduceLimit => {
+                let ppm = self.effects.map_or(self.platforms.reduced_ppm, |it| it.reduced_ppm);
+                // At most `MAX_AMOUNT * PPM`, which fits.
+                amount * ppm / PPM
+            }
+            Measure::ZeroLimit | Measure::Freeze | Measure::Lock | Measure::Close => 0,
+        }
+    }
+}
+
+pub(super) fn effects(table: &mut Table<'_>) -> Read<Effects> {
+    Ok(Effects {
+        proof_stops_ppm: table.require("proof_stops_ppm")?.whole(0..=PPM)?,
+        reduced_ppm: table.require("reduced_ppm")?.whole(0..=PPM)?,
+    })
+}
+
+pub(super) fn cut_off(table: &mut Table<'_>) -> Read<CutOff> {
+    Ok(CutOff {
+        after: span(&table.require("after")?, Span::ZERO)?,
+        defaults_ppm: table.require("defaults_ppm")?.whole(0..=PPM)?,
+        amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
+    })
+}

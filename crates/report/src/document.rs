@@ -48,20 +48,11 @@ pub(crate) struct Cell {
 impl Document {
     /// A document that begins with where and when it was made, and with the node's problems.
     pub(crate) fn new(source: &Source, language: Language) -> Self {
-        let made = source.local(source.as_of, "%Y-%m-%d %H:%M");
-        let made = msg!(report_made_at, time = made, zone = source.time_zone);
-        let degraded = source.readiness.warning().map(|warning| msg!(report_warning, warning));
-        let lost = source.data_lost.then(|| msg!(report_data_lost));
-        let simulated = source.simulated.then(|| msg!(report_simulated));
-        let mut facts = vec![
-            (msg!(report_lender), Cell::text(&source.member_name)),
-            (msg!(report_made), Cell::words(made)),
-        ];
-        facts.extend(source.account.as_deref().map(|it| (msg!(report_made_by), Cell::text(it))));
+        let facts = source_facts(source).into_iter();
         Self {
             language,
-            facts,
-            warnings: [degraded, lost, simulated].into_iter().flatten().collect(),
+            facts: facts.map(|(label, value)| (label, Cell::words(value))).collect(),
+            warnings: source_warnings(source),
             tiles: Vec::new(),
             sections: Vec::new(),
         }
@@ -159,6 +150,25 @@ impl Cell {
         self.notes.extend(note.into());
         self
     }
+}
+
+/// Where, when and by whom a report was made.
+pub(crate) fn source_facts(source: &Source) -> Vec<(Message, Message)> {
+    let made = source.local(source.as_of, "%Y-%m-%d %H:%M");
+    let mut facts = vec![
+        (msg!(report_lender), Cell::text(&source.member_name).text),
+        (msg!(report_made), msg!(report_made_at, time = made, zone = source.time_zone)),
+    ];
+    facts.extend(source.account.as_deref().map(|it| (msg!(report_made_by), Cell::text(it).text)));
+    facts
+}
+
+/// The node's problems that may affect a report.
+pub(crate) fn source_warnings(source: &Source) -> Vec<Message> {
+    let degraded = source.readiness.warning().map(|warning| msg!(report_warning, warning));
+    let lost = source.data_lost.then(|| msg!(report_data_lost));
+    let simulated = source.simulated.then(|| msg!(report_simulated));
+    [degraded, lost, simulated].into_iter().flatten().collect()
 }
 
 /// The day of a time in the node's time zone.

@@ -5,6 +5,7 @@
 
 pub mod chart;
 pub mod export;
+pub mod gain;
 pub mod history;
 pub mod month;
 pub mod person;

@@ -46,7 +46,7 @@ for (const language of LANGUAGES) {
     const policies = ["--policy", "scenario", "--policy", policy];
     const page = await openReport(t, ["collective-lock-loans", ...policies, "--reps", "2", "--lang", language]);
     assert.equal(await page.locator("i").count(), 0);
-    assert.match(await page.locator("thead").first().innerText(), /<i>mine/);
+    assert.match(await page.locator("table").first().innerText(), /<i>mine/);
     assert.match(await page.locator("h1").innerText(), { en: /^Simulation/, zh: /^模拟报告/ }[language]);
     await checkAllWidths(page);
   });

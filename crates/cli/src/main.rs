@@ -15,6 +15,7 @@ mod clock;
 mod consent;
 mod file;
 mod founding;
+mod gain;
 mod manual;
 mod private_file;
 mod screen;

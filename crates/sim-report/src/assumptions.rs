@@ -2,37 +2,111 @@
 
 use interlock_engine::policy::{Confirm, Policy};
 use interlock_i18n::{Message, msg};
+use interlock_record::{Reason, Span};
+use interlock_report::gain::{Figure, grouped};
 use interlock_sim::cascade::Scenario;
 use interlock_sim::cascade::scenario::{
-    Applicants, Cause, Lenders, Numbers, Observers, Releases, Repayment, Spread,
+    Applicants, Cause, DrawsAt, EchoOrigin, Follows, Lenders, Numbers, Observers, PPM, Receipts,
+    Releases, Repayment, Sizes, Spread, Stage,
 };
 
 use crate::Outcome;
 use crate::answer::joined;
-use crate::figure::grouped;
 use crate::story::span;
 
-/// One sentence for each cause or group of applicants, and for how lenders behave.
-pub(crate) fn assumptions(outcomes: &[Outcome]) -> Vec<Message> {
+/// Every assumption: the main ones, then the borrowers, what happens to them, and how lenders behave.
+///
+/// # Panics
+/// If there are no outcomes.
+pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     let scenario = &outcomes[0].scenario;
-    let causes = scenario.causes.iter().filter(|it| it.share_ppm > 0).map(|it| cause(it, scenario));
-    let groups = scenario.applicants.iter().map(|group| {
-        let people = msg!(sim_people, count = group.count, number = grouped(group.count.into()));
-        sentences([
-            Some(msg!(sim_assumed_group, name = group.name, people)),
-            Some(applications(group)),
-        ])
-    });
-    let delays = &scenario.delays.usual;
-    let reaction =
-        msg!(sim_assumed_delays, react = spread(delays.react), reopen = spread(delays.reopen));
-    let reaction = (!scenario.causes.is_empty()).then_some(reaction);
-    let lenders = match &scenario.borrowers.lenders {
+    let mut all = main_assumptions(outcomes);
+    all.extend(match &scenario.borrowers.lenders {
         // The lenders of a borrower who applies are those that it asks.
-        Lenders::Drawn(counts) if scenario.causes.iter().any(|it| it.applies.is_none()) => {
-            Some(msg!(sim_assumed_lenders, lenders = weighted(counts)))
-        }
-        _ => None,
+        _ if scenario.causes.iter().all(|it| it.applies.is_some()) => None,
+        Lenders::Drawn(counts) => Some(sentences([
+            Some(msg!(sim_assumed_lenders, lenders = weighted(counts))),
+            weights(counts),
+        ])),
+        Lenders::Given(_) => Some(msg!(sim_assumed_lenders_given)),
+    });
+    all.extend(causes(scenario).map(|it| cause(it, scenario)));
+    all.extend(scenario.applicants.iter().map(|group| {
+        let people = msg!(sim_people, count = group.count, number = grouped(group.count.into()));
+        let name = msg!(sim_assumed_group, name = group.name, people);
+        let onset = msg!(sim_assumed_onset, after = spread(group.onset));
+        sentences([name, onset, applications(group)].map(Some))
+    }));
+    all.extend(lenders(scenario));
+    if outcomes.iter().any(|it| it.scenario.counts_receipts()) {
+        all.push(receipts(scenario));
+    }
+    all.push(msg!(sim_limits));
+    all
+}
+
+/// What measures achieve, and the simplifications that most affect the result.
+pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
+    let scenario = &outcomes[0].scenario;
+    let mut main = Vec::new();
+    if let Some(effects) = scenario.effects {
+        let [stopped, paid] = [effects.proof_stops_ppm, effects.reduced_ppm].map(percent);
+        main.push(msg!(sim_assumed_effects, stopped, paid));
+        main.extend(scenario.has_applications().then(|| {
+            let review = &scenario.review;
+            msg!(
+                sim_assumed_proof,
+                after = spread(review.after),
+                share = percent(review.confirms_false_ppm)
+            )
+        }));
+    } else {
+        let paid = percent(scenario.platforms.reduced_ppm);
+        main.extend(scenario.has_draws().then(|| msg!(sim_assumed_only_freeze)));
+        main.extend(scenario.has_applications().then(|| msg!(sim_assumed_offers, paid)));
+    }
+    if causes(scenario).filter_map(|it| it.draws).any(|it| it.at == DrawsAt::Platforms) {
+        main.push(msg!(sim_assumed_draws_anywhere));
+    }
+    if causes(scenario).any(|it| it.reason == Reason::Overdue)
+        && causes(scenario).all(|it| it.reported_every.is_none())
+    {
+        main.push(msg!(sim_assumed_reported_once));
+    }
+    if !outcomes[0].stated.sharing.is_modelled(Figure::LossPrevented.name()) {
+        main.push(msg!(sim_assumed_no_losses));
+    }
+    main.extend(scenario.cut_off.map(|it| {
+        let (after, share) = (span(it.after), percent(it.defaults_ppm));
+        msg!(sim_assumed_cut_off, after, share, amount = numbers(it.amount))
+    }));
+    main.extend(review(outcomes));
+    main
+}
+
+fn causes(scenario: &Scenario) -> impl Iterator<Item = &Cause> {
+    scenario.causes.iter().filter(|it| it.share_ppm > 0)
+}
+
+fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
+    let (usual, differing) = (&scenario.delays.usual, scenario.delays.differing.len());
+    let reaction =
+        msg!(sim_assumed_delays, react = spread(usual.react), reopen = spread(usual.reopen));
+    let delays = sentences([
+        Some(msg!(sim_assumed_gossip, after = spread(usual.gossip))),
+        (!scenario.causes.is_empty()).then_some(reaction),
+        (differing > 0)
+            .then(|| msg!(sim_assumed_other_delays, lenders = msg!(lenders, count = differing))),
+    ]);
+    let sizes = match scenario.platforms.sizes {
+        _ if matches!(scenario.borrowers.lenders, Lenders::Given(_)) => None,
+        Sizes::Equal => Some(msg!(sim_assumed_equal_sizes)),
+        Sizes::Zipf => Some(msg!(sim_assumed_zipf_sizes)),
+    };
+    let payout = if scenario.platforms.checks_payout {
+        msg!(sim_assumed_payout_check)
+    } else {
+        msg!(sim_assumed_no_payout_check)
     };
     let breaker = scenario.platforms.breaker.as_ref().map(|it| {
         let (flags, window) = (grouped(it.quota.flags), span(it.quota.window));
@@ -44,12 +118,22 @@ pub(crate) fn assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         };
         sentences([msg!(sim_assumed_breaker, flags, window), releases].map(Some))
     });
-    let others = [reaction, breaker, review(outcomes)].into_iter().flatten();
-    lenders.into_iter().chain(causes).chain(groups).chain(others).collect()
+    [sizes, Some(delays), scenario.has_applications().then_some(payout), breaker]
+        .into_iter()
+        .flatten()
+}
+
+fn receipts(scenario: &Scenario) -> Message {
+    let whose = match scenario.platforms.follows {
+        Follows::Graph(_) => msg!(sim_assumed_follow_graph),
+        Follows::Everyone | Follows::Nobody => msg!(sim_assumed_follow_all),
+    };
+    let unnamed = scenario.platforms.receipts == Receipts::Unnamed;
+    sentences([Some(whose), unnamed.then(|| msg!(sim_assumed_unnamed_receipts))])
 }
 
 /// How staff decide, if any result depends on them.
-pub(crate) fn review(outcomes: &[Outcome]) -> Option<Message> {
+fn review(outcomes: &[Outcome]) -> Option<Message> {
     let needs_staff = |outcome: &Outcome| {
         let (scenario, reach) = (&outcome.scenario, outcome.scenario.reach());
         let is_manual = |policy: &Policy| {
@@ -58,7 +142,7 @@ pub(crate) fn review(outcomes: &[Outcome]) -> Option<Message> {
                 .keys()
                 .any(|it| *it <= reach && policy.confirm_of(*it) == Confirm::Manual)
         };
-        scenario.has_applications()
+        (scenario.has_applications() && scenario.effects.is_none())
             || !scenario.platforms.overlays.is_empty()
             || scenario.policies.all().any(is_manual)
     };
@@ -77,27 +161,11 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
     let lender = cause.customers_of.map(|it| scenario.member(it));
     let share =
         msg!(sim_assumed_share, name = cause.name, share = percent(cause.share_ppm), lender);
-    let flags = cause.stages.last().filter(|_| cause.seen_ppm > 0).map(|stage| {
-        msg!(
-            sim_assumed_flags,
-            who = match cause.seers {
-                Observers::Lenders => msg!(sim_seers_lenders),
-                Observers::OneLender => msg!(sim_seers_one_lender),
-                Observers::Platforms => msg!(sim_seers_all),
-                Observers::One(platform) =>
-                    Message::verbatim(scenario.member(platform).to_string()),
-            },
-            chance = percent(cause.seen_ppm),
-            after = spread(cause.noticed),
-            reason = msg!(report_reason, reason = cause.reason),
-            applied = msg!(measure, measure = stage.applied),
-            deserved = msg!(measure, measure = stage.deserves),
-        )
-    });
     sentences([
         Some(share),
+        Some(msg!(sim_assumed_onset, after = spread(cause.onset))),
         cause.applies.as_ref().map(applications),
-        flags,
+        (cause.seen_ppm > 0).then(|| flags(cause, scenario)),
         cause
             .lasts
             .filter(|it| it.micros() > 0)
@@ -107,10 +175,19 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
         }),
         cause.draws.map(|it| {
             let (times, amount) = (numbers(it.count), numbers(it.amount));
-            msg!(sim_assumed_draws, times, amount, after = spread(it.within))
+            let place = match it.at {
+                DrawsAt::Platforms => msg!(sim_at_any_lender),
+                DrawsAt::Lenders => msg!(sim_at_own_lenders),
+            };
+            msg!(sim_assumed_draws, times, amount, place, after = spread(it.within))
         }),
         cause.echoed.map(|it| {
-            msg!(sim_assumed_echoes, chance = percent(it.share_ppm), after = spread(it.after))
+            let (who, chance) = (observers(it.by, scenario), percent(it.share_ppm));
+            sentences([
+                Some(msg!(sim_assumed_echoes, who, chance, after = spread(it.after))),
+                (it.declared == EchoOrigin::FirstHand).then(|| msg!(sim_assumed_hidden_copies)),
+                it.withdrawn_after.map(|it| msg!(sim_assumed_copies_withdrawn, after = spread(it))),
+            ])
         }),
         cause.disputed.map(|it| {
             msg!(
@@ -132,15 +209,61 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
     ])
 }
 
+fn flags(cause: &Cause, scenario: &Scenario) -> Message {
+    let raised = msg!(
+        sim_assumed_flags,
+        who = observers(cause.seers, scenario),
+        chance = percent(cause.seen_ppm),
+        after = spread(cause.noticed),
+        reason = msg!(report_reason, reason = cause.reason),
+        identifier = msg!(report_id_type, id_type = cause.id_type),
+        confidence = numbers(cause.confidence),
+    );
+    sentences([
+        Some(raised),
+        cause.together_ppm.map(|it| msg!(sim_assumed_together, share = percent(it))),
+        cause.reported_every.map(|it| msg!(sim_assumed_repeats, every = span(it))),
+        cause.expires.map(|it| msg!(sim_assumed_expiry, after = span(it))),
+        Some(sentences(cause.stages.iter().map(stage).map(Some))),
+    ])
+}
+
+fn stage(stage: &Stage) -> Message {
+    let reached = (stage.after != Span::ZERO || stage.goes_on_ppm < PPM).then(|| {
+        msg!(sim_assumed_next_stage, after = span(stage.after), share = percent(stage.goes_on_ppm))
+    });
+    let flag = msg!(
+        sim_assumed_stage,
+        severity = msg!(severity, severity = stage.severity),
+        applied = msg!(measure, measure = stage.applied),
+        deserved = msg!(measure, measure = stage.deserves),
+    );
+    sentences([reached, Some(flag)])
+}
+
+fn observers(observers: Observers, scenario: &Scenario) -> Message {
+    match observers {
+        Observers::Lenders => msg!(sim_seers_lenders),
+        Observers::OneLender => msg!(sim_seers_one_lender),
+        Observers::Platforms => msg!(sim_seers_all),
+        Observers::One(platform) => Message::verbatim(scenario.member(platform).to_string()),
+    }
+}
+
 fn applications(group: &Applicants) -> Message {
     let (lenders, within) = (weighted(&group.lenders), spread(group.within));
     let amount = numbers(group.amount);
     let repayment = match group.repays {
         Repayment::Never => msg!(sim_assumed_defaulters, lenders, within, amount),
-        Repayment::After(_) => msg!(sim_assumed_honest, lenders, within, amount),
+        Repayment::After(after) => {
+            msg!(sim_assumed_honest, lenders, within, amount, after = spread(after))
+        }
     };
     sentences([
         Some(repayment),
+        weights(&group.lenders),
+        (group.marketplace_ppm > 0)
+            .then(|| msg!(sim_assumed_marketplace, share = percent(group.marketplace_ppm))),
         group.takes.map(|it| msg!(sim_assumed_takes, offers = numbers(it))),
     ])
 }
@@ -150,6 +273,18 @@ fn weighted(entries: &[(u64, u64)]) -> Message {
     let counts = || entries.iter().map(|(count, _)| *count);
     let [least, most] = [counts().min(), counts().max()].map(Option::unwrap_or_default);
     numbers(Numbers { least, most })
+}
+
+/// The share of each number of lenders, unless the numbers are evenly spread over their range.
+fn weights(entries: &[(u64, u64)]) -> Option<Message> {
+    if entries.windows(2).all(|pair| pair[1] == (pair[0].0 + 1, pair[0].1)) {
+        return None;
+    }
+    let total: u64 = entries.iter().map(|(_, weight)| weight).sum();
+    let shares = entries.iter().map(|&(count, weight)| {
+        msg!(sim_weight, lenders = msg!(lenders, count), share = percent(weight * PPM / total))
+    });
+    Some(msg!(sim_assumed_weights, shares = joined(shares, msg!(separator_comma))))
 }
 
 fn numbers(numbers: Numbers) -> Message {
@@ -168,6 +303,6 @@ fn range([least, most]: [Message; 2]) -> Message {
     if least == most { least } else { msg!(sim_range, least, most) }
 }
 
-fn percent(ppm: u64) -> String {
+pub(crate) fn percent(ppm: u64) -> String {
     format!("{}%", ppm as f64 / 10_000.0)
 }

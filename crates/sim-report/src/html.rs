@@ -4,15 +4,19 @@ use askama::Template;
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::Measure;
 use interlock_report::chart::{Axis, Figures, Plot, Series};
-use interlock_sim::cascade::{RunError, Scenario, Topic};
+use interlock_report::gain::{Figure, Report, Table, grouped};
+use interlock_sim::cascade::RunError;
 
-use crate::assumptions::assumptions;
 use crate::cascade::Cascade;
-use crate::figure::{Figure, grouped, whole};
-use crate::{Answer, Outcome, policies};
+use crate::figure::whole;
+use crate::samples::Samples;
+use crate::{Outcome, all_assumptions, answer, policies};
 
 const COLOURS: [&str; 8] =
-    ["#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#a8b1ba", "#1f2328"];
+    ["#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#bf3989", "#1f2328"];
+const ALONE_COLOUR: &str = "#a8b1ba";
+/// What preventing losses costs innocent people. Each gets a plot.
+const COSTS: [Figure; 2] = [Figure::WrongfulMeasures, Figure::GoodQuestioned];
 const STYLE: &str = include_str!("../templates/cascade.css");
 const SCRIPT: &str = include_str!("../templates/slider.js");
 
@@ -28,10 +32,17 @@ pub struct Inputs<'a> {
 #[derive(Template)]
 #[template(path = "report.html")]
 struct Body<'a> {
-    paragraphs: Vec<String>,
-    caution: String,
-    table: Figures,
-    notes: Vec<String>,
+    report: String,
+    file_heading: String,
+    /// The scenario file with its settings applied.
+    file: &'a str,
+    repeat: String,
+    command: &'a str,
+}
+
+#[derive(Template)]
+#[template(path = "charts.html")]
+struct Charts {
     trade_off_heading: String,
     trade_offs: Vec<Plot>,
     /// Why there are none.
@@ -40,11 +51,6 @@ struct Body<'a> {
     policies_heading: String,
     policies: Figures,
     policies_note: String,
-    assumptions_heading: String,
-    assumptions: Vec<String>,
-    limits: String,
-    repeat: String,
-    command: &'a str,
 }
 
 /// The page for these outcomes of one scenario.
@@ -60,8 +66,7 @@ pub fn html(
     language: Language,
 ) -> Result<String, RunError> {
     let text = |message: Message| message.text(language);
-    let texts = |messages: Vec<Message>| messages.into_iter().map(text).collect::<Vec<_>>();
-    let (answer, scenario) = (Answer::of(outcomes), &outcomes[0].scenario);
+    let scenario = &outcomes[0].scenario;
     let mut cascades = Vec::new();
     for (index, heading) in [(1, msg!(sim_cascade_mistake)), (0, msg!(sim_cascade_deserved))] {
         if let Some(example) = outcomes.iter().filter_map(|it| it.examples[index]).max() {
@@ -73,27 +78,32 @@ pub fn html(
             )?);
         }
     }
-    let titles = texts([vec![msg!(sim_policy)], answer.titles].concat());
-    let table = |rows: Vec<(Message, Vec<Message>)>| Figures {
-        titles: titles.clone(),
-        rows: rows.into_iter().map(|(label, cells)| texts([vec![label], cells].concat())).collect(),
+    let rules = Table {
+        heading: msg!(sim_policies),
+        titles: outcomes.iter().map(Outcome::title).collect(),
+        rows: policies::rows(outcomes),
+        notes: Vec::new(),
     };
-    let plot = |cost| trade_off(outcomes, cost, language);
-    let body = Body {
-        paragraphs: texts(answer.paragraphs),
-        caution: text(msg!(sim_caution)),
-        table: table(answer.rows),
-        notes: texts(answer.notes.into_iter().chain(meanings(language)).collect()),
+    let charts = Charts {
         trade_off_heading: text(msg!(sim_trade_off)),
-        trade_offs: costs(scenario).filter_map(plot).collect(),
+        trade_offs: COSTS.into_iter().filter_map(|it| trade_off(outcomes, it, language)).collect(),
         no_trade_off: text(msg!(sim_trade_off_not_modelled)),
         cascades,
-        policies_heading: text(msg!(sim_policies)),
-        policies: table(policies::rows(outcomes)),
+        policies_heading: rules.heading.text(language),
+        policies: rules.figures(language),
         policies_note: text(policies::note(outcomes)),
-        assumptions_heading: text(msg!(sim_assumptions)),
-        assumptions: texts(assumptions(outcomes)),
-        limits: text(msg!(sim_limits)),
+    };
+    let mut report = Report { assumptions: all_assumptions(outcomes), ..answer(outcomes) };
+    report.warnings.insert(0, msg!(sim_caution));
+    report.comparison.notes.extend(meanings(language));
+    report
+        .comparison
+        .notes
+        .extend(outcomes[0].varied.is_empty().then(|| msg!(sim_note_sensitivity)));
+    let body = Body {
+        report: report.body(language, &charts),
+        file_heading: text(msg!(sim_scenario_file)),
+        file: scenario.texts.first().map_or("", |(_, text)| text),
         repeat: text(msg!(sim_repeat)),
         command: inputs.command,
     };
@@ -109,41 +119,45 @@ fn meanings(language: Language) -> Option<Message> {
     Message::list(meanings, msg!(separator_semicolon))
 }
 
-/// What preventing losses costs innocent people in this scenario, each with its label.
-fn costs(scenario: &Scenario) -> impl Iterator<Item = (Figure, Message)> {
-    let first = match scenario.topic() {
-        Topic::Locks => (Figure::WrongfulLockDays, msg!(sim_wrongful_lock_days)),
-        Topic::Loans => (Figure::HonestRefused, msg!(sim_honest_refused)),
-    };
-    let asked = Figure::HonestAsked.is_modelled(scenario);
-    [first].into_iter().chain(asked.then(|| (Figure::HonestAsked, msg!(sim_honest_asked))))
-}
-
 /// Loss prevented against a cost, or none if nothing could be lost.
-fn trade_off(
-    outcomes: &[Outcome],
-    (cost, label): (Figure, Message),
-    language: Language,
-) -> Option<Plot> {
+fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<Plot> {
     /// More runs would only fill the same area.
     const MAX_POINTS: usize = 200;
-    let runs = |outcome: &Outcome| outcome.trade_offs.get(&cost).cloned().unwrap_or_default();
-    let highest = outcomes.iter().flat_map(runs).map(|(cost, _)| whole(cost.ceil())).max()?;
+    let benefit = Figure::LossPrevented;
+    let runs = |samples: &Samples| -> Vec<(f64, f64)> {
+        samples
+            .values(cost.name())
+            .zip(samples.values(benefit.name()))
+            .filter_map(|(x, y)| x.zip(y))
+            .collect()
+    };
+    let sides = outcomes.iter().flat_map(|it| [&it.stated.alone, &it.stated.sharing]);
+    let highest = sides.flat_map(runs).map(|(cost, _)| whole(cost.ceil())).max()?;
     // The next even multiple of a power of ten, so that both ticks are round.
     let unit = 2 * 10_u64.pow((highest / 2).max(1).ilog10());
     let end = highest.max(1).next_multiple_of(unit);
     let point = |(cost, prevented): (f64, f64)| (cost / end as f64, prevented / 100.0);
-    let series = outcomes.iter().zip(COLOURS.into_iter().cycle()).map(|(outcome, colour)| Series {
-        label: outcome.title().text(language),
-        colour,
-        points: runs(outcome).into_iter().take(MAX_POINTS).map(point).collect(),
-        mean: Some(point((outcome.mean(cost), outcome.mean(Figure::LossPrevented)))),
+    let one = |label: Message, colour: &'static str, samples: &Samples| {
+        let means = samples.mean(cost.name()).zip(samples.mean(benefit.name()));
+        Series {
+            label: label.text(language),
+            colour,
+            points: runs(samples).into_iter().take(MAX_POINTS).map(point).collect(),
+            mean: means.map(|(x, y)| point((x.value, y.value))),
+        }
+    };
+    let first = &outcomes[0];
+    let alone = msg!(gain_labelled, label = msg!(gain_alone), value = first.title());
+    let series = outcomes.iter().zip(COLOURS.into_iter().cycle()).map(|(outcome, colour)| {
+        let label = msg!(gain_labelled, label = msg!(gain_sharing), value = outcome.title());
+        one(label, colour, &outcome.stated.sharing)
     });
+    let series = series.chain([one(alone, ALONE_COLOUR, &first.stated.alone)]);
     Some(Plot {
         caption: msg!(sim_trade_off_caption).text(language),
         axes: [
-            Axis { label: label.text(language), ticks: [end / 2, end].map(grouped) },
-            Axis::percent(msg!(sim_loss_prevented).text(language)),
+            Axis { label: cost.label().text(language), ticks: [end / 2, end].map(grouped) },
+            Axis::percent(benefit.label().text(language)),
         ],
         has_diagonal: false,
         series: series.collect(),

@@ -1,5 +1,5 @@
-//! Says what simulated policies came to: in sentences and a table ([`Answer`]), and as a page that draws the
-//! cascade ([`html`]). It prints nothing and reads no environment.
+//! Says what simulated policies came to: in sentences and tables ([`answer()`]), and as a page that draws the
+//! cascade ([`html()`]). It prints nothing and reads no environment.
 #![expect(clippy::cast_precision_loss, reason = "counts are only averaged and drawn")]
 
 mod answer;
@@ -9,8 +9,12 @@ mod figure;
 mod html;
 mod outcome;
 mod policies;
+mod samples;
 pub mod story;
+mod tables;
 
-pub use answer::Answer;
+pub use answer::answer;
+pub use assumptions::all_assumptions;
 pub use html::{Inputs, html};
-pub use outcome::Outcome;
+pub use outcome::{Analysis, Outcome};
+pub use samples::{COMPARED, Mean, PairedRuns};

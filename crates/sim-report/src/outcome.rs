@@ -1,12 +1,32 @@
 //! The runs of a scenario under one policy.
 
-use std::collections::BTreeMap;
-
 use interlock_i18n::Message;
-use interlock_sim::cascade::scenario::Setting;
-use interlock_sim::cascade::{Example, Run, Scenario, Summary};
+use interlock_sim::cascade::scenario::{Assumption, Setting};
+use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, all_columns};
 
-use crate::figure::Figure;
+use crate::samples::{Mean, PairedRuns, Samples};
+
+/// The values that a sensitivity analysis tries, one at a time.
+const VARIED: [Assumption; 7] = [
+    Assumption::ProofStopsPpm(200_000),
+    Assumption::ProofStopsPpm(500_000),
+    Assumption::ProofStopsPpm(950_000),
+    Assumption::NoticePercent(25),
+    Assumption::NoticePercent(400),
+    Assumption::TogetherPpm(0),
+    Assumption::TogetherPpm(500_000),
+];
+
+/// What is simulated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Analysis {
+    /// Only the scenario as it is written.
+    SharingOnly,
+    /// Also lenders that act alone.
+    Comparison,
+    /// Both again under other assumptions.
+    Sensitivity,
+}
 
 /// What the runs under one policy came to.
 #[derive(Debug)]
@@ -17,43 +37,80 @@ pub struct Outcome {
     /// The settings by which it differs from its files.
     pub(crate) settings: Vec<String>,
     pub(crate) runs: u32,
-    /// Each figure in the runs that have it.
-    values: BTreeMap<Figure, Vec<f64>>,
-    /// Each figure with the loss prevented, in the runs that have both.
-    pub(crate) trade_offs: BTreeMap<Figure, Vec<(f64, f64)>>,
+    /// The runs under the scenario's own assumptions.
+    pub stated: PairedRuns,
+    /// The runs under each other assumption, or `None` if the scenario does not model it.
+    pub varied: Vec<(Assumption, Option<PairedRuns>)>,
     /// Those of the first run.
     pub(crate) examples: [Option<Example>; 2],
+}
+
+impl Analysis {
+    /// How often the scenario is run with each seed.
+    pub fn runs_per_seed(self, scenario: &Scenario) -> u64 {
+        match self {
+            Self::SharingOnly => 1,
+            Self::Comparison => 2,
+            Self::Sensitivity => {
+                2 + 2 * VARIED.into_iter().filter_map(|it| scenario.assuming(it)).count() as u64
+            }
+        }
+    }
 }
 
 impl Outcome {
     /// An outcome without runs. `policy` names the one that replaces the scenario's own.
     pub fn new(policy: Option<String>, scenario: Scenario, settings: &[Setting]) -> Self {
         let settings = settings.iter().map(Setting::to_string).collect();
-        let (values, trade_offs, examples) = Default::default();
-        Self { policy, scenario, settings, runs: 0, values, trade_offs, examples }
+        let (stated, varied, examples) = Default::default();
+        Self { policy, scenario, settings, runs: 0, stated, varied, examples }
     }
 
-    /// Adds the next run.
+    /// Adds the next run of the scenario as it is written.
     pub fn add(&mut self, run: &Run) {
-        let value = |figure: Figure| figure.of(&run.tally, &self.scenario);
-        let prevented = value(Figure::LossPrevented);
-        for figure in Figure::all() {
-            let value = value(figure);
-            self.values.entry(figure).or_default().extend(value);
-            self.trade_offs.entry(figure).or_default().extend(value.zip(prevented));
-        }
+        self.stated.sharing.add(all_columns(self.scenario.topic()), &self.scenario, run);
         if self.runs == 0 {
             self.examples = run.tally.harm.examples;
         }
         self.runs += 1;
     }
 
-    pub(crate) fn summary(&self, figure: Figure) -> Option<Summary> {
-        Summary::of(self.values.get(&figure)?)
+    /// Makes the further runs of an analysis. `runs` describes those that were added.
+    ///
+    /// # Errors
+    /// [`RunError`], if one of them fails.
+    pub fn analyse(
+        &mut self,
+        analysis: Analysis,
+        runs: Runs,
+        after_run: &dyn Fn(),
+    ) -> Result<(), RunError> {
+        let runs = Runs { logged: Logged::None, ..runs };
+        let simulate = |scenario: &Scenario| Samples::simulate(scenario, &runs, after_run);
+        if analysis != Analysis::SharingOnly {
+            self.stated.alone = simulate(&self.scenario.alone())?;
+        }
+        if analysis == Analysis::Sensitivity {
+            for assumption in VARIED {
+                let paired = self.scenario.assuming(assumption).map(|it| {
+                    Ok::<_, RunError>(PairedRuns {
+                        alone: simulate(&it.alone())?,
+                        sharing: simulate(&it)?,
+                    })
+                });
+                self.varied.push((assumption, paired.transpose()?));
+            }
+        }
+        Ok(())
     }
 
-    pub(crate) fn mean(&self, figure: Figure) -> f64 {
-        self.summary(figure).map_or(0.0, |it| it.mean.value)
+    /// A column's mean with sharing, or `None` if it is not modelled or no run has it.
+    pub fn mean(&self, column: &str) -> Option<Mean> {
+        self.stated.sharing.mean(column)
+    }
+
+    pub(crate) fn mean_or_zero(&self, column: &str) -> f64 {
+        self.mean(column).map_or(0.0, |it| it.value)
     }
 
     /// The title of its column.

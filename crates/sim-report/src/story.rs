@@ -14,8 +14,20 @@ pub fn moment(scenario: &Scenario, at: Time) -> Message {
     msg!(sim_moment, day = seconds / 86_400 + 1, time)
 }
 
+/// A setting's duration, in a unit that needs no rounding.
 pub(crate) fn span(span: Span) -> Message {
-    duration(seconds(span))
+    let (millis, count) = (span.micros().unsigned_abs() / 1_000, seconds(span));
+    if !millis.is_multiple_of(1_000) {
+        msg!(sim_milliseconds, count = millis)
+    } else if !count.is_multiple_of(60) {
+        msg!(seconds, count)
+    } else if !count.is_multiple_of(3_600) {
+        msg!(minutes, count = count / 60)
+    } else if count.is_multiple_of(86_400) {
+        duration(count)
+    } else {
+        msg!(hours, count = count / 3_600)
+    }
 }
 
 fn seconds(span: Span) -> u64 {

@@ -54,7 +54,7 @@ fn a_wrong_policy_or_an_existing_report_is_refused_before_anything_is_written() 
     let with =
         |more: &[&str]| run(&[&FEW[..], &["--out", &out, "--policy", "scenario"], more].concat());
     with(&["--html", &page, "--policy", "automatik"])
-        .failed(3, "expected scenario, automatic, reviewed or");
+        .failed(3, "expected scenario, automatic, reviewed");
     with(&["--html", SAMPLE]).failed(3, "already exists");
     run(&[&FEW[..], &["--policy", "automatic", "--set", "policy=mine.toml"]].concat())
         .failed(2, "--set policy has no effect");
@@ -96,7 +96,7 @@ fn the_answer_names_settings_perfect_staff_and_milder_or_rare_mistakes() {
     assert!(reviewed.contains(opening), "{reviewed}");
     assert!(reviewed.contains("0% of the undeserved"), "{reviewed}");
     let rare = shown("frozen-account --reps 20 --set borrowers.count=5");
-    assert!(rare.contains("rightly and to 0.") && !rare.contains("±0%"), "{rare}");
+    assert!(rare.contains("rightly and to 0.") && !rare.contains("±0.0%"), "{rare}");
     let rarer = shown(
         "frozen-account --reps 1000 --set borrowers.count=1 --set cause.journey.share_ppm=2000",
     );

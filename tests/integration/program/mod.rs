@@ -13,6 +13,7 @@ mod offline;
 mod online;
 mod policy_cases;
 mod replay;
+mod sharing;
 mod sim;
 pub(crate) mod terminal;
 

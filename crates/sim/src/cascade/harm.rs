@@ -1,5 +1,4 @@
 //! What a policy does to people at platforms that have not flagged them, and whose story shows that best.
-//! These figures are no columns: a row's keys are fixed.
 
 use std::cmp::Reverse;
 
@@ -23,6 +22,8 @@ pub struct Harm {
     pub wrongful_micros: u128,
     /// The part of it that belongs to locks which were deserved when they began.
     pub outlasting_micros: u128,
+    /// The people who had such locks.
+    pub outlasted: u64,
     /// What borrowers could not draw at such platforms, and what they were lent less than by isolated ones.
     pub amount_contained: u64,
     /// The most platforms that locked one person without its deserving it when they did.
@@ -65,6 +66,7 @@ impl Harm {
     /// The figures of one borrower. `tally` has its times and amounts already.
     pub(super) fn of(scenario: &Scenario, plan: &Plan, stories: &Stories, tally: &Tally) -> Self {
         let mut harm = tally.harm.clone();
+        harm.outlasted = u64::from(harm.outlasting_micros > 0);
         if plan.acts.is_empty() {
             return harm;
         }
@@ -136,6 +138,7 @@ impl Harm {
         self.rightly_locked_elsewhere += other.rightly_locked_elsewhere;
         self.wrongful_micros += other.wrongful_micros;
         self.outlasting_micros += other.outlasting_micros;
+        self.outlasted += other.outlasted;
         self.amount_contained += other.amount_contained;
         self.widest_mistake = self.widest_mistake.max(other.widest_mistake);
         self.spread_after.extend(other.spread_after);

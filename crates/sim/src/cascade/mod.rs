@@ -45,7 +45,7 @@ pub use loan_tally::LoanTally;
 pub use plan::{Act, Draw, FlagTruth, Plan, Rightness, Truth, tag};
 pub use play::{Announced, Answer, Decided, Line, Play};
 pub use points::{Point, best, points};
-pub use row::{Column, Value, column, columns};
+pub use row::{Column, Value, all_columns, column, columns, row_columns};
 pub use run::{Logged, Run, RunError, Runs, SweepError, sweep as run_sweep};
 pub use scenario::{Scenario, Topic};
 pub(crate) use shipped::SAMPLE_POLICY;

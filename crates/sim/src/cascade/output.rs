@@ -5,7 +5,7 @@ mod parquet;
 
 use std::io::{self, Read, Write};
 
-use super::row::{Value, columns};
+use super::row::{Column, Value, column, columns, row_columns};
 use super::run::Run;
 use super::scenario::{Scenario, Setting, Topic};
 use super::tally::DAY_MICROS;
@@ -31,7 +31,9 @@ pub struct Row {
     pub settings: Vec<Setting>,
     /// What the scenario is about.
     pub topic: Topic,
-    /// A value for each of [`columns`].
+    /// The topic's basic [`columns`], and possibly further ones.
+    pub columns: Vec<&'static Column>,
+    /// A value for each column.
     pub values: Vec<Value>,
 }
 
@@ -63,31 +65,38 @@ pub enum BadRows {
 impl Row {
     /// The row of a run.
     pub fn of(scenario: &Scenario, settings: &[Setting], run: &Run) -> Self {
+        Self::with_columns(row_columns(scenario), scenario, settings, run)
+    }
+
+    pub(super) fn with_columns(
+        columns: Vec<&'static Column>,
+        scenario: &Scenario,
+        settings: &[Setting],
+        run: &Run,
+    ) -> Self {
         Self {
             scenario: scenario.name.clone(),
             run: run.number,
             seed: run.seed,
             settings: settings.to_vec(),
             topic: scenario.topic(),
-            values: columns(scenario.topic())
-                .iter()
-                .map(|column| column.of(&run.tally, scenario))
-                .collect(),
+            values: columns.iter().map(|column| column.of(&run.tally, scenario)).collect(),
+            columns,
         }
     }
 
     /// The value of the column of that name.
     pub fn value(&self, name: &str) -> Option<f64> {
-        let index = columns(self.topic).iter().position(|column| column.name == name)?;
+        let index = self.columns.iter().position(|column| column.name == name)?;
         self.values.get(index)?.number()
     }
 }
 
-/// The header of rows about something whose points have these keys.
-pub fn header(topic: Topic, keys: &[&str]) -> Vec<String> {
+/// The header of rows with these columns whose points have these keys.
+pub fn header(columns: &[&Column], keys: &[&str]) -> Vec<String> {
     let first = FIRST_COLUMNS.iter().map(ToString::to_string);
     let settings = keys.iter().map(|key| format!("{SETTING_PREFIX}{key}"));
-    let columns = columns(topic).iter().map(|column| column.name.to_owned());
+    let columns = columns.iter().map(|column| column.name.to_owned());
     first.chain(settings).chain(columns).collect()
 }
 
@@ -111,9 +120,9 @@ pub fn write_rows(rows: &[Row], to: impl Write) -> Result<(), BadRows> {
 ///
 /// # Errors
 /// Where it cannot be written.
-pub fn write_header(topic: Topic, keys: &[&str], to: impl Write) -> Result<(), BadRows> {
+pub fn write_header(columns: &[&Column], keys: &[&str], to: impl Write) -> Result<(), BadRows> {
     let mut csv = csv::Writer::from_writer(to);
-    csv.write_record(header(topic, keys))?;
+    csv.write_record(header(columns, keys))?;
     csv.flush()?;
     Ok(())
 }
@@ -130,9 +139,12 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
         .filter_map(|name| name.strip_prefix(SETTING_PREFIX).map(ToOwned::to_owned))
         .collect();
     let keys_ref: Vec<&str> = keys.iter().map(String::as_str).collect();
-    let is_about = |topic: &Topic| header(*topic, &keys_ref) == found;
-    let Some(topic) = [Topic::Locks, Topic::Loans].into_iter().find(is_about) else {
-        let expected = header(Topic::Locks, &keys_ref).join(",");
+    let start = FIRST_COLUMNS.len() + keys.len();
+    let named: Vec<_> = found.iter().skip(start).filter_map(|name| column(name)).collect();
+    let basic = |topic: Topic| columns(topic).iter().collect::<Vec<_>>();
+    let topic = [Topic::Locks, Topic::Loans].into_iter().find(|it| named.starts_with(&basic(*it)));
+    let Some(topic) = topic.filter(|_| header(&named, &keys_ref) == found) else {
+        let expected = header(&basic(Topic::Locks), &keys_ref).join(",");
         return Err(BadRows::Line { line: 1, expected, got: found.join(",") });
     };
     csv.records()
@@ -149,8 +161,7 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
                 key: key.clone(),
                 value: field(FIRST_COLUMNS.len() + index).to_owned(),
             });
-            let start = FIRST_COLUMNS.len() + keys.len();
-            let values = (0..columns(topic).len()).map(|index| {
+            let values = (0..named.len()).map(|index| {
                 let text = field(start + index);
                 value(text).ok_or_else(|| bad("a number or nothing", text))
             });
@@ -160,6 +171,7 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
                 seed: field(2).parse().map_err(|_| bad("a seed", field(2)))?,
                 settings: settings.collect(),
                 topic,
+                columns: named.clone(),
                 values: values.collect::<Result<_, BadRows>>()?,
             })
         })

@@ -1,8 +1,8 @@
 //! The points of a sweep: rows with the same settings, taken together.
 
 use super::output::Row;
-use super::row::columns;
-use super::scenario::{Setting, Topic};
+use super::row::Column;
+use super::scenario::Setting;
 use super::stats::Summary;
 
 /// A point of a sweep.
@@ -12,16 +12,16 @@ pub struct Point {
     pub settings: Vec<Setting>,
     /// How many runs it has.
     pub runs: usize,
-    /// What the scenario is about.
-    pub topic: Topic,
-    /// What its runs say of each of [`columns`], where any has a value.
+    /// The columns of its rows.
+    pub columns: Vec<&'static Column>,
+    /// What its runs say of each column, where any has a value.
     pub summaries: Vec<Option<Summary>>,
 }
 
 impl Point {
     /// What its runs say of a column.
     pub fn summary(&self, column: &str) -> Option<&Summary> {
-        let index = columns(self.topic).iter().position(|other| other.name == column)?;
+        let index = self.columns.iter().position(|other| other.name == column)?;
         self.summaries.get(index)?.as_ref()
     }
 
@@ -59,9 +59,9 @@ pub fn points(rows: &[Row]) -> Vec<Point> {
                     group.iter().filter_map(|row| row.values.get(index)?.number()).collect();
                 Summary::of(&values)
             };
-            let topic = group[0].topic;
-            let summaries = (0..columns(topic).len()).map(column).collect();
-            Point { settings: settings.to_vec(), runs: group.len(), topic, summaries }
+            let columns = group[0].columns.clone();
+            let summaries = (0..columns.len()).map(column).collect();
+            Point { settings: settings.to_vec(), runs: group.len(), columns, summaries }
         })
         .collect()
 }

@@ -5,6 +5,7 @@ use std::num::NonZeroUsize;
 
 use interlock_engine::text::FileError;
 
+use super::Column;
 use super::applications::Applicant;
 use super::draw::seed_of_run;
 use super::events::Log;
@@ -223,6 +224,7 @@ pub enum SweepError {
 /// The first [`SweepError`], or the first error of `take`.
 pub fn sweep<E: From<SweepError>>(
     points: &[Vec<Setting>],
+    columns: &[&'static Column],
     runs: &Runs,
     done: usize,
     read: impl Fn(&[Setting]) -> Result<Scenario, FileError> + Sync,
@@ -239,7 +241,7 @@ pub fn sweep<E: From<SweepError>>(
             point: point.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
             error,
         })?;
-        Ok::<_, SweepError>(Row::of(&scenario, point, &run))
+        Ok::<_, SweepError>(Row::with_columns(columns.to_vec(), &scenario, point, &run))
     };
     let left = (points.len() * reps).saturating_sub(done);
     in_order(runs.jobs.get(), left, || (), |(), number| one(number), |row| take(row?))

@@ -238,7 +238,7 @@ fn rows_about_loans_have_their_own_columns() {
     assert_eq!(rows[0].topic, Topic::Loans);
     assert_eq!(rows[0].value("locks_true"), None);
     let mut csv = Vec::new();
-    write_header(Topic::Loans, &[], &mut csv).expect("written");
+    write_header(&rows[0].columns, &[], &mut csv).expect("written");
     write_rows(&rows, &mut csv).expect("written");
     assert_eq!(read_rows(csv.as_slice()).expect("good rows"), rows);
 }

@@ -4,7 +4,6 @@ use interlock_sim::cascade::output::{
     Row, header, read_rows, write_daily, write_header, write_lags, write_parquet, write_rows,
 };
 
-use interlock_sim::cascade::Topic;
 use parquet::file::reader::{FileReader as _, SerializedFileReader};
 
 use crate::cascade::{runs, shipped};
@@ -61,13 +60,13 @@ fn rows_are_read_as_they_were_written() {
         runs(&scenario, 1, 3, 1).iter().map(|run| Row::of(&scenario, &settings, run)).collect();
     let mut csv = Vec::new();
     let keys: Vec<&str> = settings.iter().map(|setting| setting.key.as_str()).collect();
-    write_header(Topic::Locks, &keys, &mut csv).expect("written");
+    write_header(&rows[0].columns, &keys, &mut csv).expect("written");
     write_rows(&rows, &mut csv).expect("written");
     assert_eq!(read_rows(csv.as_slice()).expect("good rows"), rows);
     let other = b"scenario,run,seed,nothing\n";
     let error = read_rows(other.as_slice()).expect_err("another header").to_string();
     assert!(error.contains("line 1"), "{error}");
-    let text = format!("{}\nx,none,1\n", header(Topic::Locks, &[]).join(","));
+    let text = format!("{}\nx,none,1\n", header(&rows[0].columns, &[]).join(","));
     assert!(read_rows(text.as_bytes()).is_err());
 }
 
@@ -83,7 +82,7 @@ fn parquet_begins_and_ends_as_it_must_and_holds_every_column() {
     let schema = reader.metadata().file_metadata().schema_descr();
     let names: Vec<String> =
         schema.columns().iter().map(|column| column.name().to_owned()).collect();
-    assert_eq!(names, header(Topic::Locks, &[]));
+    assert_eq!(names, header(&rows[0].columns, &[]));
     assert_eq!(reader.metadata().file_metadata().num_rows(), 2);
     let first = reader.get_row_iter(None).expect("rows").next().expect("a row").expect("good");
     assert!(first.to_string().contains("borrowers: 50"), "{first}");

@@ -12,8 +12,7 @@ use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::types::{Type, TypePtr};
 
 use super::{BadRows, FIRST_COLUMNS, Row, SETTING_PREFIX};
-use crate::cascade::row::{Value, columns as columns_of};
-use crate::cascade::scenario::Topic;
+use crate::cascade::row::Value;
 
 /// One column of the file with all its values.
 enum Cells {
@@ -66,7 +65,6 @@ pub fn write_parquet(
 }
 
 fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
-    let topic = rows.first().map_or(Topic::Locks, |row| row.topic);
     let text = |of: &dyn Fn(&Row) -> String| {
         Cells::Text(rows.iter().map(|row| ByteArray::from(of(row).into_bytes())).collect())
     };
@@ -85,7 +83,7 @@ fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
         };
         columns.push((format!("{SETTING_PREFIX}{key}"), text(&value)));
     }
-    for (index, column) in columns_of(topic).iter().enumerate() {
+    for (index, column) in rows.iter().take(1).flat_map(|row| &row.columns).enumerate() {
         let of = |row: &Row| row.values.get(index).copied().unwrap_or(Value::Missing);
         let whole: Option<Vec<i64>> = rows
             .iter()

@@ -1,56 +1,71 @@
-//! Which columns a command compares: those that were named, or the usual ones of what the scenario is about.
+//! Which figures a sweep or a plot weighs: those that were named, or the scenario's defaults.
 
-use interlock_sim::cascade::{Topic, column, columns};
+use interlock_sim::cascade::{Column, Scenario, Topic, all_columns, column};
+use serde::{Deserialize, Serialize};
 
 use crate::exit::Failure;
 
-/// A column's name, for the options that take one.
-pub(super) fn column_name(name: &str) -> Result<String, String> {
-    if column(name).is_some() {
-        return Ok(name.to_owned());
-    }
-    // A column that scenarios share is told once.
-    let mut names: Vec<&str> = Vec::new();
-    for column in [Topic::Locks, Topic::Loans].into_iter().flat_map(columns) {
-        if !names.contains(&column.name) {
-            names.push(column.name);
+/// The names of a benefit and of the cost that it is weighed against.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct TradeOff {
+    pub contained: String,
+    pub wrongful: String,
+}
+
+impl TradeOff {
+    /// The default among a topic's basic columns.
+    pub(super) fn basic(topic: Topic) -> Self {
+        match topic {
+            Topic::Locks => Self::new("contained", "wrongful_lock_days"),
+            Topic::Loans => Self::new("ring_prevented", "honest_asked"),
         }
     }
-    Err(format!("expected one of {}", names.join(", ")))
-}
 
-/// What is good, if nothing else was named.
-pub(super) const fn contained(topic: Topic) -> &'static str {
-    match topic {
-        Topic::Locks => "contained",
-        Topic::Loans => "ring_prevented",
+    /// The default for a sweep of this scenario, whose points model these columns.
+    pub(super) fn of(scenario: &Scenario, modelled: &[&Column]) -> Self {
+        // Lock days do not show what a policy does to applicants.
+        let refusals = includes(modelled, "honest_refused").then_some("honest_refused");
+        match (scenario.effects, scenario.topic(), refusals) {
+            (Some(_), _, _) => Self::new("loss_prevented", refusals.unwrap_or("wrongful_measures")),
+            (None, Topic::Locks, Some(cost)) => Self::new("contained", cost),
+            (None, topic, _) => Self::basic(topic),
+        }
+    }
+
+    /// Replaces the defaults by the values of `--contained` and `--wrongful`.
+    pub(super) fn overridden(&self, contained: Option<&str>, wrongful: Option<&str>) -> Self {
+        Self::new(contained.unwrap_or(&self.contained), wrongful.unwrap_or(&self.wrongful))
+    }
+
+    /// Fails unless both figures are among the columns.
+    pub(super) fn check(&self, columns: &[&Column]) -> Result<(), Failure> {
+        require(columns, &self.contained)?;
+        require(columns, &self.wrongful)
+    }
+
+    fn new(contained: &str, wrongful: &str) -> Self {
+        Self { contained: contained.to_owned(), wrongful: wrongful.to_owned() }
     }
 }
 
-/// What is bad, if nothing else was named.
-pub(super) const fn wrongful(topic: Topic) -> &'static str {
-    match topic {
-        Topic::Locks => "wrongful_lock_days",
-        Topic::Loans => "honest_asked",
-    }
+/// A column's name, for the options that take one.
+pub(super) fn column_name(name: &str) -> Result<String, String> {
+    column(name).map(|_| name.to_owned()).ok_or_else(|| expected(all_columns(Topic::Locks)))
 }
 
-/// The column that was named, or the usual one.
-///
-/// # Errors
-/// Where results about `topic` have no such column.
-pub(super) fn chosen(
-    named: Option<&str>,
-    topic: Topic,
-    usual: fn(Topic) -> &'static str,
-) -> Result<&str, Failure> {
-    let Some(name) = named else { return Ok(usual(topic)) };
-    if columns(topic).iter().any(|column| column.name == name) {
-        return Ok(name);
+pub(super) fn includes(columns: &[&Column], name: &str) -> bool {
+    columns.iter().any(|column| column.name == name)
+}
+
+/// Fails unless results with these columns have the named one.
+pub(super) fn require(columns: &[&Column], name: &str) -> Result<(), Failure> {
+    if includes(columns, name) {
+        return Ok(());
     }
-    let names: Vec<&str> = columns(topic).iter().map(|column| column.name).collect();
-    Err(Failure::usage(format!(
-        "{name}: these results have no such column; expected one of {}",
-        names.join(", ")
-    )))
+    let expected = expected(columns.iter().copied());
+    Err(Failure::usage(format!("{name}: these results have no such column; {expected}")))
+}
+
+fn expected<'a>(columns: impl Iterator<Item = &'a Column>) -> String {
+    format!("expected one of {}", columns.map(|it| it.name).collect::<Vec<_>>().join(", "))
 }

@@ -11,7 +11,7 @@ use interlock_sim::cascade::output::{
     DAILY_HEADER, GENERATIONS_HEADER, LAGS_HEADER, LENT_HEADER, Row, write_daily,
     write_generations, write_header, write_lags, write_lent, write_rows,
 };
-use interlock_sim::cascade::{Run, Scenario, Topic};
+use interlock_sim::cascade::{Column, Run, Scenario, Topic, row_columns};
 
 use crate::exit::Failure;
 #[cfg(not(feature = "parquet"))]
@@ -55,14 +55,15 @@ impl Directory {
     ///
     /// # Errors
     /// Where it has results already.
-    pub(super) fn create(path: &Path, topic: Topic, keys: &[&str]) -> anyhow::Result<Self> {
-        let rows = begin_rows(path, topic, keys)?;
+    pub(super) fn create(path: &Path, scenario: &Scenario, keys: &[&str]) -> anyhow::Result<Self> {
+        check_unused(path)?;
+        let rows = begin_rows(path, &row_columns(scenario), keys)?;
         let begin = |name: &str, header: &str| {
             let mut file = open(path, name)?;
             writeln!(file, "{header}")?;
             Ok::<_, anyhow::Error>(file)
         };
-        let details = match topic {
+        let details = match scenario.topic() {
             Topic::Locks => Details::Locks {
                 daily: begin(DAILY, DAILY_HEADER)?,
                 lags: begin(LAGS, LAGS_HEADER)?,
@@ -108,18 +109,14 @@ impl Directory {
 }
 
 /// Begins the file of rows in a directory, which is created where it is not there.
-///
-/// # Errors
-/// Where it has results already.
 pub(super) fn begin_rows(
     path: &Path,
-    topic: Topic,
+    columns: &[&Column],
     keys: &[&str],
 ) -> anyhow::Result<BufWriter<File>> {
     fs::create_dir_all(path).with_context(|| format!("cannot create {}", path.display()))?;
-    check_unused(path)?;
     let mut rows = open(path, ROWS)?;
-    write_header(topic, keys, &mut rows)?;
+    write_header(columns, keys, &mut rows)?;
     Ok(rows)
 }
 

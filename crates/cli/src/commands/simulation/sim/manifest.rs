@@ -10,6 +10,7 @@ use interlock_sim::cascade::{Scenario, seed_of_run};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::columns::TradeOff;
 use super::directory::MANIFEST;
 use super::source::cores;
 
@@ -24,6 +25,9 @@ pub(super) struct Manifest {
     /// What was left out of the log of events, for want of room.
     #[serde(default, skip_serializing_if = "is_nothing")]
     pub events_left_out: u64,
+    /// A sweep's default figures, if they are not the basic ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trade_off: Option<TradeOff>,
 }
 
 /// What results are made of.
@@ -99,6 +103,7 @@ impl Manifest {
                 cores: cores().get(),
             },
             events_left_out: 0,
+            trade_off: None,
         }
     }
 

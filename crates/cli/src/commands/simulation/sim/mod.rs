@@ -1,6 +1,5 @@
 //! `interlock sim`: the engine in virtual time, and held against real nodes.
 
-mod answer;
 mod chaos;
 mod columns;
 mod directory;

@@ -30,12 +30,10 @@ pub(crate) struct Plot {
     /// in scenarios with loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     column: Option<String>,
-    /// The frontier's benefit column. Default: `contained`, or `ring_prevented` in scenarios with
-    /// loan applications.
+    /// The frontier's benefit column. Default: as in `sim sweep`.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// The frontier's cost column. Default: `wrongful_lock_days`, or `honest_asked` in scenarios
-    /// with loan applications.
+    /// The frontier's cost column. Default: as in `sim sweep`.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }

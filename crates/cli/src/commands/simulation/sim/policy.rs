@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use clap::ValueEnum as _;
+use interlock_sim::cascade::scenario::Setting;
 
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::Failure;
@@ -19,6 +20,16 @@ pub(super) struct Replacement {
 }
 
 impl Replacement {
+    /// Refuses a setting that names a policy file, which a replacement would override.
+    pub(super) fn check_settings(settings: &[Setting]) -> Result<(), Failure> {
+        match settings.iter().find(|it| it.key == "policy" || it.key.starts_with("later_policy")) {
+            Some(Setting { key, .. }) => Err(Failure::usage(format!(
+                "--set {key} has no effect, because --policy replaces that policy"
+            ))),
+            None => Ok(()),
+        }
+    }
+
     /// The sample or file of this name, or none for [`OWN`].
     ///
     /// # Errors

@@ -12,15 +12,15 @@ use interlock_i18n::{Language, msg};
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{Logged, Run, RunError, Runs, Scenario};
-use interlock_sim_report::{Answer, Inputs, Outcome, html};
+use interlock_sim_report::{Analysis, Inputs, Outcome, all_assumptions, answer, html};
 
-use super::answer::laid_out;
 use super::directory::{Directory, check_unused};
 use super::manifest::{Make, Manifest};
 use super::policy::{OWN, Replacement};
 use super::source::{RunArgs, Source};
 use super::summary::Report;
 use crate::exit::{Exit, Failure};
+use crate::gain::{laid_out, paragraph};
 use crate::output::{Output, quoted};
 use crate::private_file::PrivateFile;
 use crate::{language, screen};
@@ -28,11 +28,11 @@ use crate::{language, screen};
 /// The most policies of one comparison. The report has a colour for each.
 const MAX_POLICIES: usize = 8;
 
-/// Run a scenario under one or more policies: who is locked, rightly or wrongly, and what loss is prevented.
+/// Run a scenario under one or more policies: what sharing gains over acting alone, and who is harmed.
 ///
 /// The node's engine makes the decisions. Every policy meets the same borrowers and mistakes, and
 /// the same seed gives identical results, regardless of --jobs. On a terminal, the output is a
-/// short answer; otherwise it is every figure, once per policy.
+/// short answer; otherwise it includes every figure, once per policy.
 ///
 /// --out writes a directory with one row per run (rows.csv, rows.parquet), locks at the end of each
 /// day (daily.csv), every lag (lags.csv), the first run's events (events.jsonl) and the inputs
@@ -41,7 +41,7 @@ const MAX_POLICIES: usize = 8;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock sim run frozen-account --policy scenario --policy automatic --html report.html
+  interlock sim run account-takeover --policy automatic --policy reviewed --html report.html
   interlock sim run one-platform-fault --set policy.measure.LOCK.rule.0.issuers=1
   interlock sim run herding --set policy.peer_receipts=ignore --reps 100 --out herding-ignore
   interlock sim run loan-stacking --out evening && interlock sim plot evening")]
@@ -56,9 +56,13 @@ pub(crate) struct SimRun {
     /// may be repeated. List entries are selected by index or name.
     #[arg(long = "set", value_name = "KEY=VALUE")]
     settings: Vec<Setting>,
-    /// Show every figure on a terminal too.
+    /// Show every figure and assumption on a terminal too.
     #[arg(long)]
     all: bool,
+    /// Also vary how often proof stops a loss, how soon lenders notice, and how often they err
+    /// together. Implied by --html if the scenario has `[effects]`.
+    #[arg(long)]
+    sensitivity: bool,
     /// Write a self-contained report that draws the cascade to this new file.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
@@ -93,28 +97,53 @@ impl SimRun {
             fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         }
         let page = self.html.as_deref().map(PrivateFile::create).transpose()?;
-        let bar = progress(u64::from(self.args.reps) * variants.len() as u64, 0, "runs");
+        let scenario = &variants[0].scenario;
+        let (reps, analysis) = (self.args.reps(scenario), self.analysis(scenario));
+        let has_effects = scenario.effects.is_some();
+        let per_seed: u64 = variants.iter().map(|it| analysis.runs_per_seed(&it.scenario)).sum();
+        let bar = progress(u64::from(reps) * per_seed, 0, "runs");
         let results = variants.into_iter().map(|variant| self.simulate(variant, &bar));
         let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<anyhow::Result<_>>()?;
         bar.finish_and_clear();
         let language = self.lang.unwrap_or_else(language::of_environment);
         if let Some(page) = page {
-            let inputs = Inputs { seed: self.args.seed, command: &self.command() };
+            let inputs = Inputs { seed: self.args.seed, command: &self.command(reps) };
             let text = html(&outcomes, inputs, language).map_err(|error| Stopped::from(error).0)?;
             page.file().write_all(text.as_bytes()).context(page.failure())?;
             page.finish()?;
         }
-        if screen::is_for_people() {
-            let mut answer = Answer::of(&outcomes);
-            answer.notes.extend(self.policies.is_empty().then(|| msg!(sim_note_compare)));
-            answer.notes.extend((self.html.is_none() && !self.all).then(|| msg!(sim_note_more)));
-            output.line(laid_out(&answer, language).trim_end())?;
-            self.all.then(|| output.line("")).transpose()?;
+        let shows_all = self.all || !screen::is_for_people();
+        if !output.is_json() && (screen::is_for_people() || has_effects || self.sensitivity) {
+            let mut report = answer(&outcomes);
+            if shows_all {
+                report.assumptions = all_assumptions(&outcomes);
+            }
+            output.line(laid_out(&report, language))?;
+            let hints = [
+                (self.policies.is_empty() && !has_effects).then(|| msg!(sim_note_compare)),
+                (analysis != Analysis::Sensitivity).then(|| msg!(sim_note_sensitivity)),
+                self.html.is_none().then(|| msg!(sim_note_more)),
+            ];
+            let hints: Vec<_> = hints.into_iter().flatten().filter(|_| !shows_all).collect();
+            (shows_all || !hints.is_empty()).then(|| output.line("")).transpose()?;
+            hints.iter().try_for_each(|hint| output.line(paragraph(&hint.text(language))))?;
         }
-        if self.all || !screen::is_for_people() {
+        if shows_all {
             reports.iter().try_for_each(|report| output.result(report))?;
         }
         Ok(Exit::Done)
+    }
+
+    /// The least that the requested output needs.
+    fn analysis(&self, scenario: &Scenario) -> Analysis {
+        let has_effects = scenario.effects.is_some();
+        if self.sensitivity || (has_effects && self.html.is_some()) {
+            Analysis::Sensitivity
+        } else if has_effects || self.html.is_some() || screen::is_for_people() {
+            Analysis::Comparison
+        } else {
+            Analysis::SharingOnly
+        }
     }
 
     /// Reads every input, so that no mistake shows only after some runs.
@@ -126,15 +155,8 @@ impl SimRun {
             ))
             .into());
         }
-        let names_a_policy =
-            |it: &&Setting| it.key == "policy" || it.key.starts_with("later_policy");
-        if let Some(setting) = self.settings.iter().find(names_a_policy)
-            && count > 0
-            && self.policies.iter().all(|it| it != OWN)
-        {
-            let key = &setting.key;
-            let why = format!("--set {key} has no effect, because --policy replaces that policy");
-            return Err(Failure::usage(why).into());
+        if count > 0 && self.policies.iter().all(|it| it != OWN) {
+            Replacement::check_settings(&self.settings)?;
         }
         // An earlier comparison has its results in subdirectories.
         let earlier = self.out.iter().filter(|_| count > 0).flat_map(fs::read_dir).flatten();
@@ -166,11 +188,9 @@ impl SimRun {
     fn simulate(&self, variant: Variant, bar: &ProgressBar) -> anyhow::Result<(Report, Outcome)> {
         let Variant { name, plain, scenario, out } = variant;
         let keys: Vec<&str> = self.settings.iter().map(|setting| setting.key.as_str()).collect();
-        let mut directory = out
-            .as_deref()
-            .map(|path| Directory::create(path, scenario.topic(), &keys))
-            .transpose()?;
-        let RunArgs { seed, reps, .. } = self.args;
+        let mut directory =
+            out.as_deref().map(|path| Directory::create(path, &scenario, &keys)).transpose()?;
+        let (seed, reps) = (self.args.seed, self.args.reps(&scenario));
         let logged = if directory.is_some() { Logged::First } else { Logged::None };
         let runs = Runs { seed, reps, jobs: self.args.jobs(), logged };
         let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
@@ -195,18 +215,22 @@ impl SimRun {
             directory.finish(&keys, &rows)?;
             manifest.write(path)?;
         }
-        let mut report = Report::of(&scenario, seed, reps, &rows);
+        outcome
+            .analyse(self.analysis(&scenario), runs, &|| bar.inc(1))
+            .map_err(|error| Stopped::from(error).0)?;
+        let mut report = Report::of(&scenario, &runs, &rows, &outcome);
         report.policy = name;
         Ok((report, outcome))
     }
 
     /// The command that gives the same results.
-    fn command(&self) -> String {
+    fn command(&self, reps: u32) -> String {
         let option = |name: &str, value: &str| format!(" --{name} {}", quoted(Path::new(value)));
         let policies = self.policies.iter().map(|it| option("policy", it));
         let settings = self.settings.iter().map(|it| option("set", &it.to_string()));
-        let (RunArgs { scenario, seed, reps, .. }, options) =
-            (&self.args, policies.chain(settings).collect::<String>());
+        let sensitivity = self.sensitivity.then(|| " --sensitivity".to_owned());
+        let (RunArgs { scenario, seed, .. }, options) =
+            (&self.args, policies.chain(settings).chain(sensitivity).collect::<String>());
         format!(
             "interlock sim run {}{options} --seed {seed} --reps {reps}",
             quoted(Path::new(scenario))

@@ -25,15 +25,20 @@ pub(super) struct RunArgs {
     /// The seed of the first run; the other seeds are derived from it.
     #[arg(long, default_value_t = 1)]
     pub seed: u64,
-    /// Number of runs.
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
-    pub reps: u32,
+    /// Number of runs. Default: the scenario's `runs`, or 1.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
+    reps: Option<u32>,
     /// Number of threads; does not affect results. Default: one per core.
     #[arg(long, value_name = "N")]
     jobs: Option<NonZeroUsize>,
 }
 
 impl RunArgs {
+    /// How many runs.
+    pub(super) fn reps(&self, scenario: &Scenario) -> u32 {
+        self.reps.unwrap_or(scenario.runs)
+    }
+
     /// How many threads.
     pub(super) fn jobs(&self) -> NonZeroUsize {
         self.jobs.unwrap_or_else(cores)
@@ -90,11 +95,7 @@ impl Source {
 
     /// Reads the scenario, with settings. Files that it names stand beside it; a shipped scenario has
     /// its own, and what it does not have is looked for where the program runs.
-    pub(super) fn read(&self, settings: &[Setting]) -> Result<Scenario, FileError> {
-        self.read_under(None, settings)
-    }
-
-    /// As [`Self::read`], under another policy than the scenario's.
+    /// `policy` replaces the scenario's own.
     pub(super) fn read_under(
         &self,
         policy: Option<&Replacement>,

@@ -3,8 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use interlock_report::gain::FEW_EVENTS;
 use interlock_sim::cascade::output::Row;
-use interlock_sim::cascade::{Estimate, QUANTILES, Scenario, Summary, Topic, columns};
+use interlock_sim::cascade::scenario::Assumption;
+use interlock_sim::cascade::{Column, Estimate, QUANTILES, Runs, Scenario, Summary, row_columns};
+use interlock_sim_report::{COMPARED, Mean, Outcome, PairedRuns};
 use serde::Serialize;
 
 use crate::output::printable;
@@ -25,10 +28,37 @@ pub(super) struct Report {
     seed: u64,
     reps: u32,
     #[serde(skip)]
-    topic: Topic,
-    #[serde(skip)]
-    has_draws: bool,
+    order: Vec<&'static Column>,
     columns: BTreeMap<&'static str, ColumnReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gain: Option<GainReport>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    sensitivity: Vec<VariationReport>,
+}
+
+/// The compared figures by name. One that is not modelled, or that no run has, is null.
+type GainReport = BTreeMap<&'static str, Option<ComparisonReport>>;
+
+#[derive(Debug, Serialize)]
+struct ComparisonReport {
+    alone: MeanReport,
+    sharing: MeanReport,
+    difference: MeanReport,
+}
+
+#[derive(Debug, Serialize)]
+struct MeanReport {
+    value: f64,
+    low: Option<f64>,
+    high: Option<f64>,
+    few_events: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct VariationReport {
+    assumption: &'static str,
+    value: u64,
+    gain: Option<GainReport>,
 }
 
 #[derive(Debug, Serialize)]
@@ -40,6 +70,10 @@ struct ColumnReport {
     /// None where no run has a value.
     mean: Option<EstimateReport>,
     quantiles: BTreeMap<String, EstimateReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    few_events: Option<bool>,
+    #[serde(skip)]
+    is_shown_as_unmodelled: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -57,9 +91,13 @@ impl From<Estimate> for EstimateReport {
 
 impl Report {
     /// What the rows of one scenario say.
-    pub(super) fn of(scenario: &Scenario, seed: u64, reps: u32, rows: &[Row]) -> Self {
-        let topic = scenario.topic();
-        let columns = columns(topic).iter().enumerate().map(|(index, column)| {
+    pub(super) fn of(scenario: &Scenario, runs: &Runs, rows: &[Row], outcome: &Outcome) -> Self {
+        let Runs { seed, reps, .. } = *runs;
+        // Scripts that use neither `[effects]` nor `--sensitivity` get the output of 0.3.0.
+        let is_extended =
+            scenario.effects.is_some() || !outcome.varied.is_empty() || screen::is_for_people();
+        let order = row_columns(scenario);
+        let columns = order.iter().enumerate().map(|(index, column)| {
             let values: Vec<f64> =
                 rows.iter().filter_map(|row| row.values.get(index)?.number()).collect();
             let summary = Summary::of(&values);
@@ -73,6 +111,11 @@ impl Report {
                     .map(|(q, estimate)| (q.to_string(), estimate.into()))
                     .collect(),
                 mean: summary.map(|summary| summary.mean.into()),
+                few_events: outcome
+                    .mean(column.name)
+                    .filter(|_| is_extended)
+                    .map(|it| it.events < FEW_EVENTS),
+                is_shown_as_unmodelled: is_extended && !column.is_modelled(scenario),
             };
             (column.name, report)
         });
@@ -81,17 +124,39 @@ impl Report {
             policy: None,
             seed,
             reps,
-            topic,
-            has_draws: scenario.has_draws(),
             columns: columns.collect(),
+            order,
+            gain: is_extended.then(|| gain(&outcome.stated)),
+            sensitivity: outcome.varied.iter().map(variation).collect(),
         }
     }
+}
 
-    /// Whether a column is shown as not modelled. A terminal does not show a zero for losses that the scenario lacks.
-    fn is_unmodelled(&self, name: &str) -> bool {
-        let is_about_draws = ["draws", "amount_tried", "amount_contained"].contains(&name);
-        is_about_draws && !self.has_draws && screen::is_for_people()
+impl ColumnReport {
+    fn marked(&self, value: f64) -> String {
+        let mark = if self.few_events == Some(true) { " †" } else { "" };
+        format!("{}{mark}", number(value))
     }
+}
+
+fn gain(runs: &PairedRuns) -> GainReport {
+    let comparison = |means: [Mean; 3]| {
+        let [alone, sharing, difference] = means.map(|mean| {
+            let (low, high) = mean.interval.unzip();
+            MeanReport { value: mean.value, low, high, few_events: mean.events < FEW_EVENTS }
+        });
+        ComparisonReport { alone, sharing, difference }
+    };
+    COMPARED.map(|figure| (figure.name(), runs.compare(figure).map(comparison))).into()
+}
+
+fn variation((assumption, runs): &(Assumption, Option<PairedRuns>)) -> VariationReport {
+    let (assumption, value) = match *assumption {
+        Assumption::ProofStopsPpm(value) => ("proof_stops_ppm", value),
+        Assumption::NoticePercent(value) => ("notice_percent", value),
+        Assumption::TogetherPpm(value) => ("together_ppm", value),
+    };
+    VariationReport { assumption, value, gain: runs.as_ref().map(gain) }
 }
 
 impl fmt::Display for Report {
@@ -99,7 +164,7 @@ impl fmt::Display for Report {
         let runs = if self.reps == 1 { "1 run".to_owned() } else { format!("{} runs", self.reps) };
         let policy = self.policy.as_ref().map(|it| format!(" under {}", printable(it)));
         writeln!(f, "{}{}: {runs}, seed {}", self.scenario, policy.unwrap_or_default(), self.seed)?;
-        let columns = columns(self.topic).iter().filter_map(|column| {
+        let columns = self.order.iter().filter_map(|column| {
             let report = self.columns.get(column.name)?;
             Some((column.name, report))
         });
@@ -108,8 +173,8 @@ impl fmt::Display for Report {
                 Table::new(&["column", "value", "unit", "what it says"]).right(&["value"]);
             for (name, report) in columns {
                 let value = match &report.mean {
-                    _ if self.is_unmodelled(name) => NOT_MODELLED.to_owned(),
-                    Some(mean) => number(mean.value),
+                    _ if report.is_shown_as_unmodelled => NOT_MODELLED.to_owned(),
+                    Some(mean) => report.marked(mean.value),
                     None => NO_VALUE.to_owned(),
                 };
                 let cells = [name, &value, report.unit, &description(report.about)];
@@ -125,13 +190,13 @@ impl fmt::Display for Report {
             let mut quantiles = report.quantiles.values();
             let found = (&report.mean, quantiles.next(), quantiles.next(), quantiles.next());
             match found {
-                _ if self.is_unmodelled(name) => {
+                _ if report.is_shown_as_unmodelled => {
                     cells.push(NOT_MODELLED.to_owned());
                     cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 5));
                 }
                 (Some(mean), Some(least), Some(median), Some(most)) => {
                     for estimate in [mean, median] {
-                        cells.extend([number(estimate.value), interval(estimate)]);
+                        cells.extend([report.marked(estimate.value), interval(estimate)]);
                     }
                     cells.extend([least, most].map(|estimate| number(estimate.value)));
                 }

@@ -1,25 +1,30 @@
 //! `interlock sim sweep`: a scenario over a grid of settings.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{BufReader, Write as _};
+use std::fs::{self, OpenOptions};
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
-use interlock_sim::cascade::output::{Row, read_rows, write_header, write_rows};
+use interlock_sim::cascade::output::{Row, read_rows, write_rows};
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::sweep::Axis;
-use interlock_sim::cascade::{Logged, Point, Runs, SweepError, Topic, best, points, run_sweep};
+use interlock_sim::cascade::{
+    Column, Logged, Point, Runs, Scenario, SweepError, Topic, all_columns, best, columns, points,
+    row_columns, run_sweep,
+};
 use serde::Serialize;
 
-use super::columns::{chosen, column_name, contained, wrongful};
-use super::directory::{ROWS, begin_rows, parquet};
+use super::columns::{TradeOff, column_name, includes, require};
+use super::directory::{ROWS, begin_rows, check_unused, parquet};
 use super::manifest::{Make, Manifest};
+use super::policy::{OWN, Replacement};
 use super::run::{Stopped, progress};
 use super::source::{RunArgs, Source};
 use super::summary::number;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
+use crate::screen;
 use crate::table::Table;
 
 /// Run a scenario at every point of a grid of settings.
@@ -38,6 +43,10 @@ Example:
 pub(crate) struct Sweep {
     #[command(flatten)]
     args: RunArgs,
+    /// The policy that the settings change: a sample (`interlock policy show`), a file, or
+    /// "scenario" for the scenario's own.
+    #[arg(long, value_name = "NAME|FILE", default_value = OWN)]
+    policy: String,
     /// A key and its values; may be repeated.
     #[arg(long = "set", value_name = "KEY=VALUES", required = true)]
     settings: Vec<Setting>,
@@ -47,12 +56,13 @@ pub(crate) struct Sweep {
     /// Show the Pareto-optimal points.
     #[arg(long)]
     frontier: bool,
-    /// The benefit column, whose mean is maximised. Default: `contained`, or `ring_prevented` in
-    /// scenarios with loan applications.
+    /// The benefit, whose mean is maximised: any figure in docs/reference/figures.md. Default: the
+    /// share of losses prevented.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// The cost column, whose mean is minimised. Default: `wrongful_lock_days`, or `honest_asked`
-    /// in scenarios with loan applications.
+    /// The cost, whose mean is minimised. Default: `honest_refused` if honest people apply, else
+    /// `wrongful_measures`. Without `[effects]`, the latter is `wrongful_lock_days`, and
+    /// `[[applicants]]` use `honest_asked`.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }
@@ -72,21 +82,36 @@ struct PointReport<'a> {
 impl Sweep {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let source = Source::find(&self.args.scenario)?;
-        let plain = source.read(&[])?;
-        let axes: Result<Vec<Axis>, _> = self.settings.iter().map(Axis::of).collect();
-        let axes = axes.map_err(|error| Failure::usage(format!("--set {error}")))?;
-        let grid = Axis::points(&axes).map_err(|error| Failure::usage(format!("--set {error}")))?;
-        // A mistake at the last point is told before the first is run.
-        for point in &grid {
-            source.read(point)?;
+        let policy = Replacement::find(&self.policy)?;
+        if policy.is_some() {
+            Replacement::check_settings(&self.settings)?;
         }
-        let topic = plain.topic();
-        let contained = chosen(self.contained.as_deref(), topic, contained)?;
-        let wrongful = chosen(self.wrongful.as_deref(), topic, wrongful)?;
-        let keys: Vec<&str> = axes.iter().map(|axis| axis.key.as_str()).collect();
-        let RunArgs { seed, reps, .. } = self.args;
-        let make = Make::of(&plain, &self.settings, seed, reps);
-        let mut rows = begin(&self.out, make, topic, &keys)?;
+        let read = |point: &[Setting]| source.read_under(policy.as_ref(), point);
+        let plain = read(&[])?;
+        let grid = self.grid()?;
+        let first = read(&grid[0])?;
+        let mut modelled: Vec<&Column> = Vec::new();
+        // This also reports a mistake at the last point before the first is run.
+        for point in &grid {
+            let scenario = read(point)?;
+            for column in all_columns(first.topic()) {
+                if column.is_modelled(&scenario) && !modelled.contains(&column) {
+                    modelled.push(column);
+                }
+            }
+        }
+        let keys: Vec<&str> = self.settings.iter().map(|it| it.key.as_str()).collect();
+        let (seed, reps) = (self.args.seed, self.args.reps(&first));
+        let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
+        let mut rows = earlier_rows(&self.out, &manifest.make)?;
+        let default = TradeOff::of(&first, &modelled);
+        self.check_modelled(first.topic(), &modelled)?;
+        let (weighed, columns) = self.figures(&first, &default, rows.first())?;
+        if rows.is_empty() {
+            begin_rows(&self.out, &columns, &keys)?.flush()?;
+            manifest.trade_off = (default != TradeOff::basic(first.topic())).then_some(default);
+            manifest.write(&self.out)?;
+        }
         let total = grid.len() * reps as usize;
         let path = self.out.join(ROWS);
         let mut file = OpenOptions::new()
@@ -96,31 +121,80 @@ impl Sweep {
         let bar = progress(total as u64, rows.len() as u64, "runs");
         let runs = Runs { seed, reps, jobs: self.args.jobs(), logged: Logged::None };
         let done = rows.len();
-        run_sweep(
-            &grid,
-            &runs,
-            done,
-            |point| source.read(point),
-            |row| {
-                let mut line = Vec::new();
-                write_rows(std::slice::from_ref(&row), &mut line).map_err(anyhow::Error::from)?;
-                file.write_all(&line).map_err(anyhow::Error::from)?;
-                rows.push(row);
-                bar.inc(1);
-                Ok::<_, Stopped>(())
-            },
-        )
+        run_sweep(&grid, &columns, &runs, done, read, |row| {
+            let mut line = Vec::new();
+            write_rows(std::slice::from_ref(&row), &mut line).map_err(anyhow::Error::from)?;
+            file.write_all(&line).map_err(anyhow::Error::from)?;
+            rows.push(row);
+            bar.inc(1);
+            Ok::<_, Stopped>(())
+        })
         .map_err(|Stopped(error)| error)?;
         bar.finish_and_clear();
         parquet(&self.out, &keys, &rows)?;
-        self.report(output, &points(&rows), (contained, wrongful))
+        self.report(output, &points(&rows), &weighed)
+    }
+
+    /// Every combination of the settings' values; there is at least one.
+    fn grid(&self) -> Result<Vec<Vec<Setting>>, Failure> {
+        if self.settings.iter().any(|it| it.key == "runs") {
+            return Err(Failure::usage("--set runs: all points have the same runs, so use --reps"));
+        }
+        let axes: Result<Vec<Axis>, _> = self.settings.iter().map(Axis::of).collect();
+        axes.and_then(|axes| Axis::points(&axes))
+            .map_err(|error| Failure::usage(format!("--set {error}")))
+    }
+
+    /// Refuses to weigh a figure that no point models. Basic columns are always accepted.
+    fn check_modelled(&self, topic: Topic, modelled: &[&Column]) -> Result<(), Failure> {
+        let basic: Vec<_> = columns(topic).iter().collect();
+        for name in self.contained.iter().chain(&self.wrongful) {
+            if !includes(&basic, name) {
+                require(modelled, name)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The figures to weigh, and the columns to write. A resumed sweep keeps those of its `earlier` rows.
+    fn figures(
+        &self,
+        scenario: &Scenario,
+        default: &TradeOff,
+        earlier: Option<&Row>,
+    ) -> Result<(TradeOff, Vec<&'static Column>), Failure> {
+        let chosen =
+            |it: &TradeOff| it.overridden(self.contained.as_deref(), self.wrongful.as_deref());
+        let weighed = chosen(default);
+        let Some(Row { columns, .. }) = earlier else {
+            let mut columns = row_columns(scenario);
+            if weighed.check(&columns).and(default.check(&columns)).is_err() {
+                columns = all_columns(scenario.topic()).collect();
+            }
+            return Ok((weighed, columns));
+        };
+        if weighed.check(columns).is_ok() {
+            return Ok((weighed, columns.clone()));
+        }
+        let lacking = format!(
+            "{} has only the basic columns; to weigh {} against {}, use a new --out",
+            self.out.display(),
+            weighed.contained,
+            weighed.wrongful
+        );
+        let basic = chosen(&TradeOff::basic(scenario.topic()));
+        if basic.check(columns).is_err() {
+            return Err(Failure::usage(lacking));
+        }
+        say(&format!("interlock: {lacking}"));
+        Ok((basic, columns.clone()))
     }
 
     fn report(
         &self,
         output: &mut Output,
         points: &[Point],
-        (contained, wrongful): (&str, &str),
+        TradeOff { contained, wrongful }: &TradeOff,
     ) -> anyhow::Result<Exit> {
         let best = best(points, contained, wrongful);
         let mean = |point: &Point, name: &str| Some(point.summary(name)?.mean.value);
@@ -158,6 +232,9 @@ impl Sweep {
             output
                 .line(format!("(contained: {contained}, wrongful: {wrongful}; means over runs)"))?;
         }
+        if self.frontier && screen::is_for_people() {
+            other_costs(points, &best).map(|note| output.line(note)).transpose()?;
+        }
         Ok(Exit::Done)
     }
 }
@@ -171,29 +248,34 @@ impl From<SweepError> for Stopped {
     }
 }
 
-/// Begins the directory of a sweep, or gives the rows that it has already.
-fn begin(out: &Path, make: Make, topic: Topic, keys: &[&str]) -> anyhow::Result<Vec<Row>> {
-    let path = out.join(ROWS);
-    if let Some(earlier) = Manifest::read(out)? {
-        if earlier.make != make {
-            return Err(Failure::bad_input(format!(
-                "{}: expected results of the same scenario, settings, seed and runs, to go on with",
-                out.display()
-            ))
-            .into());
-        }
-        let text = fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
-        // A row that was being written when the sweep was stopped is written again.
-        let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
-        let file = OpenOptions::new().write(true).open(&path)?;
-        file.set_len(whole as u64)?;
-        if whole == 0 {
-            write_header(topic, keys, OpenOptions::new().append(true).open(&path)?)?;
-        }
-        let rows = read_rows(BufReader::new(File::open(&path)?));
-        return rows.with_context(|| format!("{}: cannot go on", path.display()));
+/// The rows of an interrupted sweep with the same inputs, if the directory has one.
+fn earlier_rows(out: &Path, make: &Make) -> anyhow::Result<Vec<Row>> {
+    let Some(earlier) = Manifest::read(out)? else {
+        check_unused(out)?;
+        return Ok(Vec::new());
+    };
+    if earlier.make != *make {
+        return Err(Failure::bad_input(format!(
+            "{}: expected results of the same scenario, settings, seed and runs, to go on with",
+            out.display()
+        ))
+        .into());
     }
-    begin_rows(out, topic, keys)?.flush()?;
-    Manifest::here(make).write(out)?;
-    Ok(Vec::new())
+    let path = out.join(ROWS);
+    let text = fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
+    // A row that was being written when the sweep was stopped is written again.
+    let Some(end) = text.iter().rposition(|byte| *byte == b'\n') else { return Ok(Vec::new()) };
+    OpenOptions::new().write(true).open(&path)?.set_len(end as u64 + 1)?;
+    read_rows(&text[..=end]).with_context(|| format!("{}: cannot go on", path.display()))
+}
+
+/// Says if a point that is ruled out does less of another kind of harm than all that are `kept`.
+fn other_costs(points: &[Point], kept: &[usize]) -> Option<String> {
+    let costs = ["honest_refused", "wrongful_measures", "good_troubled"];
+    let mean = |index: usize, cost: &str| Some(points[index].summary(cost)?.mean.value);
+    let cost = costs.into_iter().find(|cost| {
+        let harms_fewer = |index| kept.iter().all(|it| mean(index, cost) < mean(*it, cost));
+        !kept.is_empty() && (0..points.len()).any(harms_fewer)
+    })?;
+    Some(format!("A point that is ruled out does less harm by --wrongful {cost}."))
 }

@@ -9,8 +9,8 @@ use interlock_record::Time;
 use interlock_sim::cascade::{Line, Play, Scenario};
 use interlock_sim_report::story::{event, measures, moment};
 
-use super::super::answer::paragraph;
 use super::stage::Stage;
+use crate::gain::paragraph;
 use crate::output::Output;
 use crate::table::padded;
 use crate::{language, screen};

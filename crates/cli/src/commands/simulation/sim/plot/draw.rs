@@ -12,8 +12,9 @@ use interlock_sim::plot::{PlotError, frontier, lags, locks_over_time, money_lent
 use serde::Serialize;
 
 use super::Plot;
-use crate::commands::simulation::sim::columns::{chosen, contained, wrongful};
+use crate::commands::simulation::sim::columns::{TradeOff, require};
 use crate::commands::simulation::sim::directory::{DAILY, LAGS, LENT, ROWS};
+use crate::commands::simulation::sim::manifest::Manifest;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
@@ -69,23 +70,26 @@ impl Plot {
             self.picture("money-lent.svg", money_lent(&text, &points), &mut drawn)?;
         }
         if points.len() > 1 {
-            self.sweep(&points, &mut drawn)?;
+            self.sweep(rows[0].topic, &points, &mut drawn)?;
         }
         output.result(&drawn)?;
         Ok(Exit::Done)
     }
 
-    fn sweep(&self, points: &[Point], drawn: &mut Drawn) -> anyhow::Result<()> {
-        let topic = points.first().map_or(Topic::Locks, |point| point.topic);
-        let shown = |topic| match topic {
+    fn sweep(&self, topic: Topic, points: &[Point], drawn: &mut Drawn) -> anyhow::Result<()> {
+        let columns = &points[0].columns;
+        let column = self.column.as_deref().unwrap_or(match topic {
             Topic::Locks => "wrongful_share_mean",
             Topic::Loans => "honest_asked",
-        };
-        let column = chosen(self.column.as_deref(), topic, shown)?;
+        });
+        require(columns, column)?;
         self.picture("phase.svg", phase(points, column), drawn)?;
-        let contained = chosen(self.contained.as_deref(), topic, contained)?;
-        let wrongful = chosen(self.wrongful.as_deref(), topic, wrongful)?;
-        let svg = frontier(points, contained, wrongful);
+        let default = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
+        let weighed = default
+            .unwrap_or_else(|| TradeOff::basic(topic))
+            .overridden(self.contained.as_deref(), self.wrongful.as_deref());
+        weighed.check(columns)?;
+        let svg = frontier(points, &weighed.contained, &weighed.wrongful);
         self.picture("frontier.svg", svg, drawn)
     }
 

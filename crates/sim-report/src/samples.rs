@@ -1,0 +1,123 @@
+//! The values of figures in each run, and their means.
+
+use std::collections::BTreeMap;
+
+use interlock_report::gain::Figure;
+use interlock_sim::cascade::{Column, Run, RunError, Runs, Scenario, Summary, column};
+
+/// The figures that are compared between acting alone and sharing.
+pub const COMPARED: [Figure; 6] = [
+    Figure::LossPrevented,
+    Figure::BadWarned,
+    Figure::GoodTroubled,
+    Figure::GoodQuestioned,
+    Figure::WrongfulMeasures,
+    Figure::InducedDefaults,
+];
+
+/// A figure's mean over the runs that have it.
+#[derive(Debug, Clone, Copy)]
+pub struct Mean {
+    pub(crate) column: &'static Column,
+    /// The mean.
+    pub value: f64,
+    /// Its 95% confidence interval, or `None` for a single run.
+    pub interval: Option<(f64, f64)>,
+    /// The events behind it, in all runs together.
+    pub events: u64,
+}
+
+/// Runs with the same seeds, in which lenders act alone and share.
+#[derive(Debug, Default)]
+pub struct PairedRuns {
+    pub(crate) alone: Samples,
+    pub(crate) sharing: Samples,
+}
+
+/// The series of each column, by name.
+#[derive(Debug, Default)]
+pub(crate) struct Samples(BTreeMap<&'static str, Series>);
+
+#[derive(Debug, Default)]
+struct Series {
+    values: Vec<Option<f64>>,
+    events: u64,
+}
+
+impl PairedRuns {
+    /// A figure alone, with sharing, and as their difference run by run. It is `None` if the figure is
+    /// not modelled or no run has it.
+    pub fn compare(&self, figure: Figure) -> Option<[Mean; 3]> {
+        let name = figure.name();
+        let (alone, sharing) = (self.alone.mean(name)?, self.sharing.mean(name)?);
+        let pairs = self.alone.values(name).zip(self.sharing.values(name));
+        let differences = pairs.map(|(alone, sharing)| Some(sharing? - alone?));
+        // A difference of counts rests only on the cases that differ.
+        let events = if sharing.is_percent() {
+            sharing.events
+        } else {
+            sharing.events.abs_diff(alone.events)
+        };
+        Some([alone, sharing, Mean::of(name, differences, events)?])
+    }
+}
+
+impl Samples {
+    /// Runs a scenario, and keeps the [`COMPARED`] figures.
+    pub(crate) fn simulate(
+        scenario: &Scenario,
+        runs: &Runs,
+        after_run: &dyn Fn(),
+    ) -> Result<Self, RunError> {
+        let mut samples = Self::default();
+        runs.run(scenario, |run| {
+            samples.add(COMPARED.map(|it| named(it.name())), scenario, &run);
+            after_run();
+            Ok::<_, RunError>(())
+        })?;
+        Ok(samples)
+    }
+
+    /// Adds a run's values of those columns that the scenario models.
+    pub(crate) fn add(
+        &mut self,
+        columns: impl IntoIterator<Item = &'static Column>,
+        scenario: &Scenario,
+        run: &Run,
+    ) {
+        for column in columns.into_iter().filter(|it| it.is_modelled(scenario)) {
+            let series = self.0.entry(column.name).or_default();
+            series.values.push(column.of(&run.tally, scenario).number());
+            series.events = series.events.saturating_add(column.events(&run.tally, scenario));
+        }
+    }
+
+    /// A column's value in each run.
+    pub(crate) fn values(&self, name: &str) -> impl Iterator<Item = Option<f64>> {
+        self.series(name).into_iter().flat_map(|it| &it.values).copied()
+    }
+
+    pub(crate) fn mean(&self, name: &str) -> Option<Mean> {
+        Mean::of(name, self.values(name), self.series(name)?.events)
+    }
+
+    pub(crate) fn is_modelled(&self, name: &str) -> bool {
+        self.series(name).is_some()
+    }
+
+    fn series(&self, name: &str) -> Option<&Series> {
+        self.0.get(named(name).name)
+    }
+}
+
+impl Mean {
+    fn of(name: &str, values: impl Iterator<Item = Option<f64>>, events: u64) -> Option<Self> {
+        let Summary { runs, mean, .. } = Summary::of(&values.flatten().collect::<Vec<_>>())?;
+        let interval = (runs > 1).then_some((mean.low, mean.high));
+        Some(Self { column: named(name), value: mean.value, interval, events })
+    }
+}
+
+fn named(name: &str) -> &'static Column {
+    column(name).expect("reports name only columns of the simulator's list")
+}

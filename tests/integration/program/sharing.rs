@@ -1,0 +1,220 @@
+//! Acting alone beside sharing in `interlock sim run`, and the figures that `sim sweep` weighs.
+
+use std::fs;
+
+use interlock_sim::cascade::{Topic, all_columns};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::program::terminal::{terminal, typing};
+use crate::program::{ProgramExit, command};
+
+/// Each borrower has two lenders. One freezes the account after a day, and the draw follows a day later.
+const SCENARIO: &str = r#"version = 1
+name = "small"
+horizon = "9d"
+policy = "policy.toml"
+runs = 3
+effects = { proof_stops_ppm = 1_000_000, reduced_ppm = 0 }
+platforms = { count = 2 }
+borrowers = { count = 10, lenders = [{ count = 2, weight = 1 }] }
+delays = { reopen = "60h" }
+[[cause]]
+name = "theft"
+share_ppm = 1_000_000
+onset = "0d"
+seers = "one-lender"
+noticed = "1d"
+reason = "OTHER"
+stages = [{ severity = "HIGH", applied = "FREEZE", deserves = "FREEZE" }]
+draws = { at = "lenders", count = 1, within = "2d", amount = 100 }
+"#;
+
+const POLICY: &str = r#"version = 1
+[reason.OTHER]
+points = { LOW = 10, MEDIUM = 20, HIGH = 30, CRITICAL = 40 }
+max_life = "30d"
+ceiling = "LOCK"
+[[measure.REVIEW.rule]]
+points = 10
+"#;
+
+/// Two policies, of which the first refuses 43 honest applicants and the second 3.
+const REFUSALS: &str = "sweep collective-lock-loans --frontier --out sweep \
+    --set policy.measure.REDUCE_LIMIT.rule.0.points=1,500 \
+    --set policy.measure.REDUCE_LIMIT.rule.0.issuers=1";
+
+/// A working directory with `small.toml`.
+struct Workspace(TempDir);
+
+impl Workspace {
+    fn new() -> Self {
+        let workspace = Self(tempfile::tempdir().expect("a temporary directory"));
+        workspace.write("small.toml", SCENARIO);
+        workspace.write("policy.toml", POLICY);
+        workspace
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        fs::write(self.0.path().join(name), text).expect("the directory is writable");
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.0.path().join(name)).expect("it was written")
+    }
+
+    fn sim(&self, line: &str) -> ProgramExit {
+        let output = command(&words(line)).current_dir(self.0.path()).output();
+        output.expect("the program starts").into()
+    }
+
+    fn json(&self, line: &str) -> Vec<Value> {
+        let ended = self.sim(&format!("{line} -o json"));
+        ended.ended(0).lines().map(|it| serde_json::from_str(it).expect("JSON")).collect()
+    }
+
+    fn on_terminal(&self, line: &str) -> String {
+        let mut command = terminal(&words(line));
+        command.current_dir(self.0.path());
+        one_line(typing(command, "").ended(0))
+    }
+}
+
+fn words(line: &str) -> Vec<&str> {
+    ["sim"].into_iter().chain(line.split_whitespace()).collect()
+}
+
+fn one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn assert_contains(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "expected {part:?} in {text}");
+    }
+}
+
+fn certain(value: f64) -> Value {
+    json!({"value": value, "low": value, "high": value, "few_events": false})
+}
+
+#[test]
+fn the_gain_moves_with_the_assumptions_that_are_modelled() {
+    let report = Workspace::new().json("run small.toml --sensitivity").remove(0);
+    let loss = &report["gain"]["loss_prevented"];
+    assert_eq!((&report["reps"], &loss["sharing"]), (&json!(3), &certain(100.0)));
+    let mean = |figure: &Value| figure["value"].as_f64().expect("a number");
+    let (alone, difference) = (mean(&loss["alone"]), mean(&loss["difference"]));
+    assert!((20.0..80.0).contains(&alone) && (alone + difference - 100.0).abs() < 1e-9, "{loss}");
+    assert_eq!(report["gain"]["induced_defaults"], Value::Null);
+    let varied = |index: usize| &report["sensitivity"][index]["gain"]["loss_prevented"];
+    // Weaker proof affects only the lender that did not notice. After four days, both are too late.
+    assert!(varied(0)["alone"] == loss["alone"] && mean(&varied(0)["sharing"]) < 100.0);
+    assert_eq!((varied(3), &varied(4)["sharing"]), (loss, &certain(0.0)));
+    let together = json!({"assumption": "together_ppm", "value": 0, "gain": null});
+    assert_eq!(report["sensitivity"][5], together);
+}
+
+#[test]
+fn a_difference_is_taken_run_by_run() {
+    let report =
+        Workspace::new().json("run small.toml --set effects.proof_stops_ppm=0 --reps 9").remove(0);
+    let loss = &report["gain"]["loss_prevented"];
+    assert_ne!(loss["alone"]["low"], loss["alone"]["high"]);
+    assert_eq!(loss["difference"], certain(0.0));
+    // Both counts are large, but few cases differ.
+    let report = Workspace::new().json("run small.toml --set cause.0.seers=lenders").remove(0);
+    let warned = &report["gain"]["bad_warned"];
+    assert_eq!(
+        (&warned["alone"], &warned["difference"]["few_events"]),
+        (&certain(10.0), &json!(true))
+    );
+}
+
+#[test]
+fn the_report_marks_few_events_and_lists_exact_assumptions() {
+    let workspace = Workspace::new();
+    let piped = workspace.sim("run small.toml --reps 1 --lang en --html page.html");
+    let expected = [
+        "This is a single run",
+        "100.0% † by sharing",
+        "Loss prevented, with one assumption changed",
+        "stops 100% of the bad draws",
+        "The severity is HIGH",
+        "after 200 ms",
+        "after 60 hours",
+    ];
+    assert_contains(&workspace.read("page.html"), &expected);
+    let text = one_line(piped.ended(0));
+    assert_contains(&text, &expected);
+    assert_contains(&text, &["loss_prevented 100 †", "induced_defaults not modelled"]);
+}
+
+#[test]
+fn a_scenario_without_effects_states_its_simplifications_only_on_a_terminal() {
+    let workspace = Workspace::new();
+    let frozen = "run frozen-account --set borrowers.count=50";
+    let expected = ["Acting alone", "Only FREEZE or more stops a draw", "has no account"];
+    assert_contains(&workspace.on_terminal(frozen), &expected);
+    let arrears = workspace.on_terminal("run overdue-forgotten --set borrowers.count=50");
+    assert_contains(&arrears, &["reported once", "Nobody causes a loss"]);
+    assert!(workspace.sim(frozen).ended(0).starts_with("frozen-account: 1 run"));
+    let json = workspace.json(frozen)[0].to_string();
+    assert!(!json.contains("few_events") && !json.contains("loss_prevented"), "{json}");
+}
+
+#[test]
+fn a_sweep_weighs_refusals_where_honest_people_apply() {
+    let workspace = Workspace::new();
+    let points = workspace.json(REFUSALS);
+    let costs: Vec<_> = points.iter().map(|it| json!([it["wrongful"], it["best"]])).collect();
+    assert_eq!(costs, [json!([43.0, true]), json!([3.0, true])]);
+    workspace.sim("plot sweep").ended(0);
+    assert_contains(&workspace.read("sweep/frontier.svg"), &["honest_refused"]);
+    let by_days = workspace.on_terminal(&format!("{REFUSALS} --wrongful wrongful_lock_days"));
+    assert_contains(&by_days, &["does less harm by --wrongful honest_refused"]);
+
+    // Version 0.3.0 wrote only the basic columns, and was interrupted after one row.
+    let rows = workspace.read("sweep/rows.csv");
+    let basic = rows.split(',').position(|it| it == "loss_prevented").expect("it has the column");
+    let cut = |line: &str| line.split(',').take(basic).collect::<Vec<_>>().join(",") + "\n";
+    let lines: Vec<_> = rows.lines().map(cut).collect();
+    workspace.write("sweep/rows.csv", &lines[..2].concat());
+    let resumed = workspace.sim(REFUSALS);
+    assert_contains(&resumed.stdout, &["wrongful: wrongful_lock_days"]);
+    assert_contains(&resumed.stderr, &["against honest_refused, use a new --out"]);
+    assert_eq!(workspace.read("sweep/rows.csv"), lines.concat());
+    workspace.sim(&format!("{REFUSALS} --wrongful good_troubled")).failed(2, "use a new --out");
+}
+
+#[test]
+fn a_sweep_takes_a_policy_and_any_modelled_figure() {
+    let workspace = Workspace::new();
+    let sweep = |more: &str| format!("sweep small.toml --set borrowers.count=10 {more}");
+    let own = workspace.json(&sweep("--out own")).remove(0);
+    let found = json!([own["runs"], own["contained"], own["wrongful_column"]]);
+    assert_eq!(found, json!([3, 100.0, "wrongful_measures"]));
+    assert_eq!(workspace.json(&sweep("--out own --contained bad_warned"))[0]["contained"], 10.0);
+    workspace.write("lax.toml", &POLICY.replace("points = 10", "points = 90"));
+    assert_ne!(workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"], 100.0);
+    workspace.write("rows.csv", "somebody else's");
+    for (more, code, expected) in [
+        ("--out own --policy lax.toml", 3, "expected results of the same"),
+        ("--out new --policy lax.toml --set policy=policy.toml", 2, "has no effect"),
+        ("--out new --wrongful induced_defaults", 2, "no such column"),
+        ("--out new --set runs=1,2", 2, "use --reps"),
+        ("--out .", 3, "without results"),
+    ] {
+        workspace.sim(&sweep(more)).failed(code, expected);
+    }
+    let basic = "sweep frozen-account --set borrowers.count=9 --out basic --wrongful spread_p50";
+    assert_eq!(workspace.json(basic)[0]["wrongful_column"], "spread_p50");
+}
+
+#[test]
+fn no_two_figures_have_the_same_name() {
+    let mut names = std::collections::BTreeSet::new();
+    for column in all_columns(Topic::Locks) {
+        assert!(names.insert(column.name), "{column:?}");
+    }
+}

@@ -9,7 +9,7 @@ use crate::Outcome;
 use crate::assumptions::main_assumptions;
 use crate::figure::number;
 use crate::story::span;
-use crate::tables::{comparison, details, most_severe, sensitivity};
+use crate::tables::{comparison, details, money, most_severe, sensitivity};
 
 /// The report on these outcomes of one scenario, with only its main assumptions.
 ///
@@ -24,7 +24,7 @@ pub fn answer(outcomes: &[Outcome]) -> Report {
         warnings: (first.runs == 1).then(|| msg!(sim_one_run)).into_iter().collect(),
         answer: [introduction(first)].into_iter().chain(outcomes.iter().map(result)).collect(),
         comparison: comparison(outcomes),
-        details: varied.chain([details(outcomes)]).collect(),
+        details: money(outcomes).into_iter().chain(varied).chain([details(outcomes)]).collect(),
         assumptions: main_assumptions(outcomes),
     }
 }
@@ -96,7 +96,7 @@ fn result(outcome: &Outcome) -> Message {
 
 /// The loss prevented alone and with sharing, and how sure the difference is.
 fn loss(outcome: &Outcome) -> Option<Message> {
-    let [alone, sharing, gain] = outcome.stated.compare(Figure::LossPrevented)?;
+    let [alone, sharing, gain] = outcome.stated.compare(Figure::LossPrevented.name())?;
     let [alone, sharing] = [alone, sharing]
         .map(|it| marked(Message::verbatim(format!("{:.1}%", it.value)), it.events));
     let difference = gain.interval.map(|(low, high)| {

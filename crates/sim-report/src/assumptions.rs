@@ -22,8 +22,7 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     let scenario = &outcomes[0].scenario;
     let mut all = main_assumptions(outcomes);
     all.extend(match &scenario.borrowers.lenders {
-        // The lenders of a borrower who applies are those that it asks.
-        _ if scenario.causes.iter().all(|it| it.applies.is_some()) => None,
+        _ if scenario.causes.is_empty() => None,
         Lenders::Drawn(counts) => Some(sentences([
             Some(msg!(sim_assumed_lenders, lenders = weighted(counts))),
             weights(counts),
@@ -65,6 +64,7 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         main.extend(scenario.has_draws().then(|| msg!(sim_assumed_only_freeze)));
         main.extend(scenario.has_applications().then(|| msg!(sim_assumed_offers, paid)));
     }
+    main.extend(scenario.has_applications().then(|| msg!(sim_assumed_no_scoring)));
     if causes(scenario).filter_map(|it| it.draws).any(|it| it.at == DrawsAt::Platforms) {
         main.push(msg!(sim_assumed_draws_anywhere));
     }

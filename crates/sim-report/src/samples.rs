@@ -15,6 +15,10 @@ pub const COMPARED: [Figure; 6] = [
     Figure::InducedDefaults,
 ];
 
+// The columns that give the gain and its cost in money.
+pub(crate) const AMOUNT_PREVENTED: &str = "amount_prevented";
+pub(crate) const INDUCED_AMOUNT: &str = "induced_amount";
+
 /// A figure's mean over the runs that have it.
 #[derive(Debug, Clone, Copy)]
 pub struct Mean {
@@ -47,13 +51,12 @@ struct Series {
 impl PairedRuns {
     /// A figure alone, with sharing, and as their difference run by run. It is `None` if the figure is
     /// not modelled or no run has it.
-    pub fn compare(&self, figure: Figure) -> Option<[Mean; 3]> {
-        let name = figure.name();
+    pub fn compare(&self, name: &str) -> Option<[Mean; 3]> {
         let (alone, sharing) = (self.alone.mean(name)?, self.sharing.mean(name)?);
         let pairs = self.alone.values(name).zip(self.sharing.values(name));
         let differences = pairs.map(|(alone, sharing)| Some(sharing? - alone?));
-        // A difference of counts rests only on the cases that differ.
-        let events = if sharing.is_percent() {
+        // Losses rest on everybody with money at risk, and other differences on the cases that differ.
+        let events = if sharing.is_percent() || name == AMOUNT_PREVENTED {
             sharing.events
         } else {
             sharing.events.abs_diff(alone.events)
@@ -63,7 +66,7 @@ impl PairedRuns {
 }
 
 impl Samples {
-    /// Runs a scenario, and keeps the [`COMPARED`] figures.
+    /// Runs a scenario, and keeps the [`COMPARED`] figures and the amounts.
     pub(crate) fn simulate(
         scenario: &Scenario,
         runs: &Runs,
@@ -71,7 +74,9 @@ impl Samples {
     ) -> Result<Self, RunError> {
         let mut samples = Self::default();
         runs.run(scenario, |run| {
-            samples.add(COMPARED.map(|it| named(it.name())), scenario, &run);
+            let names =
+                COMPARED.into_iter().map(Figure::name).chain([AMOUNT_PREVENTED, INDUCED_AMOUNT]);
+            samples.add(names.map(named), scenario, &run);
             after_run();
             Ok::<_, RunError>(())
         })?;

@@ -8,18 +8,29 @@ use interlock_sim::cascade::scenario::Assumption;
 
 use crate::answer::joined;
 use crate::assumptions::percent;
-use crate::samples::Samples;
+use crate::samples::{AMOUNT_PREVENTED, INDUCED_AMOUNT, Samples};
 use crate::{COMPARED, Mean, Outcome, PairedRuns};
 
 pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
     let rows = |outcome: &Outcome| {
-        COMPARED.map(|figure| (figure.label(), cells(&outcome.stated, figure))).into()
+        COMPARED.map(|figure| (figure.label(), cells(&outcome.stated, figure.name()))).into()
     };
     let runs = outcomes[0].runs;
     let mut notes = vec![msg!(gain_note_terms), msg!(sim_note_counts)];
     notes.extend((runs > 1).then(|| msg!(sim_note_runs, runs)));
     notes.push(msg!(gain_note_few_events, events = FEW_EVENTS));
     Table { notes, ..by_policy(msg!(gain_comparison), outcomes, rows) }
+}
+
+/// The losses that measures prevent beside those that they cause, if the latter are modelled.
+pub(crate) fn money(outcomes: &[Outcome]) -> Option<Table> {
+    let rows = |outcome: &Outcome| {
+        vec![
+            (Figure::LossPrevented.label(), cells(&outcome.stated, AMOUNT_PREVENTED)),
+            (msg!(sim_induced_amount), cells(&outcome.stated, INDUCED_AMOUNT)),
+        ]
+    };
+    outcomes[0].scenario.cut_off.map(|_| by_policy(msg!(sim_money), outcomes, rows))
 }
 
 /// How a figure moves with the assumptions, if they were varied and the figure is modelled.
@@ -30,10 +41,13 @@ pub(crate) fn sensitivity(outcomes: &[Outcome], figure: Figure) -> Option<Table>
     }
     let rows = |outcome: &Outcome| {
         let varied = outcome.varied.iter().map(|(assumption, runs)| {
-            let cells = runs.as_ref().map(|it| cells(it, figure));
+            let cells = runs.as_ref().map(|it| cells(it, figure.name()));
             (label(*assumption), cells.unwrap_or_else(|| vec![msg!(sim_not_modelled); 3]))
         });
-        [(msg!(sim_as_stated), cells(&outcome.stated, figure))].into_iter().chain(varied).collect()
+        [(msg!(sim_as_stated), cells(&outcome.stated, figure.name()))]
+            .into_iter()
+            .chain(varied)
+            .collect()
     };
     Some(by_policy(msg!(sim_sensitivity, figure = figure.label()), outcomes, rows))
 }
@@ -122,10 +136,10 @@ fn by_policy(heading: Message, outcomes: &[Outcome], rows: impl Fn(&Outcome) -> 
     Table { heading, titles, rows: rows.collect(), notes: Vec::new() }
 }
 
-fn cells(runs: &PairedRuns, figure: Figure) -> Vec<Message> {
-    match runs.compare(figure) {
+fn cells(runs: &PairedRuns, column: &str) -> Vec<Message> {
+    match runs.compare(column) {
         Some([alone, sharing, gain]) => vec![alone.cell(), sharing.cell(), gain.difference_cell()],
-        None => vec![absent(&runs.sharing, figure.name()); 3],
+        None => vec![absent(&runs.sharing, column); 3],
     }
 }
 

@@ -130,8 +130,9 @@ fn the_report_states_the_assumptions_that_decide_the_result_and_no_others() {
         let setting = format!("platforms.breaker.releases={releases}");
         let page = page("one-platform-fault", &["--set", &setting]);
         assert!(page.contains(sentence) && page.contains("A borrower has 1 to 3"), "{releases}");
+        assert!(!page.contains("credit scoring"));
     }
-    assert!(!page("collective-lock-loans", &[]).contains("A borrower has"));
+    assert!(page("collective-lock-loans", &[]).contains("credit scoring is not modelled"));
 }
 
 #[test]

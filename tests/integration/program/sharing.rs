@@ -151,6 +151,18 @@ fn the_report_marks_few_events_and_lists_exact_assumptions() {
 }
 
 #[test]
+fn the_defaults_that_measures_cause_stand_beside_the_money_saved() {
+    // Both lenders freeze all ten borrowers, who would have recovered on day 8.
+    let ended = Workspace::new().sim(
+        "run small.toml --lang en --set cause.0.seers=lenders \
+         --set cause.0.cured={share_ppm=1000000,after='8d',kind='REPAID'} \
+         --set cut_off={after='1d',defaults_ppm=1000000,amount=7}",
+    );
+    let rows = "Loss prevented 1,000 1,000 0 Defaults caused 70 70 0 †";
+    assert_contains(&one_line(ended.ended(0)), &[rows]);
+}
+
+#[test]
 fn a_scenario_without_effects_states_its_simplifications_only_on_a_terminal() {
     let workspace = Workspace::new();
     let frozen = "run frozen-account --set borrowers.count=50";

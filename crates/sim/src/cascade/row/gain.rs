@@ -17,6 +17,9 @@ pub(super) const COLUMNS: &[Column] = &[
     )
     .resting_on(|tally| tally.gain.bad_people)
     .modelled_if(has_losses),
+    gain!("amount_prevented", prevented, "currency", "the same as an amount")
+        .resting_on(|tally| tally.gain.bad_people)
+        .modelled_if(has_losses),
     gain!("bad_persons", bad_people, "persons", "borrowers with money at risk")
         .modelled_if(has_losses),
     gain!("bad_attempts", bad_attempts, "attempts", "their draws and applications")

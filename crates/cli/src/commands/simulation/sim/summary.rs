@@ -147,7 +147,7 @@ fn gain(runs: &PairedRuns) -> GainReport {
         });
         ComparisonReport { alone, sharing, difference }
     };
-    COMPARED.map(|figure| (figure.name(), runs.compare(figure).map(comparison))).into()
+    COMPARED.map(|figure| (figure.name(), runs.compare(figure.name()).map(comparison))).into()
 }
 
 fn variation((assumption, runs): &(Assumption, Option<PairedRuns>)) -> VariationReport {

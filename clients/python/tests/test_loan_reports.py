@@ -80,6 +80,12 @@ def test_a_missing_outcome_is_an_error(node: FakeNode) -> None:
         client.report_loans([CURRENT])
 
 
+def test_the_node_reads_the_application(consortium: Consortium) -> None:
+    reports = [replace(CURRENT, loan=f"N-{length}", application="A" * length) for length in (128, 129)]
+    outcomes = consortium.clients["lender-1"].preview_loans(reports)
+    assert [it.result for it in outcomes] == [LoanResult.APPLIED, LoanResult.REFUSED]
+
+
 def test_a_loan_falls_behind_and_is_settled(consortium: Consortium) -> None:
     client = consortium.clients["lender-1"]
     number = "110101199003070011"  # a loan number that is also a valid ID number

@@ -130,6 +130,7 @@ fn report(row: &Row) -> LoanReport {
         correction: false,
         new_facts: false,
         granted_at: None,
+        application: None,
     }
 }
 

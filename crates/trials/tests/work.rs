@@ -187,6 +187,7 @@ fn reports(loans: usize, night: u16, status: LoanStatus) -> Input {
         correction: false,
         new_facts: false,
         granted_at: None,
+        application: None,
     };
     let batch = LoanBatch::new((0..loans).map(report).collect(), Seed::new([1; 32]), Actor::node());
     Input::write(1, batch)

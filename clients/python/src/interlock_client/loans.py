@@ -27,6 +27,7 @@ class LoanReport:
 
     OVERDUE needs `days_overdue` and `applied_measure`, WRITTEN_OFF needs `applied_measure`, and `record_activity`
     needs `granted_at`. Times must have a time zone. `buyer` goes with SOLD. It and the amounts stay on your node.
+    So does `application`, the `case_ref` of the check that led to the loan.
     """
 
     loan: str
@@ -44,6 +45,7 @@ class LoanReport:
     buyer: str = ""
     balance: Decimal | int | None = None
     overdue_amount: Decimal | int | None = None
+    application: str = ""
 
 
 @dataclass(frozen=True)
@@ -204,6 +206,7 @@ def _report_message(report: LoanReport) -> loans_pb2.LoanReport:
         buyer=report.buyer,
         balance=_amount_text(report.balance),
         overdue_amount=_amount_text(report.overdue_amount),
+        application=report.application,
     )
     message.as_of.FromMicroseconds(to_micros(report.as_of))
     if report.granted_at is not None:

@@ -230,6 +230,7 @@ impl<'a> Load<'a> {
                 correction: false,
                 new_facts: false,
                 granted_at: None,
+                application: None,
             };
             self.repayments.entry(self.day + LOAN_DAYS).or_default().push(report.clone());
             reports.push(report);

@@ -41,7 +41,7 @@ pub use imports::{
     ImportFile, ImportKind, ImportRow, ImportState, ImportedRecord, MeasureChangeRow,
 };
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
-pub use loan_checks::LoanCheckRow;
+pub use loan_checks::{LoanCheckRow, NamedApplicationRow};
 pub use loans::{
     DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
     LoanStatus, PackedLoanRow, Repeats, WaitingFlag,

@@ -60,6 +60,7 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         correction: false,
         new_facts: false,
         granted_at: None,
+        application: None,
     }
 }
 

@@ -1,4 +1,4 @@
-//! The grant date of a loan that is not shared.
+//! The grant date and the application of a loan that is not shared.
 
 use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError};
 use interlock_engine::replica::{LoanReport, LoanResult};
@@ -46,4 +46,31 @@ fn an_undo_brings_back_the_earlier_date_and_few_dates_are_kept() {
     assert_eq!(lender.loan("L-1").map(|it| it.row.grant_dates.len()), Some(8));
     lender.undo(import);
     assert_eq!(date(&lender), Some(10));
+}
+
+#[test]
+fn a_named_application_stays_until_it_is_replaced_voided_or_undone() {
+    let naming = |digest, as_of| LoanReport { application: Some(digest), ..report(Current, as_of) };
+    let named = |lender: &Lender| lender.loan("L-1").expect("it is stored").row.application();
+    let mut lender = Lender::new(3);
+    lender.restart(false);
+    for (sent, result, expected) in [
+        (naming(1, 3), LoanResult::Stored, Some(1)),
+        (naming(2, 2), LoanResult::Superseded, Some(1)),
+        (naming(2, 3), LoanResult::Unchanged, Some(1)),
+        (corrected(naming(2, 3)), LoanResult::Stored, Some(2)),
+        (corrected(naming(2, 3)), LoanResult::Unchanged, Some(2)),
+        (report(Current, 5), LoanResult::Stored, Some(2)),
+        (report(ReportedInError, 4), LoanResult::Superseded, None),
+        (naming(3, 6), LoanResult::Stored, Some(3)),
+    ] {
+        let outcome = lender.report(sent.clone());
+        assert_eq!((outcome.result, named(&lender)), (result, expected), "{sent:?}");
+    }
+    let import = lender.import(vec![naming(4, 7)]);
+    assert_eq!(named(&lender), Some(4));
+    lender.undo(import);
+    assert_eq!(named(&lender), Some(3));
+    lender.report(of_other(report(Current, 8)));
+    assert_eq!(named(&lender), None);
 }

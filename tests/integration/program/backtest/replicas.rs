@@ -146,6 +146,7 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
             correction: false,
             new_facts: false,
             granted_at: None,
+            application: None,
         },
     )
 }

@@ -126,6 +126,9 @@ pub struct ReportRow {
     /// The grant date, µs.
     #[prost(sint64, optional, tag = "7")]
     pub granted_at: Option<i64>,
+    /// The digest of the application's number.
+    #[prost(fixed64, optional, tag = "8")]
+    pub application: Option<u64>,
 }
 
 /// A customer to register.

@@ -1,14 +1,19 @@
 //! The summary of the application check that led to a loan. It has a row and a content key of its own,
 //! so that deleting the application finds it by the tag, and removes it from backups without the loan.
 
+use std::cmp::Reverse;
+
 use interlock_record::{Span, StatementId, Time};
 use sha2::{Digest as _, Sha256};
 
 use super::{CheckRow, LoanRow, StoredRow as _};
 use crate::ledger::{Column, LOAN_CHECKS, Ledger, LedgerError, end_of_prefix, loan_key, row};
+use crate::local::IdentifierTags;
 
 /// How long before a loan's grant its check may be.
 const BEFORE_GRANT: Span = Span::from_days(30);
+/// For how long after a loan's grant its check may still be stored.
+const MATCHED_FOR: Span = Span::from_days(180);
 /// Midnight in any time zone is a multiple of this.
 const ZONE_STEP: Span = Span::from_secs(900);
 const ROWS_PER_PAGE: usize = 256;
@@ -27,6 +32,24 @@ pub struct LoanCheckRow {
     pub check: CheckRow,
 }
 
+/// The application that a loan report names.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct NamedApplicationRow {
+    /// The `as_of` of the report, µs.
+    #[prost(sint64, tag = "1")]
+    pub as_of: i64,
+    /// The digest of the application's number.
+    #[prost(fixed64, tag = "2")]
+    pub digest: u64,
+}
+
+impl NamedApplicationRow {
+    /// What a loan stores instead of an application's number. It is compared only with the borrower's own checks.
+    pub fn digest_of(case_ref: &str) -> u64 {
+        LoanRow::id_prefix(CheckRow::unrecorded_id(case_ref))
+    }
+}
+
 impl LoanCheckRow {
     /// The start of every `content_id`. It tells a sealed summary from a sealed loan.
     pub const ID_PREFIX: &[u8] = b"summary\0";
@@ -42,7 +65,7 @@ impl LoanCheckRow {
         }
     }
 
-    /// The summary of the loan with this key, if it still fits the loan's borrower and grant date.
+    /// The summary of the loan with this key, if it still fits the loan's borrower, grant date and application.
     ///
     /// # Errors
     /// [`LedgerError`].
@@ -58,6 +81,30 @@ impl LoanCheckRow {
             }
         }
         Ok(None)
+    }
+
+    /// A new summary of the stored check that most likely led to a loan.
+    pub(crate) fn of_best_check(
+        ledger: &dyn Ledger,
+        key: &[u8],
+        loan: &LoanRow,
+        now: Time,
+    ) -> Result<Option<Self>, LedgerError> {
+        if loan.granted_before() < Some(now.minus(MATCHED_FOR).micros()) {
+            return Ok(None);
+        }
+        let mut borrower = loan.borrower();
+        IdentifierTags::retain_personal(&mut borrower);
+        let tags = borrower.into_iter().flat_map(|it| it.all);
+        let checks = CheckRow::of_person(ledger, tags, Vec::new(), now)?;
+        let candidates = checks.into_iter().map(|it| Self::new(key, loan, it, now));
+        Ok(candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank))
+    }
+
+    /// Of the checks that fit a loan, the one with the lowest rank is kept.
+    pub(crate) fn rank(&self) -> (bool, Reverse<i64>, bool) {
+        let summary = self.check.summary;
+        (!self.has_loan_number(), Reverse(summary.at), summary.measure.is_none())
     }
 
     /// The summaries of the checks under a tag.
@@ -98,17 +145,20 @@ impl LoanCheckRow {
     }
 
     /// Whether the application has the loan's number.
-    pub(crate) fn has_loan_number(&self) -> bool {
+    fn has_loan_number(&self) -> bool {
         loan_key(&self.check.case_ref) == self.loan
     }
 
-    /// Whether the check can have led to the loan. Without a grant date, only the number tells.
+    /// Whether the check can have led to the loan. Without a grant date, only a number tells.
     pub(crate) fn fits(&self, loan: &LoanRow) -> bool {
         let at = self.check.summary.at;
         let is_recent = loan.granted_at().is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
         loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
             && Some(at) < loan.granted_before()
-            && (is_recent || self.has_loan_number())
+            && match loan.application() {
+                Some(digest) => digest == NamedApplicationRow::digest_of(&self.check.case_ref),
+                None => is_recent || self.has_loan_number(),
+            }
     }
 }
 

@@ -283,6 +283,9 @@ pub struct LoanRow {
     /// reports with one date, only the first and the last are listed.
     #[prost(message, repeated, tag = "41")]
     pub grant_dates: Vec<GrantRow>,
+    /// The applications that the reports name, listed like `grant_dates`.
+    #[prost(message, repeated, tag = "45")]
+    pub applications: Vec<super::NamedApplicationRow>,
 }
 
 /// A document that a report has named.
@@ -341,6 +344,9 @@ impl From<&IdentifierTags> for LoanIdentifierRow {
 }
 
 impl LoanRow {
+    /// The most states kept for a loan, and the most hashes of past corrections. The oldest are dropped.
+    pub(crate) const MAX_STATES: usize = 400;
+
     /// How a statement is named in `derived`.
     pub(crate) fn id_prefix(id: StatementId) -> u64 {
         u64::from_be_bytes(*id.0.first_chunk().expect("an id has 32 bytes"))

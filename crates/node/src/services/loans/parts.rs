@@ -139,6 +139,7 @@ mod tests {
             correction: false,
             new_facts: false,
             granted_at: None,
+            application: None,
         };
         let author = Actor::account("backend".to_owned(), None);
         LoanBatch::new((0..300).map(report).collect(), Seed::new([1; 32]), author).into()

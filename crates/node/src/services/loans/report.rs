@@ -1,6 +1,6 @@
 //! Validates one loan report.
 
-use interlock_engine::ledger::rows::{LoanState, LoanStatus};
+use interlock_engine::ledger::rows::{LoanState, LoanStatus, NamedApplicationRow};
 use interlock_engine::replica::LoanReport;
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Time};
 use interlock_wire::{Violations, v1};
@@ -52,6 +52,7 @@ impl LoansService {
             ("notice_ref", &item.notice_ref, MAX_CASE_REF_BYTES),
             ("rule_version", &item.rule_version, MAX_RULE_VERSION_BYTES),
             ("buyer", &item.buyer, MAX_CASE_REF_BYTES),
+            ("application", &item.application, MAX_CASE_REF_BYTES),
         ] {
             if text.len() > limit || text.chars().any(char::is_control) {
                 let message = format!("expected at most {limit} bytes without control characters");
@@ -82,6 +83,9 @@ impl LoansService {
             correction: item.correction,
             new_facts: item.new_facts,
             granted_at,
+            application: non_empty(&item.application)
+                .as_deref()
+                .map(NamedApplicationRow::digest_of),
         };
         Ok((report, gap))
     }

@@ -62,6 +62,9 @@ pub(crate) struct Report {
     /// When the loan was granted. The node uses it to find the loan's application check.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     granted_at: Option<Moment>,
+    /// The --case-ref of the application that led to the loan. It never leaves this node.
+    #[arg(long, value_name = "TEXT")]
+    application: Option<String>,
     /// Replace a different report with the same --as-of.
     #[arg(long)]
     correction: bool,
@@ -197,6 +200,7 @@ impl Report {
             applied_measure: self.applied_measure.map(wire),
             record_activity: self.record_activity,
             granted_at: self.granted_at.map(|at| timestamp(at.told("--granted-at"))),
+            application: self.application.clone().unwrap_or_default(),
             correction: self.correction,
             new_facts: self.new_facts,
             notice_ref: self.notice_ref.clone().unwrap_or_default(),

@@ -3,7 +3,6 @@
 
 use interlock_record::{Span, Time};
 
-use super::merge::MAX_STATES;
 use crate::ledger::rows::{DatedState, LoanRow, LoanStatus};
 
 /// From this many days overdue, a loan is in default.
@@ -26,7 +25,7 @@ impl LoanRow {
         let oldest = self.history.first()?.state.as_of;
         // A full history may have dropped the state that gave the date.
         let known = self.counted.and_then(|it| it.defaulted_at);
-        let mut began = known.filter(|at| *at < oldest && self.state_count() >= MAX_STATES);
+        let mut began = known.filter(|at| *at < oldest && self.state_count() >= Self::MAX_STATES);
         for dated in self.states_from(oldest).take_while(|it| it.state.as_of <= as_of) {
             let earliest = began.into_iter().chain(default_date(&dated)).min();
             began = earliest.filter(|_| dated.is_backfilled || !dated.state.is_caught_up());
@@ -83,7 +82,7 @@ mod tests {
 
     #[test]
     fn only_a_full_history_keeps_the_date_of_a_dropped_state() {
-        for (states, began) in [(MAX_STATES, 1), (MAX_STATES - 1, 10)] {
+        for (states, began) in [(LoanRow::MAX_STATES, 1), (LoanRow::MAX_STATES - 1, 10)] {
             let mut row = loan((10..).take(states).map(|day| (day, WrittenOff, 0)));
             row.counted =
                 Some(CountedLoanRow { defaulted_at: Some(DAY_MICROS), ..Default::default() });

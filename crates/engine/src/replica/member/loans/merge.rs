@@ -4,7 +4,7 @@
 mod batch;
 mod borrower;
 mod documents;
-mod grant_date;
+mod grant;
 mod imports;
 mod intent;
 mod past;
@@ -19,7 +19,7 @@ use crate::local::IdentifierTags;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 use self::borrower::is_same_person;
-pub(super) use self::states::{MAX_STATES, upgrade};
+pub(super) use self::states::upgrade;
 
 /// The most identifiers kept for a loan; the least preferred are dropped.
 const MAX_IDENTIFIERS: usize = 64;
@@ -161,11 +161,7 @@ impl MergedLoan {
         };
         if merged.dropped().is_none() {
             self.reported.push(report.state.as_of);
-            let is_redated = report.correction && report.granted_at != self.row.granted_at();
-            if (is_new || is_redated)
-                && self.note_grant_date(report)
-                && merged.result == LoanResult::Unchanged
-            {
+            if self.note_grant(report, is_new) && merged.result == LoanResult::Unchanged {
                 merged.result = LoanResult::Stored;
             }
         }
@@ -269,6 +265,7 @@ impl MergedLoan {
         row.documents.clear();
         row.history.clear();
         row.grant_dates.clear();
+        row.applications.clear();
         (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
     }
 
@@ -284,6 +281,7 @@ impl MergedLoan {
         row.previous.take_if(|it| it.as_of < as_of);
         row.grant.take_if(|it| it.as_of < as_of);
         row.grant_dates.retain(|it| it.as_of >= as_of);
+        row.applications.retain(|it| it.as_of >= as_of);
         row.new_facts_at.take_if(|it| *it < as_of);
         self.remove_documents(|_, named_at| named_at <= as_of);
     }

@@ -43,26 +43,7 @@ impl ChangeRow {
             }
             Write::Loans(batch) => {
                 (row.is_backfill, row.within_quota) = (batch.is_backfill, batch.within_quota);
-                for LoanReport {
-                    loan,
-                    borrower,
-                    epochs,
-                    state,
-                    correction,
-                    new_facts,
-                    granted_at,
-                } in batch.reports.clone()
-                {
-                    row.reports.push(ReportRow {
-                        loan,
-                        borrower: rows(&borrower),
-                        epochs,
-                        state,
-                        correction,
-                        new_facts,
-                        granted_at,
-                    });
-                }
+                row.reports.extend(batch.reports.iter().cloned().map(report_row));
             }
             Write::Customers(CustomersChange::Add { customers, kind, .. }) => {
                 row.customers.extend(customers.iter().map(|it| RegistrationRow {
@@ -117,19 +98,7 @@ impl ChangeRow {
             });
             Write::Statements { drafts: drafts.collect::<Option<_>>()?, is_audited: true }
         } else if !self.reports.is_empty() {
-            let reports = self.reports.iter().cloned().map(|it| {
-                let ReportRow { loan, borrower, epochs, state, correction, new_facts, granted_at } =
-                    it;
-                LoanReport {
-                    loan,
-                    borrower: identifiers(&borrower),
-                    epochs,
-                    state,
-                    correction,
-                    new_facts,
-                    granted_at,
-                }
-            });
+            let reports = self.reports.iter().cloned().map(loan_report);
             let batch = LoanBatch::new(reports.collect(), seed, author);
             Write::Loans(LoanBatch {
                 is_backfill: self.is_backfill,
@@ -195,4 +164,26 @@ fn customer(RegistrationRow { reference, customer, .. }: &RegistrationRow) -> Cu
         epoch: customer.epoch,
         peppers: customer.peppers.clone(),
     }
+}
+
+fn report_row(report: LoanReport) -> ReportRow {
+    let LoanReport {
+        loan,
+        borrower,
+        epochs,
+        state,
+        correction,
+        new_facts,
+        granted_at,
+        application,
+    } = report;
+    let borrower = rows(&borrower);
+    ReportRow { loan, borrower, epochs, state, correction, new_facts, granted_at, application }
+}
+
+fn loan_report(row: ReportRow) -> LoanReport {
+    let ReportRow { loan, borrower, epochs, state, correction, new_facts, granted_at, application } =
+        row;
+    let borrower = identifiers(&borrower);
+    LoanReport { loan, borrower, epochs, state, correction, new_facts, granted_at, application }
 }

@@ -1,17 +1,13 @@
 //! Keeps this member's application checks for as long as their applications, and gives a granted loan
 //! the summary of its check.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, StatementId, SubjectTag, Time};
 
 use crate::charter::day_of;
-use crate::ledger::rows::{
-    CheckPage, CheckRow, CheckSummary, LoanCheckRow, LoanRow, PackedLoanRow,
-};
+use crate::ledger::rows::{CheckPage, CheckRow, LoanCheckRow, LoanRow, PackedLoanRow};
 use crate::ledger::{Column, LOAN_CHECKS, LedgerError};
-use crate::local::IdentifierTags;
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::work::Work;
 
@@ -19,8 +15,6 @@ use crate::replica::step::work::Work;
 const MAX_DELETED: usize = 65_536;
 /// How long they are remembered at least.
 const DELETED_KEPT: Span = Span::from_secs(3_600);
-/// For how long after a loan's grant its check may still be stored.
-const MATCHED_FOR: Span = Span::from_days(180);
 
 /// Writes and removes the rows of checks.
 #[derive(Debug, Default)]
@@ -93,7 +87,7 @@ impl StoredChecks {
         Ok(())
     }
 
-    /// Destroys the summaries whose loans are gone, or have another borrower or grant date.
+    /// Destroys the summaries whose loans are gone, or have another borrower, grant date or application.
     fn expire_summaries(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let Some(from) = self.next_summary.take() else { return Ok(()) };
         let (summaries, next) = LoanCheckRow::page(&work.draft, &from)?;
@@ -139,21 +133,11 @@ pub(super) fn link_check(
     loan: &LoanRow,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    if loan.granted_before() < Some(work.now.minus(MATCHED_FOR).micros()) {
+    let Some(best) = LoanCheckRow::of_best_check(&work.draft, key, loan, work.now)? else {
         return Ok(());
-    }
-    let mut borrower = loan.borrower();
-    IdentifierTags::retain_personal(&mut borrower);
-    let tags = borrower.into_iter().flat_map(|it| it.all);
-    let checks = CheckRow::of_person(&work.draft, tags, Vec::new(), work.now)?;
-    let rank = |it: &LoanCheckRow| {
-        let CheckSummary { at, measure, .. } = it.check.summary;
-        (!it.has_loan_number(), Reverse(at), measure.is_none())
     };
-    let candidates = checks.into_iter().map(|it| LoanCheckRow::new(key, loan, it, work.now));
-    let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(rank) else { return Ok(()) };
     let known = LoanCheckRow::of_loan(&work.draft, key, loan)?;
-    if known.as_ref().is_none_or(|it| rank(&best) < rank(it)) {
+    if known.as_ref().is_none_or(|it| best.rank() < it.rank()) {
         // A summary that no longer fits may still have the new one's key.
         let overwritten = work.draft.row::<LoanCheckRow>(&best.key())?;
         for old in known.iter().chain(overwritten.iter().filter(|it| Some(*it) != known.as_ref())) {

@@ -57,6 +57,8 @@ pub struct LoanReport {
     pub new_facts: bool,
     /// The grant date in µs, even if the report does not ask to share the loan.
     pub granted_at: Option<i64>,
+    /// The [digest](crate::ledger::rows::NamedApplicationRow::digest_of) of the application's number.
+    pub application: Option<u64>,
 }
 
 impl LoanReport {
@@ -70,6 +72,7 @@ impl LoanReport {
             correction: false,
             new_facts: false,
             granted_at: None,
+            application: None,
         })
     }
 }

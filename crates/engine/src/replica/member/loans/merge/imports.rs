@@ -136,6 +136,7 @@ impl MergedLoan {
                 .find_map(|it| Some(GrantRow { as_of: it.as_of, granted_at: it.granted_at? }));
         }
         row.grant_dates.retain(|it| it.as_of != as_of);
+        row.applications.retain(|it| it.as_of != as_of);
         row.flagged_as_of.take_if(|it| *it == as_of);
         row.new_facts_at.take_if(|it| *it == as_of);
         if let Some(earlier) = states().rfind(|it| it.as_of < as_of) {

@@ -6,9 +6,6 @@ use super::{MergedLoan, contradicts, time};
 use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
 use crate::replica::step::interface::LoanReport;
 
-/// The most states kept for a loan, and the most hashes of past corrections. The oldest are dropped.
-pub(in crate::replica::member::loans) const MAX_STATES: usize = 400;
-
 impl MergedLoan {
     /// Adds a report's state to the history. An existing state yields only to a correction, or to a
     /// report that makes it the current one.
@@ -63,20 +60,22 @@ impl MergedLoan {
     ) -> bool {
         let later = self.row.history.iter().filter(|it| it.state.as_of > as_of);
         time(as_of).plus(retention) <= self.now
-            || later.map(DatedState::count).sum::<usize>() >= MAX_STATES
+            || later.map(DatedState::count).sum::<usize>() >= LoanRow::MAX_STATES
     }
 
     /// Drops the states that are past the retention or the limit.
     pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span) {
         let row = &mut self.row;
         row.drop_expired_states(retention, self.now);
-        let (mut excess, latest) = (row.state_count().saturating_sub(MAX_STATES), row.latest.as_of);
+        let (mut excess, latest) =
+            (row.state_count().saturating_sub(LoanRow::MAX_STATES), row.latest.as_of);
         row.drop_states(|as_of| {
             let is_dropped = excess > 0 && as_of != latest;
             excess = excess.saturating_sub(1);
             is_dropped
         });
-        row.past_corrections.drain(..row.past_corrections.len().saturating_sub(MAX_STATES));
+        row.past_corrections
+            .drain(..row.past_corrections.len().saturating_sub(LoanRow::MAX_STATES));
     }
 }
 

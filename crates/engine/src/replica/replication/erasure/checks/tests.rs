@@ -4,9 +4,11 @@
 use interlock_record::IdType;
 
 use super::*;
-use crate::ledger::rows::{CountersRow, GrantRow, LoanIdentifierRow};
+use crate::ledger::rows::{
+    CheckSummary, CountersRow, GrantRow, LoanIdentifierRow, NamedApplicationRow,
+};
 use crate::ledger::{CHECKS, Ledger as _, MemoryLedger, loan_key, row};
-use crate::local::Mode;
+use crate::local::{IdentifierTags, Mode};
 use crate::replica::replication::erasure::loans::LoanExpiry;
 
 const TAG: SubjectTag = SubjectTag([1; 32]);
@@ -185,6 +187,25 @@ fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
         member.step(0, |_, work| work.draft.put(loan_key("L-1"), &loan));
         member.scan(12);
         assert_eq!(member.summary().map(|it| it.at), expected.map(minute), "{granted}");
+    }
+}
+
+#[test]
+fn a_named_application_matches_at_any_age_before_the_grant_and_excludes_all_others() {
+    let rows = [(1, "A-1"), (49, "L-1"), (52, "A-3")]
+        .map(|(on, case_ref)| CheckRow { case_ref: case_ref.to_owned(), ..check(on) });
+    for (named, expected) in [("A-1", Some(check(1).summary)), ("A-3", None), ("A-4", None)] {
+        let mut member = Member::with(&rows);
+        member.grant(Some(50));
+        member.scan(53);
+        let digest = NamedApplicationRow::digest_of(named);
+        let loan = LoanRow {
+            applications: vec![NamedApplicationRow { as_of: 0, digest }],
+            ..member.loan()
+        };
+        member.step(53, |_, work| work.draft.put(loan_key("L-1"), &loan));
+        member.scan(54);
+        assert_eq!(member.summary(), expected, "{named}");
     }
 }
 

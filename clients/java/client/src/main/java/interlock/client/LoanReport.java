@@ -46,6 +46,11 @@ public final class LoanReport {
     return new LoanReport(message.toBuilder().setGrantedAt(Wire.timestamp(grantedAt)));
   }
 
+  /** The case reference of the application that led to the loan. This shares nothing. */
+  public LoanReport application(String caseRef) {
+    return new LoanReport(message.toBuilder().setApplication(caseRef));
+  }
+
   /** Lets other members count the loan while it runs. */
   public LoanReport recordActivity(Instant grantedAt) {
     return new LoanReport(message.toBuilder().setRecordActivity(true)).grantedAt(grantedAt);

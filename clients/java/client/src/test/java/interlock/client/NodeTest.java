@@ -236,8 +236,10 @@ class NodeTest {
         LoanReport.of("L-past", borrower, asOf.minus(Duration.ofDays(60)), LoanStatus.OVERDUE)
             .daysOverdue(95)
             .appliedMeasure(Measure.LOCK)
+            .application("A-past")
             .balance(new BigDecimal("1E+4"))
             .overdueAmount(new BigDecimal("250.5"));
+    assertEquals("A-past", past.message().getApplication());
     LoanOutcome outcome = one.reportLoans(List.of(past), LoanOptions.defaults().backfill()).get(0);
     assertTrue(outcome.statements().get(0).isHistory());
     assertEquals(Measure.NONE, outcome.after().orElseThrow());

@@ -31,6 +31,8 @@ named! {
         CaseRef "case_ref",
         Contract "contract_no",
         Application "application_no",
+        /// In a list of loans, the number under which the application was checked.
+        LoanApplication "application",
         Reference "reference",
         Group "group",
         DocumentType "document_type",

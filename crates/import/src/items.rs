@@ -35,6 +35,8 @@ pub(crate) struct Text {
     pub note: String,
     /// Who bought the loan.
     pub buyer: String,
+    /// The number of the loan's application.
+    pub application: String,
     pub identifiers: Vec<Identifier>,
 }
 
@@ -86,6 +88,7 @@ impl<T> Items<T> {
         put(&mut bytes, text.key.as_bytes())?;
         put(&mut bytes, text.note.as_bytes())?;
         put(&mut bytes, text.buyer.as_bytes())?;
+        put(&mut bytes, text.application.as_bytes())?;
         for (id_type, value) in &text.identifiers {
             let packed = pack(value);
             bytes.push(id_type.number() | packed.as_ref().map_or(0, |_| PACKED));
@@ -138,6 +141,7 @@ impl<T> Items<T> {
         let key = as_text(take(&mut bytes)).to_owned();
         let note = as_text(take(&mut bytes)).to_owned();
         let buyer = as_text(take(&mut bytes)).to_owned();
+        let application = as_text(take(&mut bytes)).to_owned();
         let mut identifiers = Vec::new();
         while let [tag, rest @ ..] = bytes
             && let Some(id_type) = IdType::from_number((tag & !PACKED).into())
@@ -147,7 +151,7 @@ impl<T> Items<T> {
             let value = if tag & PACKED == 0 { as_text(value).to_owned() } else { unpack(value) };
             identifiers.push((id_type, value));
         }
-        Text { key, note, buyer, identifiers }
+        Text { key, note, buyer, application, identifiers }
     }
 
     /// The items, grouped by key.

@@ -35,6 +35,8 @@ pub(crate) const LOAN_CHECKS: &[&str] = &[
     Field::ListDay.name(),
     Field::ListMonth.name(),
     Field::ReportDate.name(),
+    // As a column, it would stop files that have this title twice, or a similar one.
+    Field::LoanApplication.name(),
 ];
 const ACTIVITY_CHECKS: &[&str] = &[
     Field::Classification.name(),

@@ -5,7 +5,7 @@ use prost::Message;
 use sha2::{Digest as _, Sha256};
 
 use crate::v1::send_import_batch_request::Batch;
-use crate::v1::{Customer, ImportKind};
+use crate::v1::{Customer, ImportKind, LoanReport};
 
 /// A SHA-256 hash.
 pub type Hash = [u8; 32];
@@ -31,7 +31,7 @@ impl Batch {
     pub fn leaves(&self) -> Vec<Hash> {
         match self {
             Self::ReportLoans(it) => {
-                [leaves("loan", &it.loans), leaves("backfill", &it.backfill)].concat()
+                [loan_leaves("loan", &it.loans), loan_leaves("backfill", &it.backfill)].concat()
             }
             Self::RecordActivity(it) => leaves("activity", &it.activities),
             Self::CloseActivity(it) => leaves(&format!("close {}", it.cause), &it.activities),
@@ -93,13 +93,32 @@ pub fn customer_leaves(customers: &[Customer], is_correction: bool) -> Vec<Hash>
     leaves(if is_correction { "correction" } else { "customer" }, customers)
 }
 
+/// Leaves out `application`, which affects no measure: nodes up to 0.3.0 drop that field before they hash a report.
+fn loan_leaves(label: &str, reports: &[LoanReport]) -> Vec<Hash> {
+    let encodings = reports.iter().map(|report| {
+        // A copy of the whole report would leave its raw identifiers in memory.
+        let last_field =
+            LoanReport { application: report.application.clone(), ..LoanReport::default() };
+        let (mut bytes, suffix) = (report.encode_to_vec(), last_field.encode_to_vec());
+        if bytes.ends_with(&suffix) {
+            bytes.truncate(bytes.len() - suffix.len());
+        }
+        bytes
+    });
+    hash_each(label, encodings)
+}
+
 fn leaves(label: &str, items: &[impl Message]) -> Vec<Hash> {
+    hash_each(label, items.iter().map(Message::encode_to_vec))
+}
+
+fn hash_each(label: &str, encodings: impl Iterator<Item = Vec<u8>>) -> Vec<Hash> {
     let labelled = Sha256::new().chain_update([0]).chain_update(label).chain_update([0]);
     // The encoding contains raw identifiers.
     let leaf = |bytes| {
         labelled.clone().chain_update(&*zeroize::Zeroizing::<Vec<u8>>::new(bytes)).finalize().into()
     };
-    items.iter().map(Message::encode_to_vec).map(leaf).collect()
+    encodings.map(leaf).collect()
 }
 
 fn parent(one: &Hash, other: &Hash) -> Hash {
@@ -124,6 +143,14 @@ mod tests {
             correction,
             partial: true,
         })
+    }
+
+    #[test]
+    fn a_node_that_drops_the_application_gets_the_same_leaf() {
+        let plain = LoanReport { overdue_amount: "5".to_owned(), ..LoanReport::default() };
+        let named = LoanReport { application: "A-1".to_owned(), ..plain.clone() };
+        let request = v1::ReportLoansRequest { loans: vec![named], ..Default::default() };
+        assert_eq!(Batch::ReportLoans(request).leaves(), leaves("loan", &[plain]));
     }
 
     #[test]

@@ -69,6 +69,7 @@ ui_import_field =
         [LOAN] Loan number
         [CASE_REF] Loan number
         [CONTRACT_NO] Contract number
+        [APPLICATION] Number of the checked application
         [APPLICATION_NO] Application number
         [STATUS] Loan status
         [DAYS_OVERDUE] Days overdue

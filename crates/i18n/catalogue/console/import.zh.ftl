@@ -65,6 +65,7 @@ ui_import_field =
         [LOAN] 借据号
         [CASE_REF] 借据号
         [CONTRACT_NO] 合同号
+        [APPLICATION] 查询时使用的申请编号
         [APPLICATION_NO] 申请编号
         [STATUS] 贷款状态
         [DAYS_OVERDUE] 逾期天数

@@ -38,6 +38,7 @@ pub fn describe_field(name: &str) -> &str {
         "remark" => "a remark, to check the row against",
         "contract_no" => "the contract number",
         "application_no" => "the application number",
+        "application" => "the number under which the application was checked",
         "granted_at" | "observed_at" => "the date of the loan",
         "other_days_overdue" => "another count of days overdue",
         "overdue_amount" => "the amount in arrears",

@@ -1,7 +1,8 @@
-//! The optional parts of a report: its amounts and its buyer.
+//! The optional parts of a report: its amounts, its buyer and its application.
 //!
 //! A small overdue amount can lift a flag, so an amount is sent only if the whole row supports it.
 
+use interlock_record::MAX_CASE_REF_BYTES;
 use interlock_wire::v1::LoanStatus;
 
 use super::read::Loan;
@@ -16,6 +17,8 @@ const SMALL_AMOUNT: u64 = 10_000;
 /// How many overdue amounts a list needs before their size says anything about their unit.
 const MIN_AMOUNTS: usize = 10;
 
+pub(super) const BAD_APPLICATION: &str =
+    "application: this is not one usable application number, so it is not sent";
 pub(super) const DOUBTFUL_UNIT: &str = "this may not be in yuan, so the amounts are not sent";
 
 /// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
@@ -154,6 +157,20 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
 pub(super) fn buyer(row: &Fields<'_>, status: LoanStatus) -> String {
     let named = only(row, Field::Buyer).filter(|it| it.reading.mark.is_none());
     named.filter(|_| status == LoanStatus::Sold).map(|it| it.text.to_owned()).unwrap_or_default()
+}
+
+/// The number of the loan's application: empty if the row has none, and `None` if it is unusable.
+pub(super) fn application(row: &mut Fields<'_>) -> Option<String> {
+    if row.omit_damaged(Field::LoanApplication) {
+        return None;
+    }
+    let mut numbers = row.all(Field::LoanApplication).map(|it| it.text);
+    let Some(number) = numbers.next() else { return Some(String::new()) };
+    // A word such as "online" would keep the loan from matching any check.
+    let is_number = row.is_confirmed || number.contains(|it: char| it.is_ascii_digit());
+    let is_usable =
+        is_number && number.len() <= MAX_CASE_REF_BYTES && numbers.all(|it| it == number);
+    is_usable.then(|| number.to_owned())
 }
 
 /// An amount as the API takes it; empty if there is none.

@@ -18,7 +18,7 @@ use serde::Serialize;
 
 use self::agreement::{Fillers, NegativeAmounts};
 pub use self::details::Amounts;
-use self::details::{decimal, withhold_other_units};
+use self::details::{BAD_APPLICATION, decimal, withhold_other_units};
 pub use self::quota::{Quota, hourly_quota};
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
@@ -195,16 +195,13 @@ impl LoanList {
         for group in items.groups() {
             let (key, first) = (items.key(group[0]), items.get(group[0]).data);
             let facts = |id| {
+                let loan = items.get(id).data.without_details();
                 (
-                    Loan { stated_grant: None, ..items.get(id).data.without_details() },
+                    Loan { stated_grant: None, has_application: false, ..loan },
                     items.text(id).borrower(),
                 )
             };
-            // Rows for the instalments of one loan have a part of its amounts each, even if equal.
-            if group.len() > 1 {
-                let buyer = items.text(group[0]).buyer;
-                repeated.push((group[0], group.iter().all(|id| items.text(*id).buyer == buyer)));
-            }
+            repeated.extend((group.len() > 1).then(|| group.to_vec()));
             let refusal = if group[1..].iter().any(|id| facts(*id) != facts(group[0])) {
                 let rows = input.rows.name(items.rows(group));
                 format!("{rows} disagree on this loan's state or borrower: keep one row per loan")
@@ -222,13 +219,30 @@ impl LoanList {
             };
             items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
         }
-        for (id, has_one_buyer) in repeated {
-            let loan = items.data_mut(id);
-            *loan = Loan { has_buyer: loan.has_buyer && has_one_buyer, ..loan.without_details() };
+        for group in repeated {
+            keep_common_details(&mut input, &mut items, &group);
         }
         withhold_other_units(&mut input, &mut items, reader.doubted_units);
         Ok(Self { input, items, options })
     }
+}
+
+/// Leaves the first of a loan's rows with the details that hold for the whole loan. Rows for instalments have a
+/// part of its amounts each, even if equal.
+fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[ItemId]) {
+    let first = items.text(group[0]);
+    let has_one_buyer = group.iter().all(|id| items.text(*id).buyer == first.buyer);
+    let has_one_application =
+        group.iter().all(|id| items.text(*id).application == first.application);
+    if !has_one_application {
+        input.rows.warn(items.get(group[0]).row, BAD_APPLICATION);
+    }
+    let loan = items.data_mut(group[0]);
+    *loan = Loan {
+        has_buyer: loan.has_buyer && has_one_buyer,
+        has_application: loan.has_application && has_one_application,
+        ..loan.without_details()
+    };
 }
 
 impl Queued {
@@ -303,6 +317,7 @@ impl Plan {
                 notice_ref: text.note,
                 rule_version: self.options.rule_version.clone(),
                 buyer: if loan.has_buyer { text.buyer } else { String::new() },
+                application: if loan.has_application { text.application } else { String::new() },
                 balance: decimal(loan.amounts.balance),
                 overdue_amount: decimal(loan.amounts.overdue),
                 ..Default::default()

@@ -9,8 +9,9 @@ use interlock_record::{Span, Time};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
 use tonic::Code;
 
+use super::details::BAD_APPLICATION;
 use super::standing::StandingFlags;
-use super::{Changes, Class, LoanList, Options, Plan, Queued, Turn};
+use super::{Changes, Class, Loan, LoanList, Options, Plan, Queued, Turn};
 use crate::items::ItemId;
 use crate::node::{one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
@@ -127,14 +128,17 @@ impl Plan {
             }
             for (batch, mut answer) in answers {
                 self.update_quota(&answer);
-                let has_dropped = self.drop_refused_details(batch, &answer.outcomes);
+                // A refusal names only a report's first problem.
+                while self.drop_refused_details(batch, &answer.outcomes) {
+                    answer = self.preview_batch(node, batch).await?;
+                }
                 meter.advance(batch.len());
                 let kept = self.refuse_moves(batch, &answer.outcomes);
                 let batch = kept.as_deref().unwrap_or(batch);
                 if batch.is_empty() {
                     continue;
                 }
-                if has_dropped || kept.is_some() {
+                if kept.is_some() {
                     answer = self.preview_batch(node, batch).await?;
                 }
                 let results = answer.outcomes.iter().map(v1::LoanOutcome::result);
@@ -239,21 +243,28 @@ impl Plan {
             .then(|| batch.iter().copied().filter(|id| !refused.contains(id)).collect())
     }
 
-    /// Leaves out the amounts and buyers for which reports may have been refused, since they are
+    /// Leaves out the amounts, buyers and applications for which reports may have been refused, since they are
     /// optional. Returns whether there were any.
     fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
         let mut has_dropped = false;
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let field = outcome.why_diagnostic.as_ref().and_then(|it| it.arg("field"));
-            let warning = match code(outcome) {
+            let is_about = |suffix: &str| field.is_some_and(|it| it.ends_with(suffix));
+            let loan = self.items.get(id).data;
+            let (reduced, warning) = match code(outcome) {
                 // Without its details, a correction that was overruled would pass for a new one.
-                DiagnosticCode::LoanConflict if !self.options.correction => DETAILS_DIFFER,
-                _ if field.is_some_and(|it| it.ends_with("].buyer")) => BAD_BUYER,
+                DiagnosticCode::LoanConflict if !self.options.correction => {
+                    (loan.without_details(), DETAILS_DIFFER)
+                }
+                _ if is_about("].buyer") => (loan.without_details(), BAD_BUYER),
+                _ if is_about("].application") => {
+                    (Loan { has_application: false, ..loan }, BAD_APPLICATION)
+                }
                 _ => continue,
             };
-            let loan = self.items.data_mut(id);
-            if *loan != loan.without_details() {
-                (*loan, has_dropped) = (loan.without_details(), true);
+            if loan != reduced {
+                *self.items.data_mut(id) = reduced;
+                has_dropped = true;
                 self.input.rows.warn(self.items.get(id).row, warning);
             }
         }

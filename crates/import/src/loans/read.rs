@@ -5,7 +5,7 @@ use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers, NegativeAmounts};
-use super::details::{Amounts, DOUBTFUL_UNIT, buyer};
+use super::details::{Amounts, BAD_APPLICATION, DOUBTFUL_UNIT, application, buyer};
 use super::unread::UnreadColumns;
 use crate::field::{Field, Qualifier};
 use crate::input::{Reader, Unusable, Usable};
@@ -31,6 +31,8 @@ pub(super) struct Loan {
     pub amounts: Amounts,
     /// Whether the buyer in its text is sent.
     pub has_buyer: bool,
+    /// Whether the application in its text is sent.
+    pub has_application: bool,
 }
 
 pub(super) struct LoanReader<'a> {
@@ -76,6 +78,7 @@ impl Reader for LoanReader<'_> {
 
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         row.get(Field::OtherDays)?;
+        let application = application(row);
         self.fillers.add(row);
         let (key, as_of) = (number(row)?, self.options.as_of);
         let status = row.stated_status()?;
@@ -113,9 +116,11 @@ impl Reader for LoanReader<'_> {
         self.doubted_units +=
             usize::from(doubt.as_ref().is_some_and(|it| it.ends_with(DOUBTFUL_UNIT)));
         warnings.extend(doubt);
-        let has_buyer = !buyer.is_empty();
-        let text =
-            Text { key, note: row.value(Field::Notice)?.unwrap_or_default(), buyer, identifiers };
+        warnings.extend(application.is_none().then(|| BAD_APPLICATION.to_owned()));
+        let application = application.unwrap_or_default();
+        let (has_buyer, has_application) = (!buyer.is_empty(), !application.is_empty());
+        let note = row.value(Field::Notice)?.unwrap_or_default();
+        let text = Text { key, note, buyer, application, identifiers };
         let data = Loan {
             status,
             days_overdue,
@@ -124,6 +129,7 @@ impl Reader for LoanReader<'_> {
             stated_grant,
             amounts,
             has_buyer,
+            has_application,
         };
         Ok(Usable { text, data, warnings })
     }

@@ -115,6 +115,11 @@ impl<'a> Fields<'a> {
         }
     }
 
+    /// Keeps a field's unreadable cells from counting against the row. Returns whether there were any.
+    pub(crate) fn omit_damaged(&mut self, field: Field) -> bool {
+        self.damaged.extract_if(.., |it| it.0 == field).count() > 0
+    }
+
     pub(crate) fn omit(&mut self, is_omitted: impl Fn(&Cell<'a>) -> bool) {
         self.cells.retain(|it| !is_omitted(it));
     }

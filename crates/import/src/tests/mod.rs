@@ -1,6 +1,7 @@
 //! Tests of reading, which needs no node.
 
 mod agreement;
+mod applications;
 mod borrowers;
 mod cells;
 mod changes;
@@ -197,6 +198,7 @@ fn packed_rows_come_back_unchanged_and_are_found_by_key() {
         key: format!("借-{}", row % 1_000),
         note: "n".repeat(row as usize % 500),
         buyer: "b".repeat(row as usize % 3),
+        application: "a".repeat(row as usize % 4),
         identifiers: vec![
             (IdType::IdNumber, ID.to_owned()),
             (IdType::Phone, row.to_string()),

@@ -28,6 +28,7 @@ const SELF_NAMED: &[Field] = &[
     Field::NotGranted,
     Field::PaidByOther,
     Field::Impersonated,
+    Field::LoanApplication,
 ];
 
 /// Words that change the meaning of no title.

@@ -88,6 +88,7 @@ impl Column {
             | Field::CaseRef
             | Field::Contract
             | Field::Application
+            | Field::LoanApplication
             | Field::Reference
             | Field::Notice => false,
             _ => text.contains('?') && (self.is_confirmed || !self.choices.is_empty()),
@@ -102,7 +103,8 @@ impl Column {
                 && text.starts_with(|it: char| it.is_ascii_digit())
                 && text.bytes().all(|it| it.is_ascii_digit() || b",.".contains(&it))
         };
-        let text = match self.field() {
+        let field = self.field().filter(|_| self.possible.is_empty());
+        let text = match field {
             // Any number says the same as any other here.
             None if is_figure() && !self.hints.tells_numbers_apart() => "10",
             Some(_) if self.choices.is_empty() => return Default::default(),
@@ -116,7 +118,7 @@ impl Column {
         if let Some(known) = self.remembered.get(text) {
             return *known;
         }
-        let resolved = match self.field() {
+        let resolved = match field {
             Some(Field::Remark) => (self.remark(text), None),
             Some(field) => self.look_up(field, text),
             None => (values::of_unread(&self.hints, text), None),

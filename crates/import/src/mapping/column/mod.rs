@@ -113,7 +113,9 @@ impl Column {
         let field = if let Usage::Read(name) = place.usage { Field::named(name) } else { None };
         let field = field.map(|it| hints::in_context(it, title, titles));
         let (mut implied, mut possible) = (Vec::new(), Vec::new());
-        if place.usage == Usage::Unread && kind != Kind::Customers {
+        // A column that is merely titled "application" may hold anything, such as the applicant's role.
+        let is_guess = field == Some(Field::LoanApplication) && place.named_by.is_none();
+        if (place.usage == Usage::Unread || is_guess) && kind != Kind::Customers {
             implied.extend(hints.fields.iter().copied().map(label));
             possible.extend(OF_VALUES.map(label));
         }

@@ -97,6 +97,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Review/ListLookups",
             "Casework/FindBorrower",
             "Reports/ExportChecks",
+            "Reports/ReportResults",
             "Casework/GetCase",
             "Casework/GetOverview",
             "Casework/MarkRemedied",

@@ -21,3 +21,4 @@ pub mod local;
 pub mod replica;
 
 pub mod proof;
+pub mod results;

@@ -213,6 +213,7 @@ impl Method {
             Self::ExportLookups      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
             Self::ReportMonth        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
+            Self::ReportResults      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
 
             // Each attempt reads the whole store.
             Self::MakeBackup         => (Read,    OnlyCurrent,   Never,  Audited,   Roles(&[Operate])),

@@ -11,7 +11,7 @@ use serde::{Deserialize, Deserializer, de};
 /// The most digits before the decimal point, and after it.
 const DIGITS: (usize, usize) = (15, 4);
 /// How many of an [`Amount`]'s units make one unit of the currency.
-const UNIT: u64 = 10_000;
+const UNIT: u128 = 10_000;
 
 /// How loan reports are read.
 #[derive(Debug, Clone, Copy, Default, Deserialize)]
@@ -57,11 +57,17 @@ impl FromStr for Amount {
     }
 }
 
-/// Shows at least two decimals.
+impl Amount {
+    /// An amount, or a sum too large for one, with at least two decimals.
+    pub(crate) fn decimal(units: u128) -> String {
+        let decimals = format!("{:04}", units % UNIT);
+        format!("{}.{:0<2}", units / UNIT, decimals.trim_end_matches('0'))
+    }
+}
+
 impl fmt::Display for Amount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let decimals = format!("{:04}", self.0 % UNIT);
-        write!(f, "{}.{:0<2}", self.0 / UNIT, decimals.trim_end_matches('0'))
+        f.write_str(&Self::decimal(self.0.into()))
     }
 }
 

@@ -76,6 +76,8 @@ impl NodeHandles {
         let (summaries, content_keys) = (Arc::default(), self.content_keys.clone());
         let min_overdue_amount = self.loans.min_overdue_amount;
         let loans = LoansService { read: read(), write: write(), needs_notice, min_overdue_amount };
+        let reports =
+            ReportsService { read: read(), write: write(), summaries: Arc::clone(&summaries) };
         let mut routes = Routes::builder();
         if let Some(clock) = self.read.clock.stepped() {
             let (writer, has_standbys) = (self.read.writer.clone(), self.cluster.is_some());
@@ -114,7 +116,7 @@ impl NodeHandles {
                 write: write(),
                 restrict_lender_names,
             }))
-            .add_service(ReportsServer::new(ReportsService { read: read(), write: write() }))
+            .add_service(ReportsServer::new(reports))
             .add_service(ReviewServer::new(ReviewService { read: read(), write: write() }))
             .add_service(AccessServer::new(AccessService {
                 access: self.access.clone(),

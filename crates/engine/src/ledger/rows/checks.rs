@@ -73,6 +73,9 @@ pub struct CheckSummary {
     /// Whether the counts were partial, or the counter was recovering.
     #[prost(bool, tag = "7")]
     pub is_partial: bool,
+    /// Whether the node was in simulated mode, which answers NONE whatever the evidence.
+    #[prost(bool, tag = "20")]
+    pub is_simulated: bool,
 }
 
 /// Bounds on the number of lenders that an activity rule with this kind and window would have counted.

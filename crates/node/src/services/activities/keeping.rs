@@ -3,7 +3,7 @@
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow, PositionedStatement, StatementRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError};
-use interlock_engine::local::Profile;
+use interlock_engine::local::{Mode, Profile};
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
@@ -92,6 +92,7 @@ impl ReadContext {
         row.summary.own_measure = Some(found.own_measure.unwrap_or(Measure::None).number().into());
         row.summary.is_complete = Some(response.complete);
         row.summary.is_partial |= response.counts_partial;
+        row.summary.is_simulated = self.settings.mode == Mode::Simulated;
         self.checks.push(row, now);
     }
 }

@@ -6,18 +6,21 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
     Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, MILDEST_RESTRICTION, Verdict,
     WrongfulMeasure, verdict,
 };
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1;
 use jiff::civil::Date;
+use tonic::Status;
 
 use super::super::ReadContext;
 use super::super::borrower::Borrower;
+use super::Summaries;
 use super::follower::{JournalCursor, Progress, Summary, WINDOW};
 
 /// How many days of locks are counted, including today.
@@ -64,6 +67,32 @@ pub(super) struct Wrongful {
     pub lifted: Lifted,
     pub ending: Ending,
     pub customers: Vec<String>,
+}
+
+/// The wrongful measures that were lifted in a period, whether or not they have been remedied.
+pub(in crate::services) struct WrongfulCauses {
+    /// The subject of each, and the mistaken statement.
+    pub statements: Vec<(SubjectTag, Option<StatementId>)>,
+    /// Whether some were not kept for lack of room.
+    pub is_partial: bool,
+}
+
+impl Summaries {
+    /// Reads some more of the journal; `None` until that has reached its end.
+    pub(in crate::services) async fn wrongful_causes(
+        &self,
+        context: &ReadContext,
+        period: &Range<Time>,
+    ) -> Result<Option<WrongfulCauses>, Status> {
+        let (endings, progress) = self.endings.read(context).await?;
+        if progress == Progress::Behind {
+            return Ok(None);
+        }
+        let within = endings.wrongful.values().filter(|it| period.contains(&it.lifted.at));
+        let statements = within.map(|it| (it.lifted.subject, it.ending.flag)).collect();
+        let is_partial = endings.overflowed_at >= Some(period.start);
+        Ok(Some(WrongfulCauses { statements, is_partial }))
+    }
 }
 
 impl Wrongful {

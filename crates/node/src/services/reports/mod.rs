@@ -7,9 +7,11 @@ mod history;
 mod losses;
 mod month;
 mod person;
+mod results;
 mod scan;
 
 use std::iter::once;
+use std::sync::Arc;
 
 use interlock_engine::local::Actor;
 use interlock_record::{SubjectTag, Time};
@@ -23,6 +25,7 @@ use self::audit_search::AuditSearch;
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
+use super::casework::Summaries;
 use super::journal_stream::{check_retained, floor};
 use super::person::{Origin, or_account, origin};
 use super::write::{AuditEntry, Disclosure};
@@ -43,6 +46,8 @@ struct Period {
 pub(crate) struct ReportsService {
     pub read: ReadContext,
     pub write: WriteContext,
+    /// Shared with the `Casework` service.
+    pub summaries: Arc<Summaries>,
 }
 
 deref_to_read_context!(ReportsService);
@@ -57,6 +62,7 @@ impl Reports for ReportsService {
     type ExportLookupsStream = Parts<v1::ExportResponse>;
     type ReportPersonStream = Parts<v1::ReportPersonResponse>;
     type ReportMonthStream = Parts<v1::ReportMonthResponse>;
+    type ReportResultsStream = Parts<v1::ReportResultsResponse>;
 
     async fn export_decisions(
         &self,
@@ -179,6 +185,22 @@ impl Reports for ReportsService {
         check_retained(floor(self).await?, period.from)?;
         self.audit_disclosure(&origin, requester, "REPORT", None, format!("month {name}")).await?;
         Ok(self.respond(move |scanner| month::send(scanner, period)))
+    }
+
+    async fn report_results(
+        &self,
+        call: Call<v1::ReportResultsRequest>,
+    ) -> Reply<Self::ReportResultsStream> {
+        let (request, origin) = (call.get_ref(), origin(&call, self.country)?);
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let period = Period::read(request.from.as_ref(), request.to.as_ref())?;
+        let criteria = results::read_criteria(request)?;
+        self.audit_disclosure(&origin, requester, "REPORT", None, period.describe("results"))
+            .await?;
+        let (caller, summaries) = (Caller::require()?, self.summaries.clone());
+        Ok(self.respond(move |scanner| {
+            caller.scope(results::send(scanner, summaries, period, criteria))
+        }))
     }
 }
 

@@ -42,7 +42,7 @@ macro_rules! parts {
     )+};
 }
 
-parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse);
+parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse, ReportResultsResponse);
 
 /// The messages that a step has produced.
 pub(super) type Found<M> = Result<Vec<M>, LedgerError>;

@@ -1,0 +1,235 @@
+//! Counts a member's applications and loans by the answers to their checks, and judges how the loans performed.
+//! Only stored answers are used: evaluating a borrower again would use what became known later.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use interlock_record::{ActivityKind, Measure, Span, Time};
+
+use crate::ledger::rows::{
+    CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus, measure,
+};
+use crate::ledger::{Ledger, LedgerError};
+use crate::replica::activity_kept;
+
+/// How long after the end of its window a report still shows that a loan was good. It allows for monthly lists.
+const MAX_REPORT_DELAY: Span = Span::from_days(35);
+
+/// What counts as a bad loan.
+#[derive(Debug, Clone, Copy)]
+pub struct Criteria {
+    /// For how many days after its grant a loan is observed.
+    pub window_days: u16,
+    /// The days overdue from which it is bad.
+    pub bad_days: u16,
+}
+
+/// The counts so far.
+#[derive(Debug)]
+pub struct Results {
+    /// The grant dates that are counted. Repaid loans expire before unpaid ones, so older dates would be biased.
+    pub loan_period: Range<Time>,
+    /// The times of the applications that are counted. Of older ones, only those with links are still stored.
+    pub application_period: Range<Time>,
+    /// By the measure alone, and the measure with sharing.
+    pub measures: BTreeMap<(Measure, Measure), MeasureResults>,
+    /// The loans without a usable check.
+    pub unmatched: Performance,
+    /// The loans without a grant date.
+    pub undated_loans: u64,
+    /// The applications without a usable check.
+    pub unusable_applications: u64,
+    /// The applications in `measures` whose answers were incomplete or had partial counts.
+    pub incomplete_applications: u64,
+    criteria: Criteria,
+    retention: Span,
+    now: Time,
+}
+
+/// The applications and loans with one pair of measures.
+#[derive(Debug, Default)]
+pub struct MeasureResults {
+    /// The number of applications.
+    pub applications: u64,
+    /// The loans.
+    pub loans: Performance,
+}
+
+/// Loans by their outcome.
+pub type Performance = BTreeMap<Outcome, LoanTotal>;
+
+/// How a loan performed within its window.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Outcome {
+    /// Its reports show that it did not turn bad.
+    Good,
+    /// It was written off, or reached the days overdue.
+    Bad,
+    /// The window has not ended. Counting early outcomes would bias the rates.
+    Immature,
+    /// Its reports do not tell.
+    Unknown,
+}
+
+/// A number of loans, and their balances.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct LoanTotal {
+    /// The number of loans.
+    pub count: u64,
+    /// How many of them have a balance.
+    pub with_balance: u64,
+    /// The sum of those balances, in the unit of [`LoanState::balance`].
+    pub balance: u128,
+}
+
+impl Results {
+    /// Starts to count the part of a period that is still stored completely. `retention` is the charter's.
+    pub fn new(period: &Range<Time>, criteria: Criteria, retention: Span, now: Time) -> Self {
+        let within = |kept: Span| period.start.max(now.minus(kept))..period.end;
+        Self {
+            loan_period: within(retention),
+            application_period: within(activity_kept(ActivityKind::Applied).min(retention)),
+            measures: BTreeMap::new(),
+            unmatched: Performance::new(),
+            undated_loans: 0,
+            unusable_applications: 0,
+            incomplete_applications: 0,
+            criteria,
+            retention,
+            now,
+        }
+    }
+
+    /// Takes all checks under one tag, and counts each application by its first usable check.
+    pub fn add_checks(&mut self, checks: Vec<CheckRow>) {
+        let mut applications = BTreeMap::<String, CheckSummary>::new();
+        for check in CheckRow::current(checks, self.now) {
+            let first = applications.entry(check.case_ref).or_insert(check.summary);
+            if measures(first).is_none() && measures(&check.summary).is_some() {
+                *first = check.summary;
+            }
+        }
+        for check in applications.values().filter(|it| contains(&self.application_period, it.at)) {
+            if let Some(pair) = measures(check) {
+                self.measures.entry(pair).or_default().applications += 1;
+                self.incomplete_applications +=
+                    u64::from(check.is_partial || check.is_complete == Some(false));
+            } else {
+                self.unusable_applications += 1;
+            }
+        }
+    }
+
+    /// Counts the loan with this key. Its row may be packed.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn add_loan(
+        &mut self,
+        ledger: &dyn Ledger,
+        key: &[u8],
+        loan: &LoanRow,
+    ) -> Result<(), LedgerError> {
+        let is_undone = !loan.has_latest() && loan.history.is_empty();
+        if is_undone
+            || loan.shown().status() == LoanStatus::ReportedInError
+            || loan.expires_at(self.retention) <= self.now
+        {
+            return Ok(());
+        }
+        let Some(granted_at) = loan.granted_at() else {
+            self.undated_loans += 1;
+            return Ok(());
+        };
+        if !contains(&self.loan_period, granted_at) {
+            return Ok(());
+        }
+        // The daily scan may not have seen the loan's latest report yet.
+        let candidates = [
+            LoanCheckRow::of_loan(ledger, key, loan)?,
+            LoanCheckRow::of_best_check(ledger, key, loan, self.now)?,
+        ];
+        let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
+        let (outcome, balance) = self.criteria.judge(loan, granted_at, self.now);
+        let performance = match matched.and_then(|it| measures(&it.check.summary)) {
+            Some(pair) => &mut self.measures.entry(pair).or_default().loans,
+            None => &mut self.unmatched,
+        };
+        let total = performance.entry(outcome).or_default();
+        total.count += 1;
+        total.with_balance += u64::from(balance.is_some());
+        total.balance += u128::from(balance.unwrap_or(0));
+        Ok(())
+    }
+}
+
+impl Criteria {
+    /// A loan's outcome, with the balance in its first bad state or else in its latest.
+    fn judge(self, loan: &LoanRow, granted_at: i64, now: Time) -> (Outcome, Option<u64>) {
+        let (end, balance) = (granted_at + days(self.window_days.into()), loan.shown().balance);
+        if now.micros() < end {
+            return (Outcome::Immature, balance);
+        }
+        // The remaining states could prove the loan bad but never good, which would bias the rates.
+        let may_be_bad_from = granted_at + days(self.bad_days.into());
+        if loan.state_count() >= LoanRow::MAX_STATES
+            && loan.history[0].state.as_of > may_be_bad_from
+        {
+            return (Outcome::Unknown, balance);
+        }
+        // All states of a packed run have one status.
+        let unpaid = loan.history.iter().filter(|it| {
+            !it.state.is_caught_up() && it.state.status() != LoanStatus::ReportedInError
+        });
+        let bad =
+            unpaid.flat_map(|it| it.run_from(granted_at)).find(|it| self.is_bad(&it.state, end));
+        match bad {
+            Some(first) => (Outcome::Bad, first.state.balance),
+            None if self.is_observed(loan, granted_at, end) => (Outcome::Good, balance),
+            None => (Outcome::Unknown, balance),
+        }
+    }
+
+    /// Whether a state, even a later one, shows that the loan had turned bad by `end`.
+    fn is_bad(self, state: &LoanState, end: i64) -> bool {
+        (state.status() == LoanStatus::WrittenOff && state.as_of <= end)
+            || self.turns_bad_at(state) <= end.min(state.as_of)
+    }
+
+    /// Whether the reports would have shown it if the loan had turned bad by `end`.
+    fn is_observed(self, loan: &LoanRow, granted_at: i64, end: i64) -> bool {
+        let is_on_books = |it: &LoanState| it.is_caught_up() || it.status() == LoanStatus::Overdue;
+        let next = loan.states_from(end).next().map(|it| it.state);
+        if next.is_some_and(|it| is_on_books(&it) && it.as_of <= end + MAX_REPORT_DELAY.micros()) {
+            return true;
+        }
+        let last =
+            loan.states_from(granted_at).map(|it| it.state).take_while(|it| it.as_of < end).last();
+        last.is_some_and(|it| {
+            it.status() == LoanStatus::Settled || (is_on_books(&it) && end < self.turns_bad_at(&it))
+        })
+    }
+
+    /// When a loan in this state reached the days overdue, or can reach them at the earliest.
+    fn turns_bad_at(self, state: &LoanState) -> i64 {
+        state.as_of + days(self.bad_days.into()) - days(state.days_overdue)
+    }
+}
+
+/// The measures alone and with sharing, unless the check was rebuilt or simulated.
+fn measures(check: &CheckSummary) -> Option<(Measure, Measure)> {
+    let pair = (measure(check.own_measure?), measure(check.measure?));
+    (!check.is_simulated).then_some(pair)
+}
+
+fn contains(period: &Range<Time>, micros: i64) -> bool {
+    Time::from_micros(micros).is_some_and(|at| period.contains(&at))
+}
+
+/// So many days in µs.
+fn days(count: u32) -> i64 {
+    i64::from(count) * Span::from_days(1).micros()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,139 @@
+//! Loans and applications whose results can be worked out by hand.
+
+use super::Outcome::{Bad, Good, Immature, Unknown};
+use super::*;
+use crate::ledger::MemoryLedger;
+use crate::ledger::rows::LoanStatus::{
+    Current, Overdue, ReportedInError, Settled, Sold, WrittenOff,
+};
+use crate::ledger::rows::{DatedState, GrantRow};
+
+const CRITERIA: Criteria = Criteria { window_days: 90, bad_days: 30 };
+
+fn day(number: u32) -> Time {
+    Time::from_micros(days(number)).expect("a valid time")
+}
+
+/// Each state has its day, its status and its days overdue. Its balance is its day.
+fn loan(states: impl IntoIterator<Item = (u32, LoanStatus, u32)>) -> LoanRow {
+    let mut row = LoanRow::default();
+    row.latest.as_of = i64::MIN;
+    for (on, status, days_overdue) in states {
+        row.latest = LoanState {
+            as_of: days(on),
+            status: status.into(),
+            days_overdue,
+            balance: Some(on.into()),
+            ..LoanState::default()
+        };
+        row.reported_at = days(on);
+        row.history.push(DatedState { state: row.latest.clone(), ..DatedState::default() });
+    }
+    row.pack();
+    row
+}
+
+#[test]
+fn a_loan_is_judged_by_its_window_once_that_has_ended() {
+    for (states, outcome, balance) in [
+        (vec![(60, Overdue, 30), (70, Overdue, 40), (80, Settled, 0)], Bad, 60),
+        (vec![(90, WrittenOff, 0)], Bad, 90),
+        (vec![(200, Sold, 140)], Bad, 200),
+        (vec![(100, Overdue, 40)], Bad, 100),
+        (vec![(100, Overdue, 39), (200, WrittenOff, 139)], Good, 200),
+        (vec![(40, Overdue, 29), (50, Settled, 0)], Good, 50),
+        (vec![(125, Current, 0)], Good, 125),
+        (vec![(126, Current, 0)], Unknown, 126),
+        (vec![(61, Current, 0)], Good, 61),
+        (vec![(60, Current, 0)], Unknown, 60),
+        (vec![(80, Overdue, 19)], Good, 80),
+        (vec![(80, Overdue, 20)], Unknown, 80),
+        (vec![(70, Current, 0), (80, Sold, 0)], Unknown, 80),
+        (vec![(91, WrittenOff, 0)], Unknown, 91),
+        (vec![(10, Settled, 0), (20, Current, 0)], Unknown, 20),
+        (vec![(50, ReportedInError, 40), (90, Current, 0)], Good, 90),
+    ] {
+        let row = loan(states.iter().copied());
+        assert_eq!(CRITERIA.judge(&row, 0, day(90)), (outcome, Some(balance)), "{states:?}");
+        assert_eq!(CRITERIA.judge(&row, 0, day(90).just_before()).0, Immature, "{states:?}");
+    }
+}
+
+#[test]
+fn trivial_arrears_and_states_before_the_grant_do_not_count() {
+    let mut row = loan([(90, Overdue, 60)]);
+    assert_eq!(CRITERIA.judge(&row, days(91), day(300)).0, Unknown);
+    assert_eq!(CRITERIA.judge(&loan([(90, Settled, 0)]), days(91), day(300)).0, Unknown);
+    row.history[0].state.is_trivial = true;
+    assert_eq!(CRITERIA.judge(&row, 0, day(300)).0, Good);
+}
+
+#[test]
+fn nightly_states_are_judged_while_packed_until_too_many_are_dropped() {
+    for (first, expected) in [(11, [Bad, Good]), (30, [Bad, Good]), (31, [Unknown; 2])] {
+        let late = loan((first..first + 400).map(|on| (on, Overdue, on - 10)));
+        let paying = loan((first..first + 400).map(|on| (on, Current, 0)));
+        assert!(late.is_packed() && paying.is_packed());
+        let judged = [late, paying].map(|it| CRITERIA.judge(&it, 0, day(500)));
+        assert_eq!(judged.map(|it| it.0), expected, "{first}");
+        assert_eq!(judged[0].1 == Some(40), expected[0] == Bad, "{first}");
+    }
+}
+
+#[test]
+fn only_valid_loans_within_the_period_and_the_retention_count() {
+    let mut results =
+        Results::new(&(Time::MIN..day(200)), CRITERIA, Span::from_days(300), day(400));
+    for (granted, state, balance) in [
+        (Some(100), Some((390, Current, 0)), Some(u64::MAX)),
+        (Some(150), Some((390, Current, 0)), Some(u64::MAX)),
+        (Some(199), Some((390, Current, 0)), None),
+        (None, Some((390, Current, 0)), None),
+        // None of the following counts.
+        (Some(99), Some((390, Current, 0)), None),
+        (Some(200), Some((390, Current, 0)), None),
+        (None, Some((390, ReportedInError, 0)), None),
+        (None, Some((100, Settled, 0)), None),
+        (None, None, None),
+    ] {
+        let mut row = loan(state);
+        row.grant = granted.map(|on| GrantRow { as_of: 0, granted_at: days(on) });
+        row.reported_at = days(state.map_or(390, |it| it.0));
+        row.latest.balance = balance;
+        results.add_loan(&MemoryLedger::default(), &[], &row).expect("memory does not fail");
+    }
+    let total = LoanTotal { count: 3, with_balance: 2, balance: 2 * u128::from(u64::MAX) };
+    assert_eq!(results.unmatched, Performance::from([(Unknown, total)]));
+    assert_eq!(results.undated_loans, 1);
+}
+
+#[test]
+fn an_application_counts_once_by_its_first_usable_check() {
+    let rebuilt = CheckSummary::default();
+    let clear = CheckSummary { measure: Some(0), own_measure: Some(0), ..rebuilt };
+    let warned = CheckSummary { measure: Some(Measure::Review.number().into()), ..clear };
+    let checks = [
+        (5, "too old", warned),
+        (20, "too old", warned),
+        (21, "repeated", rebuilt),
+        (22, "repeated", warned),
+        (23, "repeated", clear),
+        (24, "rebuilt", rebuilt),
+        (25, "simulated", CheckSummary { is_simulated: true, ..clear }),
+        (26, "partial", CheckSummary { is_partial: true, ..clear }),
+        (27, "incomplete", CheckSummary { is_complete: Some(false), ..clear }),
+        (50, "too new", warned),
+    ];
+    let rows = checks.map(|(on, case_ref, summary)| CheckRow {
+        summary: CheckSummary { at: days(on), ..summary },
+        case_ref: case_ref.to_owned(),
+        expires_at: days(180),
+        ..CheckRow::default()
+    });
+    let mut results = Results::new(&(Time::MIN..day(50)), CRITERIA, Span::MAX, day(100));
+    results.add_checks(rows.into());
+    let counted: Vec<_> =
+        results.measures.iter().map(|(pair, it)| (pair.1, it.applications)).collect();
+    assert_eq!(counted, [(Measure::None, 2), (Measure::Review, 1)]);
+    assert_eq!((results.unusable_applications, results.incomplete_applications), (2, 2));
+}

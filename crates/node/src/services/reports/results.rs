@@ -1,0 +1,175 @@
+//! Scans the store for this member's results. The engine's `results` says what is counted.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use interlock_engine::ledger::rows::{CheckPage, PackedLoanRow};
+use interlock_engine::ledger::{Column, LOANS, Row};
+use interlock_engine::replica::subject_evidence;
+use interlock_engine::results::{Criteria, LoanTotal, Outcome, Performance, Results};
+use interlock_record::{StatementId, SubjectTag, Time};
+use interlock_wire::{Violations, time, timestamp, v1};
+use tonic::Status;
+
+use super::super::casework::Summaries;
+use super::super::responses::measure_number;
+use super::super::{ReadContext, SubjectScan, audit_entry, decode_row};
+use super::Period;
+use super::losses::lost_period;
+use super::scan::{Found, ROWS_PER_STEP, Scanner};
+use crate::config::Amount;
+
+type Part = v1::ReportResultsResponse;
+
+const DEFAULT_WINDOW_DAYS: u32 = 90;
+const MAX_WINDOW_DAYS: u16 = 730;
+const DEFAULT_BAD_DAYS: u32 = 30;
+
+/// Wrongful measures, by who made the mistake.
+struct WrongfulCounts {
+    uncounted: Vec<(SubjectTag, Option<StatementId>)>,
+    own: u64,
+    others: u64,
+    is_partial: bool,
+}
+
+pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<Criteria, Status> {
+    let mut violations = Violations::default();
+    let mut days = |field: &str, given: u32, most: u16| {
+        let valid = u16::try_from(given).ok().filter(|it| (1..=most).contains(it));
+        violations
+            .check(field, valid.ok_or_else(|| format!("expected 1 to {most} days, got {given}")))
+    };
+    let window =
+        days("window_days", request.window_days.unwrap_or(DEFAULT_WINDOW_DAYS), MAX_WINDOW_DAYS);
+    let bad = days(
+        "bad_days",
+        request.bad_days.unwrap_or(DEFAULT_BAD_DAYS),
+        window.unwrap_or(MAX_WINDOW_DAYS),
+    );
+    let (window_days, bad_days) = violations.finish(window.zip(bad))?;
+    Ok(Criteria { window_days, bad_days })
+}
+
+pub(super) async fn send(
+    scanner: Scanner<Part>,
+    summaries: Arc<Summaries>,
+    period: Period,
+    criteria: Criteria,
+) -> Result<Part, Status> {
+    let context = &scanner.context;
+    context.checks.flush(context).await;
+    let now = context.now();
+    let retention = context.charters.now().limits_at(now).retention;
+    let results = Results::new(&(period.from..period.to), criteria, retention, now);
+    let (_, results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
+    let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+    let results = scanner.rows(loans, results, read_loans).await?;
+    let wrongful = count_wrongful(&scanner, &summaries, &results.application_period).await?;
+    let audit = SubjectScan::new(&context.store, Column::Audit, ROWS_PER_STEP);
+    let last_loss = scanner.rows(audit, None, read_losses).await?;
+    // A restore loses the earlier checks too, so a loss after the period also counts.
+    let source =
+        (last_loss >= Some(results.loan_period.start)).then(|| context.source_after_loss());
+
+    let to = period.to.min(now);
+    let measures = results.measures.iter().map(|(&(alone, sharing), it)| v1::MeasureResults {
+        alone: measure_number(alone),
+        sharing: measure_number(sharing),
+        applications: it.applications,
+        loans: Some(performance(&it.loans)),
+    });
+    let message = v1::LenderResults {
+        from: Some(timestamp(results.loan_period.start.min(to))),
+        to: Some(timestamp(to)),
+        applications_from: Some(timestamp(results.application_period.start.min(to))),
+        window_days: criteria.window_days.into(),
+        bad_days: criteria.bad_days.into(),
+        measures: measures.collect(),
+        unmatched: Some(performance(&results.unmatched)),
+        undated_loans: results.undated_loans,
+        unusable_applications: results.unusable_applications,
+        incomplete_applications: results.incomplete_applications,
+        wrongful_own: wrongful.own,
+        wrongful_others: wrongful.others,
+        wrongful_partial: wrongful.is_partial,
+    };
+    Ok(Part { source, results: Some(message), ..Part::default() })
+}
+
+fn read_checks(
+    context: &ReadContext,
+    (next, results): &mut (Option<Vec<u8>>, Results),
+) -> Option<Found<Part>> {
+    let page = CheckPage::read(&context.store, &next.take()?);
+    Some(page.map(|page| {
+        *next = page.next;
+        for checks in page.tags.into_values() {
+            results.add_checks(checks);
+        }
+        Vec::new()
+    }))
+}
+
+fn read_loans(context: &ReadContext, results: &mut Results, rows: &[Row]) -> Found<Part> {
+    for (key, value) in rows {
+        let PackedLoanRow(loan) = decode_row(value)?;
+        results.add_loan(&context.store, key, &loan)?;
+    }
+    Ok(Vec::new())
+}
+
+#[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
+fn read_losses(_: &ReadContext, last_loss: &mut Option<Time>, rows: &[Row]) -> Found<Part> {
+    let losses = rows.iter().filter_map(|(key, value)| lost_period(&audit_entry(key, value)));
+    *last_loss = losses.filter_map(|it| time(&it.until?).ok()).chain(*last_loss).max();
+    Ok(Vec::new())
+}
+
+async fn count_wrongful(
+    scanner: &Scanner<Part>,
+    summaries: &Summaries,
+    period: &Range<Time>,
+) -> Result<WrongfulCounts, Status> {
+    let causes = loop {
+        if let Some(causes) = summaries.wrongful_causes(&scanner.context, period).await? {
+            break causes;
+        }
+        // Keeps the client from timing out.
+        scanner.send([Part::default()]).await?;
+    };
+    let counts = WrongfulCounts {
+        uncounted: causes.statements,
+        own: 0,
+        others: 0,
+        is_partial: causes.is_partial,
+    };
+    scanner.repeat(counts, read_issuer).await
+}
+
+fn read_issuer(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<Found<Part>> {
+    let (subject, id) = counts.uncounted.pop()?;
+    let known = subject_evidence(&context.store, &context.charters.now(), subject);
+    Some(known.map(|known| {
+        let issuer =
+            known.statements.iter().find(|it| Some(it.id) == id).map(|it| it.position.member);
+        if issuer == Some(context.me) {
+            counts.own += 1;
+        } else {
+            counts.others += 1;
+        }
+        counts.is_partial |= issuer.is_none();
+        Vec::new()
+    }))
+}
+
+fn performance(loans: &Performance) -> v1::LoanPerformance {
+    let [good, bad, immature, unknown] =
+        [Outcome::Good, Outcome::Bad, Outcome::Immature, Outcome::Unknown].map(|outcome| {
+            let LoanTotal { count, with_balance, balance } =
+                loans.get(&outcome).copied().unwrap_or_default();
+            let balance = if with_balance > 0 { Amount::decimal(balance) } else { String::new() };
+            Some(v1::LoanTotal { count, with_balance, balance })
+        });
+    v1::LoanPerformance { good, bad, immature, unknown }
+}

@@ -33,6 +33,7 @@ mod proof;
 mod propagation;
 mod raise;
 mod release;
+mod results;
 mod samples;
 mod sim;
 mod size;
@@ -98,6 +99,8 @@ enum Bench {
     Loans(loans::Loans),
     /// A whole loan book reported every night, in accelerated time.
     Book(book::Book),
+    /// The report on a lender's results, over a large loan book.
+    Results(results::Results),
     /// Borrowers looked up by identifier.
     Lookup(lookup::Lookup),
     /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
@@ -134,6 +137,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Raise(bench) => bench.run(schedule).await?,
         Bench::Loans(bench) => bench.run(schedule).await?,
         Bench::Book(bench) => Box::pin(bench.run(schedule)).await?,
+        Bench::Results(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Apply(bench) => bench.run(schedule).await?,
         Bench::Counter(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Lookup(bench) => bench.run(schedule).await?,

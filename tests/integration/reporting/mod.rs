@@ -3,6 +3,7 @@
 mod exports;
 mod month;
 mod person;
+mod results;
 mod stale_loans;
 
 use serde_json::Value;

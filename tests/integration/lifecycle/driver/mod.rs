@@ -22,6 +22,7 @@ mod quota;
 mod renewal;
 mod reports;
 mod restore;
+mod results;
 mod retention;
 mod reviews;
 mod settings;

@@ -21,6 +21,7 @@ const MAY: [(&str, &[&str]); 9] = [
     (
         "audit",
         &[
+            "Reports/ReportResults",
             "Review/ListAudit",
             "Casework/SearchAudit",
             "Casework/FindBorrower",

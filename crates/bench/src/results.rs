@@ -165,7 +165,12 @@ impl Loan {
         if self.age_days() < WINDOW_DAYS {
             draft.put(check.key(), &check);
         }
-        let summary = LoanCheckRow { content_id: hash("summary").to_vec(), loan: key, check };
+        let summary = LoanCheckRow {
+            content_id: hash("summary").to_vec(),
+            loan: key,
+            check,
+            most_severe: None,
+        };
         draft.put(summary.key(), &summary);
     }
 

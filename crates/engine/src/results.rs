@@ -6,9 +6,7 @@ use std::ops::Range;
 
 use interlock_record::{ActivityKind, Measure, Span, Time};
 
-use crate::ledger::rows::{
-    CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus, measure,
-};
+use crate::ledger::rows::{CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::activity_kept;
 
@@ -100,17 +98,18 @@ impl Results {
         }
     }
 
-    /// Takes all checks under one tag, and counts each application by its first usable check.
+    /// Takes all checks under one tag, and counts each application with its most severe answer, at the time of its
+    /// first check.
     pub fn add_checks(&mut self, checks: Vec<CheckRow>) {
         let mut applications = BTreeMap::<String, CheckSummary>::new();
         for check in CheckRow::current(checks, self.now) {
-            let first = applications.entry(check.case_ref).or_insert(check.summary);
-            if measures(first).is_none() && measures(&check.summary).is_some() {
-                *first = check.summary;
+            let counted = applications.entry(check.case_ref).or_insert(check.summary);
+            if check.summary.severity() > counted.severity() {
+                *counted = CheckSummary { at: counted.at, ..check.summary };
             }
         }
         for check in applications.values().filter(|it| contains(&self.application_period, it.at)) {
-            if let Some(pair) = measures(check) {
+            if let Some(pair) = check.measures() {
                 self.measures.entry(pair).or_default().applications += 1;
                 self.incomplete_applications +=
                     u64::from(check.is_partial || check.is_complete == Some(false));
@@ -151,10 +150,11 @@ impl Results {
         ];
         let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
         let (outcome, balance) = self.criteria.judge(loan, granted_at, self.now);
-        let performance = match matched.and_then(|it| measures(&it.check.summary)) {
-            Some(pair) => &mut self.measures.entry(pair).or_default().loans,
-            None => &mut self.unmatched,
-        };
+        let performance =
+            match matched.and_then(|it| it.most_severe.unwrap_or(it.check.summary).measures()) {
+                Some(pair) => &mut self.measures.entry(pair).or_default().loans,
+                None => &mut self.unmatched,
+            };
         let total = performance.entry(outcome).or_default();
         total.count += 1;
         total.with_balance += u64::from(balance.is_some());
@@ -214,12 +214,6 @@ impl Criteria {
     fn turns_bad_at(self, state: &LoanState) -> i64 {
         state.as_of + days(self.bad_days.into()) - days(state.days_overdue)
     }
-}
-
-/// The measures alone and with sharing, unless the check was rebuilt or simulated.
-fn measures(check: &CheckSummary) -> Option<(Measure, Measure)> {
-    let pair = (measure(check.own_measure?), measure(check.measure?));
-    (!check.is_simulated).then_some(pair)
 }
 
 fn contains(period: &Range<Time>, micros: i64) -> bool {

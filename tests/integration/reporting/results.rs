@@ -5,7 +5,7 @@ use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::{self, ReportResultsRequest};
 use prost_types::Timestamp;
 
-use super::{flag, found, json, register, text};
+use super::{fields, flag, found, json, register, text};
 use crate::backing_up::{back_up, restored};
 use crate::consortium::Consortium;
 use crate::importing::person;
@@ -98,7 +98,7 @@ fn lines(results: &v1::LenderResults) -> Vec<String> {
 }
 
 /// Only bolt knows of 1, 2 and 7, and acme refuses 7. acme itself doubts 3 and 4. Nobody knows of 5 and 6 when
-/// they first apply. 8 is never checked, and 9 has no grant date.
+/// they first apply. 2 gives proof and is cleared. 8 is never checked, and 9 has no grant date.
 async fn grant_loans(consortium: &Consortium) {
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
     for (node, number) in [(bolt, 1), (bolt, 2), (bolt, 7), (acme, 3)] {
@@ -121,7 +121,11 @@ async fn grant_loans(consortium: &Consortium) {
         flag(bolt, &who(number), "HIGH", &format!("K-{number}"));
     }
     go_to(consortium, "01-04").await;
-    check(acme, 1, "A-1");
+    text(
+        acme,
+        &format!("exempt {} --greatest NONE --until {} --by li --why proof", who(2), at("02-01")),
+    );
+    check(acme, 2, "A-2");
     check(acme, 6, "B-6");
     go_to(consortium, "01-05").await;
     let granted = format!("CURRENT --granted-at {}", at("01-05"));
@@ -131,7 +135,7 @@ async fn grant_loans(consortium: &Consortium) {
     report(acme, 6, "01-05", &format!("{granted} --application A-6"));
     report(acme, 9, "01-05", "CURRENT");
     go_to(consortium, "01-06").await;
-    check(acme, 5, "B-5");
+    check(acme, 5, "A-5");
 }
 
 #[tokio::test]
@@ -140,7 +144,7 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
     grant_loans(&consortium).await;
     let acme = &mut consortium.nodes[0];
     let early = [
-        "None/None: 2 applied, [0, 0, 2, 0]",
+        "None/None: 1 applied, [0, 0, 2, 0]",
         "None/Review: 5 applied, [0, 0, 2, 0]",
         "Review/Review: 2 applied, [0, 0, 2, 0]",
         "unmatched [0, 0, 1, 0], 1 undated",
@@ -183,6 +187,8 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
         [warned.good, warned.bad].map(|it| it.expect("it is always set").balance),
         ["", "700.50"]
     );
+    let kept = json(acme, &format!("report person {}", who(2)));
+    assert_eq!(fields(&kept["checks"], &["apply"]), serde_json::json!([["REVIEW"], ["NONE"]]));
     let lenient = ReportResultsRequest { bad_days: Some(60), ..Default::default() };
     assert_eq!(lines(&results_for(acme, lenient).await)[1], "None/Review: 0 applied, [2, 0, 0, 0]");
 }

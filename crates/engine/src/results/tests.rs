@@ -108,14 +108,15 @@ fn only_valid_loans_within_the_period_and_the_retention_count() {
 }
 
 #[test]
-fn an_application_counts_once_by_its_first_usable_check() {
+fn an_application_counts_once_with_its_most_severe_answer() {
     let rebuilt = CheckSummary::default();
     let clear = CheckSummary { measure: Some(0), own_measure: Some(0), ..rebuilt };
     let warned = CheckSummary { measure: Some(Measure::Review.number().into()), ..clear };
     let checks = [
-        (5, "too old", warned),
+        (5, "too old", clear),
         (20, "too old", warned),
-        (21, "repeated", rebuilt),
+        (19, "repeated", rebuilt),
+        (21, "repeated", clear),
         (22, "repeated", warned),
         (23, "repeated", clear),
         (24, "rebuilt", rebuilt),

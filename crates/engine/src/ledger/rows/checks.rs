@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{StatementId, SubjectTag, Time};
+use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use sha2::{Digest as _, Sha256};
 
-use super::StoredRow as _;
+use super::{StoredRow as _, measure};
 use crate::ledger::{CHECKS, Column, Ledger, LedgerError, end_of_prefix};
 
 /// A page has this many rows, and the remaining ones of its last tag.
@@ -102,6 +102,19 @@ pub struct CheckPage {
     pub tags: BTreeMap<Vec<u8>, Vec<CheckRow>>,
     /// Where the next page starts; `None` after the last.
     pub next: Option<Vec<u8>>,
+}
+
+impl CheckSummary {
+    /// The measures alone and with sharing, unless the check was rebuilt or simulated.
+    pub(crate) fn measures(&self) -> Option<(Measure, Measure)> {
+        let pair = (measure(self.own_measure?), measure(self.measure?));
+        (!self.is_simulated).then_some(pair)
+    }
+
+    /// Orders the checks of an application by their answers. Those without [`Self::measures`] come first.
+    pub(crate) fn severity(&self) -> Option<(Measure, Measure)> {
+        self.measures().map(|(alone, sharing)| (sharing, alone))
+    }
 }
 
 impl CheckRow {

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use interlock_record::{Span, StatementId, Time};
 use sha2::{Digest as _, Sha256};
 
-use super::{CheckRow, LoanRow, StoredRow as _};
+use super::{CheckRow, CheckSummary, LoanRow, StoredRow as _};
 use crate::ledger::{Column, LOAN_CHECKS, Ledger, LedgerError, end_of_prefix, loan_key, row};
 use crate::local::IdentifierTags;
 
@@ -30,6 +30,9 @@ pub struct LoanCheckRow {
     /// The check, with only its summary, subject, application and case number.
     #[prost(message, required, tag = "3")]
     pub check: CheckRow,
+    /// The application's most severe earlier check, if `check` is milder, as it may be after proof was given.
+    #[prost(message, optional, tag = "20")]
+    pub most_severe: Option<CheckSummary>,
 }
 
 /// The application that a loan report names.
@@ -62,6 +65,7 @@ impl LoanCheckRow {
             content_id: [Self::ID_PREFIX, &digest[Self::ID_PREFIX.len()..]].concat(),
             loan: key.to_vec(),
             check: CheckRow { summary, subject, application, case_ref, ..CheckRow::default() },
+            most_severe: None,
         }
     }
 
@@ -97,8 +101,17 @@ impl LoanCheckRow {
         IdentifierTags::retain_personal(&mut borrower);
         let tags = borrower.into_iter().flat_map(|it| it.all);
         let checks = CheckRow::of_person(ledger, tags, Vec::new(), now)?;
-        let candidates = checks.into_iter().map(|it| Self::new(key, loan, it, now));
-        Ok(candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank))
+        let candidates = checks.iter().map(|it| Self::new(key, loan, it.clone(), now));
+        let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank) else {
+            return Ok(None);
+        };
+        let last = best.check.summary;
+        let same =
+            checks.iter().filter(|it| it.case_ref == best.check.case_ref).map(|it| it.summary);
+        let most_severe = same
+            .filter(|it| it.at <= last.at && it.severity() > last.severity())
+            .max_by_key(CheckSummary::severity);
+        Ok(Some(Self { most_severe, ..best }))
     }
 
     /// Of the checks that fit a loan, the one with the lowest rank is kept.
@@ -132,6 +145,12 @@ impl LoanCheckRow {
         )?;
         let page = rows.iter().take(ROWS_PER_PAGE).map(|(_, value)| Self::decode(value));
         Ok((page.collect::<Result<_, _>>()?, rows.get(ROWS_PER_PAGE).map(|(key, _)| key.clone())))
+    }
+
+    /// The one or two checks that it keeps, the older first.
+    pub fn into_checks(self) -> Vec<CheckRow> {
+        let earlier = self.most_severe.map(|summary| CheckRow { summary, ..self.check.clone() });
+        earlier.into_iter().chain([self.check]).collect()
     }
 
     /// The id of its content key.

@@ -88,8 +88,10 @@ fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found
     for (key, value) in rows {
         let Some(loan) = search.loan(context, key, value)? else { continue };
         let PackedLoanRow(row) = decode_row(value)?;
-        let kept = LoanCheckRow::of_loan(&context.store, key, &row)?.map(|it| it.check);
-        if let Some(check) = kept.filter(|it| search.checked_at.insert(it.summary.at)) {
+        let kept = LoanCheckRow::of_loan(&context.store, key, &row)?
+            .into_iter()
+            .flat_map(LoanCheckRow::into_checks);
+        for check in kept.filter(|it| search.checked_at.insert(it.summary.at)) {
             checks
                 .push(v1::RecordedCheck { expires_at: loan.expires_at, ..recorded_check(&check) });
         }

@@ -29,6 +29,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("NO_CAPTION_DATE", &["but there is none to check"]),
     ("DETAILS_DIFFER", &["the stored report with this date has others"]),
     ("BAD_BUYER", &["the buyer is not accepted"]),
+    ("BAD_APPLICATION", &["not one usable application number"]),
     ("OTHER_UNIT", &["amounts in such a unit"]),
     ("PAST_LIST", &["this looks like a past list"]),
     ("BELOW_MINIMUM", &["below this node's min_overdue_amount"]),
@@ -347,6 +348,13 @@ mod tests {
             rule_version: String::new(),
         };
         LoanList::read(source, map, options, &|_| ())
+    }
+
+    #[test]
+    fn an_unusable_application_is_recognised() {
+        let list = read(format!("loan,id_number,days_overdue,application\nL,{ID},5,online\n"));
+        let rows = list.expect("a table").input.rows;
+        assert_eq!(code(rows.remarks()[0].cause), "BAD_APPLICATION");
     }
 
     #[test]

@@ -32,6 +32,30 @@ test("the monthly report opens with its style, and is audited", async (t) => {
   await checkAllWidths(page);
 });
 
+test("the results need a valid form, keep it for printing, and are audited", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  await page.goto("/reports");
+  await click(page, "Results of sharing");
+  const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
+  for (const [fields, expected] of [
+    [{ why: `about ${idNumber(1)}` }, /without ID, phone or card numbers/],
+    [{ why: "board meeting", "window-days": "20" }, /must be between 1 and that number/],
+    [{ "bad-days": "7", from: yesterday, to: "2020-01-01" }, /Check the dates/],
+    [{ to: yesterday }, /No loan of this period matches/],
+  ]) {
+    for (const [id, value] of Object.entries(fields)) await page.locator(`#${id}`).fill(value);
+    await click(page, "Show results");
+    assert.match(await text(page), expected);
+    assert.ok(!(await page.content()).includes(idNumber(1)));
+  }
+  const [report] = await Promise.all([page.waitForEvent("popup"), page.getByText("Printable report").click()]);
+  assert.match(await text(report), new RegExp(`${yesterday} to ${yesterday}.*7 days overdue, within 20 days`, "s"));
+  await navigating(page, () => page.locator("button[name=language]").click());
+  assert.equal(await page.locator("h1").innerText(), "共享成效");
+  await click(page, "审计日志");
+  assert.match(await page.locator("tbody tr").first().innerText(), /li\s+生成共享成效报告\s+board meeting/);
+});
+
 test("the report on one person opens from the Borrower page", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   await page.goto("/borrower");
@@ -60,7 +84,7 @@ test("exports are offered by role, and need a reason without identifiers", async
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Download").click()]);
   assert.match(download.suggestedFilename(), /^flags-[\d-]+\.csv$/);
   assert.match(readFileSync(await download.path(), "utf8"), /"case_ref"[^]*"L-1"/);
-  assert.equal((await page.goto("/audit")).status(), 403);
+  for (const path of ["/audit", "/reports/results"]) assert.equal((await page.goto(path)).status(), 403);
 });
 
 test("both logs are paged without gaps", async (t) => {

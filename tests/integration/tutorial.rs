@@ -52,6 +52,7 @@ pages! { check,
     policy: "guides/policy";
     production: "guides/production";
     reports: "guides/reports";
+    results: "guides/results";
     running: "running";
     sandbox: "guides/sandbox";
     signer: "guides/signer";

@@ -9,11 +9,14 @@ pub mod gain;
 pub mod history;
 pub mod month;
 pub mod person;
+pub mod results;
 
 mod document;
+mod loan_gain;
 mod page;
 mod source;
 
 pub use document::duration;
+pub use loan_gain::{LoanGain, Measures};
 pub use page::{STYLE, page, page_with_script};
 pub use source::Source;

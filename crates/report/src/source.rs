@@ -47,7 +47,7 @@ macro_rules! parts {
     )+};
 }
 
-parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse);
+parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse, ReportResultsResponse);
 
 /// A response stream that fails unless it is complete.
 #[derive(Debug)]

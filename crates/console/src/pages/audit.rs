@@ -207,6 +207,7 @@ impl Entry {
         }
         let act = match (view.act.as_str(), &view.subject) {
             ("EXPORT", None) => "EXPORT_DATA",
+            ("REPORT", None) if view.detail.starts_with("results") => "REPORT_RESULTS",
             ("REPORT", None) => "REPORT_MONTH",
             (act, _) => act,
         };

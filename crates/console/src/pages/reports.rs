@@ -1,4 +1,6 @@
-//! Reports: the monthly report, the report on one person, and exports.
+//! Reports: the monthly report, the report on one person, the lender's results, and exports.
+
+mod results;
 
 use std::io::ErrorKind;
 
@@ -83,6 +85,8 @@ pub(super) fn routes() -> Router {
     Router::new()
         .route("/reports", get(index))
         .route("/reports/month", post(month))
+        .route(results::PATH, get(results::index).post(results::show))
+        .route("/reports/results/print", post(results::print))
         .route("/reports/export", post(export))
         .route("/reports/log", post(export_log))
         .route("/borrower/{handle}/report", post(person))
@@ -227,22 +231,27 @@ fn reason(why: &str) -> Result<String, Failure> {
     Some(why.trim().to_owned()).filter(|why| !why.is_empty()).ok_or(Failure::Form("WHY"))
 }
 
+/// The bounds of a period from its first and last day, either of which may be empty.
+fn period(staff: &Staff, first: &str, last: &str) -> Result<[Option<Time>; 2], Failure> {
+    let bound = |text: &str, days_later: i32| {
+        let day = text.parse::<Date>().and_then(|day| day.checked_add(days_later.days()));
+        match day.ok().and_then(|day| instant(staff, day.into())) {
+            None if !text.is_empty() => Err(Failure::Form("PERIOD")),
+            at => Ok(at),
+        }
+    };
+    let (from, to) = (bound(first, 0)?, bound(last, 1)?);
+    if from.zip(to).is_some_and(|(from, to)| from >= to) {
+        return Err(Failure::Form("PERIOD"));
+    }
+    Ok([from, to])
+}
+
 impl ExportForm {
     /// The name of the file, and the request.
     fn request(&self, staff: &Staff) -> Result<(&'static str, Request), Failure> {
         let (by, why) = (String::new(), reason(&self.why)?);
-        let bound = |text: &str, days_later: i32| {
-            let day = text.parse::<Date>().and_then(|day| day.checked_add(days_later.days()));
-            match day.ok().and_then(|day| instant(staff, day.into())) {
-                None if !text.is_empty() => Err(Failure::Form("PERIOD")),
-                at => Ok(at),
-            }
-        };
-        let (from, to) = (bound(&self.from, 0)?, bound(&self.to, 1)?);
-        if from.zip(to).is_some_and(|(from, to)| from >= to) {
-            return Err(Failure::Form("PERIOD"));
-        }
-        let (from, to) = (from.map(timestamp), to.map(timestamp));
+        let [from, to] = period(staff, &self.from, &self.to)?.map(|it| it.map(timestamp));
         Ok(match self.what.as_str() {
             "FLAGS" => ("flags", Request::Flags(v1::ExportFlagsRequest { from, to, by, why })),
             "AUDIT" => (
@@ -262,10 +271,12 @@ impl ExportForm {
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         let mut violations = error.refusal().into_iter().flat_map(|it| &it.violations);
-        if violations.any(|(field, _)| field == "why") {
-            return Self::Form("WHY");
-        }
-        Self::Page(error.into())
+        let problem = violations.find_map(|(field, _)| match field.as_str() {
+            "why" => Some("WHY"),
+            "window_days" | "bad_days" => Some("DAYS"),
+            _ => None,
+        });
+        problem.map_or_else(|| Self::Page(error.into()), Self::Form)
     }
 }
 

@@ -38,6 +38,7 @@ ui_reports_problem =
     { $problem ->
         [WHY] 请填写简短的理由，不要包含证件号、手机号或卡号。
         [PERIOD] 请检查日期，结束日期不能早于开始日期。
+        [DAYS] 表现期应为 1 至 730 天；逾期天数至少为 1，且不能超过表现期。
         [TOO_LARGE] 数据量超过控制台的上限，未生成文件。请缩短期间，或请管理员导出。
         [TOO_MANY_ROWS] 行数超过表格软件的上限。请缩短期间，或改用 JSON Lines 格式。
         [BUSY] 其他导出正在进行，请稍后再试。
@@ -84,6 +85,7 @@ ui_audit_act =
         [DRAFT_WITHDRAWN] 撤回章程草案
         [EXPORT_DATA] 导出数据
         [REPORT_MONTH] 生成月度报告
+        [REPORT_RESULTS] 生成共享成效报告
        *[other] { $other }
     }
 ui_lookups_title = 查询日志

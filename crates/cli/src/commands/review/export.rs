@@ -147,7 +147,7 @@ impl ExportCommand {
 }
 
 impl PeriodArgs {
-    fn bounds(&self) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
+    pub(super) fn bounds(&self) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
         let from = self.from.map(|from| from.come("--since")).transpose()?;
         Ok((from.map(timestamp), self.to.map(|to| timestamp(to.time()))))
     }

@@ -32,7 +32,7 @@ pub(crate) enum ReviewerCommand {
     /// Export decisions, flags, stale loans, checks or the audit log.
     #[command(subcommand)]
     Export(export::ExportCommand),
-    /// Write a printable report on a borrower or a month.
+    /// Write a printable report on a borrower, a month or your results.
     #[command(subcommand)]
     Report(report::ReportCommand),
 }

@@ -8,9 +8,11 @@ use clap::{Args, Subcommand};
 use interlock_i18n::Language;
 use interlock_report::month::MonthReport;
 use interlock_report::person::PersonReport;
+use interlock_report::results::ResultsReport;
 use interlock_wire::v1;
 use serde::Serialize;
 
+use super::export::PeriodArgs;
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs, ReadinessArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::language;
@@ -43,6 +45,26 @@ Example:
         #[command(flatten)]
         common: ReportArgs,
     },
+    /// Report what this member has gained from sharing, and whom it has troubled.
+    ///
+    /// Compares acting alone with sharing, from the stored application checks and the reported
+    /// loans. The period selects loans by their grant, and applications by their check.
+    #[command(after_help = "\
+Example:
+  interlock report results --out results.html
+  interlock report results --since 2026-01-01 --window-days 180 -o json")]
+    Results {
+        #[command(flatten)]
+        period: PeriodArgs,
+        /// For how many days after its grant a loan is observed, up to 730. Default: 90.
+        #[arg(long, value_name = "DAYS")]
+        window_days: Option<u32>,
+        /// How many days overdue within that time make a loan bad. Default: 30.
+        #[arg(long, value_name = "DAYS")]
+        bad_days: Option<u32>,
+        #[command(flatten)]
+        common: ReportArgs,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -63,7 +85,9 @@ pub(crate) struct ReportArgs {
 
 impl ReportCommand {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (Self::Person { common, .. } | Self::Month { common, .. }) = &self;
+        let (Self::Person { common, .. }
+        | Self::Month { common, .. }
+        | Self::Results { common, .. }) = &self;
         let (by, why) = common.person.clone().into_fields();
         let file = common.create_file(output)?;
         match &self {
@@ -85,6 +109,15 @@ impl ReportCommand {
                 let report = MonthReport::fetch(&node, &request).await.map_err(Failure::from)?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, MonthReport::html, file, output)
+            }
+            Self::Results { period, window_days, bad_days, .. } => {
+                let (from, to) = period.bounds()?;
+                let (window_days, bad_days) = (*window_days, *bad_days);
+                let request = v1::ReportResultsRequest { from, to, window_days, bad_days, by, why };
+                let node = common.node.connect().await?;
+                let report = ResultsReport::fetch(&node, &request).await.map_err(Failure::from)?;
+                common.readiness.check_source(&report.source)?;
+                common.write(&report, ResultsReport::html, file, output)
             }
         }
     }

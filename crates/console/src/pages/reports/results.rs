@@ -1,0 +1,90 @@
+//! The lender's results. The node scans all loans and audits that, so opening the page shows only a form.
+
+use askama::Template;
+use axum::Form;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Response};
+use interlock_client::timestamp;
+use interlock_client::v1::{self, Role};
+use interlock_i18n::{Message, msg};
+use interlock_report::results::ResultsReport;
+use serde::Deserialize;
+
+use super::{Failure, document, period, reason};
+use crate::filters;
+use crate::layout::Section;
+use crate::problem::Page;
+use crate::staff::Staff;
+
+pub(super) const PATH: &str = "/reports/results";
+
+#[derive(Template)]
+#[template(path = "reports/results.html")]
+struct ResultsPage {
+    form: ResultsForm,
+    problem: Option<Message>,
+    /// The report as HTML.
+    report: Option<String>,
+}
+
+#[derive(Default, Deserialize)]
+pub(super) struct ResultsForm {
+    from: String,
+    to: String,
+    window_days: u32,
+    bad_days: u32,
+    why: String,
+}
+
+pub(super) async fn index(staff: Staff) -> Page {
+    staff.require(&[Role::Audit])?;
+    let form = ResultsForm { window_days: 90, bad_days: 30, ..ResultsForm::default() };
+    Ok(ResultsPage { form, problem: None, report: None }.respond(staff))
+}
+
+pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Page {
+    let fetched = form.fetch(&staff).await;
+    match fetched {
+        Ok(results) => {
+            let report = Some(results.body(staff.locale.language));
+            Ok(ResultsPage { form, problem: None, report }.respond(staff))
+        }
+        Err(Failure::Page(problem)) => Err(problem),
+        Err(Failure::Form(problem)) => {
+            // The reason may have been refused for an identifier in it.
+            form.why = interlock_tables::mask_identifiers(&form.why);
+            let problem = Some(msg!(ui_reports_problem, problem));
+            let page = ResultsPage { form, problem, report: None }.respond(staff);
+            Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
+        }
+    }
+}
+
+pub(super) async fn print(staff: Staff, Form(form): Form<ResultsForm>) -> Page {
+    let mut results = form.fetch(&staff).await?;
+    results.source.account = Some(staff.token.name);
+    Ok(document(results.html(staff.locale.language)))
+}
+
+impl ResultsPage {
+    fn respond(&self, mut staff: Staff) -> Response {
+        // Changing the language returns to this form, also after it was posted.
+        staff.path = Some(PATH.to_owned());
+        staff.page(Section::Reports, &msg!(results_title), self)
+    }
+}
+
+impl ResultsForm {
+    async fn fetch(&self, staff: &Staff) -> Result<ResultsReport, Failure> {
+        let [from, to] = period(staff, &self.from, &self.to)?.map(|it| it.map(timestamp));
+        let request = v1::ReportResultsRequest {
+            from,
+            to,
+            window_days: Some(self.window_days),
+            bad_days: Some(self.bad_days),
+            by: String::new(),
+            why: reason(&self.why)?,
+        };
+        Ok(ResultsReport::fetch(&staff.client, &request).await?)
+    }
+}

@@ -1,0 +1,101 @@
+//! Counts and balances of loans, by their outcome.
+
+use std::ops::AddAssign;
+
+use interlock_client::{Error, v1};
+use serde::{Serialize, Serializer};
+
+use crate::gain::{Share, grouped};
+use crate::source::required;
+
+/// Balances have four decimal places.
+const UNIT: u128 = 10_000;
+
+/// What became of some loans.
+#[derive(Debug, Clone, Copy, Default, Serialize)]
+pub struct Performance {
+    /// Those that did not go bad within the window.
+    pub good: LoanTotal,
+    /// Those that went bad within it.
+    pub bad: LoanTotal,
+    /// Those whose window has not ended.
+    pub immature: LoanTotal,
+    /// Those whose reports do not show the outcome.
+    pub unknown: LoanTotal,
+}
+
+/// The loans with one outcome.
+#[derive(Debug, Clone, Copy, Default, Serialize)]
+pub struct LoanTotal {
+    /// How many there are.
+    pub count: u64,
+    /// How many of them have a reported balance.
+    pub with_balance: u64,
+    /// The sum of those balances.
+    pub balance: Balance,
+}
+
+/// An exact sum of money. In JSON it is a decimal number in a string.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Balance(u128);
+
+impl Performance {
+    pub(super) fn read(loans: Option<v1::LoanPerformance>) -> Result<Self, Error> {
+        let total = |total: Option<v1::LoanTotal>| {
+            let v1::LoanTotal { count, with_balance, balance } = total.unwrap_or_default();
+            let balance = required(Balance::parse(&balance), "valid balance");
+            balance.map(|balance| LoanTotal { count, with_balance, balance })
+        };
+        let loans = loans.unwrap_or_default();
+        Ok(Self {
+            good: total(loans.good)?,
+            bad: total(loans.bad)?,
+            immature: total(loans.immature)?,
+            unknown: total(loans.unknown)?,
+        })
+    }
+
+    pub(super) const fn totals(&self) -> [LoanTotal; 4] {
+        [self.good, self.bad, self.immature, self.unknown]
+    }
+
+    pub(super) fn count(&self) -> u64 {
+        self.totals().iter().map(|it| it.count).sum()
+    }
+
+    pub(super) const fn bad_rate(&self) -> Share {
+        Share { count: self.bad.count, of: self.bad.count + self.good.count }
+    }
+}
+
+impl AddAssign for Performance {
+    fn add_assign(&mut self, other: Self) {
+        let sums = [&mut self.good, &mut self.bad, &mut self.immature, &mut self.unknown];
+        for (sum, added) in sums.into_iter().zip(other.totals()) {
+            sum.count += added.count;
+            sum.with_balance += added.with_balance;
+            sum.balance.0 += added.balance.0;
+        }
+    }
+}
+
+impl Balance {
+    /// The empty text is the sum of no balances.
+    fn parse(text: &str) -> Option<Self> {
+        let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
+        format!("{whole}{decimals:0<4}").parse().ok().filter(|_| decimals.len() <= 4).map(Self)
+    }
+
+    /// The nearest whole amount, for a reader.
+    pub(super) fn rounded(self) -> String {
+        let whole = (self.0 + UNIT / 2) / UNIT;
+        u64::try_from(whole).map_or_else(|_| whole.to_string(), grouped)
+    }
+}
+
+impl Serialize for Balance {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let text = format!("{}.{:04}", self.0 / UNIT, self.0 % UNIT);
+        to.serialize_str(text.trim_end_matches('0').trim_end_matches('.'))
+    }
+}

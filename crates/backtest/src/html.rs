@@ -14,6 +14,8 @@ const SIDE: f64 = 300.0;
 #[derive(Template)]
 #[template(path = "backtest.html")]
 struct Body {
+    /// Set if the body follows a member's comparison.
+    subtitle: Option<String>,
     /// Labels and values.
     tiles: Vec<(String, String)>,
     inputs: Vec<(String, String)>,
@@ -55,6 +57,7 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
         value: percent(Some(band.bad_rate)),
     };
     let body = Body {
+        subtitle: summary.member.is_some().then(|| text(msg!(member_ranking))),
         tiles: vec![
             (text(msg!(backtest_loans)), summary.loans.to_string()),
             (text(msg!(backtest_with_evidence)), summary.loans_with_evidence.to_string()),
@@ -78,6 +81,8 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
         tables,
         notes: vec![text(msg!(backtest_note_columns)), text(msg!(backtest_note_bias))],
     };
+    let body =
+        summary.member_report().map_or_else(|| body.to_string(), |it| it.body(language, &body));
     interlock_report::page(language, &text(msg!(backtest_title)), &body)
 }
 

@@ -64,13 +64,14 @@ pub(crate) fn chunks(lists: &MonthlyLists, is_wanted: impl Fn(&str) -> bool) -> 
 }
 
 impl<'a> Chunk<'a> {
+    /// Reports the loans of the context's members.
     pub(crate) fn replay(
         &self,
         context: &EvaluationContext<'_>,
         warnings: &mut ListWarnings,
     ) -> Result<Replayed<'a>, ReplayError> {
         let mut lists = BTreeMap::<(MemberId, Time), Vec<&'a [Row]>>::new();
-        for loan in &self.loans {
+        for loan in self.loans.iter().filter(|it| context.members.contains(&it[0].lender)) {
             for (index, row) in loan.iter().enumerate() {
                 lists.entry((row.lender, row.as_of)).or_default().push(&loan[index..]);
             }

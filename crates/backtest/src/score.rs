@@ -9,12 +9,14 @@ use interlock_engine::policy::Schedule;
 use interlock_engine::replica::ReplayError;
 use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes, timeline};
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
+use interlock_report::{LoanGain, Measures};
 use interlock_tables::clean;
 use serde::Serialize;
 
+use crate::member::own_evidence;
 use crate::ranking::{Tally, ratio};
-use crate::replay::chunks;
-use crate::{ListWarnings, Loans, Money, MonthlyLists, Ranking, SubjectFormat, rows};
+use crate::replay::{Replayed, chunks};
+use crate::{ListWarnings, Loans, MemberGain, Money, MonthlyLists, Ranking, SubjectFormat, rows};
 
 /// A back-test in progress.
 #[derive(Debug)]
@@ -22,6 +24,8 @@ pub struct Backtest<'a> {
     loans: &'a Loans,
     policy: EvaluationContext<'a>,
     compared: Option<EvaluationContext<'a>>,
+    /// The lender whose own evidence is compared with all of it.
+    member: Option<MemberId>,
     /// The indices of the loans, by subject.
     by_subject: Vec<usize>,
     scores: Vec<Score>,
@@ -34,6 +38,8 @@ pub struct Backtest<'a> {
 pub(crate) struct Score {
     pub measure: Measure,
     pub compared: Measure,
+    /// The member's measures alone and with sharing.
+    member: [Measure; 2],
     listing: Listing,
 }
 
@@ -73,6 +79,9 @@ pub struct Summary {
     /// The loans on which the two policies differ.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<Move>,
+    /// What sharing would have added for one lender.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub member: Option<MemberGain>,
 }
 
 /// The loans that get one measure from the first policy, and another from the second.
@@ -106,12 +115,17 @@ impl<'a> Backtest<'a> {
         by_subject.sort_unstable_by(|a, b| {
             cmp_ignoring_case(&loans.all[*a].subject, &loans.all[*b].subject)
         });
-        let unknown =
-            Score { measure: Measure::None, compared: Measure::None, listing: Listing::Unknown };
+        let unknown = Score {
+            measure: Measure::None,
+            compared: Measure::None,
+            member: [Measure::None; 2],
+            listing: Listing::Unknown,
+        };
         Self {
             loans,
             policy: setting(policy),
             compared: compared.map(setting),
+            member: None,
             by_subject,
             scores: vec![unknown; loans.all.len()],
             attributes: None,
@@ -123,9 +137,15 @@ impl<'a> Backtest<'a> {
         self.attributes = Some((coverage, vec![Box::default(); self.scores.len()]));
     }
 
+    /// Also compares this member's own evidence with all of it. Call it before adding evidence.
+    pub const fn compare_member(&mut self, member: MemberId) {
+        self.member = Some(member);
+    }
+
     /// Scores a subject's loans. Its evidence may go on after their applications.
     pub fn add(&mut self, subject: &str, evidence: &Evidence) {
-        self.score(subject, (evidence, &[]), evidence);
+        let own = self.member.map(|it| own_evidence(evidence, it)).unwrap_or_default();
+        self.score(subject, (evidence, &[]), evidence, &own);
     }
 
     /// Scores the loans of everyone in the lists.
@@ -134,15 +154,23 @@ impl<'a> Backtest<'a> {
     /// When the engine cannot apply a list. The scores are then incomplete.
     pub fn add_lists(&mut self, lists: &MonthlyLists) -> Result<ListWarnings, ReplayError> {
         let mut warnings = ListWarnings::default();
+        // The member's lists are replayed apart, because alone it keeps its flag on a loan that it has sold.
+        let members: BTreeSet<_> = self.member.into_iter().collect();
+        let alone = self.member.map(|_| EvaluationContext { members: &members, ..self.policy });
         for chunk in chunks(lists, |subject| self.loans_like(&clean(subject)).next().is_some()) {
             let first = chunk.replay(&self.policy, &mut warnings)?;
             // Policies grade arrears differently, so each has its own evidence.
-            let replay = |context| chunk.replay(context, &mut ListWarnings::default());
+            let replay = |context: &EvaluationContext<'_>| {
+                chunk.replay(context, &mut ListWarnings::default())
+            };
             let second = self.compared.as_ref().map(replay).transpose()?;
+            let own = alone.as_ref().map(replay).transpose()?;
             for (subject, identifier) in chunk.subjects {
                 let (evidence, over_at) = first.evidence(identifier)?;
-                let compared = second.as_ref().map(|it| it.evidence(identifier)).transpose()?;
-                self.score(subject, (&evidence, &over_at), &compared.unwrap_or_default().0);
+                let read = |it: &Replayed<'_>| it.evidence(identifier);
+                let (compared, _) = second.as_ref().map(read).transpose()?.unwrap_or_default();
+                let (own, _) = own.as_ref().map(read).transpose()?.unwrap_or_default();
+                self.score(subject, (&evidence, &over_at), &compared, &own);
             }
         }
         Ok(warnings)
@@ -162,6 +190,7 @@ impl<'a> Backtest<'a> {
         subject: &str,
         (evidence, over_at): (&Evidence, &[Option<Time>]),
         for_compared: &Evidence,
+        own: &Evidence,
     ) {
         // The table's cells have been cleaned in the same way.
         let subject = clean(subject);
@@ -177,14 +206,23 @@ impl<'a> Backtest<'a> {
         let first = timeline(&self.policy, evidence);
         let second =
             self.compared.as_ref().map(|it| timeline(it, for_compared)).unwrap_or_default();
+        let of_member = self.member.map(|member| {
+            let context = EvaluationContext { view: Perspective::Member(member), ..self.policy };
+            [own, evidence].map(|it| timeline(&context, it))
+        });
+        let of_member = of_member.unwrap_or_default();
         for index in indices {
             let at = self.loans.all[index].applied_at;
             let listings = evidence.flags.iter().enumerate().map(|(place, flag)| {
                 listing(evidence, flag, over_at.get(place).copied().flatten(), at)
             });
             let listing = listings.max().unwrap_or(Listing::Unflagged);
-            self.scores[index] =
-                Score { measure: first.announced(at), compared: second.announced(at), listing };
+            self.scores[index] = Score {
+                measure: first.announced(at),
+                compared: second.announced(at),
+                member: of_member.each_ref().map(|it| it.announced(at)),
+                listing,
+            };
             if let Some((coverage, cells)) = &mut self.attributes {
                 cells[index] =
                     rows::cells(&attributes(&self.policy, &[evidence], *coverage, at)).into();
@@ -254,7 +292,20 @@ impl<'a> Backtest<'a> {
                     good_amount: it.good_amount,
                 })
                 .collect(),
+            member: self.member.map(|it| self.member_gain(it)),
         }
+    }
+
+    fn member_gain(&self, member: MemberId) -> MemberGain {
+        let mut gain = LoanGain::default();
+        for ([alone, sharing], loans) in self.tally(|it| it.member) {
+            gain.add(
+                Measures { alone: alone.into(), sharing: sharing.into() },
+                loans.bad,
+                loans.good,
+            );
+        }
+        MemberGain { name: member.to_string(), lenders: self.policy.members.len(), gain }
     }
 
     fn tally<K: Ord>(&self, class: impl Fn(&Score) -> K) -> BTreeMap<K, Tally> {

@@ -1,5 +1,6 @@
 //! `interlock policy backtest`.
 
+mod member;
 mod replicas;
 
 use std::fmt::Write as _;

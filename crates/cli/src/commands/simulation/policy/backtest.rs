@@ -28,6 +28,7 @@ use super::eval::{read_policy, schedule};
 use crate::commands::platform::import::{local_offset, remarks};
 use crate::exit::{Exit, Failure, say};
 use crate::file::{read_bytes, read_text};
+use crate::gain::laid_out;
 use crate::language;
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
@@ -66,6 +67,9 @@ pub(crate) struct BacktestCommand {
     /// amount without a lender applies to every lender that has none of its own.
     #[arg(long = "min-overdue-amount", value_name = "[LENDER=]AMOUNT")]
     minimums: Vec<String>,
+    /// Treat the loans as this lender's, and compare its own evidence with all the evidence.
+    #[arg(long, value_name = "LENDER")]
+    member: Option<MemberId>,
     /// A second policy to compare with.
     #[arg(long, value_name = "FILE")]
     compare: Option<PathBuf>,
@@ -117,6 +121,10 @@ impl BacktestCommand {
             }
         };
         let mut backtest = Backtest::new(&loans, &members, &policy, compared.as_ref());
+        if let Some(member) = self.member {
+            require_evidence(member, &members)?;
+            backtest.compare_member(member);
+        }
         if self.rows.is_some() {
             let flags = since.unwrap_or(Time::MAX);
             let activities = if matches!(source, Source::File(_)) { flags } else { Time::MAX };
@@ -144,6 +152,12 @@ impl BacktestCommand {
                 "warning: without evidence only because the subject differs in letter case: {loans}"
             ));
         }
+        self.write_files(&backtest, &summary)?;
+        output.result(&Report(summary))?;
+        Ok(Exit::Done)
+    }
+
+    fn write_files(&self, backtest: &Backtest<'_>, summary: &Summary) -> anyhow::Result<()> {
         if let Some(path) = &self.rows {
             let out = PrivateFile::create(path)?;
             let format =
@@ -154,13 +168,12 @@ impl BacktestCommand {
         if let Some(path) = &self.html {
             let second = self.compare.as_ref().map(|it| it.display().to_string());
             let language = self.lang.unwrap_or_else(language::of_environment);
-            let page = html(&summary, (&self.policies.join(", "), second.as_deref()), language);
+            let page = html(summary, (&self.policies.join(", "), second.as_deref()), language);
             let out = PrivateFile::create(path)?;
             out.file().write_all(page.as_bytes()).context(out.failure())?;
             out.finish()?;
         }
-        output.result(&Report(summary))?;
-        Ok(Exit::Done)
+        Ok(())
     }
 
     fn offset(&self) -> anyhow::Result<UtcOffset> {
@@ -272,6 +285,17 @@ impl BacktestCommand {
     }
 }
 
+/// A misspelt name would have no evidence of its own, so every warning would pass for a gain.
+fn require_evidence(member: MemberId, members: &BTreeSet<MemberId>) -> Result<(), Failure> {
+    if members.contains(&member) {
+        return Ok(());
+    }
+    let names = members.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    Err(Failure::usage(format!(
+        "--member: expected a lender in the evidence ({names}), got {member}"
+    )))
+}
+
 fn warn(ListWarnings { refused, outside_buyers }: &ListWarnings) {
     if *refused > 0 {
         say(&format!(
@@ -317,7 +341,10 @@ impl fmt::Display for Report {
         write!(
             f,
             "\nLoans caught and affected, and their amounts, include the more severe measures."
-        )
+        )?;
+        summary
+            .member_report()
+            .map_or(Ok(()), |it| write!(f, "\n\n{}", laid_out(&it, Language::English)))
     }
 }
 

@@ -1,0 +1,65 @@
+//! One lender's own evidence, compared with all the evidence.
+
+use interlock_engine::evidence::{Dispute, Evidence, Flag, Hold, Resolve};
+use interlock_i18n::{Message, msg};
+use interlock_record::MemberId;
+use interlock_report::LoanGain;
+use interlock_report::gain::{Report, Table};
+use serde::Serialize;
+
+use crate::Summary;
+
+/// What sharing would have added for one lender.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct MemberGain {
+    /// The lender.
+    pub name: String,
+    /// How many lenders supplied evidence, including this one.
+    pub lenders: usize,
+    /// Its loans' warnings.
+    #[serde(flatten)]
+    pub gain: LoanGain,
+}
+
+impl Summary {
+    /// Acting alone beside sharing, if the back-test was for a member.
+    pub fn member_report(&self) -> Option<Report> {
+        let MemberGain { name, lenders, gain } = self.member.as_ref()?;
+        let mut assumptions = vec![
+            msg!(gain_note_refused),
+            msg!(member_note_loans),
+            msg!(member_note_alone),
+            msg!(member_note_other_sources),
+            msg!(gain_note_per_loan),
+        ];
+        assumptions.extend(self.compare.is_some().then(|| msg!(member_note_first_policy)));
+        Some(Report {
+            facts: vec![
+                (msg!(report_lender), Message::verbatim(name)),
+                (msg!(member_lenders), Message::verbatim(lenders.to_string())),
+            ],
+            warnings: (*lenders == 1).then(|| msg!(member_no_others)).into_iter().collect(),
+            answer: gain.answer().into_iter().collect(),
+            comparison: Table::paired(gain.rows()),
+            details: Vec::new(),
+            assumptions,
+        })
+    }
+}
+
+/// A member's flags and cures, and the disputes of those flags. Receipts and activity count only
+/// between lenders, and the breaker protects only the others.
+pub(crate) fn own_evidence(all: &Evidence, member: MemberId) -> Evidence {
+    let own: Vec<usize> =
+        (0..all.flags.len()).filter(|it| all.flags[*it].position.member == member).collect();
+    let new_index = |flag: usize| own.binary_search(&flag).ok();
+    let dispute = |it: &Dispute| Some(Dispute { flag: new_index(it.flag)?, ..*it });
+    let resolve = |it: &Resolve| Some(Resolve { flag: new_index(it.flag)?, ..*it });
+    Evidence {
+        flags: own.iter().map(|it| Flag { hold: Hold::Free, ..all.flags[*it].clone() }).collect(),
+        cures: all.cures.iter().filter(|it| it.position.member == member).cloned().collect(),
+        disputes: all.disputes.iter().filter_map(dispute).collect(),
+        resolves: all.resolves.iter().filter_map(resolve).collect(),
+        ..Evidence::default()
+    }
+}

@@ -1382,7 +1382,7 @@ demo_locks =
 
 ## The output and the invented data of `interlock demo --console`.
 
-demo_console_preparing = Playing three months of synthetic borrowers through five lenders' nodes...
+demo_console_preparing = Playing four months of synthetic borrowers through five lenders' nodes...
 demo_console_links = Open a link to sign in. Use a private window to be two people at once.
 demo_console_examples = Borrowers to search for:
 demo_console_end = The Consortium page shows a new lock every 20 seconds. Ctrl-C stops the demo and deletes its data.

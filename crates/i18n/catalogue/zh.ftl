@@ -1335,7 +1335,7 @@ demo_locks = 锁定 { $count } 次
 
 ## The output and the invented data of `interlock demo --console`.
 
-demo_console_preparing = 正在五家机构的节点上回放虚构借款人三个月的情况……
+demo_console_preparing = 正在五家机构的节点上回放虚构借款人四个月的情况……
 demo_console_links = 打开链接即可登录。如需同时以两人身份登录，请使用无痕窗口。
 demo_console_examples = 可以查询这些借款人：
 demo_console_end = “联盟”页面每 20 秒出现一次新的锁定。按 Ctrl-C 结束演示并删除数据。

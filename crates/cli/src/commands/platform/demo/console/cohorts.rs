@@ -17,9 +17,20 @@ pub(super) struct Cohort {
     /// Each story but the first is moved up to this many days further into the past.
     pub spread_days: u16,
     /// Days ago, who, and what.
-    pub steps: &'static [(u16, Party, Event)],
+    steps: &'static [(u16, Party, Event)],
+    /// The first lender's loan, unless it is older than the consortium.
+    pub loan: Option<CheckedLoan>,
     /// If the first borrower is suggested as a search: what it shows.
     pub example: Option<fn() -> Message>,
+}
+
+/// A loan that the first lender granted on the day of its application check.
+#[derive(Clone, Copy)]
+pub(super) struct CheckedLoan {
+    /// Days ago.
+    pub granted: u16,
+    /// Days ago, and the state reported then.
+    reports: &'static [(u16, Event)],
 }
 
 /// A lender's part in a story.
@@ -63,18 +74,47 @@ const fn overdue(days: u32) -> Event {
 
 const CURRENT: Event = Loan(LoanStatus::Current, 0);
 const FRAUD: Event = Flag(Reason::FraudSuspected, Severity::High);
+const STACKING: Event = Flag(Reason::MultiPlatformBorrowing, Severity::High);
+
+const PAID: CheckedLoan = mature(&[(102, CURRENT), (72, CURRENT), (42, CURRENT), (12, CURRENT)]);
+const SETTLED: CheckedLoan = mature(&[(102, CURRENT), (72, Loan(LoanStatus::Settled, 0))]);
+const UNPAID: CheckedLoan =
+    mature(&[(102, CURRENT), (72, overdue(24)), (42, overdue(54)), (12, overdue(84))]);
+const UNREPORTED: CheckedLoan = mature(&[(102, CURRENT)]);
+const RECENT: CheckedLoan = CheckedLoan { granted: 20, reports: &[(12, CURRENT)] };
+
+const fn mature(reports: &'static [(u16, Event)]) -> CheckedLoan {
+    CheckedLoan { granted: 126, reports }
+}
+
+/// Borrowers who got a loan after these steps.
+const fn granted(
+    people: usize,
+    loan: CheckedLoan,
+    steps: &'static [(u16, Party, Event)],
+) -> Cohort {
+    Cohort { loan: Some(loan), ..cohort(people, 0, steps) }
+}
 
 const fn cohort(people: usize, spread_days: u16, steps: &'static [(u16, Party, Event)]) -> Cohort {
-    Cohort { people, spread_days, steps, example: None }
+    Cohort { people, spread_days, steps, loan: None, example: None }
 }
 
 impl Cohort {
+    /// The steps, and those of the checked loan.
+    pub(super) fn story(&self) -> impl Iterator<Item = (u16, Party, Event)> {
+        let check = self.loan.map(|it| (it.granted, Apply));
+        let reports = self.loan.into_iter().flat_map(|it| it.reports.iter().copied());
+        let own = check.into_iter().chain(reports).map(|(day, event)| (day, Own, event));
+        self.steps.iter().copied().chain(own)
+    }
+
     const fn showing(self, about: fn() -> Message) -> Self {
         Self { example: Some(about), ..self }
     }
 }
 
-/// The last cohort has a clean record.
+/// Every borrower is in one of these.
 #[rustfmt::skip]
 pub(super) const COHORTS: &[Cohort] = &[
     // Locked: months of growing arrears at three lenders.
@@ -130,5 +170,20 @@ pub(super) const COHORTS: &[Cohort] = &[
         .showing(|| msg!(demo_example_ring, device = RING_DEVICE)),
     // A burst of flags, which the breaker holds.
     cohort(48, 0, &[(0, Last, overdue(92))]),
+    // A clean record.
     cohort(200, 0, &[]),
+    // The lender's results: loans without a warning, with another lender's, and with its own.
+    granted(50, PAID, &[]),
+    granted(40, SETTLED, &[]),
+    granted(7, UNPAID, &[]),
+    granted(3, UNREPORTED, &[]),
+    granted(20, RECENT, &[]),
+    granted(12, PAID, &[(127, A, overdue(65))]),
+    granted(4, UNPAID, &[(127, A, overdue(65))]),
+    granted(2, PAID, &[(127, A, overdue(95))]),
+    granted(2, UNPAID, &[(127, A, overdue(95))]),
+    granted(4, RECENT, &[(24, A, overdue(65))]),
+    granted(3, PAID, &[(127, Own, STACKING)]),
+    granted(1, UNPAID, &[(127, Own, STACKING)]),
+    granted(1, RECENT, &[(24, Own, STACKING)]),
 ];

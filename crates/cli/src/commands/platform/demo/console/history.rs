@@ -19,7 +19,7 @@ use crate::clock::now;
 use crate::commands::platform::demo::consortium::{LENDERS, Members};
 
 /// When the consortium starts, in days ago: before every step of every cohort.
-const FIRST_DAY: u16 = 90;
+const FIRST_DAY: u16 = 128;
 /// When the first lender reports the loans that have no story, in days ago.
 const PORTFOLIO_DAY: u16 = 1;
 /// How long exemptions and overrides last.
@@ -100,12 +100,12 @@ impl History {
     fn batches(&self, day: u16) -> BTreeMap<usize, Batch> {
         let mut batches = BTreeMap::<usize, Batch>::new();
         for (index, person) in self.people.iter().enumerate() {
-            let steps = person.cohort.steps;
-            for (_, party, event) in steps.iter().filter(|step| step.0 + person.shift_days == day) {
-                batches.entry(person.lender(*party)).or_default().push((index, *event));
+            let story = || person.cohort.story();
+            for (_, party, event) in story().filter(|step| step.0 + person.shift_days == day) {
+                batches.entry(person.lender(party)).or_default().push((index, event));
             }
-            let is_own_loan = |step: &_| matches!(step, (_, Party::Own, Event::Loan(..)));
-            if day == PORTFOLIO_DAY && !steps.iter().any(is_own_loan) {
+            let is_own_loan = |step| matches!(step, (_, Party::Own, Event::Loan(..)));
+            if day == PORTFOLIO_DAY && !story().any(is_own_loan) {
                 batches.entry(0).or_default().push((index, Event::Loan(LoanStatus::Current, 0)));
             }
         }
@@ -155,7 +155,11 @@ impl History {
                 status: status.into(),
                 days_overdue,
                 record_activity: true,
-                granted_at: Some(timestamp(self.start().minus(person.loan_age(lender)))),
+                granted_at: Some(timestamp(self.midnight.minus(person.loan_age(lender)))),
+                balance: person
+                    .balance(lender, status)
+                    .map(|it| it.to_string())
+                    .unwrap_or_default(),
                 applied_measure: (days_overdue > 0).then_some(applied.into()),
                 ..Default::default()
             };

@@ -7,7 +7,7 @@ use interlock_record::{IdType, Span, normalise};
 use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 
-use super::cohorts::{COHORTS, Cohort, Party};
+use super::cohorts::{COHORTS, CheckedLoan, Cohort, Party};
 use crate::commands::platform::demo::consortium::LENDERS;
 
 /// A customer of the first lender.
@@ -61,10 +61,21 @@ impl Person {
         format!("LN{}-{:06}", 21 + lender, 7 * self.scrambled())
     }
 
-    /// How long before the consortium's start that loan was granted.
+    /// How long before today that loan was granted.
     pub(super) fn loan_age(&self, lender: usize) -> Span {
-        let days = 60 + (self.scrambled() + 37 * lender) % 180;
-        Span::from_days(days.try_into().expect("less than a year"))
+        if let Some(loan) = self.checked_loan(lender) {
+            return Span::from_days(loan.granted);
+        }
+        // Older than any arrears that are reported on it.
+        let least = if self.cohort.loan.is_some() { 260 } else { 150 };
+        let days = least + (self.scrambled() + 37 * lender) % 180;
+        Span::from_days(days.try_into().expect("less than two years"))
+    }
+
+    /// That loan's balance. Only checked loans have one.
+    pub(super) fn balance(&self, lender: usize, status: v1::LoanStatus) -> Option<usize> {
+        let owed = 2_000 + 100 * (self.scrambled() % 180);
+        self.checked_loan(lender).map(|_| if status == v1::LoanStatus::Settled { 0 } else { owed })
     }
 
     pub(super) fn subject(&self) -> v1::Subject {
@@ -93,6 +104,10 @@ impl Person {
             purpose: msg!(ui_purpose, purpose = "APPLICATION").text(Language::English),
             ..Default::default()
         }
+    }
+
+    fn checked_loan(&self, lender: usize) -> Option<CheckedLoan> {
+        self.cohort.loan.filter(|_| lender == self.lender(Party::Own))
     }
 
     fn phone(&self) -> v1::Subject {

@@ -19,7 +19,7 @@ const PAIRS: [(usize, usize); 3] = [(1, 2), (2, 3), (3, 1)];
 /// Goes through the customers with a clean record, endlessly.
 pub(super) async fn run(members: &Members, people: &[Person]) -> Infallible {
     loop {
-        let clean = people.iter().filter(|person| person.cohort.steps.is_empty());
+        let clean = people.iter().filter(|person| person.cohort.story().next().is_none());
         for (person, pair) in clean.zip(PAIRS.into_iter().cycle()) {
             sleep(PAUSE).await;
             if let Err(error) = cascade(members, person, pair).await {

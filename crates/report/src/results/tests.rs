@@ -99,7 +99,7 @@ fn everything_that_is_left_out_is_disclosed() {
     };
     let page = read(response, "05-01").expect("a valid response").html(Language::English);
     for part in
-        ["date: 1,001.", "answer: 2.", "incomplete: 3.", "may be missing", "No longer stored"]
+        ["date: 1,001.", "answer: 2.", "incomplete: 3.", "may be missing", "None are stored"]
     {
         assert!(page.contains(part), "{part}: {page}");
     }

@@ -56,7 +56,7 @@ impl ResultsReport {
 
     fn period(&self, from: Time) -> Message {
         if from >= self.to {
-            return msg!(results_period_expired);
+            return msg!(results_no_data);
         }
         let [from, to] = [from, self.to.just_before()].map(|at| date(&self.source, at));
         msg!(report_days, from, to)
@@ -89,12 +89,12 @@ impl ResultsReport {
     fn comparison(&self) -> Table {
         let wrongful = self.wrongful_measures;
         let counts = [wrongful.alone, wrongful.sharing, wrongful.only_sharing];
+        let has_data = self.applications_from < self.to;
+        let cell =
+            |count| if has_data { marked(number(count), count) } else { msg!(results_no_data) };
         let mut rows = self.gain.rows();
         rows.insert(1, self.applications_warned.row(Figure::ApplicationsWarned));
-        rows.push((
-            Figure::WrongfulMeasures.label(),
-            counts.map(|it| marked(number(it), it)).into(),
-        ));
+        rows.push((Figure::WrongfulMeasures.label(), counts.map(cell).into()));
         Table::paired(rows)
     }
 

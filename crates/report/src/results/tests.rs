@@ -97,10 +97,13 @@ fn everything_that_is_left_out_is_disclosed() {
         wrongful_partial: true,
         ..Default::default()
     };
-    let page = read(response, "05-01").expect("a valid response").html(Language::English);
-    for part in
-        ["date: 1,001.", "answer: 2.", "incomplete: 3.", "may be missing", "None are stored"]
-    {
+    let results = read(response, "04-01").expect("a valid response");
+    assert_eq!(
+        cells(&results.report().comparison, "Wrongful measures"),
+        [["No data for this period"; 3]]
+    );
+    let page = results.html(Language::English);
+    for part in ["date: 1,001.", "answer: 2.", "incomplete: 3.", "may be missing"] {
         assert!(page.contains(part), "{part}: {page}");
     }
 }

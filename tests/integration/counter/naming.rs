@@ -282,7 +282,9 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     rig.consortium.amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
     all_at(&[rig.node(1)], 3).await;
     rig.consortium.nodes[1].terminate().await;
-    rig.consortium.nodes[0].restart().await;
+    rig.consortium.nodes[0].terminate().await;
+    rig.consortium.nodes[0].start();
+    rig.node(0).answers().await;
     assert!(check(rig.node(0), 9, &[]).await.counts_partial, "bolt is out of reach");
     rig.connect(rig.node(1), 1);
     rig.consortium.nodes[1].start();
@@ -303,7 +305,9 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     // The counter stands in for bolt's hello. The command makes bolt poll it.
     bolt.ask("activity switch").success();
     rig.consortium.nodes[1].kill();
-    rig.consortium.nodes[0].restart().await;
+    rig.consortium.nodes[0].terminate().await;
+    rig.consortium.nodes[0].start();
+    rig.node(0).answers().await;
     counts_partial(rig.node(0), false).await;
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{MemberId, StatementId, SubjectTag, Time};
+use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, VerifiedRecord};
 
 use crate::ledger::rows::{DisputeRow, OutboxItem, OutboxRow, StoredRow as _};
 use crate::ledger::{Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key};
@@ -26,6 +26,29 @@ pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<
         work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     }
     work.draft.add_feature(Feature::Counter)
+}
+
+impl Feeds {
+    /// Notes this member's activity that returns from its peers after the switch to a counter.
+    pub(crate) fn note_unmoved(
+        &self,
+        record: &VerifiedRecord,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        let header = record.header();
+        let body = record.signed().body.iter();
+        let mut statements = body.filter_map(|it| Statement::reread(it.statement()?));
+        if work.uses_counter
+            && header.feed.member == self.own.member
+            && header.flags < header.statements
+            && !self.charters.is_trustee_feed(self.own)
+            && statements.any(|it| matches!(it, Statement::Activity(_)))
+        {
+            let outbox = OutboxRow { awaits_move: true, ..OutboxRow::read(&work.draft)? };
+            work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+        }
+        Ok(())
+    }
 }
 
 pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {

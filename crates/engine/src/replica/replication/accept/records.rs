@@ -254,6 +254,7 @@ impl Feeds {
         self.gossip.head_history.head_reached(feed, header.sequence, work.now);
         self.gossip.note_late(header, work);
         self.note_holes(arrival, record, work);
+        self.note_unmoved(record, work)?;
         let all: Vec<u32> = (0..header.statements).collect();
         self.apply_statements(&LoggedRecord { arrival, row: &row, record }, &all, work)?;
         if self.forks.was_awaited(feed, header.sequence) {

@@ -9,11 +9,11 @@ use interlock_record::{
 use crate::charter::Charters;
 use crate::evidence::is_mistake;
 use crate::ledger::rows::{
-    AwaitedRow, DisputeDayRow, ErasureRow, LogRow, OutboxRow, StatementRow, StoredRow as _,
+    AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow, StoredRow as _,
 };
 use crate::ledger::{
-    Column, Draft, Feature, Ledger, LedgerError, MetaKey, dispute_day_key, end_of_prefix,
-    index_key, recall_key, release_key,
+    Column, Draft, Ledger, LedgerError, dispute_day_key, end_of_prefix, index_key, recall_key,
+    release_key,
 };
 use crate::replica::evidence::index::{
     TargetKind, add_evidence, put_target, subjects_flagged_in, target, touch_later_disputes,
@@ -46,27 +46,6 @@ struct AcceptedStatement<'a> {
 }
 
 impl Feeds {
-    /// Notes this member's activity that returns from its peers after the switch to a counter.
-    fn note_unmoved(
-        &self,
-        feed: FeedId,
-        statement: &Statement,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
-        if work.uses_counter
-            && matches!(statement, Statement::Activity(_))
-            && feed.member == self.own.member
-            && !self.charters.is_trustee_feed(self.own)
-            && Feature::Counter.is_used_by(&work.draft)?
-            // A backup knows whether its own records were moved.
-            && work.draft.get(Column::Meta, MetaKey::Restore.bytes())?.is_none()
-        {
-            let outbox = OutboxRow { awaits_move: true, ..OutboxRow::read(&work.draft)? };
-            work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
-        }
-        Ok(())
-    }
-
     /// Applies those statements of an accepted record that have these indices.
     pub(crate) fn apply_statements(
         &mut self,
@@ -107,7 +86,6 @@ impl Feeds {
                     continue;
                 }
             };
-            self.note_unmoved(feed, &statement, work)?;
             let position = record.position(index);
             let bytes = record.signed().body[index as usize].statement().unwrap_or_default();
             let of_day = log.day_before + u64::from(index) + 1;

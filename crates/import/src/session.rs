@@ -97,10 +97,18 @@ pub(crate) async fn find_pending(
 
 /// Whether a recent import of exactly these items has finished and is not undone.
 pub(crate) async fn is_imported(node: &Client, items: &ItemTree) -> Result<bool, Error> {
+    Ok(import_states(node, items).await?.contains(&ImportState::Finished))
+}
+
+/// The states of the recent imports of exactly these items.
+pub(crate) async fn import_states(
+    node: &Client,
+    items: &ItemTree,
+) -> Result<Vec<ImportState>, Error> {
     let request =
         v1::ListImportsRequest { items_root: items.root().to_vec(), ..Default::default() };
     let imports = if_supported(node.call(&request).await)?.unwrap_or_default().imports;
-    Ok(imports.iter().any(|it| it.state() == ImportState::Finished))
+    Ok(imports.iter().map(v1::Import::state).collect())
 }
 
 impl Input {

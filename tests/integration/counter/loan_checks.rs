@@ -4,7 +4,7 @@ use std::path::Path;
 
 use interlock_counter::{Memory, Store};
 use interlock_node::system::clock::now;
-use interlock_record::hex;
+use interlock_record::{Time, hex};
 
 use super::checks::close_as_error;
 use super::{Backing, Rig, about, application, borrower, check, found, stores, try_check};
@@ -23,6 +23,14 @@ fn answered(node: &Node) -> Vec<usize> {
         report["checks"].as_array().into_iter().flatten().any(|it| it["apply"] == "NONE")
     };
     (1..=6).filter(has_answer).collect()
+}
+
+fn import(node: &Node, who: usize, as_of: Time, granted_at: Option<Time>) {
+    let (file, date) = (node.path("book.csv"), granted_at.map(|it| it.to_string()));
+    let row = format!("L-{who},{},{},CURRENT", person(who), date.unwrap_or_default());
+    std::fs::write(&file, format!("loan,id_number,granted_at,status\n{row}\n"))
+        .expect("it is writable");
+    node.ask(&format!("loan import {} --as-of {as_of}", word(&file))).success();
 }
 
 async fn restore(node: &mut Node, backup: &Path) {
@@ -56,10 +64,11 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     report(acme, 4, "A-4");
     // A date after `as_of` is ignored, and this loan's number is not its application's.
     report(acme, 5, &format!("L-5 --granted-at {}", now()));
-    let file = acme.path("book.csv");
-    let text = format!("loan,id_number,granted_at,status\nL-6,{},{at},CURRENT\n", person(6));
-    std::fs::write(&file, text).expect("it is writable");
-    acme.ask(&format!("loan import {} --as-of {at}", word(&file))).success();
+    import(acme, 6, at, Some(at));
+    // Release 0.3.0 sends no date, and its import is still recognised as the same.
+    import(acme, 8, at, None);
+    import(acme, 8, at, Some(at));
+    assert_eq!(acme.ask("imports list").success()["imports"].as_array().map(Vec::len), Some(2));
 
     // The daily scan also runs at a start.
     acme.terminate().await;

@@ -14,7 +14,7 @@ use super::{Plan, Queued, Quota, Remaining, Turn};
 use crate::node::{MAX_BATCH, one_each};
 use crate::pipeline::{batch_timeout, send_together};
 use crate::progress::Meter;
-use crate::session::{BatchRequest as _, PendingImport, find_pending, item_tree};
+use crate::session::{BatchRequest as _, PendingImport, find_pending, import_states, item_tree};
 use crate::status::DAY;
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
@@ -164,6 +164,32 @@ impl Plan {
     /// [`Error::Node`].
     pub async fn find_pending(&self, node: &Client) -> Result<PendingImport, Error> {
         find_pending(node, || self.item_tree()).await
+    }
+
+    /// Release 0.3.0 sends neither applications nor the grant dates of unshared loans, and an approval admits
+    /// only the same items. So an import that it began continues without them. Returns whether it finished one.
+    pub(super) async fn match_released_import(&mut self, node: &Client) -> Result<bool, Error> {
+        let mut omitted = Vec::new();
+        for id in self.items.ids() {
+            let loan = self.items.data_mut(id);
+            if loan.has_application || (loan.granted_at.is_none() && loan.stated_grant.is_some()) {
+                omitted.push((
+                    id,
+                    (loan.stated_grant.take(), std::mem::take(&mut loan.has_application)),
+                ));
+            }
+        }
+        if omitted.is_empty() {
+            return Ok(false);
+        }
+        let states = import_states(node, &self.item_tree()).await?;
+        if !states.iter().any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open)) {
+            for (id, fields) in omitted {
+                let loan = self.items.data_mut(id);
+                (loan.stated_grant, loan.has_application) = fields;
+            }
+        }
+        Ok(states.contains(&v1::ImportState::Finished))
     }
 
     /// Includes the unchanged loans, so that an interrupted import has the same items when it continues.

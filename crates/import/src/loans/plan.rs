@@ -146,7 +146,10 @@ impl Plan {
                 self.add_preview(batch, answer)?;
             }
         }
-        if self.input.repeats_others && is_imported(node, &self.item_tree()).await? {
+        let is_finished = self.match_released_import(node).await?;
+        if self.input.repeats_others
+            && (is_finished || is_imported(node, &self.item_tree()).await?)
+        {
             self.input.repeats_others = false;
             self.queue.retain(|it| {
                 self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged

@@ -56,6 +56,23 @@ async fn a_colleague_sees_an_import_and_undoes_it_but_later_reports_stay() {
 }
 
 #[tokio::test]
+async fn an_approved_import_sends_its_application_numbers() {
+    let office = Office::open(STRICT).await;
+    office.done("backend", "activity check ANN --case-ref A-1");
+    let (today, old) = (now(), crate::importing::day(200));
+    let rows = format!("L-1,{ANN},0,{today},B-1\nL-2,{BOB},95,{old},\n");
+    office
+        .write("list.csv", &format!("loan,id_number,days_overdue,granted_at,application\n{rows}"));
+    let command = LIST.replace("DAY", &format!("{today} --record-activity"));
+    assert_eq!(office.run("li", &command).code, PENDING);
+    office.approve();
+    office.done("li", &command);
+    // Without its number, L-1 would match the check of A-1.
+    let results = office.done("wang", "report results --by desk --why review");
+    assert_eq!(results["unmatched"]["immature"]["count"], 1, "{results}");
+}
+
+#[tokio::test]
 async fn an_approval_is_for_one_file_and_survives_a_restart() {
     let mut office = Office::open(STRICT).await;
     office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},5\n"));

@@ -166,17 +166,14 @@ impl Plan {
         find_pending(node, || self.item_tree()).await
     }
 
-    /// Release 0.3.0 sends neither applications nor the grant dates of unshared loans, and an approval admits
+    /// Release 0.3.0 does not send the grant dates of unshared loans, and an approval admits
     /// only the same items. So an import that it began continues without them. Returns whether it finished one.
     pub(super) async fn match_released_import(&mut self, node: &Client) -> Result<bool, Error> {
         let mut omitted = Vec::new();
         for id in self.items.ids() {
             let loan = self.items.data_mut(id);
-            if loan.has_application || (loan.granted_at.is_none() && loan.stated_grant.is_some()) {
-                omitted.push((
-                    id,
-                    (loan.stated_grant.take(), std::mem::take(&mut loan.has_application)),
-                ));
+            if loan.granted_at.is_none() {
+                omitted.extend(loan.stated_grant.take().map(|date| (id, date)));
             }
         }
         if omitted.is_empty() {
@@ -184,9 +181,8 @@ impl Plan {
         }
         let states = import_states(node, &self.item_tree()).await?;
         if !states.iter().any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open)) {
-            for (id, fields) in omitted {
-                let loan = self.items.data_mut(id);
-                (loan.stated_grant, loan.has_application) = fields;
+            for (id, date) in omitted {
+                self.items.data_mut(id).stated_grant = Some(date);
             }
         }
         Ok(states.contains(&v1::ImportState::Finished))

@@ -57,6 +57,7 @@ pages! { check,
     sandbox: "guides/sandbox";
     signer: "guides/signer";
     simulation: "guides/simulation";
+    stacking: "guides/stacking";
 }
 
 mod ci {

@@ -8,7 +8,7 @@ use crate::program::run;
 use crate::program::terminal::{terminal, typing};
 
 const CONFIG: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
-const SAMPLES: [&str; 2] = ["policy.toml", "policy-reviewed.toml"];
+const SAMPLES: [&str; 3] = ["policy.toml", "policy-reviewed.toml", "policy-fast.toml"];
 
 fn config(name: &str) -> String {
     format!("{CONFIG}/{name}")
@@ -27,7 +27,7 @@ fn the_samples_are_sound_and_pass_their_cases() {
 #[test]
 fn the_samples_are_in_the_program() {
     let listed = run(&["policy", "show"]);
-    for (name, sample) in ["automatic", "reviewed"].into_iter().zip(SAMPLES) {
+    for (name, sample) in ["automatic", "reviewed", "fast"].into_iter().zip(SAMPLES) {
         assert!(listed.ended(0).contains(&format!("\n{name} ")), "{listed:?}");
         let file = fs::read_to_string(config(sample)).expect("it is shipped");
         assert_eq!(run(&["policy", "show", name]).ended(0), file);

@@ -48,6 +48,19 @@ fn every_policy_meets_the_same_people_and_stays_within_its_reach() {
 }
 
 #[test]
+fn the_fast_sample_changes_only_activity_rules_so_no_lender_can_freeze_alone() {
+    let [automatic, mut fast] =
+        [AUTOMATIC, include_str!("../../../../node-config/policy-fast.toml")].map(|text| {
+            let scenario = read("stacking-ring", "", Some(text), &[]);
+            assert_eq!(scenario.reach(), Measure::Review);
+            scenario.policies.at(scenario.start).clone()
+        });
+    assert_ne!(fast, automatic);
+    fast.activities.clone_from(&automatic.activities);
+    assert_eq!(fast, automatic);
+}
+
+#[test]
 fn flags_and_activity_rules_each_prevent_losses_and_nothing_else_does() {
     let prevented = |policy, set: &[&str]| {
         let tally = tally(&read(LOANS, "", policy, set));

@@ -26,6 +26,8 @@ pub(in crate::commands) enum Sample {
     Automatic,
     /// the same, but whatever takes all credit away waits for a person at each member
     Reviewed,
+    /// like automatic, but asks for proof sooner when someone borrows from several lenders in a day
+    Fast,
 }
 
 #[derive(Debug, Serialize)]
@@ -41,6 +43,7 @@ impl Sample {
         match self {
             Self::Automatic => include_str!("../../../../../../node-config/policy.toml"),
             Self::Reviewed => include_str!("../../../../../../node-config/policy-reviewed.toml"),
+            Self::Fast => include_str!("../../../../../../node-config/policy-fast.toml"),
         }
     }
 

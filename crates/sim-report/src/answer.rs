@@ -8,6 +8,7 @@ use interlock_sim::cascade::{Scenario, Topic};
 use crate::Outcome;
 use crate::assumptions::main_assumptions;
 use crate::figure::number;
+use crate::samples::LOCKED_ELSEWHERE;
 use crate::story::span;
 use crate::tables::{comparison, details, money, most_severe, sensitivity};
 
@@ -17,8 +18,7 @@ use crate::tables::{comparison, details, money, most_severe, sensitivity};
 /// If there are no outcomes.
 pub fn answer(outcomes: &[Outcome]) -> Report {
     let first = &outcomes[0];
-    let varied = [Figure::LossPrevented, Figure::WrongfulMeasures];
-    let varied = varied.into_iter().filter_map(|figure| sensitivity(outcomes, figure));
+    let varied = sensitivity(outcomes);
     Report {
         facts: Vec::new(),
         warnings: (first.runs == 1).then(|| msg!(sim_one_run)).into_iter().collect(),
@@ -34,7 +34,15 @@ pub(crate) fn joined(parts: impl IntoIterator<Item = Message>, separator: Messag
 }
 
 fn people(outcome: &Outcome, column: &str) -> Message {
-    people_on_average(outcome.mean_or_zero(column))
+    marked(people_on_average(outcome.mean_or_zero(column)), events(outcome, column))
+}
+
+fn marked_number(outcome: &Outcome, column: &str) -> Message {
+    marked(Message::verbatim(number(outcome.mean_or_zero(column))), events(outcome, column))
+}
+
+fn events(outcome: &Outcome, column: &str) -> u64 {
+    outcome.mean(column).map_or(0, |it| it.events)
 }
 
 fn people_on_average(mean: f64) -> Message {
@@ -55,7 +63,7 @@ fn introduction(outcome: &Outcome) -> Message {
     );
     let events = match scenario.topic() {
         Topic::Locks => {
-            let mistaken = number(outcome.mean_or_zero("persons_flagged_mistaken"));
+            let mistaken = marked_number(outcome, "persons_flagged_mistaken");
             msg!(sim_flagged, people = people(outcome, "persons_flagged"), mistaken)
         }
         Topic::Loans => msg!(sim_defaulters, people = people(outcome, "ring_persons")),
@@ -85,7 +93,7 @@ fn result(outcome: &Outcome) -> Message {
         }
         Topic::Locks => {
             let rightly = people(outcome, "persons_locked_elsewhere_true");
-            let wrongly = number(outcome.mean_or_zero("persons_locked_elsewhere"));
+            let wrongly = marked_number(outcome, LOCKED_ELSEWHERE);
             msg!(sim_result_locks, policy, watch, rightly, wrongly)
         }
     };
@@ -114,6 +122,8 @@ fn milder_mistakes(outcome: &Outcome) -> Option<Message> {
     let measures =
         Measure::ALL.iter().copied().filter(|it| milder.contains(it) && wrongly(*it) > 0.0);
     let people = people_on_average(measures.clone().map(wrongly).sum());
+    let cases: u64 = measures.clone().map(|it| events(outcome, &most_severe(it)[1])).sum();
+    let people = marked(people, cases);
     let names = Message::list(measures.map(|measure| msg!(measure, measure)), msg!(sim_or))?;
     Some(msg!(sim_result_milder, measures = names, people))
 }

@@ -1,5 +1,7 @@
 //! The scenario's inputs, as a reader must know them to judge its results.
 
+use std::collections::BTreeSet;
+
 use interlock_engine::policy::{Confirm, Policy};
 use interlock_i18n::{Message, msg};
 use interlock_record::{Reason, Span};
@@ -76,6 +78,10 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     if !outcomes[0].stated.sharing.is_modelled(Figure::LossPrevented.name()) {
         main.push(msg!(sim_assumed_no_losses));
     }
+    let together: BTreeSet<u64> = causes(scenario).filter_map(|it| it.together_ppm).collect();
+    let shares = together.into_iter().map(|it| Message::verbatim(percent(it)));
+    let shares = Message::list(shares, msg!(separator_items));
+    main.extend(shares.map(|shares| msg!(sim_assumed_erring_together, shares)));
     main.extend(scenario.cut_off.map(|it| {
         let (after, share) = (span(it.after), percent(it.defaults_ppm));
         msg!(sim_assumed_cut_off, after, share, amount = numbers(it.amount))

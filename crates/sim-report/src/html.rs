@@ -16,7 +16,7 @@ const COLOURS: [&str; 8] =
     ["#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#bf3989", "#1f2328"];
 const ALONE_COLOUR: &str = "#a8b1ba";
 /// What preventing losses costs innocent people. Each gets a plot.
-const COSTS: [Figure; 2] = [Figure::WrongfulMeasures, Figure::GoodQuestioned];
+const COSTS: [Figure; 2] = [Figure::WrongfulMeasures, Figure::GoodTroubled];
 const STYLE: &str = include_str!("../templates/cascade.css");
 const SCRIPT: &str = include_str!("../templates/slider.js");
 
@@ -131,7 +131,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
             .filter_map(|(x, y)| x.zip(y))
             .collect()
     };
-    let sides = outcomes.iter().flat_map(|it| [&it.stated.alone, &it.stated.sharing]);
+    let sides = outcomes.iter().map(|it| &it.stated.sharing).chain([&outcomes[0].stated.alone]);
     let highest = sides.flat_map(runs).map(|(cost, _)| whole(cost.ceil())).max()?;
     // The next even multiple of a power of ten, so that both ticks are round.
     let unit = 2 * 10_u64.pow((highest / 2).max(1).ilog10());

@@ -7,7 +7,7 @@ use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, all
 use crate::samples::{Mean, PairedRuns, Samples};
 
 /// The values that a sensitivity analysis tries, one at a time.
-const VARIED: [Assumption; 7] = [
+const VARIED: [Assumption; 8] = [
     Assumption::ProofStopsPpm(200_000),
     Assumption::ProofStopsPpm(500_000),
     Assumption::ProofStopsPpm(950_000),
@@ -15,6 +15,7 @@ const VARIED: [Assumption; 7] = [
     Assumption::NoticePercent(400),
     Assumption::TogetherPpm(0),
     Assumption::TogetherPpm(500_000),
+    Assumption::TogetherPpm(1_000_000),
 ];
 
 /// What is simulated.

@@ -18,6 +18,8 @@ pub const COMPARED: [Figure; 6] = [
 // The columns that give the gain and its cost in money.
 pub(crate) const AMOUNT_PREVENTED: &str = "amount_prevented";
 pub(crate) const INDUCED_AMOUNT: &str = "induced_amount";
+/// The column that shows mistakes spreading, which they do most when lenders err together.
+pub(crate) const LOCKED_ELSEWHERE: &str = "persons_locked_elsewhere";
 
 /// A figure's mean over the runs that have it.
 #[derive(Debug, Clone, Copy)]
@@ -66,7 +68,7 @@ impl PairedRuns {
 }
 
 impl Samples {
-    /// Runs a scenario, and keeps the [`COMPARED`] figures and the amounts.
+    /// Runs a scenario, and keeps the figures that are shown for acting alone.
     pub(crate) fn simulate(
         scenario: &Scenario,
         runs: &Runs,
@@ -74,8 +76,11 @@ impl Samples {
     ) -> Result<Self, RunError> {
         let mut samples = Self::default();
         runs.run(scenario, |run| {
-            let names =
-                COMPARED.into_iter().map(Figure::name).chain([AMOUNT_PREVENTED, INDUCED_AMOUNT]);
+            let names = COMPARED.into_iter().map(Figure::name).chain([
+                AMOUNT_PREVENTED,
+                INDUCED_AMOUNT,
+                LOCKED_ELSEWHERE,
+            ]);
             samples.add(names.map(named), scenario, &run);
             after_run();
             Ok::<_, RunError>(())

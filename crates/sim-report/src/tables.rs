@@ -8,7 +8,7 @@ use interlock_sim::cascade::scenario::Assumption;
 
 use crate::answer::joined;
 use crate::assumptions::percent;
-use crate::samples::{AMOUNT_PREVENTED, INDUCED_AMOUNT, Samples};
+use crate::samples::{AMOUNT_PREVENTED, INDUCED_AMOUNT, LOCKED_ELSEWHERE, Samples};
 use crate::{COMPARED, Mean, Outcome, PairedRuns};
 
 pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
@@ -33,23 +33,26 @@ pub(crate) fn money(outcomes: &[Outcome]) -> Option<Table> {
     outcomes[0].scenario.cut_off.map(|_| by_policy(msg!(sim_money), outcomes, rows))
 }
 
-/// How a figure moves with the assumptions, if they were varied and the figure is modelled.
-pub(crate) fn sensitivity(outcomes: &[Outcome], figure: Figure) -> Option<Table> {
+/// How the gain and the harm move with the assumptions, if these were varied.
+pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
     let first = &outcomes[0];
-    if first.varied.is_empty() || !first.stated.sharing.is_modelled(figure.name()) {
-        return None;
-    }
-    let rows = |outcome: &Outcome| {
-        let varied = outcome.varied.iter().map(|(assumption, runs)| {
-            let cells = runs.as_ref().map(|it| cells(it, figure.name()));
-            (label(*assumption), cells.unwrap_or_else(|| vec![msg!(sim_not_modelled); 3]))
-        });
-        [(msg!(sim_as_stated), cells(&outcome.stated, figure.name()))]
-            .into_iter()
-            .chain(varied)
-            .collect()
+    let table = |(column, figure): (&str, Message)| {
+        let rows = |outcome: &Outcome| -> Vec<Row> {
+            let varied = outcome.varied.iter().map(|(assumption, runs)| {
+                let cells = runs.as_ref().map(|it| cells(it, column));
+                (label(*assumption), cells.unwrap_or_else(|| vec![msg!(sim_not_modelled); 3]))
+            });
+            let stated = (msg!(sim_as_stated), cells(&outcome.stated, column));
+            [stated].into_iter().chain(varied).collect()
+        };
+        by_policy(msg!(sim_sensitivity, figure), outcomes, rows)
     };
-    Some(by_policy(msg!(sim_sensitivity, figure = figure.label()), outcomes, rows))
+    let shared =
+        [Figure::LossPrevented, Figure::WrongfulMeasures].map(|it| (it.name(), it.label()));
+    let figures = shared.into_iter().chain([(LOCKED_ELSEWHERE, msg!(sim_locked_elsewhere))]);
+    let is_shown =
+        |column: &str| !first.varied.is_empty() && first.stated.sharing.is_modelled(column);
+    figures.filter(|it| is_shown(it.0)).map(table).collect()
 }
 
 /// Who is locked or refused when lenders share, with a column per policy.
@@ -91,7 +94,7 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
     let mut rows = vec![row(msg!(sim_wrongful_lock_days), &["wrongful_days_elsewhere"])];
     rows.extend(unless_zero(msg!(sim_outlasting_lock_days), &["outlasting_days_elsewhere"]));
     let percent = scenario.collective_permille as f64 / 10.0;
-    let elsewhere = ["persons_locked_elsewhere_true", "persons_locked_elsewhere"];
+    let elsewhere = ["persons_locked_elsewhere_true", LOCKED_ELSEWHERE];
     rows.extend([
         (msg!(sim_people_locked, watch = msg!(measure, measure = scenario.watch)), Vec::new()),
         row(msg!(sim_by_any_lender), &["persons_locked_true", "persons_locked_wrongful"]),

@@ -39,7 +39,7 @@ ceiling = "LOCK"
 points = 10
 "#;
 
-/// Two policies, of which the first refuses 43 honest applicants and the second 3.
+/// Two policies, of which the first refuses 41 honest applicants and the second 3.
 const REFUSALS: &str = "sweep collective-lock-loans --frontier --out sweep \
     --set policy.measure.REDUCE_LIMIT.rule.0.points=1,500 \
     --set policy.measure.REDUCE_LIMIT.rule.0.issuers=1";
@@ -137,6 +137,7 @@ fn the_report_marks_few_events_and_lists_exact_assumptions() {
     let piped = workspace.sim("run small.toml --reps 1 --lang en --html page.html");
     let expected = [
         "This is a single run",
+        "Lenders flag 10 people †, 0 † of them",
         "100.0% † by sharing",
         "Loss prevented, with one assumption changed",
         "stops 100% of the bad draws",
@@ -180,11 +181,16 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
     let workspace = Workspace::new();
     let points = workspace.json(REFUSALS);
     let costs: Vec<_> = points.iter().map(|it| json!([it["wrongful"], it["best"]])).collect();
-    assert_eq!(costs, [json!([43.0, true]), json!([3.0, true])]);
+    assert_eq!(costs, [json!([41.0, true]), json!([3.0, true])]);
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/frontier.svg"), &["honest_refused"]);
     let by_days = workspace.on_terminal(&format!("{REFUSALS} --wrongful wrongful_lock_days"));
-    assert_contains(&by_days, &["does less harm by --wrongful honest_refused"]);
+    assert_contains(
+        &by_days,
+        &["does less harm by --wrongful honest_refused", "contained: no interval"],
+    );
+    workspace.sim("plot sweep").ended(0);
+    assert_contains(&workspace.read("sweep/frontier.svg"), &["wrongful_lock_days"]);
 
     // Version 0.3.0 wrote only the basic columns, and was interrupted after one row.
     let rows = workspace.read("sweep/rows.csv");
@@ -207,6 +213,11 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     let found = json!([own["runs"], own["contained"], own["wrongful_column"]]);
     assert_eq!(found, json!([3, 100.0, "wrongful_measures"]));
     assert_eq!(workspace.json(&sweep("--out own --contained bad_warned"))[0]["contained"], 10.0);
+    let notes = [
+        "loss_prevented: 95% intervals of up to ±0\n",
+        "wrongful_measures: 95% intervals of up to ±0; under 30 events",
+    ];
+    assert_contains(workspace.sim(&sweep("--out own")).ended(0), &notes);
     workspace.write("lax.toml", &POLICY.replace("points = 10", "points = 90"));
     assert_ne!(workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"], 100.0);
     workspace.write("rows.csv", "somebody else's");
@@ -221,6 +232,35 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     }
     let basic = "sweep frozen-account --set borrowers.count=9 --out basic --wrongful spread_p50";
     assert_eq!(workspace.json(basic)[0]["wrongful_column"], "spread_p50");
+}
+
+#[test]
+fn a_sweep_of_basic_columns_writes_no_others() {
+    let workspace = Workspace::new();
+    workspace.sim(&format!("{REFUSALS} --wrongful wrongful_lock_days")).ended(0);
+    assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
+    assert!(!workspace.read("sweep/manifest.json").contains("trade_off"));
+}
+
+#[test]
+fn the_sensitivity_shows_locks_spreading_when_lenders_err_together() {
+    let workspace = Workspace::new();
+    workspace.write("policy.toml", &(POLICY.replace("REVIEW", "LOCK") + "issuers = 2\n"));
+    let ended = workspace.sim(
+        "run small.toml --lang en --sensitivity --set platforms.count=3 --set cause.0.together_ppm=0 \
+         --set cause.0.stages=[{severity='HIGH',applied='LOCK',deserves='NONE'}]",
+    );
+    let expected = [
+        "other lenders, with one assumption changed Acting alone Sharing Difference As the scenario states 0 † 0 † 0 †",
+        "Lenders err together in 100% 0 † 10 +10",
+        "can make too: 0%",
+    ];
+    assert_contains(&one_line(ended.ended(0)), &expected);
+    let ring = workspace.sim(
+        "run stacking-ring --lang en --sensitivity --reps 1 \
+        --set applicants=[{name='ring',count=9,onset='0s',lenders=8,amount=1,repays='never'}]",
+    );
+    assert!(!ring.ended(0).contains("locked by other lenders"));
 }
 
 #[test]

@@ -101,38 +101,43 @@ pub(super) const COLUMNS: &[Column] = &[
         "wrongful_lock_days",
         "platform-days",
         "time of undeserved locks, each platform's counted",
-        |tally, _| days(tally.wrongful_micros)
-    ).resting_on(wrongful_cases),
+        |tally, _| days(tally.wrongful_micros),
+    )
+    .resting_on(wrongful_cases),
     Column::new(
         "wrongful_person_days",
         "person-days",
         "time in which a borrower was locked anywhere without deserving it",
-        |tally, _| days(tally.wrongful_person_micros)
-    ).resting_on(wrongful_cases),
+        |tally, _| days(tally.wrongful_person_micros),
+    )
+    .resting_on(wrongful_cases),
     Column::new(
         "wrongful_share_mean",
         "per mille",
-        "share of platforms that locked somebody flagged by mistake at once: mean over those persons",
-        |tally, _| mean_permille(&tally.shares_ppm)
-    ).resting_on(|tally| tally.persons_flagged_mistaken),
-    Column::new("wrongful_share_p95", "per mille", "the same, 95 % quantile", |tally, _| scaled(
-        &tally.shares_ppm,
-        0.95,
-        1_000.0
-    )).resting_on(|tally| tally.persons_flagged_mistaken),
-    Column::new("wrongful_share_max", "per mille", "the same, the greatest", |tally, _| scaled(
-        &tally.shares_ppm,
-        1.0,
-        1_000.0
-    )).resting_on(|tally| tally.persons_flagged_mistaken),
-    Column::new("collective_true", "persons", "deserved locks that became collective", |tally, _| {
-        Value::Count(tally.collective_true.len() as u64)
-    }),
+        "share of platforms that locked somebody flagged by mistake at once: \
+         mean over those persons",
+        |tally, _| mean_permille(&tally.shares_ppm),
+    )
+    .resting_on(|tally| tally.persons_flagged_mistaken),
+    Column::new("wrongful_share_p95", "per mille", "the same, 95 % quantile", |tally, _| {
+        scaled(&tally.shares_ppm, 0.95, 1_000.0)
+    })
+    .resting_on(|tally| tally.persons_flagged_mistaken),
+    Column::new("wrongful_share_max", "per mille", "the same, the greatest", |tally, _| {
+        scaled(&tally.shares_ppm, 1.0, 1_000.0)
+    })
+    .resting_on(|tally| tally.persons_flagged_mistaken),
+    Column::new(
+        "collective_true",
+        "persons",
+        "deserved locks that became collective",
+        |tally, _| Value::Count(tally.collective_true.len() as u64),
+    ),
     Column::new(
         "collective_wrongful",
         "persons",
         "undeserved locks that became collective",
-        |tally, _| { Value::Count(tally.collective_wrongful.len() as u64) }
+        |tally, _| Value::Count(tally.collective_wrongful.len() as u64),
     ),
     lag!(
         "collective_true_p50",
@@ -151,8 +156,9 @@ pub(super) const COLUMNS: &[Column] = &[
         "branching_ratio",
         "locks per lock",
         "how many further locks a lock brought about directly; none where no receipt counts",
-        |tally, _| ratio(tally.locks_triggered, tally.generations.iter().sum())
-    ).resting_on(|tally| tally.generations.iter().sum()),
+        |tally, _| ratio(tally.locks_triggered, tally.generations.iter().sum()),
+    )
+    .resting_on(|tally| tally.generations.iter().sum()),
     Column::new(
         "branching_first",
         "locks per lock",
@@ -160,8 +166,9 @@ pub(super) const COLUMNS: &[Column] = &[
         |tally, _| {
             let of = |generation: usize| tally.generations.get(generation).copied().unwrap_or(0);
             ratio(of(1), of(0))
-        }
-    ).resting_on(|tally| tally.generations.iter().sum()),
+        },
+    )
+    .resting_on(|tally| tally.generations.iter().sum()),
     Column::new(
         "generations",
         "locks",
@@ -169,17 +176,19 @@ pub(super) const COLUMNS: &[Column] = &[
         |tally, _| match tally.generations.len() as u64 {
             0 => Value::Missing,
             longest => Value::Count(longest),
-        }
-    ).resting_on(|tally| tally.generations.iter().sum()),
-    Column::new("locks_per_flag", "locks per flag", "locks, for each flag", |tally, _| ratio(
-        tally.locks_true + tally.locks_wrongful,
-        tally.flags
-    )).resting_on(|tally| tally.flags),
+        },
+    )
+    .resting_on(|tally| tally.generations.iter().sum()),
+    Column::new("locks_per_flag", "locks per flag", "locks, for each flag", |tally, _| {
+        ratio(tally.locks_true + tally.locks_wrongful, tally.flags)
+    })
+    .resting_on(|tally| tally.flags),
     lag!(
         "reopened_p50",
         reopened,
         0.5,
-        "from when the last mistaken flag was taken back until no undeserved lock was left: median"
+        "from when the last mistaken flag was taken back \
+         until no undeserved lock was left: median"
     ),
     lag!("reopened_p95", reopened, 0.95, "the same, 95 % quantile"),
     lag!("reopened_max", reopened, 1.0, "the same, the longest"),
@@ -189,15 +198,24 @@ pub(super) const COLUMNS: &[Column] = &[
         "persons",
         "borrowers still locked at the end though every mistaken flag was taken back"
     ),
-    count!("draws", draws, "draws", "times that borrowers tried to draw what would be lost").modelled_if(Scenario::has_draws),
-    count!("amount_tried", amount_tried, "currency", "what they tried to draw").resting_on(|tally| tally.gain.bad_people).modelled_if(has_losses),
+    count!("draws", draws, "draws", "times that borrowers tried to draw what would be lost")
+        .modelled_if(Scenario::has_draws),
+    count!("amount_tried", amount_tried, "currency", "what they tried to draw")
+        .resting_on(|tally| tally.gain.bad_people)
+        .modelled_if(has_losses),
     count!(
         "amount_contained",
         amount_contained,
         "currency",
         "what they could not draw, being frozen or locked"
-    ).resting_on(|tally| tally.gain.bad_people).modelled_if(has_losses),
-    Column::new("contained", "per mille", "share of fraud losses contained", |tally, _| share(tally.amount_contained, tally.amount_tried, 1_000.0)).resting_on(|tally| tally.gain.bad_people).modelled_if(has_losses),
+    )
+    .resting_on(|tally| tally.gain.bad_people)
+    .modelled_if(has_losses),
+    Column::new("contained", "per mille", "share of fraud losses contained", |tally, _| {
+        share(tally.amount_contained, tally.amount_tried, 1_000.0)
+    })
+    .resting_on(|tally| tally.gain.bad_people)
+    .modelled_if(has_losses),
     gravest!("gravest_observe", 1),
     gravest!("gravest_review", 2),
     gravest!("gravest_reduce_limit", 3),

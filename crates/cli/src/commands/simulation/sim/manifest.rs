@@ -25,7 +25,7 @@ pub(super) struct Manifest {
     /// What was left out of the log of events, for want of room.
     #[serde(default, skip_serializing_if = "is_nothing")]
     pub events_left_out: u64,
-    /// A sweep's default figures, if they are not the basic ones.
+    /// What a sweep last weighed, if its rows have more than the basic columns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trade_off: Option<TradeOff>,
 }

@@ -30,10 +30,10 @@ pub(crate) struct Plot {
     /// in scenarios with loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     column: Option<String>,
-    /// The frontier's benefit column. Default: as in `sim sweep`.
+    /// The frontier's benefit column. Its default is in docs/reference/figures.md.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// The frontier's cost column. Default: as in `sim sweep`.
+    /// The frontier's cost column. Its default is in docs/reference/figures.md.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }

@@ -214,7 +214,8 @@ impl fmt::Display for Report {
 
 /// A column's description in the glossary's words for people, and as released for programs.
 fn description(about: &str) -> String {
-    const WORDS: [(&str, &str); 6] = [
+    const WORDS: [(&str, &str); 7] = [
+        ("being frozen or locked", "because of a measure"),
         ("of whom this was the gravest", "for whom this was the most severe"),
         ("objections", "disputes"),
         ("brought about", "triggered"),

@@ -1,5 +1,7 @@
 //! `interlock sim sweep`: a scenario over a grid of settings.
 
+mod notes;
+
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -10,8 +12,8 @@ use interlock_sim::cascade::output::{Row, read_rows, write_rows};
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::sweep::Axis;
 use interlock_sim::cascade::{
-    Column, Logged, Point, Runs, Scenario, SweepError, Topic, all_columns, best, columns, points,
-    row_columns, run_sweep,
+    Column, Logged, Point, Runs, Scenario, SweepError, Topic, all_columns, best,
+    columns as basic_columns, points, row_columns, run_sweep,
 };
 use serde::Serialize;
 
@@ -60,9 +62,8 @@ pub(crate) struct Sweep {
     /// share of losses prevented.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// The cost, whose mean is minimised. Default: `honest_refused` if honest people apply, else
-    /// `wrongful_measures`. Without `[effects]`, the latter is `wrongful_lock_days`, and
-    /// `[[applicants]]` use `honest_asked`.
+    /// The cost, whose mean is minimised: any figure in docs/reference/figures.md, which also lists
+    /// the default for each kind of scenario.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }
@@ -107,9 +108,12 @@ impl Sweep {
         let default = TradeOff::of(&first, &modelled);
         self.check_modelled(first.topic(), &modelled)?;
         let (weighed, columns) = self.figures(&first, &default, rows.first())?;
+        let is_basic = columns.iter().copied().eq(basic_columns(first.topic()));
+        manifest.trade_off = (!is_basic).then(|| weighed.clone());
         if rows.is_empty() {
             begin_rows(&self.out, &columns, &keys)?.flush()?;
-            manifest.trade_off = (default != TradeOff::basic(first.topic())).then_some(default);
+        }
+        if rows.is_empty() || manifest.trade_off.is_some() {
             manifest.write(&self.out)?;
         }
         let total = grid.len() * reps as usize;
@@ -132,7 +136,12 @@ impl Sweep {
         .map_err(|Stopped(error)| error)?;
         bar.finish_and_clear();
         parquet(&self.out, &keys, &rows)?;
-        self.report(output, &points(&rows), &weighed)
+        let points = points(&rows);
+        self.report(output, &points, &weighed)?;
+        if screen::is_for_people() || (first.effects.is_some() && !output.is_json()) {
+            self.notes(&points, &weighed).iter().try_for_each(|note| output.line(note))?;
+        }
+        Ok(Exit::Done)
     }
 
     /// Every combination of the settings' values; there is at least one.
@@ -147,7 +156,7 @@ impl Sweep {
 
     /// Refuses to weigh a figure that no point models. Basic columns are always accepted.
     fn check_modelled(&self, topic: Topic, modelled: &[&Column]) -> Result<(), Failure> {
-        let basic: Vec<_> = columns(topic).iter().collect();
+        let basic: Vec<_> = basic_columns(topic).iter().collect();
         for name in self.contained.iter().chain(&self.wrongful) {
             if !includes(&basic, name) {
                 require(modelled, name)?;
@@ -168,7 +177,7 @@ impl Sweep {
         let weighed = chosen(default);
         let Some(Row { columns, .. }) = earlier else {
             let mut columns = row_columns(scenario);
-            if weighed.check(&columns).and(default.check(&columns)).is_err() {
+            if weighed.check(&columns).is_err() {
                 columns = all_columns(scenario.topic()).collect();
             }
             return Ok((weighed, columns));
@@ -190,12 +199,22 @@ impl Sweep {
         Ok((basic, columns.clone()))
     }
 
+    fn notes(&self, points: &[Point], TradeOff { contained, wrongful }: &TradeOff) -> Vec<String> {
+        let mut lines = Vec::new();
+        lines.extend(notes::uncertainty(points, contained));
+        lines.extend(notes::uncertainty(points, wrongful));
+        if self.frontier {
+            lines.extend(notes::other_costs(points, &best(points, contained, wrongful)));
+        }
+        lines
+    }
+
     fn report(
         &self,
         output: &mut Output,
         points: &[Point],
         TradeOff { contained, wrongful }: &TradeOff,
-    ) -> anyhow::Result<Exit> {
+    ) -> anyhow::Result<()> {
         let best = best(points, contained, wrongful);
         let mean = |point: &Point, name: &str| Some(point.summary(name)?.mean.value);
         let mut table = Table::new(&["point", "runs", "contained", "wrongful", "best"]).right(&[
@@ -232,10 +251,7 @@ impl Sweep {
             output
                 .line(format!("(contained: {contained}, wrongful: {wrongful}; means over runs)"))?;
         }
-        if self.frontier && screen::is_for_people() {
-            other_costs(points, &best).map(|note| output.line(note)).transpose()?;
-        }
-        Ok(Exit::Done)
+        Ok(())
     }
 }
 
@@ -267,15 +283,4 @@ fn earlier_rows(out: &Path, make: &Make) -> anyhow::Result<Vec<Row>> {
     let Some(end) = text.iter().rposition(|byte| *byte == b'\n') else { return Ok(Vec::new()) };
     OpenOptions::new().write(true).open(&path)?.set_len(end as u64 + 1)?;
     read_rows(&text[..=end]).with_context(|| format!("{}: cannot go on", path.display()))
-}
-
-/// Says if a point that is ruled out does less of another kind of harm than all that are `kept`.
-fn other_costs(points: &[Point], kept: &[usize]) -> Option<String> {
-    let costs = ["honest_refused", "wrongful_measures", "good_troubled"];
-    let mean = |index: usize, cost: &str| Some(points[index].summary(cost)?.mean.value);
-    let cost = costs.into_iter().find(|cost| {
-        let harms_fewer = |index| kept.iter().all(|it| mean(index, cost) < mean(*it, cost));
-        !kept.is_empty() && (0..points.len()).any(harms_fewer)
-    })?;
-    Some(format!("A point that is ruled out does less harm by --wrongful {cost}."))
 }

@@ -59,7 +59,7 @@ pub type Performance = BTreeMap<Outcome, LoanTotal>;
 /// How a loan performed within its window.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
-    /// Its reports show that it did not turn bad.
+    /// It was reported until its window ended, and never as bad.
     Good,
     /// It was written off, or reached the days overdue.
     Bad,
@@ -101,18 +101,19 @@ impl Results {
     /// Takes all checks under one tag, and counts each application with its most severe answer, at the time of its
     /// first check.
     pub fn add_checks(&mut self, checks: Vec<CheckRow>) {
+        let is_complete = |it: &CheckSummary| !it.is_partial && it.is_complete != Some(false);
+        let rank = |it: &CheckSummary| (it.severity(), is_complete(it));
         let mut applications = BTreeMap::<String, CheckSummary>::new();
         for check in CheckRow::current(checks, self.now) {
             let counted = applications.entry(check.case_ref).or_insert(check.summary);
-            if check.summary.severity() > counted.severity() {
+            if rank(&check.summary) > rank(counted) {
                 *counted = CheckSummary { at: counted.at, ..check.summary };
             }
         }
         for check in applications.values().filter(|it| contains(&self.application_period, it.at)) {
             if let Some(pair) = check.measures() {
                 self.measures.entry(pair).or_default().applications += 1;
-                self.incomplete_applications +=
-                    u64::from(check.is_partial || check.is_complete == Some(false));
+                self.incomplete_applications += u64::from(!is_complete(check));
             } else {
                 self.unusable_applications += 1;
             }
@@ -145,7 +146,7 @@ impl Results {
         }
         // The daily scan may not have seen the loan's latest report yet.
         let candidates = [
-            LoanCheckRow::of_loan(ledger, key, loan)?,
+            LoanCheckRow::of_loan(ledger, key, loan)?.filter(|it| it.fits(loan)),
             LoanCheckRow::of_best_check(ledger, key, loan, self.now)?,
         ];
         let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
@@ -196,7 +197,7 @@ impl Criteria {
             || self.turns_bad_at(state) <= end.min(state.as_of)
     }
 
-    /// Whether the reports would have shown it if the loan had turned bad by `end`.
+    /// Whether the reports reach `end`, or come too close to it for the loan to turn bad.
     fn is_observed(self, loan: &LoanRow, granted_at: i64, end: i64) -> bool {
         let is_on_books = |it: &LoanState| it.is_caught_up() || it.status() == LoanStatus::Overdue;
         let next = loan.states_from(end).next().map(|it| it.state);

@@ -35,7 +35,7 @@ pub(crate) const LOAN_CHECKS: &[&str] = &[
     Field::ListDay.name(),
     Field::ListMonth.name(),
     Field::ReportDate.name(),
-    // As a column, it would stop files that have this title twice, or a similar one.
+    // Not in `columns`, because a repeated or similar title of one of those stops the import.
     Field::LoanApplication.name(),
 ];
 const ACTIVITY_CHECKS: &[&str] = &[

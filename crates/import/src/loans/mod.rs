@@ -227,7 +227,7 @@ impl LoanList {
     }
 }
 
-/// Leaves the first of a loan's rows with the details that hold for the whole loan. Rows for instalments have a
+/// Of a loan with several rows, sends only the details on which they agree. Rows for instalments have a
 /// part of its amounts each, even if equal.
 fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[ItemId]) {
     let first = items.text(group[0]);

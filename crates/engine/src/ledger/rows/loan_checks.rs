@@ -69,7 +69,7 @@ impl LoanCheckRow {
         }
     }
 
-    /// The summary of the loan with this key, if it still fits the loan's borrower, grant date and application.
+    /// The summary of the loan with this key, if the loan still keeps it.
     ///
     /// # Errors
     /// [`LedgerError`].
@@ -80,7 +80,7 @@ impl LoanCheckRow {
     ) -> Result<Option<Self>, LedgerError> {
         for tag in loan.identifiers.iter().flat_map(|it| &it.tags) {
             let stored = row::<Self>(ledger, &[LOAN_CHECKS, tag.as_slice(), key].concat())?;
-            if stored.as_ref().is_some_and(|it| it.fits(loan)) {
+            if stored.as_ref().is_some_and(|it| it.is_kept_by(loan)) {
                 return Ok(stored);
             }
         }
@@ -170,14 +170,18 @@ impl LoanCheckRow {
 
     /// Whether the check can have led to the loan. Without a grant date, only a number tells.
     pub(crate) fn fits(&self, loan: &LoanRow) -> bool {
+        let is_named = |digest| digest == NamedApplicationRow::digest_of(&self.check.case_ref);
+        self.is_kept_by(loan) && loan.application().is_none_or(is_named)
+    }
+
+    /// Like [`Self::fits`], whichever application the loan names. A mistyped number must not destroy a summary
+    /// whose check has expired.
+    pub(crate) fn is_kept_by(&self, loan: &LoanRow) -> bool {
         let at = self.check.summary.at;
         let is_recent = loan.granted_at().is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
         loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
             && Some(at) < loan.granted_before()
-            && match loan.application() {
-                Some(digest) => digest == NamedApplicationRow::digest_of(&self.check.case_ref),
-                None => is_recent || self.has_loan_number(),
-            }
+            && (is_recent || loan.application().is_some() || self.has_loan_number())
     }
 }
 

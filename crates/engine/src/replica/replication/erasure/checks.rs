@@ -87,13 +87,13 @@ impl StoredChecks {
         Ok(())
     }
 
-    /// Destroys the summaries whose loans are gone, or have another borrower, grant date or application.
+    /// Destroys the summaries whose loans are gone, or have another borrower or grant date.
     fn expire_summaries(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let Some(from) = self.next_summary.take() else { return Ok(()) };
         let (summaries, next) = LoanCheckRow::page(&work.draft, &from)?;
         for summary in summaries {
             let loan = work.draft.row::<PackedLoanRow>(&summary.loan)?;
-            if loan.is_none_or(|it| !summary.fits(&it.0)) {
+            if loan.is_none_or(|it| !summary.is_kept_by(&it.0)) {
                 destroy_summary(&summary, work);
             }
         }
@@ -137,7 +137,7 @@ pub(super) fn link_check(
         return Ok(());
     };
     let known = LoanCheckRow::of_loan(&work.draft, key, loan)?;
-    if known.as_ref().is_none_or(|it| best.rank() < it.rank()) {
+    if known.as_ref().is_none_or(|it| !it.fits(loan) || best.rank() < it.rank()) {
         // A summary that no longer fits may still have the new one's key.
         let overwritten = work.draft.row::<LoanCheckRow>(&best.key())?;
         for old in known.iter().chain(overwritten.iter().filter(|it| Some(*it) != known.as_ref())) {

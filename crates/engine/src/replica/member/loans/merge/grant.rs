@@ -23,7 +23,7 @@ impl LoanRow {
 
 impl MergedLoan {
     /// Notes the grant date and the application of a merged report, if its `as_of` is new or it corrects them.
-    /// Returns whether the loan's have changed.
+    /// Returns whether either has changed.
     pub(super) fn note_grant(&mut self, report: &LoanReport, is_new: bool) -> bool {
         let (row, as_of) = (&mut self.row, report.state.as_of);
         if row.state_at(as_of).is_none_or(|it| it.state.status() == LoanStatus::ReportedInError) {

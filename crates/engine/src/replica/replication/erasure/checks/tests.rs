@@ -10,6 +10,7 @@ use crate::ledger::rows::{
 use crate::ledger::{CHECKS, Ledger as _, MemoryLedger, loan_key, row};
 use crate::local::{IdentifierTags, Mode};
 use crate::replica::replication::erasure::loans::LoanExpiry;
+use crate::results::{Criteria, Results};
 
 const TAG: SubjectTag = SubjectTag([1; 32]);
 const PHONE: SubjectTag = SubjectTag([2; 32]);
@@ -192,9 +193,12 @@ fn a_loan_prefers_a_check_with_its_number_and_then_the_last_before_its_grant() {
 
 #[test]
 fn a_named_application_matches_at_any_age_before_the_grant_and_excludes_all_others() {
-    let rows = [(1, "A-1"), (49, "L-1"), (52, "A-3")]
-        .map(|(on, case_ref)| CheckRow { case_ref: case_ref.to_owned(), ..check(on) });
-    for (named, expected) in [("A-1", Some(check(1).summary)), ("A-3", None), ("A-4", None)] {
+    let rows = [(1, "A-1"), (49, "L-1"), (52, "A-3")].map(|(on, case_ref)| CheckRow {
+        summary: CheckSummary { measure: Some(0), own_measure: Some(0), ..check(on).summary },
+        case_ref: case_ref.to_owned(),
+        ..check(on)
+    });
+    for (named, expected) in [("A-1", 1), ("A-3", 49), ("A-4", 49)] {
         let mut member = Member::with(&rows);
         member.grant(Some(50));
         member.scan(53);
@@ -205,7 +209,12 @@ fn a_named_application_matches_at_any_age_before_the_grant_and_excludes_all_othe
         };
         member.step(53, |_, work| work.draft.put(loan_key("L-1"), &loan));
         member.scan(54);
-        assert_eq!(member.summary(), expected, "{named}");
+        // Without a replacement, the earlier summary stays, but is not used.
+        assert_eq!(member.summary().map(|it| it.at), Some(day(expected).micros()), "{named}");
+        let criteria = Criteria { window_days: 90, bad_days: 30 };
+        let mut results = Results::new(&(Time::MIN..Time::MAX), criteria, Span::MAX, day(54));
+        results.add_loan(&member.ledger, &loan_key("L-1"), &loan).unwrap();
+        assert_eq!(results.unmatched.is_empty(), named == "A-1", "{named}");
     }
 }
 

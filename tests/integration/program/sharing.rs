@@ -211,13 +211,16 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     let sweep = |more: &str| format!("sweep small.toml --set borrowers.count=10 {more}");
     let own = workspace.json(&sweep("--out own")).remove(0);
     let found = json!([own["runs"], own["contained"], own["wrongful_column"]]);
-    assert_eq!(found, json!([3, 100.0, "wrongful_measures"]));
+    assert_eq!(found, json!([3, 100.0, "wrongful_days_elsewhere"]));
     assert_eq!(workspace.json(&sweep("--out own --contained bad_warned"))[0]["contained"], 10.0);
     let notes = [
         "loss_prevented: 95% intervals of up to ±0\n",
         "wrongful_measures: 95% intervals of up to ±0; under 30 events",
     ];
-    assert_contains(workspace.sim(&sweep("--out own")).ended(0), &notes);
+    assert_contains(
+        workspace.sim(&sweep("--out own --wrongful wrongful_measures")).ended(0),
+        &notes,
+    );
     workspace.write("lax.toml", &POLICY.replace("points = 10", "points = 90"));
     assert_ne!(workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"], 100.0);
     workspace.write("rows.csv", "somebody else's");
@@ -232,6 +235,19 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     }
     let basic = "sweep frozen-account --set borrowers.count=9 --out basic --wrongful spread_p50";
     assert_eq!(workspace.json(basic)[0]["wrongful_column"], "spread_p50");
+}
+
+#[test]
+fn a_sweep_counts_a_wrongful_lock_as_worse_than_a_reduced_limit() {
+    let workspace = Workspace::new();
+    let policy = POLICY.replace("REVIEW", "REDUCE_LIMIT") + "[[measure.LOCK.rule]]\npoints = 10\n";
+    workspace.write("policy.toml", &policy);
+    let sweep = "sweep small.toml --frontier --out sweep --set policy.measure.LOCK.rule.0.issuers=1,2 \
+        --set effects={proof_stops_ppm=0,reduced_ppm=500000} \
+        --set cause.0.stages=[{severity='HIGH',applied='LOCK',deserves='NONE'}]";
+    assert_eq!(workspace.json(sweep)[1]["best"], true);
+    let by_count = workspace.sim(&format!("{sweep} --wrongful wrongful_measures"));
+    assert_contains(by_count.ended(0), &["less harm by --wrongful wrongful_days_elsewhere"]);
 }
 
 #[test]

@@ -26,7 +26,9 @@ impl TradeOff {
         // Lock days do not show what a policy does to applicants.
         let refusals = includes(modelled, "honest_refused").then_some("honest_refused");
         match (scenario.effects, scenario.topic(), refusals) {
-            (Some(_), _, _) => Self::new("loss_prevented", refusals.unwrap_or("wrongful_measures")),
+            // Not `wrongful_measures`, which counts a lock like a reduced limit.
+            (Some(_), Topic::Locks, None) => Self::new("loss_prevented", "wrongful_days_elsewhere"),
+            (Some(_), _, _) => Self::new("loss_prevented", "honest_refused"),
             (None, Topic::Locks, Some(cost)) => Self::new("contained", cost),
             (None, topic, _) => Self::basic(topic),
         }

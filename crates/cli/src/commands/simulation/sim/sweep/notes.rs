@@ -23,7 +23,13 @@ pub(super) fn uncertainty(points: &[Point], name: &str) -> Option<String> {
 
 /// Says if a point that is ruled out does less of another kind of harm than all that are `kept`.
 pub(super) fn other_costs(points: &[Point], kept: &[usize]) -> Option<String> {
-    let costs = ["honest_refused", "wrongful_measures", "induced_defaults", "good_troubled"];
+    let costs = [
+        "honest_refused",
+        "wrongful_days_elsewhere",
+        "wrongful_measures",
+        "induced_defaults",
+        "good_troubled",
+    ];
     let cost = costs.into_iter().find(|cost| {
         let mean = |point: &Point| Some(point.summary(cost)?.mean.value);
         let least = kept.iter().filter_map(|it| mean(&points[*it])).reduce(f64::min);

@@ -21,7 +21,11 @@ pub fn answer(outcomes: &[Outcome]) -> Report {
     let varied = sensitivity(outcomes);
     Report {
         facts: Vec::new(),
-        warnings: (first.runs == 1).then(|| msg!(sim_one_run)).into_iter().collect(),
+        warnings: match first.runs {
+            1 => vec![msg!(sim_one_run)],
+            runs @ 2..=4 => vec![msg!(sim_few_runs, runs)],
+            _ => Vec::new(),
+        },
         answer: [introduction(first)].into_iter().chain(outcomes.iter().map(result)).collect(),
         comparison: comparison(outcomes),
         details: money(outcomes).into_iter().chain(varied).chain([details(outcomes)]).collect(),
@@ -74,7 +78,8 @@ fn introduction(outcome: &Outcome) -> Message {
     let overlaid = (!scenario.platforms.overlays.is_empty()).then(|| msg!(sim_overlaid));
     let attempts =
         outcome.mean("bad_attempts").map(|it| msg!(sim_attempts, attempts = number(it.value)));
-    let parts = [Some(setting), Some(events), changed, overlaid, attempts];
+    let averaged = (outcome.runs > 1).then(|| msg!(sim_averaged));
+    let parts = [Some(setting), Some(events), changed, overlaid, attempts, averaged];
     joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
 }
 

@@ -160,7 +160,7 @@ fn the_defaults_that_measures_cause_stand_beside_the_money_saved() {
          --set cut_off={after='1d',defaults_ppm=1000000,amount=7}",
     );
     let rows = "Loss prevented 1,000 1,000 0 Defaults caused 70 70 0 †";
-    assert_contains(&one_line(ended.ended(0)), &[rows]);
+    assert_contains(&one_line(ended.ended(0)), &[rows, "With only 3 runs", "averages per run"]);
 }
 
 #[test]
@@ -225,7 +225,7 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     assert_ne!(workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"], 100.0);
     workspace.write("rows.csv", "somebody else's");
     for (more, code, expected) in [
-        ("--out own --policy lax.toml", 3, "expected results of the same"),
+        ("--out own --policy lax.toml", 3, "for another policy or other inputs"),
         ("--out new --policy lax.toml --set policy=policy.toml", 2, "has no effect"),
         ("--out new --wrongful induced_defaults", 2, "no such column"),
         ("--out new --set runs=1,2", 2, "use --reps"),

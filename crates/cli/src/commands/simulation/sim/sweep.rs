@@ -272,7 +272,8 @@ fn earlier_rows(out: &Path, make: &Make) -> anyhow::Result<Vec<Row>> {
     };
     if earlier.make != *make {
         return Err(Failure::bad_input(format!(
-            "{}: expected results of the same scenario, settings, seed and runs, to go on with",
+            "{}: expected results of the same scenario, settings, seed and runs, to go on with; \
+             for another policy or other inputs, use a new --out",
             out.display()
         ))
         .into());

@@ -194,25 +194,28 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
 }
 
 #[tokio::test]
-async fn wrongful_measures_are_counted_by_who_made_the_mistake() {
+async fn wrongful_measures_are_counted_alone_only_if_the_lender_would_have_imposed_them() {
     let consortium = two_lenders().await;
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
-    register(acme, &[1, 2, 3, 4].map(|it| format!("C-{it},{},\n", person(it))).concat());
+    register(acme, &[1, 2, 3, 4, 5].map(|it| format!("C-{it},{},\n", person(it))).concat());
     let flags = [(acme, 1, "ERROR"), (bolt, 2, "ERROR"), (bolt, 3, "ERROR"), (bolt, 4, "REPAID")]
         .map(|(node, number, cause)| {
             (node, flag(node, &who(number), "CRITICAL", &format!("K-{number}")), cause)
         });
+    // acme's mistake freezes the fifth customer only together with bolt's flag.
+    let [joint, _] = [acme, bolt].map(|node| flag(node, &who(5), "HIGH", "K-5"));
     go_to(&consortium, "01-02").await;
+    text(acme, &format!("flag withdraw {joint} --cause ERROR"));
     for (node, id, cause) in &flags {
         text(node, &format!("flag withdraw {id} --cause {cause}"));
     }
     go_to(&consortium, "01-04").await;
     let counts = |it: v1::LenderResults| (it.wrongful_own, it.wrongful_others, it.wrongful_partial);
-    assert_eq!(counts(results(acme).await), (1, 2, false));
+    assert_eq!(counts(results(acme).await), (1, 3, false));
     let later = ReportResultsRequest { from: Some(stamp("01-03")), ..Default::default() };
     assert_eq!(counts(results_for(acme, later).await), (0, 0, false));
     text(acme, &format!("erase {} --ground LAW", flags[0].1));
-    assert_eq!(counts(results(acme).await), (0, 3, true));
+    assert_eq!(counts(results(acme).await), (0, 4, true));
 }
 
 #[tokio::test]

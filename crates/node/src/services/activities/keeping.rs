@@ -48,13 +48,7 @@ impl ReadContext {
                 );
             }
             found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
-            let own = known.statements.into_iter().filter(|it| match it.statement {
-                Statement::Activity(_) => false,
-                Statement::Dispute(_) => true,
-                _ => it.position.member == self.me,
-            });
-            // The breaker protects the other members only.
-            let mut own: Vec<_> = own.map(|it| PositionedStatement { held: false, ..it }).collect();
+            let mut own = self.statements_alone(known.statements);
             for bytes in &rows.stored_local().simulated_flags {
                 own.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
             }
@@ -69,6 +63,20 @@ impl ReadContext {
             found.own_measure = found.own_measure.max(Some(measure));
         }
         Ok(found)
+    }
+
+    /// The statements that would count if this member acted alone.
+    pub(in crate::services) fn statements_alone(
+        &self,
+        all: Vec<PositionedStatement>,
+    ) -> Vec<PositionedStatement> {
+        let own = all.into_iter().filter(|it| match it.statement {
+            Statement::Activity(_) => false,
+            Statement::Dispute(_) => true,
+            _ => it.position.member == self.me,
+        });
+        // The breaker protects the other members only.
+        own.map(|it| PositionedStatement { held: false, ..it }).collect()
     }
 
     /// Completes the row of a check with its response, and queues it.

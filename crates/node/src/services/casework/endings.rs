@@ -13,7 +13,7 @@ use interlock_engine::replica::{
     Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, MILDEST_RESTRICTION, Verdict,
     WrongfulMeasure, verdict,
 };
-use interlock_record::{Measure, StatementId, SubjectTag, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::v1;
 use jiff::civil::Date;
 use tonic::Status;
@@ -71,8 +71,8 @@ pub(super) struct Wrongful {
 
 /// The wrongful measures that were lifted in a period, whether or not they have been remedied.
 pub(in crate::services) struct WrongfulCauses {
-    /// The subject of each, and the mistaken statement.
-    pub statements: Vec<(SubjectTag, Option<StatementId>)>,
+    /// The subject of each, why it ended, and when.
+    pub measures: Vec<(SubjectTag, Ending, Time)>,
     /// Whether some were not kept for lack of room.
     pub is_partial: bool,
 }
@@ -89,9 +89,9 @@ impl Summaries {
             return Ok(None);
         }
         let within = endings.wrongful.values().filter(|it| period.contains(&it.lifted.at));
-        let statements = within.map(|it| (it.lifted.subject, it.ending.flag)).collect();
+        let measures = within.map(|it| (it.lifted.subject, it.ending, it.lifted.at)).collect();
         let is_partial = endings.overflowed_at >= Some(period.start);
-        Ok(Some(WrongfulCauses { statements, is_partial }))
+        Ok(Some(WrongfulCauses { measures, is_partial }))
     }
 }
 

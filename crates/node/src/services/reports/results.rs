@@ -3,11 +3,13 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckPage, PackedLoanRow};
 use interlock_engine::ledger::{Column, LOANS, Row};
-use interlock_engine::replica::subject_evidence;
+use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
 use interlock_engine::results::{Criteria, LoanTotal, Outcome, Performance, Results};
-use interlock_record::{StatementId, SubjectTag, Time};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
+use interlock_record::{SubjectTag, Time};
 use interlock_wire::{Violations, time, timestamp, v1};
 use tonic::Status;
 
@@ -25,9 +27,9 @@ const DEFAULT_WINDOW_DAYS: u32 = 90;
 const MAX_WINDOW_DAYS: u16 = 730;
 const DEFAULT_BAD_DAYS: u32 = 30;
 
-/// Wrongful measures, by who made the mistake.
+/// Wrongful measures, by whether this member would have imposed them alone.
 struct WrongfulCounts {
-    uncounted: Vec<(SubjectTag, Option<StatementId>)>,
+    uncounted: Vec<(SubjectTag, Ending, Time)>,
     own: u64,
     others: u64,
     is_partial: bool,
@@ -139,21 +141,31 @@ async fn count_wrongful(
         scanner.send([Part::default()]).await?;
     };
     let counts = WrongfulCounts {
-        uncounted: causes.statements,
+        uncounted: causes.measures,
         own: 0,
         others: 0,
         is_partial: causes.is_partial,
     };
-    scanner.repeat(counts, read_issuer).await
+    scanner.repeat(counts, read_wrongful).await
 }
 
-fn read_issuer(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<Found<Part>> {
-    let (subject, id) = counts.uncounted.pop()?;
-    let known = subject_evidence(&context.store, &context.charters.now(), subject);
+fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<Found<Part>> {
+    let (subject, ending, lifted_at) = counts.uncounted.pop()?;
+    let (charters, own_view) = (context.charters.now(), context.own_view());
+    let setting = EvaluationContext {
+        policies: &own_view.policies,
+        members: charters.member_ids(),
+        view: Perspective::Member(context.me),
+    };
+    let known = subject_evidence(&context.store, &charters, subject);
     Some(known.map(|known| {
-        let issuer =
-            known.statements.iter().find(|it| Some(it.id) == id).map(|it| it.position.member);
-        if issuer == Some(context.me) {
+        let mistake = known.statements.iter().find(|it| Some(it.id) == ending.flag);
+        let issuer = mistake.map(|it| it.position.member);
+        // Its own mistake may have led to a restriction only together with other members' flags.
+        let alone = timeline(&setting, &assemble(&context.statements_alone(known.statements)).0);
+        let mut times = ending.since.into_iter().chain([lifted_at.just_before()]);
+        if issuer == Some(context.me) && times.any(|at| alone.announced(at) >= MILDEST_RESTRICTION)
+        {
             counts.own += 1;
         } else {
             counts.others += 1;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use interlock_engine::ledger::rows::LoanStatus;
 use interlock_import::loans::LoanState;
-use interlock_record::{MemberId, Time};
+use interlock_record::{MemberId, Span, Time};
 use interlock_tables::Mistakes;
 
 use crate::identifiers::{Groups, Identifier, Identifiers};
@@ -146,6 +146,16 @@ impl MonthlyLists {
     /// The date of the earliest list.
     pub fn first_time(&self) -> Option<Time> {
         self.dates.values().flatten().min().copied()
+    }
+
+    /// Whether another lender has a list at least a month before this one's first, or after its last.
+    pub(crate) fn are_shorter_for(&self, lender: MemberId) -> bool {
+        const SHORTEST_MONTH: Span = Span::from_days(28);
+        let own = self.dates.get(&lender).and_then(|it| it.first().zip(it.last()));
+        own.is_some_and(|(first, last)| {
+            let (before, after) = (first.minus(SHORTEST_MONTH), last.plus(SHORTEST_MONTH));
+            self.dates.values().flatten().any(|it| *it <= before || after <= *it)
+        })
     }
 
     /// The loans in a group, each as its rows in order of time.

@@ -26,6 +26,8 @@ pub struct Backtest<'a> {
     compared: Option<EvaluationContext<'a>>,
     /// The lender whose own evidence is compared with all of it.
     member: Option<MemberId>,
+    /// Whether its lists cover fewer months than the others.
+    has_shorter_lists: bool,
     /// The indices of the loans, by subject.
     by_subject: Vec<usize>,
     scores: Vec<Score>,
@@ -126,6 +128,7 @@ impl<'a> Backtest<'a> {
             policy: setting(policy),
             compared: compared.map(setting),
             member: None,
+            has_shorter_lists: false,
             by_subject,
             scores: vec![unknown; loans.all.len()],
             attributes: None,
@@ -154,6 +157,7 @@ impl<'a> Backtest<'a> {
     /// When the engine cannot apply a list. The scores are then incomplete.
     pub fn add_lists(&mut self, lists: &MonthlyLists) -> Result<ListWarnings, ReplayError> {
         let mut warnings = ListWarnings::default();
+        self.has_shorter_lists = self.member.is_some_and(|it| lists.are_shorter_for(it));
         // The member's lists are replayed apart, because alone it keeps its flag on a loan that it has sold.
         let members: BTreeSet<_> = self.member.into_iter().collect();
         let alone = self.member.map(|_| EvaluationContext { members: &members, ..self.policy });
@@ -305,7 +309,12 @@ impl<'a> Backtest<'a> {
                 loans.good,
             );
         }
-        MemberGain { name: member.to_string(), lenders: self.policy.members.len(), gain }
+        MemberGain {
+            name: member.to_string(),
+            lenders: self.policy.members.len(),
+            has_shorter_lists: self.has_shorter_lists,
+            gain,
+        }
     }
 
     fn tally<K: Ord>(&self, class: impl Fn(&Score) -> K) -> BTreeMap<K, Tally> {

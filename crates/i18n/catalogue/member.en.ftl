@@ -7,3 +7,5 @@ member_note_first_policy = Acting alone and sharing are compared under the first
 member_lenders = Lenders with evidence
 member_no_others = Only this lender's evidence was supplied, so sharing can add nothing.
 member_ranking = How well all the evidence ranks risk
+member_shorter_lists = This lender's lists cover fewer months than the others' lists. What it knew in the missing months is left out, which can overstate the gain.
+member_note_unshared = The comparison also counts this lender's flags for reasons that the policy does not share. The ranking of risk leaves them out, so its counts can differ.

@@ -43,6 +43,7 @@ impl ResultsReport {
                 msg!(gain_note_refused),
                 msg!(results_note_selection),
                 msg!(results_note_known),
+                msg!(results_note_severity),
                 msg!(results_note_applications),
                 msg!(results_note_matching),
                 msg!(results_note_outcome, window),
@@ -65,6 +66,7 @@ impl ResultsReport {
     fn warnings(&self) -> Vec<Message> {
         let any = |count: u64| (count > 0).then(|| grouped(count));
         let warnings = [
+            self.loans(|_| true).may_be_biased().then(|| msg!(results_biased)),
             any(self.undated_loans).map(|count| msg!(results_undated, count)),
             any(self.unusable_applications).map(|count| msg!(results_unusable, count)),
             any(self.incomplete_applications).map(|count| msg!(results_incomplete, count)),

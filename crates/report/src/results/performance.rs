@@ -63,6 +63,12 @@ impl Performance {
         self.totals().iter().map(|it| it.count).sum()
     }
 
+    /// Whether over a tenth of the mature loans have no outcome, or only bad ones seem to be reported.
+    pub(super) const fn may_be_biased(&self) -> bool {
+        let (good, bad, unknown) = (self.good.count, self.bad.count, self.unknown.count);
+        10 * unknown > good + bad + unknown || (bad > 0 && good == 0)
+    }
+
     pub(super) const fn bad_rate(&self) -> Share {
         Share { count: self.bad.count, of: self.bad.count + self.good.count }
     }

@@ -114,3 +114,12 @@ fn an_unreadable_balance_is_an_error() {
         assert!(with_rows(vec![row(Measure::None, Measure::None, [1; 4], balance)]).is_err());
     }
 }
+
+#[test]
+fn missing_outcomes_cause_a_warning() {
+    for (loans, warns) in [([8, 1, 0, 1], false), ([7, 1, 9, 1], true), ([0, 5, 0, 0], true)] {
+        let results = with_rows(vec![row(Measure::None, Measure::None, loans, "")]);
+        let page = results.expect("a valid response").html(Language::English);
+        assert_eq!(page.contains("may be biased"), warns, "{loans:?}");
+    }
+}

@@ -48,7 +48,7 @@ fn a_warning_is_a_gain_only_if_the_member_would_not_have_had_it() {
         flag("bolt", "asked", "HIGH"),
         flag("bolt", "observed", "MEDIUM"),
     ];
-    let bad = ["own", "other", "sum", "unknown"].map(|it| (it, "bad"));
+    let bad = ["own", "other", "sum", "unseen"].map(|it| (it, "bad"));
     let good = ["frozen", "asked", "observed", "clean"].map(|it| (it, "good"));
     let directory = files(&lines, &[bad, good].concat());
     let of = |member| figures(&directory, &format!("--evidence e.jsonl --member {member}"));
@@ -107,5 +107,16 @@ fn the_only_lender_gains_nothing_and_its_report_says_why() {
     for part in ["共享不会带来增益", "事先预警的不良贷款", "<svg", "不使用对比规则"]
     {
         assert!(page.contains(part), "{part}: {page}");
+    }
+}
+
+#[test]
+fn a_member_with_fewer_months_of_lists_is_warned() {
+    let lists = ["acme@2026-09-30", "acme@2026-10-25", "bolt@2026-09-30", "cedar@2026-10-31"];
+    let (directory, arguments) = with_lists(&lists.map(|it| (it, "CURRENT,0,,")));
+    let arguments = arguments.replace("--rows rows.csv", "");
+    for (member, warns) in [("acme", false), ("bolt", true), ("cedar", true)] {
+        let done = backtest(&directory, &format!("{arguments} --member {member}"));
+        assert_eq!(done.ended(0).contains("cover fewer months"), warns, "{member}");
     }
 }

@@ -8,7 +8,7 @@ use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, check, counts, document, found, report};
 use crate::backing_up::{back_up, restored};
 use crate::eventually;
-use crate::importing::day;
+use crate::importing::{day, person};
 use crate::node::Node;
 use crate::released::releases::RELEASE_0AC3781C;
 
@@ -57,6 +57,15 @@ async fn an_erased_loan_stays_unshared_until_a_later_correction() {
     }];
     let found = preview(acme, v1::PreviewActivityRequest { record, ..Default::default() }).await;
     assert!(found.state() == v1::ActivityState::Ended && warns(&found.why.as_str().into()));
+    let file = acme.path("book.csv");
+    let book = format!("loan,id_number,granted_at,status\nL-4,{},{},CURRENT\n", person(4), day(5));
+    std::fs::write(&file, book).expect("it is writable");
+    for import in
+        ["activity import".to_owned(), format!("loan import --record-activity --as-of {}", now())]
+    {
+        let output = acme.ask(&format!("{import} {}", file.display()));
+        assert!(warns(&format!("{output:?}").into()), "{output:?}");
+    }
     for who in [1, 2] {
         report(acme, who, "CURRENT --correction");
         assert!(!warns(&report(acme, who, "CURRENT")));

@@ -168,3 +168,28 @@ async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_en
         counts_partial(node, true).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_feeds() {
+    let mut rig = through_feeds(Rig::new(found(2), Backing::Memory)).await;
+    check(rig.node(0), 1, &[]).await;
+    use_counter(&mut rig).await;
+    rig.node(0).ask("activity switch").success();
+    let id = check(rig.node(0), 1, &[]).await.activity;
+    // After a start, a node signs only once a peer has answered.
+    for node in &mut rig.consortium.nodes {
+        node.terminate().await;
+    }
+    let acme = &mut rig.consortium.nodes[0];
+    acme.start();
+    acme.answers().await;
+    let request = v1::EraseRequest {
+        statement: id,
+        ground: v1::EraseGround::Law.into(),
+        ..Default::default()
+    };
+    let refused = acme.governance().await.erase(request).await.expect_err("it cannot sign");
+    assert_eq!(crate::hostile::reason(&refused), "NOT_SIGNING", "{refused}");
+    all_sent(acme).await;
+    assert!(check(acme, 1, &[]).await.known);
+}

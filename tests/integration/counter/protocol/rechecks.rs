@@ -116,3 +116,19 @@ async fn neither_an_expired_copy_nor_an_old_correction_brings_a_case_back() {
         assert_eq!(acme.entries(2).await.len(), entries);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stored_link_keeps_the_copy_of_an_old_application() {
+    let mut rig = Rig::new(found(1), Backing::Memory).stepped();
+    let acme = restart(&mut rig, None).await;
+    acme.call(check(1, 1)).await;
+    let dump = Dump::of(&rig);
+    let closed = acme.call(put(1, Action::Close(WithdrawCause::Other.into()), None)).await;
+    let mut copies = closed.copies.expect("it has copies");
+    copies.entries.retain(|it| it.read().is_some_and(|it| !it.is_link()));
+    let acme = restart(&mut rig, Some(&dump)).await;
+    rig.wait_days(100);
+    acme.call(Operation::Resend(copies)).await;
+    let entries = acme.entries(1).await;
+    assert!(entries.iter().any(|it| !it.is_link() && it.closed_at.is_some()), "{entries:?}");
+}

@@ -34,6 +34,8 @@ pub(super) struct Derived {
     pub caveat: Option<LoanCaveat>,
     /// Advice about the whole loan, which changes no report's result.
     pub advice: Option<LoanCaveat>,
+    /// Set if the report asks to share a loan that was erased.
+    pub erased: Option<LoanCaveat>,
     /// Whether a flag for this state was written before.
     pub was_flagged: bool,
     /// Whether fraud flags outlast the retraction of the loan's other statements.

@@ -31,6 +31,7 @@ pub(super) fn judge(
                 .or(unflagged)
                 .or_else(|| later_flag_ended(report, loan, derived))
                 .or(derived.advice)
+                .or(derived.erased)
                 .or(Some(LaterReport(time(loan.newest_as_of()))))
         }
         _ if merged.is_past => past
@@ -66,6 +67,7 @@ pub(super) fn judge(
             .or(removed)
             .or(unflagged)
             .or(derived.advice)
+            .or(derived.erased)
             .or(warning)
             .or(reading)
             .or(waiting),
@@ -83,7 +85,11 @@ pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) ->
         }
         _ => false,
     };
-    reading(merged, derived).into_iter().chain(derived.advice).filter(is_warning).collect()
+    [reading(merged, derived), derived.advice, derived.erased]
+        .into_iter()
+        .flatten()
+        .filter(is_warning)
+        .collect()
 }
 
 /// How the report was understood. A correction without a stored report may still overrule a flag from another call.
@@ -207,4 +213,21 @@ pub(super) fn similar_cases(
     let mut cases = history.open_cases(CureKind::Repaid)?;
     cases.retain(|case| case.is_empty() || folded(case) == folded(number));
     Ok(cases)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_remarks_do_not_hide_an_erasure() {
+        let derived = Derived {
+            caveat: Some(LoanCaveat::NoAppliedMeasure),
+            advice: Some(LoanCaveat::UnmatchedRepayment),
+            erased: Some(LoanCaveat::Erased),
+            ..Derived::default()
+        };
+        let found = warnings(LoanResult::Stored, Merged::past(LoanResult::Stored), &derived);
+        assert_eq!(found, [LoanCaveat::Erased]);
+    }
 }

@@ -72,7 +72,7 @@ impl Planner<'_> {
             let erased = loan.follow_erasure(number, self.reader.ledger)?;
             derived.caveat.take_if(|it| erased.is_some() && *it == LoanCaveat::NotCounted);
             derived.caveat = derived.caveat.or(erased);
-            derived.advice = derived.advice.or(erased);
+            derived.erased = erased;
         }
         Ok((derived, simulated))
     }

@@ -166,3 +166,33 @@ async fn what_the_released_program_has_erased_stays_erased() {
     assert!(!warns(&report(acme, 1, "CURRENT")));
     assert_eq!(counts(acme, 1).await.1, 1);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    report(rig.node(0), 1, "CURRENT");
+    has_copied(rig.node(0)).await;
+    let backup = back_up(rig.node(0), "backup");
+    let resent = format!("loan report L-1 --as-of {} --status CURRENT", now());
+    about(rig.node(0), 1, &resent);
+    about(rig.node(0), 1, "activity close --case-ref L-1 --cause ERROR");
+    all_sent(rig.node(0)).await;
+    rig.stop_counter().await;
+
+    let acme = &mut rig.consortium.nodes[0];
+    acme.terminate().await;
+    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+    restored(&backup, acme, &[]);
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    about(acme, 1, &resent);
+    report(acme, 2, "CURRENT");
+    eventually("counts are marked while writes wait", async || {
+        rig.node(0).status().await.counts_partial.then_some(()).ok_or_else(String::new)
+    })
+    .await;
+    rig.start_counter().await;
+    has_copied(rig.node(0)).await;
+    assert_eq!([counts(rig.node(0), 1).await.1, counts(rig.node(0), 2).await.1], [0, 1]);
+}

@@ -23,6 +23,7 @@ use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
+use super::progress::ReconcileProgress;
 use super::{Counter, ReconcileStage, SLOW_TIMEOUT, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
@@ -202,7 +203,14 @@ impl Counter {
     /// Sends the oldest items. Returns whether there were any.
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
         let (node, this, reader) = (copies.node, self.clone(), copies.node.clone());
-        let (last, batch) = read_for_stream(move || this.next_batch(&reader)).await?;
+        let (is_delayed, (last, batch)) = read_for_stream(move || {
+            Ok((ReconcileProgress::read(&reader.store)?.delays_writes(), this.next_batch(&reader)?))
+        })
+        .await?;
+        if is_delayed && batch.is_some() && Box::pin(copies.reconcile(ReconcileStage::Done)).await?
+        {
+            return Ok(true);
+        }
         let Some(Batch { puts, undo }) = batch else {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);

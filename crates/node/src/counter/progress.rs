@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{CopyKey, OutboxRow};
 use interlock_engine::ledger::{Ledger, LedgerError};
-use interlock_wire::counter::{Copies, Entry, EntryCopy, Synced};
+use interlock_wire::counter::{Copies, Entry, EntryCopy, Mark, Synced};
 
 use super::copies::CopyDraft;
 
@@ -48,11 +48,23 @@ pub(super) struct ReconcileProgress {
     /// Whether the counter does not wait for the current resend, so that the nodes must mark the counts.
     #[prost(bool, tag = "12")]
     pub is_unawaited: bool,
+    /// Whether the stages began on a restored store, which has a cursor but lacks this row.
+    #[prost(bool, tag = "13")]
+    pub is_restored: bool,
 }
 
 impl ReconcileProgress {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
-        Ok(CopyDraft::new(ledger).get::<Self>(CopyKey::Progress.prefix())?.unwrap_or_default())
+        let draft = CopyDraft::new(ledger);
+        // The first poll commits both rows together, so the cursor is read first.
+        let is_restored = draft.get::<Mark>(CopyKey::Cursor.prefix())?.is_some();
+        let stored = draft.get::<Self>(CopyKey::Progress.prefix())?;
+        Ok(stored.unwrap_or_else(|| Self { is_restored, ..Self::default() }))
+    }
+
+    /// Whether writes wait until a restored node has learnt which loans were deleted after its backup.
+    pub(super) const fn delays_writes(&self) -> bool {
+        self.is_restored && self.loans_queued.is_none()
     }
 
     pub(super) fn begin(&mut self, stage: ReconcileStage) {
@@ -127,7 +139,7 @@ mod tests {
     use super::*;
 
     fn synced() -> Synced {
-        let cursor = interlock_wire::counter::Mark { at: 7, ..Default::default() };
+        let cursor = Mark { at: 7, ..Default::default() };
         Synced { cursor: Some(cursor), ..Synced::default() }
     }
 

@@ -302,7 +302,8 @@ impl CopyWriter<'_> {
                 } else if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
                     draft.changes.loans.push(loan_key);
                 } else if let Some(at) = known.filter(|_| counted.has_run && !has_entry) {
-                    draft.changes.deleted_loans.push((loan_key, at));
+                    // This covers resent reports. The replica skips a loan that is reported again meanwhile.
+                    draft.changes.deleted_loans.push((loan_key, at.max(loan.reported_at + 1)));
                 }
             }
             Ok(names.pop().unwrap_or_default())

@@ -171,8 +171,10 @@ async fn what_the_released_program_has_erased_stays_erased() {
 async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     report(rig.node(0), 1, "CURRENT");
+    report(rig.node(0), 2, "CURRENT");
     has_copied(rig.node(0)).await;
     let backup = back_up(rig.node(0), "backup");
+    erase(rig.node(0), 2, "LAW").await;
     let resent = format!("loan report L-1 --as-of {} --status CURRENT", now());
     about(rig.node(0), 1, &resent);
     about(rig.node(0), 1, "activity close --case-ref L-1 --cause ERROR");
@@ -187,7 +189,7 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     acme.answers().await;
     acme.signs().await;
     about(acme, 1, &resent);
-    report(acme, 2, "CURRENT");
+    report(acme, 2, "CURRENT --correction");
     eventually("counts are marked while writes wait", async || {
         rig.node(0).status().await.counts_partial.then_some(()).ok_or_else(String::new)
     })

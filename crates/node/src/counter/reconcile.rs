@@ -1,10 +1,11 @@
 //! Keeps the copies and the counter in agreement. The leader asks the counter what has changed, and whether
 //! it still has every commit that it acknowledged. If not, the leader sends its copies back.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 
-use interlock_engine::ledger::rows::{CopyKey, LoanRow, OutboxRow};
-use interlock_engine::ledger::{LOANS, row};
+use interlock_engine::ledger::rows::{CopyKey, LoanRow, OutboxItem, OutboxRow};
+use interlock_engine::ledger::{LOANS, Ledger, LedgerError, row};
 use interlock_record::{ActivityKind, Span, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{
@@ -286,6 +287,7 @@ impl CopyWriter<'_> {
         let erasures = self.erasure_finder();
         self.update(move |draft| {
             let mut names = draft.page(LOANS, &progress.position)?;
+            let mut corrections = None;
             for name in &names {
                 let loan_key = [LOANS, name.as_slice()].concat();
                 let loan = row::<LoanRow>(draft.ledger, &loan_key)?;
@@ -297,6 +299,16 @@ impl CopyWriter<'_> {
                 let known = progress.loan_known_until(&ids, &held);
                 let has_entry =
                     held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
+                let deleted_at = held.tombstones.iter().map(|it| it.at).max();
+                if !has_entry && deleted_at.is_some() {
+                    if corrections.is_none() {
+                        corrections = Some(unsent_corrections(draft.ledger)?);
+                    }
+                    // The counter decides whether a later correction shares the loan again.
+                    if corrections.as_ref().and_then(|it| it.get(&loan_key)).copied() > deleted_at {
+                        continue;
+                    }
+                }
                 if !has_entry && Tombstone::barred_since(held.tombstones).is_some() {
                     erasures.note(loan.number(), tags(&counted.borrower), draft)?;
                 } else if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
@@ -321,6 +333,18 @@ impl CopyWriter<'_> {
         }
         Ok(())
     }
+}
+
+/// When each loan's last correction in the outbox was queued, by the loan's key.
+fn unsent_corrections(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, i64>, LedgerError> {
+    let (outbox, mut corrections) = (OutboxRow::read(ledger)?, BTreeMap::new());
+    for number in outbox.sent + 1..=outbox.last {
+        let item = row::<OutboxItem>(ledger, &OutboxItem::key(number))?;
+        if let Some(OutboxItem { loan: Some(key), is_correction: true, queued_at, .. }) = item {
+            corrections.insert(key, queued_at);
+        }
+    }
+    Ok(corrections)
 }
 
 #[cfg(test)]

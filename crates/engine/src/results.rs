@@ -6,7 +6,9 @@ use std::ops::Range;
 
 use interlock_record::{ActivityKind, Measure, Span, Time};
 
-use crate::ledger::rows::{CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus};
+use crate::ledger::rows::{
+    CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus, NamedApplicationRow,
+};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::activity_kept;
 
@@ -39,6 +41,10 @@ pub struct Results {
     pub unusable_applications: u64,
     /// The applications in `measures` whose answers were incomplete or had partial counts.
     pub incomplete_applications: u64,
+    /// The check that stands for each application, by the digest of its number. Its checks may be under several tags.
+    applications: BTreeMap<u64, CheckSummary>,
+    /// The latest grant of a loan whose outcome was dropped with its early states.
+    last_truncated: Option<i64>,
     criteria: Criteria,
     retention: Span,
     now: Time,
@@ -92,24 +98,43 @@ impl Results {
             undated_loans: 0,
             unusable_applications: 0,
             incomplete_applications: 0,
+            applications: BTreeMap::new(),
+            last_truncated: None,
             criteria,
             retention,
             now,
         }
     }
 
-    /// Takes all checks under one tag, and counts each application with its most severe answer, at the time of its
-    /// first check.
+    /// Takes all checks under one tag, for [`Self::count_applications`].
     pub fn add_checks(&mut self, checks: Vec<CheckRow>) {
-        let is_complete = |it: &CheckSummary| !it.is_partial && it.is_complete != Some(false);
         let rank = |it: &CheckSummary| (it.severity(), is_complete(it));
-        let mut applications = BTreeMap::<String, CheckSummary>::new();
         for check in CheckRow::current(checks, self.now) {
-            let counted = applications.entry(check.case_ref).or_insert(check.summary);
+            let number = NamedApplicationRow::digest_of(&check.case_ref);
+            let counted = self.applications.entry(number).or_insert(check.summary);
+            counted.at = counted.at.min(check.summary.at);
             if rank(&check.summary) > rank(counted) {
                 *counted = CheckSummary { at: counted.at, ..check.summary };
             }
         }
+    }
+
+    /// Starts the period after the last loan whose early states are gone, because of such old grants only the
+    /// loans that ended early have outcomes. If it returns true, add the loans again, and only then the checks.
+    pub fn exclude_truncated(&mut self) -> bool {
+        let Some(start) = self.last_truncated.take().and_then(|at| Time::from_micros(at + 1))
+        else {
+            return false;
+        };
+        (self.loan_period.start, self.undated_loans) = (start, 0);
+        self.measures.clear();
+        self.unmatched.clear();
+        true
+    }
+
+    /// Counts each application with its most severe answer, at the time of its first check.
+    pub fn count_applications(&mut self) {
+        let applications = std::mem::take(&mut self.applications);
         for check in applications.values().filter(|it| contains(&self.application_period, it.at)) {
             if let Some(pair) = check.measures() {
                 self.measures.entry(pair).or_default().applications += 1;
@@ -151,6 +176,9 @@ impl Results {
         ];
         let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
         let (outcome, balance) = self.criteria.judge(loan, granted_at, self.now);
+        if outcome == Outcome::Unknown && self.criteria.is_truncated(loan, granted_at) {
+            self.last_truncated = self.last_truncated.max(Some(granted_at));
+        }
         let performance =
             match matched.and_then(|it| it.most_severe.unwrap_or(it.check.summary).measures()) {
                 Some(pair) => &mut self.measures.entry(pair).or_default().loans,
@@ -172,10 +200,7 @@ impl Criteria {
             return (Outcome::Immature, balance);
         }
         // The remaining states could prove the loan bad but never good, which would bias the rates.
-        let may_be_bad_from = granted_at + days(self.bad_days.into());
-        if loan.state_count() >= LoanRow::MAX_STATES
-            && loan.history[0].state.as_of > may_be_bad_from
-        {
+        if self.is_truncated(loan, granted_at) {
             return (Outcome::Unknown, balance);
         }
         // All states of a packed run have one status.
@@ -189,6 +214,12 @@ impl Criteria {
             None if self.is_observed(loan, granted_at, end) => (Outcome::Good, balance),
             None => (Outcome::Unknown, balance),
         }
+    }
+
+    /// Whether states that could have been bad were dropped for lack of room.
+    fn is_truncated(self, loan: &LoanRow, granted_at: i64) -> bool {
+        loan.state_count() >= LoanRow::MAX_STATES
+            && loan.history[0].state.as_of > granted_at + days(self.bad_days.into())
     }
 
     /// Whether a state, even a later one, shows that the loan had turned bad by `end`.
@@ -215,6 +246,10 @@ impl Criteria {
     fn turns_bad_at(self, state: &LoanState) -> i64 {
         state.as_of + days(self.bad_days.into()) - days(state.days_overdue)
     }
+}
+
+fn is_complete(check: &CheckSummary) -> bool {
+    !check.is_partial && check.is_complete != Some(false)
 }
 
 fn contains(period: &Range<Time>, micros: i64) -> bool {

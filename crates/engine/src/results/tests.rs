@@ -133,9 +133,31 @@ fn an_application_counts_once_with_its_most_severe_answer() {
         ..CheckRow::default()
     });
     let mut results = Results::new(&(Time::MIN..day(50)), CRITERIA, Span::MAX, day(100));
-    results.add_checks(rows.into());
+    // Each check is under another tag.
+    for row in rows.into_iter().rev() {
+        results.add_checks(vec![row]);
+    }
+    results.count_applications();
     let counted: Vec<_> =
         results.measures.iter().map(|(pair, it)| (pair.1, it.applications)).collect();
     assert_eq!(counted, [(Measure::None, 2), (Measure::Review, 1)]);
     assert_eq!((results.unusable_applications, results.incomplete_applications), (2, 2));
+}
+
+#[test]
+fn the_period_starts_after_the_last_loan_whose_early_states_are_gone() {
+    let nightly = || loan((100..500).map(|on| (on, Current, 0)));
+    let loans =
+        [(5, loan([(60, WrittenOff, 0)])), (10, nightly()), (80, nightly())].map(|(on, row)| {
+            LoanRow { grant: Some(GrantRow { as_of: 0, granted_at: days(on) }), ..row }
+        });
+    let mut results = Results::new(&(Time::MIN..Time::MAX), CRITERIA, Span::MAX, day(500));
+    for is_repeated in [true, false] {
+        for row in &loans {
+            results.add_loan(&MemoryLedger::default(), &[], row).expect("memory does not fail");
+        }
+        assert_eq!(results.exclude_truncated(), is_repeated);
+    }
+    assert_eq!(results.loan_period.start.just_before(), day(10));
+    assert_eq!((results.unmatched.len(), results.unmatched[&Good].count), (1, 1));
 }

@@ -607,6 +607,7 @@ ui_import_cause =
         [RELIEF] What it withdraws or repays takes effect at once.
         [DETAILS_DIFFER] The amounts and the buyer are not sent, because the stored report with this date has others or none. To replace it, mark the list as a correction.
         [BAD_APPLICATION] The application number is not sent, because it is unreadable, ambiguous or too long, or contains an identifier.
+        [UNREAD_GRANT] This date is unclear, so it is not sent.
         [BAD_BUYER] The amounts and the buyer are not sent, because the buyer is your own institution, is too long or contains an identifier.
         [OTHER_UNIT] A caption gives the amounts in thousands or more. They are checked, but not sent.
         [PAST_LIST] This looks like a past list. To load it without changing any current flag, go back and mark it as one.

@@ -15,6 +15,7 @@ use crate::rows::RowId;
 use crate::status::{DAY, Ending, quoted};
 use crate::{Error, Kind, Status};
 
+const UNREAD_GRANT: &str = "granted_at: this loan date is unclear and is left out: correct it, or set date_format in a map";
 const MONTH: Span = Span::from_days(31);
 
 /// What a row says.
@@ -84,7 +85,9 @@ impl Reader for LoanReader<'_> {
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
         // The loan date is optional, unless the activity is recorded.
-        let granted_at = match row.date(Field::GrantedAt) {
+        let grant = row.date(Field::GrantedAt);
+        let unread_grant = grant.is_err().then(|| UNREAD_GRANT.to_owned());
+        let granted_at = match grant {
             Err(_) if !self.options.record_activity => None,
             date => date?,
         };
@@ -109,7 +112,7 @@ impl Reader for LoanReader<'_> {
             return Err("expected an identity number, or another identifier".into());
         }
         sort_by_preference(&mut identifiers);
-        warnings.extend(warning.into_iter().chain(other_date));
+        warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
         row.omit(|it| self.omitted.contains(it.title()));
         let ((amounts, doubt), buyer) = (Amounts::of(row, status), buyer(row, status));
         let doubt = doubt.filter(|_| is_in_arrears);

@@ -30,6 +30,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("DETAILS_DIFFER", &["the stored report with this date has others"]),
     ("BAD_BUYER", &["the buyer is not accepted"]),
     ("BAD_APPLICATION", &["not one usable application number"]),
+    ("UNREAD_GRANT", &["this loan date is unclear"]),
     ("OTHER_UNIT", &["amounts in such a unit"]),
     ("PAST_LIST", &["this looks like a past list"]),
     ("BELOW_MINIMUM", &["below this node's min_overdue_amount"]),
@@ -348,6 +349,13 @@ mod tests {
             rule_version: String::new(),
         };
         LoanList::read(source, map, options, &|_| ())
+    }
+
+    #[test]
+    fn an_unreadable_optional_grant_date_gets_a_warning() {
+        let list = read(format!("loan,id_number,days_overdue,granted_at\nL,{ID},5,01/02/2026\n"));
+        let rows = list.expect("a table").input.rows;
+        assert_eq!((rows.counts().applied, code(rows.remarks()[0].cause)), (1, "UNREAD_GRANT"));
     }
 
     #[test]

@@ -63,10 +63,14 @@ pub(super) async fn send(
     context.checks.flush(context).await;
     let now = context.now();
     let retention = context.charters.now().limits_at(now).retention;
-    let results = Results::new(&(period.from..period.to), criteria, retention, now);
-    let (_, results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
-    let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
-    let results = scanner.rows(loans, results, read_loans).await?;
+    let mut results = Results::new(&(period.from..period.to), criteria, retention, now);
+    let loans = || SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+    results = scanner.rows(loans(), results, read_loans).await?;
+    if results.exclude_truncated() {
+        results = scanner.rows(loans(), results, read_loans).await?;
+    }
+    let (_, mut results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
+    results.count_applications();
     let wrongful = count_wrongful(&scanner, &summaries, &results.application_period).await?;
     let audit = SubjectScan::new(&context.store, Column::Audit, ROWS_PER_STEP);
     let last_loss = scanner.rows(audit, None, read_losses).await?;

@@ -4,12 +4,13 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::random_key;
+use interlock_engine::evidence::is_mistake;
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, ReasonArgs};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::term::{term, wire};
 
@@ -59,6 +60,11 @@ impl Close {
         let node = self.audit.attach(&self.node.connect().await?);
         let closed = node.close_activity(request).await?.closed;
         output.result(&Closed { closed })?;
+        if closed == 0 && is_mistake(self.cause) && self.kind != Some(ActivityKind::Granted) {
+            say(
+                "any stored checks with this number are deleted, including a loan's summary of them",
+            );
+        }
         Ok(if closed == 0 { Exit::No } else { Exit::Done })
     }
 }

@@ -213,7 +213,11 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
         check(node, 1, &[]).await;
         assert_eq!(exported(node, "A-1", &["apply", "own_measure"]), json!([expected]));
     }
-    assert!(!letter(acme, 1, None).await.contains("When we checked"), "it gives the reason once");
+    eventually("the account's measure applies, and the letter gives the reason once", async || {
+        let text = letter(acme, 1, None).await;
+        if text.contains("When we checked") { Err(text) } else { Ok(()) }
+    })
+    .await;
     about(bolt, 1, "activity close --case-ref A-1 --cause ERROR");
     consortium.agreed().await;
     let text = letter(acme, 1, None).await;

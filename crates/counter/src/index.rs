@@ -61,6 +61,11 @@ pub(crate) fn defaulted_links(identifier: &[u8], limit: usize) -> Range {
     Range { prefix: [b"f", identifier].concat(), from: Vec::new(), limit }
 }
 
+/// The prefix of a key in [`links`] or [`defaulted_links`], and the rest.
+pub(crate) fn split_link(key: &[u8]) -> Option<(&[u8], &[u8])> {
+    key.split_at_checked(1 + HASH_BYTES).filter(|_| matches!(key[0], b'l' | b'f'))
+}
+
 /// The id at the end of a key.
 pub(crate) fn id_of(key: &[u8]) -> &[u8] {
     &key[key.len().saturating_sub(HASH_BYTES)..]

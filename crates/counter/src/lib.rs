@@ -15,6 +15,7 @@ mod config;
 mod counting;
 mod health;
 mod index;
+mod links;
 mod metrics;
 mod operations;
 mod options;
@@ -28,6 +29,7 @@ mod store;
 mod sweeper;
 mod tombstones;
 mod transaction;
+mod users;
 mod validate;
 mod worker;
 

@@ -10,6 +10,7 @@ use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow};
 use prost::Message as _;
 
 use crate::changes::Touched;
+use crate::links::Links;
 use crate::store::{
     ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, Pseudonym, Query, RECOVERY_KEY,
     Range, Snapshot, StampClock, StoreError,
@@ -46,6 +47,7 @@ pub(crate) struct Transaction {
     /// How many entries each member's copies have added or changed.
     pub restored: BTreeMap<MemberId, u64>,
     pub stamps: StampClock,
+    pub links: Links,
     changes: BTreeMap<String, Changes>,
     subjects: BTreeMap<Pseudonym, Subject>,
     ranges: BTreeMap<Range, BTreeMap<Vec<u8>, Vec<u8>>>,
@@ -74,6 +76,7 @@ impl Transaction {
             touched,
             restored,
             stamps,
+            links: Links::default(),
             changes,
             subjects,
             ranges,
@@ -91,7 +94,10 @@ impl Transaction {
         for subject in query.subjects {
             self.subjects.entry(subject).or_default();
         }
-        self.ranges.extend(query.ranges.into_iter().zip(snapshot.ranges));
+        for (range, rows) in query.ranges.into_iter().zip(snapshot.ranges) {
+            self.links.load(&range, &rows);
+            self.ranges.insert(range, rows.into_iter().collect());
+        }
         self.histories.extend(query.histories.into_iter().zip(snapshot.histories));
         Ok(())
     }
@@ -153,10 +159,14 @@ impl Transaction {
         row.layout = self.consortium.keeps_history().into();
         for (key, value) in index::derive(subject, row) {
             if old.remove(&key).as_ref() != Some(&value) {
+                self.links.set(&key, Some(&value));
                 self.commit.index.insert(key, Some(value));
             }
         }
-        self.commit.index.extend(old.into_keys().map(|key| (key, None)));
+        for key in old.into_keys() {
+            self.links.set(&key, None);
+            self.commit.index.insert(key, None);
+        }
     }
 
     /// The current time, made later than every earlier stamp and than the last detected loss.

@@ -8,11 +8,11 @@ use interlock_wire::counter::{
 use tonic::Status;
 
 use super::{Call, entries, identifiers, list, owned, pseudonyms};
-use crate::counting::{LINKS_READ, link_ranges};
 use crate::index;
 use crate::retention::MAX_ENTRIES;
 use crate::store::Query;
 use crate::transaction::Transaction;
+use crate::users::{LINKS_READ, link_ranges};
 
 /// How many of an identifier's links one dispute covers, the most recent first.
 const MAX_LINKS_DISPUTED: usize = LINKS_READ[0];

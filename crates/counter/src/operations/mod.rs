@@ -84,8 +84,9 @@ impl Call {
         match &self.operation {
             Operation::Check(check) => {
                 want_person(check.person.as_ref());
+                let person = identifiers(check.person.as_ref());
                 for index in &check.shared {
-                    rows.want_links(identifiers(check.person.as_ref()), *index, query);
+                    rows.user_search(person).want(&person[*index as usize], query);
                 }
             }
             Operation::Dispute(dispute) => {

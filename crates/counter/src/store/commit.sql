@@ -1,5 +1,6 @@
 -- A whole batch is one statement, so an instance that freezes holds no lock. Commits take turns, so
 -- they cannot deadlock, and each statement below sees all earlier commits.
+-- `unnest` is in the select lists, because in FROM it would first copy each array into a tuple store.
 CREATE OR REPLACE FUNCTION counter_commit(
     today bigint, read_revision bigint, new_charters bytea,
     read_subjects bytea[], read_versions bigint[],
@@ -9,26 +10,28 @@ CREATE OR REPLACE FUNCTION counter_commit(
     accounts text[], amounts bigint[], limits bigint[]
 ) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
-    new_version bigint := nextval('counter_versions');
+    new_version bigint;
 BEGIN
     PERFORM FROM counter_settings WHERE id = 1 AND revision = read_revision FOR UPDATE;
     IF NOT FOUND OR EXISTS (
-        SELECT FROM unnest(read_subjects, read_versions) AS r (subject, version)
+        SELECT FROM (SELECT unnest(read_subjects), unnest(read_versions)) AS r (subject, version)
         WHERE r.version <> coalesce((SELECT s.version FROM counter_subjects s WHERE s.subject = r.subject), 0)
     ) OR EXISTS (
-        SELECT FROM unnest(accounts, amounts, limits) AS c (account, amount, most)
+        SELECT FROM (SELECT unnest(accounts), unnest(amounts), unnest(limits)) AS c (account, amount, most)
         WHERE c.most - c.amount < (SELECT u.used FROM counter_usage u WHERE u.account = c.account AND u.day >= today)
     ) THEN
         RETURN false;
     END IF;
+    -- Unlike a sequence, the clock repeats no version after the database has lost commits.
+    new_version := date_part('epoch', clock_timestamp()) * 1000000;
 
     IF array_position(subject_values, NULL) IS NOT NULL THEN
         DELETE FROM counter_subjects WHERE subject = ANY (ARRAY(
             SELECT r.subject FROM unnest(subjects, subject_values) AS r (subject, value) WHERE r.value IS NULL));
     END IF;
     INSERT INTO counter_subjects
-    SELECT r.subject, new_version, r.due_at, r.value
-    FROM unnest(subjects, dues, subject_values) AS r (subject, due_at, value) WHERE r.value IS NOT NULL
+    SELECT * FROM (SELECT unnest(subjects), new_version, unnest(dues), unnest(subject_values) AS value) r
+    WHERE r.value IS NOT NULL
     ON CONFLICT (subject) DO UPDATE SET version = excluded.version, due_at = excluded.due_at, value = excluded.value;
 
     IF array_position(key_values, NULL) IS NOT NULL THEN
@@ -36,12 +39,11 @@ BEGIN
             SELECT r.key FROM unnest(keys, key_values) AS r (key, value) WHERE r.value IS NULL));
     END IF;
     INSERT INTO counter_index
-    SELECT * FROM unnest(keys, key_values) AS r (key, value) WHERE r.value IS NOT NULL
+    SELECT * FROM (SELECT unnest(keys), unnest(key_values) AS value) r WHERE r.value IS NOT NULL
     ON CONFLICT (key) DO UPDATE SET value = excluded.value;
 
-    INSERT INTO counter_log SELECT * FROM unnest(times, members, calls, asked);
-    INSERT INTO counter_usage AS u
-    SELECT c.account, today, c.amount FROM unnest(accounts, amounts) AS c (account, amount)
+    INSERT INTO counter_log SELECT unnest(times), unnest(members), unnest(calls), unnest(asked);
+    INSERT INTO counter_usage AS u SELECT unnest(accounts), today, unnest(amounts)
     ON CONFLICT (account) DO UPDATE
     SET day = today, used = excluded.used + CASE WHEN u.day >= today THEN u.used ELSE 0 END;
 

@@ -2,7 +2,7 @@
 
 SELECT FROM counter_settings WHERE id = 1 FOR UPDATE;
 
--- One row for each commit and member whose entries it has changed.
+-- One row for each commit and member whose entries it has changed. Its hashes cannot be compressed.
 CREATE TABLE IF NOT EXISTS counter_changes (
     member text,
     number bigint,
@@ -10,9 +10,9 @@ CREATE TABLE IF NOT EXISTS counter_changes (
     at bigint NOT NULL,
     changes bytea NOT NULL,
     PRIMARY KEY (member, number)
-);
+) WITH (toast_tuple_target = 8160);
 
--- Returns the number of each member's new row, or NULL after a conflict. Versions and revisions follow
+-- Returns the number of each member's new row, or NULL after a conflict. Revisions follow
 -- the clock, so that none is used again after a loss.
 CREATE OR REPLACE FUNCTION counter_commit_2(
     today bigint, read_revision bigint, new_charters bytea,
@@ -24,12 +24,9 @@ CREATE OR REPLACE FUNCTION counter_commit_2(
     new_token bigint, changed_at bigint, owners text[], owner_changes bytea[], changes_settings boolean
 ) RETURNS bigint[] LANGUAGE plpgsql AS $$
 DECLARE
-    clock bigint := extract(epoch FROM clock_timestamp()) * 1000000;
     numbers bigint[] := '{}';
     new_number bigint;
 BEGIN
-    PERFORM setval('counter_versions', greatest(nextval('counter_versions'), clock))
-    FROM (SELECT FROM counter_settings WHERE id = 1 FOR UPDATE) locked;
     IF NOT counter_commit(
         today, read_revision, new_charters, read_subjects, read_versions, subjects, subject_values, dues,
         keys, key_values, times, members, calls, asked, accounts, amounts, limits
@@ -45,7 +42,8 @@ BEGIN
         numbers := numbers || new_number;
     END LOOP;
     IF changes_settings THEN
-        UPDATE counter_settings SET revision = greatest(revision + 1, clock) WHERE id = 1;
+        UPDATE counter_settings
+        SET revision = greatest(revision + 1, extract(epoch FROM clock_timestamp()) * 1000000) WHERE id = 1;
     END IF;
     RETURN numbers;
 END

@@ -135,7 +135,7 @@ pub(crate) struct Snapshot {
     /// The versions and values of the rows that exist.
     pub subjects: BTreeMap<Pseudonym, (i64, Vec<u8>)>,
     /// The keys and values in each range, in the query's order.
-    pub ranges: Vec<BTreeMap<Vec<u8>, Vec<u8>>>,
+    pub ranges: Vec<Vec<(Vec<u8>, Vec<u8>)>>,
     /// In the query's order. They may be missing if the settings have changed.
     pub histories: Vec<History>,
     /// The last day on which each account was charged, and the total of that day.

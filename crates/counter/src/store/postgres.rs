@@ -1,6 +1,5 @@
 //! A store in PostgreSQL. A read and a commit each take one statement.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use interlock_cluster::{DatabaseChecks, Error, Parameters, Session, durable};
@@ -11,25 +10,30 @@ use super::{
     Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, StoreError, mark,
 };
 
-/// The first column names the part of the snapshot that a row belongs to.
+/// The first column names the part of the snapshot that a row belongs to. Even an unused branch takes time
+/// to start, so a read uses the shortest of these three statements that is enough.
 macro_rules! read_subjects { () => { "
-    WITH clock AS (
-        SELECT coalesce($1::bigint, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint) AS now)
-    SELECT 'now', now, (SELECT count(*) FROM counter_settings WHERE id = 1), ''::bytea, ''::bytea FROM clock
-    UNION ALL SELECT 'settings', revision, created_at, identity, charters
-        FROM counter_settings WHERE id = 1 AND revision <> $2
-    UNION ALL SELECT 'recovery', 0, 0, key, value FROM counter_index
-        WHERE key = $4 AND (SELECT revision <> $2 FROM counter_settings WHERE id = 1)
+    SELECT 'now', coalesce($1::bigint, (date_part('epoch', clock_timestamp()) * 1000000)::bigint),
+        revision, ''::bytea, ''::bytea FROM counter_settings WHERE id = 1
     UNION ALL SELECT 'usage', day, used, convert_to(account, 'UTF8'), '' FROM counter_usage
-    UNION ALL SELECT 'subject', version, 0, subject, value FROM counter_subjects WHERE subject = ANY ($3)" }; }
+    UNION ALL SELECT 'subject', version, 0, subject, value FROM counter_subjects WHERE subject = ANY ($2)" }; }
 
-/// Most checks need only [`read_subjects`], and even an unused branch takes time to start.
-const READ: &str = concat!(read_subjects!(), "
-    UNION ALL (SELECT 'subject', version, 0, subject, value FROM counter_subjects
-        WHERE due_at <= (SELECT now FROM clock) ORDER BY due_at LIMIT $8)
+macro_rules! read_ranges { () => { concat!(read_subjects!(), "
     UNION ALL SELECT 'index', r.number - 1, 0, i.key, i.value
-        FROM unnest($5::bytea[], $6::bytea[], $7::bigint[]) WITH ORDINALITY AS r (low, high, most, number),
-        LATERAL (SELECT * FROM counter_index WHERE key >= r.low AND key < r.high ORDER BY key LIMIT r.most) i");
+        FROM (SELECT unnest($3::bytea[]), unnest($4::bytea[]), unnest($5::bigint[]),
+            generate_subscripts($5::bigint[], 1)) AS r (low, high, most, number),
+        LATERAL (SELECT * FROM counter_index WHERE key >= r.low AND key < r.high ORDER BY key LIMIT r.most) i") }; }
+
+const READ_ALL: &str = concat!(
+    read_ranges!(),
+    "
+    UNION ALL SELECT 'settings', revision, created_at, identity, charters
+        FROM counter_settings WHERE id = 1 AND revision <> $6
+    UNION ALL SELECT 'recovery', 0, 0, key, value FROM counter_index WHERE key = $7
+    UNION ALL (SELECT 'subject', version, 0, subject, value FROM counter_subjects
+        WHERE due_at <= coalesce($1::bigint, (date_part('epoch', now()) * 1000000)::bigint)
+        ORDER BY due_at LIMIT $8)"
+);
 
 /// A member's first and last numbers, its marks with the numbers `$2`, and the page after `$3`.
 const HISTORY: &str = "
@@ -152,28 +156,34 @@ impl Postgres {
         let Query { subjects, ranges, histories, due, revision, now } = query;
         let parameters: Parameters<'_> = &[
             &now.map(Time::micros),
-            revision,
             &column(subjects, |it| it),
-            &RECOVERY_KEY,
             &column(ranges, Range::start),
             &column(ranges, Range::end),
             &column(ranges, |it| bigint(it.limit)),
+            revision,
+            &RECOVERY_KEY,
             &bigint(*due),
         ];
-        let (statement, count) = if ranges.is_empty() && *due == 0 {
-            (read_subjects!(), 4)
-        } else {
-            (READ, parameters.len())
+        let (statement, count) = match (ranges.len(), due) {
+            (0, 0) => (read_subjects!(), 2),
+            (_, 0) => (read_ranges!(), 5),
+            _ => (READ_ALL, parameters.len()),
         };
-        let rows = self.session.query(statement, &parameters[..count]).await?;
+        let mut rows = self.session.query(statement, &parameters[..count]).await?;
+        let head = rows.iter().find(|row| row.get::<_, &str>(0) == "now");
+        if head.ok_or(StoreError::NotInitialised)?.get::<_, i64>(2) != *revision {
+            rows = self.session.query(READ_ALL, parameters).await?;
+            if rows.iter().all(|row| row.get::<_, &str>(0) != "now") {
+                return Err(StoreError::NotInitialised);
+            }
+        }
         let mut snapshot =
-            Snapshot { ranges: vec![BTreeMap::new(); ranges.len()], ..Snapshot::default() };
+            Snapshot { ranges: vec![Vec::new(); ranges.len()], ..Snapshot::default() };
         let mut recovery = None;
         for row in rows {
             let (first, second): (i64, i64) = (row.get(1), row.get(2));
             let (key, value): (Vec<u8>, Vec<u8>) = (row.get(3), row.get(4));
             match row.get(0) {
-                "now" if second == 0 => return Err(StoreError::NotInitialised),
                 "now" => snapshot.now = first,
                 "recovery" => recovery = Some(value),
                 "settings" => {
@@ -192,10 +202,7 @@ impl Postgres {
                         .insert(String::from_utf8_lossy(&key).into_owned(), (first, second));
                 }
                 "subject" => _ = snapshot.subjects.insert(key, (first, value)),
-                _ => {
-                    _ = snapshot.ranges[usize::try_from(first).unwrap_or_default()]
-                        .insert(key, value);
-                }
+                _ => snapshot.ranges[usize::try_from(first).unwrap_or_default()].push((key, value)),
             }
         }
         if let Some(settings) = &mut snapshot.settings {

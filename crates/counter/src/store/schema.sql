@@ -8,7 +8,7 @@ CREATE TABLE IF NOT EXISTS counter_settings (
     charters bytea NOT NULL
 );
 
--- A deleted row that is created again must not get a version that it had before.
+-- The `counter_commit` of 0.3.0 takes its versions from here.
 CREATE SEQUENCE IF NOT EXISTS counter_versions;
 
 CREATE TABLE IF NOT EXISTS counter_subjects (

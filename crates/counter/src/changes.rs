@@ -48,7 +48,7 @@ impl Transaction {
                 self.touched.changed.insert((member, id), subject.to_vec());
             } else if let Some(previous) = previous {
                 let at = self.stamp().max(previous);
-                self.put_tombstone(&member, &Tombstone { id, at, bars_loan: false });
+                self.put_tombstone(&member, &Tombstone { id, at, ..Tombstone::default() });
             }
         }
     }

@@ -2,7 +2,8 @@
 
 use interlock_engine::replica::activity_kept;
 use interlock_record::ActivityKind;
-use interlock_wire::counter::{MAX_BATCH, Tombstone};
+use interlock_wire::counter::{LoanVersion, MAX_BATCH, Tombstone};
+use prost::Message as _;
 
 use crate::index;
 use crate::store::{Query, Range};
@@ -28,6 +29,9 @@ pub(crate) fn read((key, value): (&[u8], &[u8])) -> Tombstone {
         id: index::id_of(key).to_vec(),
         at: time_in(value),
         bars_loan: value.get(size_of::<i64>()) == Some(&1),
+        loan: value
+            .get(size_of::<i64>() + 1..)
+            .and_then(|it| LoanVersion::decode_length_delimited(it).ok()),
     }
 }
 
@@ -38,10 +42,13 @@ impl Transaction {
     }
 
     pub(crate) fn put_tombstone(&mut self, member: &str, tombstone: &Tombstone) {
-        let Tombstone { id, at, bars_loan } = tombstone;
+        let Tombstone { id, at, bars_loan, loan } = tombstone;
+        let version = loan.map(|it| it.encode_length_delimited_to_vec()).unwrap_or_default();
         let (key, time) = (key(member, id), at.to_be_bytes());
         self.commit.index.insert([BY_TIME, &time, &key].concat(), Some(key.clone()));
-        self.commit.index.insert(key, Some([&time[..], &[u8::from(*bars_loan)]].concat()));
+        self.commit
+            .index
+            .insert(key, Some([&time[..], &[u8::from(*bars_loan)], &version].concat()));
         self.touched.deleted.insert((member.to_owned(), id.clone()), tombstone.clone());
     }
 
@@ -49,6 +56,16 @@ impl Transaction {
     pub(crate) fn bar_loan(&mut self, member: &str, id: &[u8]) {
         if let Some(left) = self.touched.deleted.remove(&(member.to_owned(), id.to_vec())) {
             self.put_tombstone(member, &Tombstone { bars_loan: true, ..left });
+        }
+    }
+
+    /// Adds a loan's version to its tombstone, if there is one and it has no later version.
+    pub(crate) fn note_loan_version(&mut self, member: &str, id: &[u8], version: LoanVersion) {
+        let Some(old) = self.tombstone(member, id) else { return };
+        let loan = Some(LoanVersion { reported_at: version.reported_at.min(self.now), ..version });
+        let new = Tombstone { loan, ..old.clone() };
+        if new.supersedes(&old) {
+            self.put_tombstone(member, &new);
         }
     }
 

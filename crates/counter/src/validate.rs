@@ -172,7 +172,8 @@ mod tests {
             (1, HASH_BYTES - 1, 0, false),
             (1, HASH_BYTES, -1, false),
         ] {
-            let tombstones = vec![Tombstone { id: vec![1; id_bytes], at, bars_loan: false }; count];
+            let tombstones =
+                vec![Tombstone { id: vec![1; id_bytes], at, ..Tombstone::default() }; count];
             assert_eq!(is_accepted(Copies { entries: Vec::new(), tombstones }), expected);
         }
     }

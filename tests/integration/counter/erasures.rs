@@ -1,12 +1,13 @@
 //! An erased entry does not return through a report, the switch, an upgrade or a restored node.
 
 use interlock_node::system::clock::now;
-use interlock_record::hex;
+use interlock_record::{Span, Time, hex};
 use interlock_wire::v1;
 
+use super::loan_checks::restore;
 use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, check, counts, document, found, report};
-use crate::backing_up::{back_up, restored};
+use crate::backing_up::back_up;
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::node::Node;
@@ -71,6 +72,20 @@ async fn an_erased_loan_stays_unshared_until_a_later_correction() {
         assert!(!warns(&report(acme, who, "CURRENT")));
         assert_eq!(counts(acme, who).await.1, 1);
     }
+
+    // A close covers a report from a clock that is ahead, until a correction ends its effect.
+    let send = |who: usize, as_of: Time, words: &str| {
+        about(acme, who, &format!("loan report L-{who} --as-of {as_of} --status CURRENT {words}"));
+    };
+    let (shared, at) = (format!("--record-activity --granted-at {}", day(5)), now());
+    for (who, as_of) in [(6, at.plus(Span::from_millis(50))), (7, at.minus(Span::from_secs(3)))] {
+        send(who, as_of, &shared);
+        about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+        assert_eq!(counts(acme, who).await.1, 0);
+    }
+    send(7, at.minus(Span::from_secs(3)), "--correction");
+    send(7, at, &shared);
+    assert_eq!(counts(acme, 7).await.1, 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -89,12 +104,7 @@ async fn a_restored_node_sends_only_the_writes_that_never_arrived() {
     rig.stop_counter().await;
 
     let acme = &mut rig.consortium.nodes[0];
-    acme.terminate().await;
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    restored(&backup, acme, &[]);
-    acme.start();
-    acme.answers().await;
-    acme.signs().await;
+    restore(acme, &backup).await;
     // This write gets a number that the counter has seen.
     report(acme, 4, "CURRENT");
     acme.restart().await;
@@ -169,32 +179,63 @@ async fn what_the_released_program_has_erased_stays_erased() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
-    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let mut rig = Rig::new(found(1), Backing::Memory);
+    rig.options.limits.history = false;
+    let mut rig = rig.run().await;
+    let shared = format!("--record-activity --granted-at {}", day(5));
+    about(rig.node(0), 7, &format!("loan report L-7 --as-of {} --status CURRENT", now()));
+    let (file, imported_at) = (rig.node(0).path("book.csv"), now());
+    let book = format!("loan,id_number,granted_at,status\nL-7,{},{},CURRENT\n", person(7), day(5));
+    std::fs::write(&file, book).expect("it is writable");
+    let import = format!("loan import --record-activity --as-of {imported_at} {}", file.display());
+    let imported = rig.node(0).ask(&import).success();
     report(rig.node(0), 1, "CURRENT");
-    report(rig.node(0), 2, "CURRENT");
-    has_copied(rig.node(0)).await;
-    let backup = back_up(rig.node(0), "backup");
-    erase(rig.node(0), 2, "LAW").await;
-    let resent = format!("loan report L-1 --as-of {} --status CURRENT", now());
-    about(rig.node(0), 1, &resent);
-    about(rig.node(0), 1, "activity close --case-ref L-1 --cause ERROR");
+    report(rig.node(0), 6, "CURRENT");
     all_sent(rig.node(0)).await;
+    // The backup is from before history, and lacks loans 2 to 5.
+    let backup = back_up(rig.node(0), "backup");
+    rig.stop_counter().await;
+    rig.options.limits.history = true;
+    rig.start_counter().await;
+    let acme = rig.node(0);
+    has_copied(acme).await;
+    let first = now();
+    erase(acme, 6, "LAW").await;
+    acme.ask(&format!("imports undo {}", imported["import"])).success();
+    let second = now();
+    let send = |node: &Node, who: usize, as_of: Time, is_correction: bool| {
+        let status = if is_correction { "CURRENT --correction" } else { "CURRENT" };
+        about(
+            node,
+            who,
+            &format!("loan report L-{who} {shared} --as-of {as_of} --status {status}"),
+        );
+    };
+    for who in 1..=4 {
+        send(acme, who, first, who == 3);
+        about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+    }
+    send(acme, 5, first, false);
+    about(acme, 5, &format!("loan report L-5 --as-of {} --status REPORTED_IN_ERROR", now()));
+    let later = now();
+    all_sent(acme).await;
     rig.stop_counter().await;
 
     let acme = &mut rig.consortium.nodes[0];
-    acme.terminate().await;
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    restored(&backup, acme, &[]);
-    acme.start();
-    acme.answers().await;
-    acme.signs().await;
-    about(acme, 1, &resent);
-    report(acme, 2, "CURRENT --correction");
-    eventually("counts are marked while writes wait", async || {
-        rig.node(0).status().await.counts_partial.then_some(()).ok_or_else(String::new)
-    })
-    .await;
+    restore(acme, &backup).await;
+    for who in 1..=5 {
+        send(acme, who, first, who == 3);
+    }
+    send(acme, 4, second, false);
+    report(acme, 6, "CURRENT --correction");
     rig.start_counter().await;
-    has_copied(rig.node(0)).await;
-    assert_eq!([counts(rig.node(0), 1).await.1, counts(rig.node(0), 2).await.1], [0, 1]);
+    let acme = rig.node(0);
+    has_copied(acme).await;
+    for who in 1..=7 {
+        assert_eq!(counts(acme, who).await.1, u32::from(who == 6), "person {who}");
+    }
+    for (who, as_of) in [(1, later), (2, second), (3, second), (5, later), (7, first)] {
+        send(acme, who, as_of, [2, 3].contains(&who));
+        assert_eq!(counts(acme, who).await.1, 1, "person {who}");
+    }
 }

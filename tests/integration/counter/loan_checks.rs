@@ -33,7 +33,7 @@ fn import(node: &Node, who: usize, as_of: Time, granted_at: Option<Time>) {
     node.ask(&format!("loan import {} --as-of {as_of}", word(&file))).success();
 }
 
-async fn restore(node: &mut Node, backup: &Path) {
+pub(super) async fn restore(node: &mut Node, backup: &Path) {
     node.terminate().await;
     std::fs::remove_dir_all(node.path("data")).expect("the store exists");
     let dropped = restored(backup, node, &[])["loans_dropped"].as_u64();

@@ -283,8 +283,9 @@ async fn large_copies_and_changes_come_in_pages(backing: Backing) {
     let acme = restart(&mut rig, None).await;
     let cursor = acme.sync(None).await.cursor;
     let erase = |cases: std::ops::Range<u16>| {
-        let tombstones =
-            cases.map(|it| Tombstone { id: hash(it), at: i64::MAX, bars_loan: false }).collect();
+        let tombstones = cases
+            .map(|it| Tombstone { id: hash(it), at: i64::MAX, ..Tombstone::default() })
+            .collect();
         Operation::Resend(Copies { entries: Vec::new(), tombstones })
     };
     acme.call(erase(1_000..6_000)).await;

@@ -7,8 +7,8 @@ use std::slice::from_ref;
 use interlock_engine::replica::activity_kept;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, MAX_EARLIER_DISPUTES,
-    Tombstone, Undo, Update,
+    CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, LoanVersion,
+    MAX_EARLIER_DISPUTES, Tombstone, Undo, Update,
 };
 use interlock_wire::v1::{ActivityKind, DisputeGround, WithdrawCause};
 
@@ -29,9 +29,10 @@ impl Call {
             _ => (None, from_ref(&update.id)),
         };
         self.want_entries(ids, rows, query);
-        if let Some(Draft { ids, subject, documents, .. }) = draft {
-            self.want_entries(ids, rows, query);
-            query.ranges.extend(ids.iter().map(|id| tombstones::of_entry(self.member(), id)));
+        if let Some(Draft { ids: current, subject, documents, .. }) = draft {
+            self.want_entries(current, rows, query);
+            let all = current.iter().chain(ids);
+            query.ranges.extend(all.map(|id| tombstones::of_entry(self.member(), id)));
             query
                 .subjects
                 .extend(documents.iter().chain([subject]).filter(|it| !it.is_empty()).cloned());
@@ -51,7 +52,14 @@ impl Call {
         }
         match &update.action {
             Some(Action::Close(cause)) => {
+                let reported = self.find(id, rows).find(|(_, it)| it.is_reported);
+                let closed_until = reported.map(|(_, it)| it.as_of);
                 self.change(id, rows, |it| close(it, (*cause).try_into().unwrap_or_default(), now));
+                // The node's own version follows, unless it runs 0.3.0 or has lost the loan.
+                if closed_until.is_some() && self.find(id, rows).next().is_none() {
+                    let version = LoanVersion { closed_until, ..LoanVersion::default() };
+                    rows.note_loan_version(self.member(), &update.id, version);
+                }
             }
             Some(Action::Resolve(outcome)) => self.change(id, rows, |entry| {
                 if entry.open_dispute(now).is_some()
@@ -160,8 +168,8 @@ impl Call {
         });
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
         let is_shared = !draft.subject.is_empty() && loan.has_run;
-        let lifts_bar = |since: i64| loan.is_correction && loan.as_of > since;
-        if known.is_empty() && is_shared && self.barred_since(draft, rows).is_none_or(lifts_bar) {
+        let has_moved = known.iter().any(|(_, it)| it.id == draft.ids[0] && it.is_reported);
+        if known.is_empty() && is_shared && self.may_record(loan, draft, rows) {
             known.push((draft.subject.clone(), self.new_entry(draft, now)));
         }
         for (mut subject, mut entry) in known {
@@ -176,6 +184,10 @@ impl Call {
             {
                 let (cause, earlier_disputes) = (WithdrawCause::Error.into(), Vec::new());
                 rows.put(&subject, &Entry { cause, earlier_disputes, ..entry.clone() });
+                // A report that was resent after a restore has recorded the former id again.
+                if has_moved && entry.senders.is_empty() {
+                    continue;
+                }
                 let Draft { ids, id_type, sealed, .. } = draft.clone();
                 (subject, entry) =
                     (draft.subject.clone(), Entry { id: ids[0].clone(), id_type, sealed, ..entry });
@@ -189,6 +201,18 @@ impl Call {
             }
             rows.put(&subject, &entry);
         }
+        if let Some(version) = loan.version {
+            for id in draft.ids.iter().chain(&loan.former_ids) {
+                rows.note_loan_version(self.member(), id, version);
+            }
+        }
+    }
+
+    /// Whether the tombstones of a loan without an entry let this state record it.
+    fn may_record(&self, loan: &Loan, draft: &Draft, rows: &Transaction) -> bool {
+        let mut left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+        let lifts_bar = |since: i64| loan.is_correction && loan.as_of > since;
+        self.barred_since(draft, rows).is_none_or(lifts_bar) && !left.any(|it| it.refuses(loan))
     }
 
     /// For a defaulted loan, the other pseudonyms that this member has checked together with its documents.

@@ -63,7 +63,9 @@ impl Call {
     pub(super) fn new_tombstones(&self, rows: &Transaction) -> Vec<Tombstone> {
         let sent = self.held.tombstones.iter();
         sent.map(|it| Tombstone { at: it.at.min(rows.now + MAX_AHEAD), ..it.clone() })
-            .filter(|it| rows.tombstone(self.member(), &it.id).is_none_or(|known| known.at < it.at))
+            .filter(|it| {
+                rows.tombstone(self.member(), &it.id).is_none_or(|known| it.supersedes(&known))
+            })
             .collect()
     }
 

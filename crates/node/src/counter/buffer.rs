@@ -257,7 +257,7 @@ mod tests {
     use super::*;
 
     fn response() -> CallResponse {
-        let tombstones = vec![Tombstone { id: vec![1; 32], at: 1, bars_loan: false }];
+        let tombstones = vec![Tombstone { id: vec![1; 32], at: 1, ..Tombstone::default() }];
         CallResponse {
             copies: Some(Copies { tombstones, ..Copies::default() }),
             ..CallResponse::default()

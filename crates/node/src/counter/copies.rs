@@ -82,7 +82,7 @@ impl<'a> CopyDraft<'a> {
     }
 
     fn add_tombstone(&mut self, tombstone: &Tombstone) -> Result<(), LedgerError> {
-        if self.tombstone(&tombstone.id)?.is_some_and(|known| known.at >= tombstone.at) {
+        if self.tombstone(&tombstone.id)?.is_some_and(|known| !tombstone.supersedes(&known)) {
             return Ok(());
         }
         self.put(

@@ -89,12 +89,10 @@ impl ReadContext {
             Ok(Some(counter)) => {
                 // The writer's first step with a counter finds out whether there is anything to move.
                 let is_decided = Feature::Counter.is_used_by(&self.store).unwrap_or(false);
-                let has_unsent = OutboxRow::read(&self.store).is_ok_and(|it| it.sent < it.last);
                 !counter.is_active()
                     || (!is_decided && self.feeds_have_activity())
                     || self.awaits_activity_move()
-                    || ReconcileProgress::read(&self.store)
-                        .is_ok_and(|it| it.is_unawaited || (it.delays_writes() && has_unsent))
+                    || ReconcileProgress::read(&self.store).is_ok_and(|it| it.is_unawaited)
             }
             Err(_) => true,
         }

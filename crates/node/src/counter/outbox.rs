@@ -8,13 +8,14 @@ use interlock_engine::ledger::rows::{
     DisputeRow, FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow,
 };
 use interlock_engine::ledger::{Ledger, LedgerError, row};
-use interlock_engine::replica::{CountedLoan, EvidenceReader, Input, counter_disputes};
+use interlock_engine::replica::{EvidenceReader, Input, counter_disputes};
 use interlock_record::{Activity, ActivityKind, MemberId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    Draft, Entry, EntryDispute, Loan, MAX_BATCH, MAX_IDS, OutboxPosition, Put, Undo, Update,
+    Draft, Entry, EntryDispute, Loan, LoanVersion, MAX_BATCH, MAX_IDS, OutboxPosition, Put, Undo,
+    Update,
 };
 use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
@@ -23,7 +24,6 @@ use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
-use super::progress::ReconcileProgress;
 use super::{Counter, ReconcileStage, SLOW_TIMEOUT, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
@@ -203,14 +203,7 @@ impl Counter {
     /// Sends the oldest items. Returns whether there were any.
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
         let (node, this, reader) = (copies.node, self.clone(), copies.node.clone());
-        let (is_delayed, (last, batch)) = read_for_stream(move || {
-            Ok((ReconcileProgress::read(&reader.store)?.delays_writes(), this.next_batch(&reader)?))
-        })
-        .await?;
-        if is_delayed && batch.is_some() && Box::pin(copies.reconcile(ReconcileStage::Done)).await?
-        {
-            return Ok(true);
-        }
+        let (last, batch) = read_for_stream(move || this.next_batch(&reader)).await?;
         let Some(Batch { puts, undo }) = batch else {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);
@@ -314,8 +307,8 @@ impl Counter {
     }
 
     fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
-        let (CountedLoan { borrower, granted_at, has_run, end, has_defaulted, defaulted_at }, kind) =
-            (row.counted(), ActivityKind::Granted);
+        let (counted, kind) = (row.counted(), ActivityKind::Granted);
+        let (borrower, granted_at) = (counted.borrower, counted.granted_at);
         let shared = borrower.first().zip(granted_at).and_then(|(preferred, observed_at)| {
             let (subject, id_type, case_ref) =
                 (preferred.current, preferred.id_type?, row.number.clone());
@@ -344,10 +337,16 @@ impl Counter {
             as_of: row.latest.as_of,
             overrules: item.overrules,
             is_correction: item.is_correction,
-            end: end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
-            has_run,
-            has_defaulted,
-            defaulted_at: defaulted_at.map(Time::micros),
+            end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
+            has_run: counted.has_run,
+            last_run: counted.last_run,
+            has_defaulted: counted.has_defaulted,
+            defaulted_at: counted.defaulted_at.map(Time::micros),
+            version: Some(LoanVersion {
+                closed_until: counted.closed_until,
+                reported_at: row.reported_at,
+                corrections: (row.corrections.len() + row.past_corrections.len()) as u64,
+            }),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{CopyKey, OutboxRow};
 use interlock_engine::ledger::{Ledger, LedgerError};
-use interlock_wire::counter::{Copies, Entry, EntryCopy, Mark, Synced};
+use interlock_wire::counter::{Copies, Entry, EntryCopy, Synced};
 
 use super::copies::CopyDraft;
 
@@ -48,23 +48,11 @@ pub(super) struct ReconcileProgress {
     /// Whether the counter does not wait for the current resend, so that the nodes must mark the counts.
     #[prost(bool, tag = "12")]
     pub is_unawaited: bool,
-    /// Whether the stages began on a restored store, which has a cursor but lacks this row.
-    #[prost(bool, tag = "13")]
-    pub is_restored: bool,
 }
 
 impl ReconcileProgress {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
-        let draft = CopyDraft::new(ledger);
-        // The first poll commits both rows together, so the cursor is read first.
-        let is_restored = draft.get::<Mark>(CopyKey::Cursor.prefix())?.is_some();
-        let stored = draft.get::<Self>(CopyKey::Progress.prefix())?;
-        Ok(stored.unwrap_or_else(|| Self { is_restored, ..Self::default() }))
-    }
-
-    /// Whether writes wait until a restored node has learnt which loans were deleted after its backup.
-    pub(super) const fn delays_writes(&self) -> bool {
-        self.is_restored && self.loans_queued.is_none()
+        Ok(CopyDraft::new(ledger).get::<Self>(CopyKey::Progress.prefix())?.unwrap_or_default())
     }
 
     pub(super) fn begin(&mut self, stage: ReconcileStage) {
@@ -127,13 +115,14 @@ impl ReconcileProgress {
             held.entries.iter().filter_map(EntryCopy::read).filter(|it| ids.contains(&it.id));
         // A tombstone of another id only shows that the loan has moved.
         let deleted = held.tombstones.iter().filter(|it| ids.first() == Some(&it.id));
-        entries.map(until).chain(deleted.map(|it| it.at)).max()
+        // With a version, the counter decides.
+        entries.map(until).chain(deleted.filter(|it| it.loan.is_none()).map(|it| it.at)).max()
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use interlock_wire::counter::Tombstone;
+    use interlock_wire::counter::{LoanVersion, Mark, Tombstone};
     use prost::Message as _;
 
     use super::*;
@@ -199,13 +188,21 @@ mod tests {
         let entry = Entry { id: vec![1], as_of: 10, changed_at: 20, ..Entry::default() };
         let held = Copies {
             entries: vec![EntryCopy { entry: entry.encode_to_vec(), ..EntryCopy::default() }],
-            tombstones: vec![Tombstone { id: vec![2], at: 30, bars_loan: false }],
+            tombstones: vec![
+                Tombstone { id: vec![2], at: 30, ..Tombstone::default() },
+                Tombstone {
+                    id: vec![4],
+                    loan: Some(LoanVersion::default()),
+                    ..Tombstone::default()
+                },
+            ],
         };
         for (ids, is_after_loss, expected) in [
             ([1, 2], false, Some(20)),
             ([1, 2], true, Some(10)),
             ([2, 3], true, Some(30)),
             ([3, 2], true, None),
+            ([4, 3], true, None),
         ] {
             let progress = ReconcileProgress { is_after_loss, ..ReconcileProgress::default() };
             assert_eq!(progress.loan_known_until(&ids.map(|it| vec![it]), &held), expected);

@@ -299,23 +299,18 @@ impl CopyWriter<'_> {
                 let known = progress.loan_known_until(&ids, &held);
                 let has_entry =
                     held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
-                let deleted_at = held.tombstones.iter().map(|it| it.at).max();
-                if !has_entry && deleted_at.is_some() {
+                let barred_since = Tombstone::barred_since(held.tombstones);
+                if !has_entry && barred_since.is_some() {
                     if corrections.is_none() {
                         corrections = Some(unsent_corrections(draft.ledger)?);
                     }
                     // The counter decides whether a later correction shares the loan again.
-                    if corrections.as_ref().and_then(|it| it.get(&loan_key)).copied() > deleted_at {
-                        continue;
+                    let corrected_at = corrections.as_ref().and_then(|it| it.get(&loan_key));
+                    if corrected_at.copied() <= barred_since {
+                        erasures.note(loan.number(), tags(&counted.borrower), draft)?;
                     }
-                }
-                if !has_entry && Tombstone::barred_since(held.tombstones).is_some() {
-                    erasures.note(loan.number(), tags(&counted.borrower), draft)?;
                 } else if known.map_or(counted.has_run, |until| until < loan.latest.as_of) {
                     draft.changes.loans.push(loan_key);
-                } else if let Some(at) = known.filter(|_| counted.has_run && !has_entry) {
-                    // This covers resent reports. The replica skips a loan that is reported again meanwhile.
-                    draft.changes.deleted_loans.push((loan_key, at.max(loan.reported_at + 1)));
                 }
             }
             Ok(names.pop().unwrap_or_default())

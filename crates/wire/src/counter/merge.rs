@@ -3,7 +3,7 @@
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::{Entry, EntryCopy, EntryDispute, MAX_EARLIER_DISPUTES, Tombstone};
+use super::{Entry, EntryCopy, EntryDispute, Loan, MAX_EARLIER_DISPUTES, Tombstone};
 use crate::v1::{ActivityKind, Outcome, WithdrawCause};
 
 impl EntryCopy {
@@ -22,6 +22,23 @@ impl Tombstone {
     /// Since when a loan without an entry is barred, given the tombstones of its ids. The latest decides.
     pub fn barred_since(tombstones: impl IntoIterator<Item = Self>) -> Option<i64> {
         tombstones.into_iter().max_by_key(|it| it.at).filter(|it| it.bars_loan).map(|it| it.at)
+    }
+
+    /// Whether it replaces another tombstone of the same id.
+    pub fn supersedes(&self, other: &Self) -> bool {
+        let rank = |it: &Self| (it.at, it.loan.map(|it| (it.closed_until, it.reported_at > 0)));
+        rank(self) > rank(other)
+    }
+
+    /// Whether a node sends this loan only because it has forgotten the deletion.
+    pub fn refuses(&self, loan: &Loan) -> bool {
+        let Some((deleted, sent)) = self.loan.zip(loan.version) else { return false };
+        // A derived time can be later than the node's, if the close was delivered twice.
+        let knows_close = sent.closed_until >= deleted.closed_until
+            || (deleted.reported_at == 0 && sent.closed_until.is_some());
+        let is_newer = loan.last_run > deleted.closed_until
+            || (loan.is_correction && sent.corrections > deleted.corrections);
+        sent.reported_at < deleted.reported_at || !(knows_close || is_newer)
     }
 
     /// Whether it applies to this entry. A case that is recorded again outlives its tombstone, and so
@@ -235,7 +252,7 @@ mod tests {
         assert_merges(&link(&[1, 2], 2), &link(&[1, 3], 3), &link(&[1, 3, 2], 3));
         let corrected = Entry { unlinked: vec![vec![2]], ..link(&[1], 3) };
         assert_merges(&link(&[1, 2], 2), &corrected, &corrected);
-        let tombstone = Tombstone { id: Vec::new(), at: 2, bars_loan: false };
+        let tombstone = Tombstone { id: Vec::new(), at: 2, ..Tombstone::default() };
         assert!(tombstone.deletes(&link(&[1], 2)) && !tombstone.deletes(&link(&[1, 3], 3)));
     }
 
@@ -304,7 +321,7 @@ mod tests {
         let mistake = closed(&first, WithdrawCause::Error, 3);
         let earlier_disputes = mistake.dispute_results().collect();
         assert_merges(&mistake, &second, &Entry { earlier_disputes, ..second.clone() });
-        let tombstone = Tombstone { id: Vec::new(), at: 1, bars_loan: false };
+        let tombstone = Tombstone { id: Vec::new(), at: 1, ..Tombstone::default() };
         assert!(tombstone.deletes(&first) && !tombstone.deletes(&second));
     }
 }

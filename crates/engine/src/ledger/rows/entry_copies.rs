@@ -16,8 +16,6 @@ pub struct CopyChanges {
     pub loans: Vec<Vec<u8>>,
     /// The loans that only a correction may share again.
     pub erased_loans: Vec<ErasedLoan>,
-    /// The keys of the loans whose entries were deleted after the backup that the node runs on, and when, µs.
-    pub deleted_loans: Vec<(Vec<u8>, i64)>,
 }
 
 /// An erasure that the replica does not know, because it was made under 0.3.0 or after a backup.

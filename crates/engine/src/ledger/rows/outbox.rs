@@ -91,6 +91,9 @@ pub struct CountedLoanRow {
     /// When a call last closed the entry, µs. Only a later report or a correction records it again.
     #[prost(sint64, optional, tag = "3")]
     pub closed_at: Option<i64>,
+    /// The latest time that `closed_at` or the loan's `voided_at` had at a report. No correction clears it.
+    #[prost(sint64, optional, tag = "6")]
+    pub closed_until: Option<i64>,
     /// Whether its entry was erased, and no correction has shared it since.
     #[prost(bool, tag = "4")]
     pub is_unshared: bool,
@@ -146,6 +149,9 @@ pub struct CounterWriteItem {
     /// The ids of the same activity in this member's feeds, which are withdrawn with the entry.
     #[prost(bytes = "vec", repeated, tag = "12")]
     pub feed_copies: Vec<Vec<u8>>,
+    /// Whether it closes the entry in a way that leaves only a tombstone.
+    #[prost(bool, tag = "13")]
+    pub leaves_tombstone: bool,
 }
 
 impl CounterWrite {

@@ -73,7 +73,7 @@ fn copy(entry: &Entry) -> Copies {
 
 fn tombstone(at: i64) -> Copies {
     Copies {
-        tombstones: vec![Tombstone { id: vec![1; 32], at, bars_loan: false }],
+        tombstones: vec![Tombstone { id: vec![1; 32], at, ..Tombstone::default() }],
         ..Copies::default()
     }
 }

@@ -1,6 +1,6 @@
 //! Stores the copies of this member's entries at the counter, and what they show about its loans.
 
-use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, PackedLoanRow};
+use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem};
 use crate::ledger::{Column, LedgerError};
 use crate::replica::member::loans::erased::bar_loan;
 use crate::replica::member::outbox::enqueue;
@@ -16,15 +16,6 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
     }
     for key in changes.purged {
         purge(Column::Retention, &key, work);
-    }
-    for (key, at) in changes.deleted_loans {
-        if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
-            && row.reported_at < at
-            && let Some(counted) = &mut row.counted
-        {
-            counted.closed_at = Some(at);
-            work.draft.put(key, &row);
-        }
     }
     for ErasedLoan { number, tag, at, updates } in changes.erased_loans {
         if ErasedLoan::known_until(&work.draft, &number, tag)? < Some(at) {

@@ -37,6 +37,10 @@ pub struct CountedLoan {
     pub granted_at: Option<Time>,
     /// Whether the counter should have an entry for it.
     pub has_run: bool,
+    /// The `as_of` of the latest state in which it was shared and running, µs.
+    pub last_run: Option<i64>,
+    /// The latest `as_of` that a close has ever covered, or that was reported in error, µs.
+    pub closed_until: Option<i64>,
     /// Why it has ended.
     pub end: Option<WithdrawCause>,
     /// See [`CountedLoanRow::has_defaulted`].
@@ -55,19 +59,21 @@ impl CountedLoan {
 impl LoanRow {
     /// What the counter is told.
     pub fn counted(&self) -> CountedLoan {
-        let CountedLoanRow { has_defaulted, defaulted_at, is_disowned, closed_at, is_unshared } =
-            self.counted.unwrap_or_default();
+        let counted = self.counted.unwrap_or_default();
+        let CountedLoanRow { has_defaulted, defaulted_at, is_disowned, closed_at, .. } = counted;
         let states =
             self.history.iter().map(|it| &it.state).skip_while(|it| it.granted_at.is_none());
         let running =
             states.chain([&self.latest]).filter(|it| self.has_latest() && !it.status().has_ended());
         let last_run = running.map(|it| it.as_of).max();
         let grant = self.grant.filter(|_| last_run.is_some() || self.voided_at.is_none());
-        let grant = grant.filter(|_| !is_unshared);
+        let grant = grant.filter(|_| !counted.is_unshared);
         CountedLoan {
             borrower: self.borrower(),
             granted_at: grant.map(|it| time(it.granted_at)),
             has_run: grant.is_some() && closed_at < last_run,
+            last_run,
+            closed_until: counted.closed_until.max(closed_at).max(self.voided_at),
             end: match self.latest.status() {
                 _ if is_disowned => Some(WithdrawCause::DisputeUpheld),
                 LoanStatus::Settled => Some(WithdrawCause::Repaid),
@@ -127,6 +133,7 @@ pub(super) fn queue(
     }
     loan.lift_bar(number, row, work)?;
     let mut counted = reader(feeds, work).assess(number, row)?;
+    counted.closed_until = counted.closed_until.max(counted.closed_at).max(row.voided_at);
     counted.closed_at.take_if(|_| loan.is_correction || loan.borrower_corrected);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };

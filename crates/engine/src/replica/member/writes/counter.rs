@@ -145,7 +145,12 @@ impl Executor<'_, '_> {
         {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
             if let Some(counted) = row.counted.as_mut().filter(|_| write.closes) {
-                counted.closed_at = now;
+                counted.closed_at = now.max(Some(row.latest.as_of));
+                // This gives the tombstone the time of the close.
+                if item.leaves_tombstone {
+                    let loan = Some(loan_key(number));
+                    enqueue(&OutboxItem { loan, ..OutboxItem::default() }, self.work)?;
+                }
             }
             self.work.draft.put(loan_key(number), &row);
         }

@@ -39,6 +39,9 @@ impl CounterSharing<'_> {
         };
         CounterWriteItem {
             id: entry.id.clone(),
+            leaves_tombstone: deletes
+                && matches!(action, Action::Close(_))
+                && entry.dispute_results().all(|it| it.outcome() == v1::Outcome::Rejected),
             deleted_application: owned
                 .as_ref()
                 .filter(|_| deletes && entry.kind() == v1::ActivityKind::Applied)

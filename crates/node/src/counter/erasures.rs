@@ -2,6 +2,8 @@
 //! those after the node's backup only a tombstone. Both have the entry's id, which cannot be traced back
 //! to its loan, so loans are looked up whenever their number and borrower are at hand.
 
+use std::sync::atomic::Ordering::Relaxed;
+
 use interlock_engine::ledger::rows::{
     AuditRow, CopyChanges, CopyKey, CounterWrite, ErasedLoan, LoanRow, SealedRow,
 };
@@ -20,13 +22,11 @@ use super::keys::{CounterKey, tags};
 use crate::services::{read_for_stream, shutting_down};
 
 const AUDIT_ENTRIES_PER_PAGE: u64 = 16_384;
-/// Reading fewer audit entries again is cheaper than a commit of the position.
-const MIN_AUDIT_ENTRIES: u64 = 64;
 
 /// A loan's number, and its borrower's tags.
 pub(crate) type NamedLoan = (String, Vec<SubjectTag>);
 
-/// When an entry was last erased, as far as the audit log has been searched.
+/// When an entry was last erased.
 pub(crate) fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>, LedgerError> {
     CopyDraft::new(ledger).get(&CopyKey::Erasure.of(id))
 }
@@ -34,7 +34,7 @@ pub(crate) fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>, L
 impl CopyWriter<'_> {
     /// Bars those of these loans that were erased. It does not call the counter.
     pub(crate) async fn bar_erased_loans(self, loans: Vec<NamedLoan>) -> Result<(), Status> {
-        while self.change_erasures(search_audit_page).await? {}
+        self.search_audit_log().await?;
         let finder = self.erasure_finder();
         self.change_erasures(move |draft| {
             loans.into_iter().try_for_each(|it| finder.note(&it.0, it.1.into_iter(), draft))
@@ -45,7 +45,7 @@ impl CopyWriter<'_> {
     /// Erases the loans that 0.3.0 has shared again after their erasure.
     pub(crate) async fn erase_returned_loans(self) -> Result<(), Status> {
         const PENDING: &[u8] = CopyKey::ErasuresPending.prefix();
-        while self.change_erasures(search_audit_page).await? {}
+        self.search_audit_log().await?;
         if self.change_erasures(|draft| draft.get::<bool>(PENDING)).await?.is_none() {
             return Ok(());
         }
@@ -74,6 +74,15 @@ impl CopyWriter<'_> {
             Ok(())
         })
         .await
+    }
+
+    /// Finds what 0.3.0 has erased before this node began to lead. The replica indexes later erasures itself.
+    async fn search_audit_log(self) -> Result<(), Status> {
+        if !self.counter.has_searched_audit_log.load(Relaxed) {
+            while self.change_erasures(search_audit_page).await? {}
+            self.counter.has_searched_audit_log.store(true, Relaxed);
+        }
+        Ok(())
     }
 
     pub(super) fn erasure_finder(self) -> ErasureFinder {
@@ -179,13 +188,13 @@ fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
             draft.put(CopyKey::ErasuresPending.prefix(), &true);
         }
     }
-    if count >= MIN_AUDIT_ENTRIES {
+    if count > 0 {
         draft.put(CopyKey::AuditPosition.prefix(), &(searched + count));
     }
     Ok(count == AUDIT_ENTRIES_PER_PAGE)
 }
 
-/// Every erasure at a counter is audited with the text `of ID, ground GROUND`.
+/// Release 0.3.0 audits an erasure at a counter with the text `of ID, ground GROUND`.
 fn erased_entry(entry: &AuditRow) -> Option<StatementId> {
     let text = entry.detail.strip_prefix("of ").filter(|_| entry.act == CounterWrite::ERASE)?;
     let id = unhex(text.split_once(", ground ")?.0)?;
@@ -221,5 +230,7 @@ mod tests {
             assert_eq!((has_more, at, draft.get::<bool>(pending).unwrap()), expected);
             draft.remove(pending.to_vec());
         }
+        let searched = draft.get::<u64>(CopyKey::AuditPosition.prefix()).unwrap();
+        assert_eq!(searched, Some(AUDIT_ENTRIES_PER_PAGE + 1));
     }
 }

@@ -40,7 +40,7 @@ pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 pub(crate) use self::outbox::{keep_connected, keep_in_step};
 pub(crate) use self::progress::ReconcileStage;
-use self::reconcile::AwaitedSince;
+use self::reconcile::StandbyMarksTimer;
 use crate::config::CounterConfig;
 use crate::runtime::startup::Node;
 use crate::services::{ReadContext, read_for_stream};
@@ -69,11 +69,13 @@ pub(crate) struct Counter {
     /// Held from reading copies until their changes are committed. It stays true if that is interrupted.
     updating_copies: Mutex<bool>,
     /// Held while the cursor or the progress of resending changes.
-    reconciling: Mutex<AwaitedSince>,
+    reconciling: Mutex<StandbyMarksTimer>,
     /// The members that have told the counter that they have moved their activity to it.
     moved_members: watch::Sender<Vec<String>>,
     /// How many copies have been sent again.
     resent: AtomicU64,
+    /// Whether the erasures of 0.3.0 have been indexed since this node began to lead.
+    has_searched_audit_log: AtomicBool,
 }
 
 /// Admits the counter's key and no member's. That key must never be in the peers' roster.
@@ -137,6 +139,7 @@ impl Counter {
             reconciling: Mutex::default(),
             moved_members: watch::Sender::default(),
             resent: AtomicU64::new(0),
+            has_searched_audit_log: AtomicBool::new(false),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::{
@@ -71,6 +72,7 @@ pub(crate) async fn keep_connected(node: ReadContext) {
 pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHandles) {
     let Some(counter) = &node.configured_counter else { return };
     let copies = CopyWriter { counter, node: &node, writer: &writer };
+    counter.has_searched_audit_log.store(false, Relaxed);
     let send = async {
         let mut inherited = OutboxRow::read(&node.store).ok().filter(|it| it.sent < it.last);
         loop {
@@ -95,11 +97,17 @@ pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHan
         }
     };
     let copy = async {
-        let mut has_erased = false;
+        let (mut has_erased, mut problem) = (false, None);
         loop {
             // `keep_connected` reports an outage.
             let _ = counter.copy_disputes(&node, &writer).await;
-            has_erased = has_erased || Box::pin(copies.erase_returned_loans()).await.is_ok();
+            if !has_erased {
+                let error = Box::pin(copies.erase_returned_loans()).await.err();
+                has_erased = error.is_none();
+                if counter.is_new_problem(error, &mut problem) {
+                    tracing::warn!(why = problem.as_deref(), "cannot repeat the erasures of 0.3.0");
+                }
+            }
             sleep(POLL_EVERY).await;
         }
     };
@@ -113,6 +121,14 @@ pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHan
 }
 
 impl Counter {
+    /// Remembers why a repeated task has failed, and returns whether to log it. [`keep_connected`] logs outages.
+    pub(super) fn is_new_problem(&self, error: Option<Status>, last: &mut Option<String>) -> bool {
+        let why = error.filter(|_| self.health.borrow().is_ok()).map(|it| it.message().to_owned());
+        let is_new = why.is_some() && why != *last;
+        *last = why;
+        is_new
+    }
+
     /// Waits until the counter has everything that is queued now. Only a leader may call this.
     pub(crate) async fn flush(&self, node: &ReadContext) -> Result<(), Status> {
         let mut sent = self.sent.subscribe();

@@ -25,11 +25,11 @@ use crate::services::{ReadContext, read_for_stream, shutting_down};
 
 const EXPIRE_EVERY: Span = Span::from_days(1);
 
-/// When this node learnt that the counter waits for it after a loss.
+/// Gives the standbys time to pass on their marks. It starts when the counter awaits this member after a loss.
 #[derive(Default)]
-pub(super) struct AwaitedSince(Option<Instant>);
+pub(super) struct StandbyMarksTimer(Option<Instant>);
 
-impl AwaitedSince {
+impl StandbyMarksTimer {
     fn follow(&mut self, synced: &Synced, now: Instant) {
         let since = self.0.filter(|_| !synced.is_lost).unwrap_or(now);
         self.0 = synced.is_awaited.then_some(since);
@@ -75,17 +75,11 @@ impl CopyWriter<'_> {
         let reconcile = async {
             let mut problem = None;
             loop {
-                let why = self
-                    .reconcile(ReconcileStage::Done)
-                    .await
-                    .err()
-                    .map(|it| it.message().to_owned());
-                // `keep_connected` reports an outage.
-                let why = why.filter(|_| self.counter.health.borrow().is_ok());
-                if why.is_some() && why != problem {
-                    tracing::warn!(why = why.as_deref(), "cannot compare entries with the counter");
+                let error = self.reconcile(ReconcileStage::Done).await.err();
+                if self.counter.is_new_problem(error, &mut problem) {
+                    let why = problem.as_deref();
+                    tracing::warn!(why, "cannot compare entries with the counter");
                 }
-                problem = why;
                 sleep(POLL_EVERY).await;
             }
         };
@@ -128,7 +122,10 @@ impl CopyWriter<'_> {
     }
 
     /// Has the marks confirmed, and copies one page of changes. Also returns whether there is more of either.
-    async fn sync(self, awaited: &mut AwaitedSince) -> Result<(ReconcileProgress, bool), Status> {
+    async fn sync(
+        self,
+        awaited: &mut StandbyMarksTimer,
+    ) -> Result<(ReconcileProgress, bool), Status> {
         let has_all_marks =
             self.node.cluster.is_none() || awaited.have_standbys_forwarded(Instant::now());
         self.store_buffer().await?;

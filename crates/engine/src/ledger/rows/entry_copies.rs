@@ -42,9 +42,9 @@ pub enum CopyKey {
     Progress,
     /// A batch of marks that the counter has yet to confirm.
     Marks,
-    /// When an entry was last erased according to the audit log, by its id.
+    /// When an entry was last erased, by its id.
     Erasure,
-    /// The last audit entry that has been searched for erasures.
+    /// The last audit entry that has been searched for the erasures of 0.3.0.
     AuditPosition,
     /// Set until the loans have been compared with the erasures that this search has found.
     ErasuresPending,
@@ -62,9 +62,9 @@ impl CopyKey {
             Self::Subject => &[0xff, 7],
             Self::Progress => &[0xff, 8, 0],
             Self::Marks => &[0xff, 8, 1],
-            Self::Erasure => &[0xff, 8, 0x20],
-            Self::AuditPosition => &[0xff, 8, 0x21],
-            Self::ErasuresPending => &[0xff, 8, 0x22],
+            Self::Erasure => &[0xff, 11, 0],
+            Self::AuditPosition => &[0xff, 11, 1],
+            Self::ErasuresPending => &[0xff, 11, 2],
             Self::Tombstone => &[0xff, 9],
             Self::Cursor => &[0xff, 10],
         }

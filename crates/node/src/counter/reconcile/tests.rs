@@ -13,9 +13,33 @@ use crate::config::CounterConfig;
 use crate::counter::{Counter, CounterKey};
 use crate::services::tests::StoppedNode;
 
+fn unconnected_counter() -> Counter {
+    let config = CounterConfig {
+        addresses: Vec::new(),
+        public_key: Signer::public(&SigningKey::from_seed([1; 32])),
+        key: "counter.key".into(),
+        wait_for_charter: false,
+        timeout: None,
+        review_people: None,
+        review_defaulted: None,
+    };
+    Counter::new(config, CounterKey::new(&[2; 32]))
+}
+
+#[test]
+fn a_problem_is_logged_once_and_not_during_an_outage() {
+    let (counter, mut last) = (unconnected_counter(), None);
+    let mut is_logged =
+        |why: Option<&str>| counter.is_new_problem(why.map(Status::internal), &mut last);
+    assert!(!is_logged(Some("full")));
+    counter.health.send_modify(|it| *it = Ok(counter::Usage::default()));
+    let results = [Some("full"), Some("full"), None, Some("full"), Some("damaged")];
+    assert_eq!(results.map(is_logged), [true, false, false, true, true]);
+}
+
 #[test]
 fn a_leader_waits_for_its_standbys_after_each_loss() {
-    let (mut awaited, mut now) = (AwaitedSince::default(), Instant::now());
+    let (mut awaited, mut now) = (StandbyMarksTimer::default(), Instant::now());
     for (is_awaited, is_lost, expected) in [
         (true, false, false),
         (true, false, true),
@@ -35,16 +59,7 @@ async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let stopped = StoppedNode::new(store, directory.path());
     let handles = stopped.handles.clone();
-    let config = CounterConfig {
-        addresses: Vec::new(),
-        public_key: Signer::public(&SigningKey::from_seed([1; 32])),
-        key: directory.path().join("counter.key"),
-        wait_for_charter: false,
-        timeout: None,
-        review_people: None,
-        review_defaulted: None,
-    };
-    let counter = Counter::new(config, CounterKey::new(&[2; 32]));
+    let counter = unconnected_counter();
     let copies = CopyWriter { counter: &counter, node: &handles.read, writer: &handles.writer };
     let has_read = Arc::new(AtomicBool::new(false));
     let increment = || {

@@ -6,8 +6,7 @@ use interlock_counter::{Memory, Store};
 use interlock_node::system::clock::now;
 use interlock_record::{Time, hex};
 
-use super::checks::close_as_error;
-use super::{Backing, Rig, about, application, borrower, check, found, stores, try_check};
+use super::{Backing, Rig, about, application, check, found, stores, try_check};
 use crate::backing_up::{back_up, restored};
 use crate::eventually;
 use crate::governed::word;
@@ -97,7 +96,10 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     rig.options.store = Store::Memory(Memory::default());
     rig.start_counter().await;
     let acme = rig.node(0);
-    eventually("the counter answers", async || close_as_error(acme, borrower(4, &[]), "A-4").await)
-        .await;
+    eventually("the counter answers", async || {
+        try_check(acme, application(9, "A-9", &[])).await.map(drop).map_err(|it| it.to_string())
+    })
+    .await;
+    about(acme, 4, "activity close --case-ref A-4 --cause ERROR");
     assert_eq!(answered(acme), [6]);
 }

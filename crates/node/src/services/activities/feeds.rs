@@ -108,26 +108,28 @@ impl Sharing for FeedSharing<'_> {
     ) -> Result<v1::CloseActivityResponse, Status> {
         let node = self.0.clone();
         let is_mistaken =
-            |it: &&OwnCase| is_mistake(cause) && it.kind != Some(ActivityKind::Granted);
-        let mistaken: Vec<_> = cases.iter().filter(is_mistaken).cloned().collect();
-        if !mistaken.is_empty() {
+            move |it: &OwnCase| is_mistake(cause) && it.kind != Some(ActivityKind::Granted);
+        if cases.iter().any(is_mistaken) {
             node.checks.flush(&node).await;
         }
-        let (withdrawn, unknown) = read_store(move || {
-            let (mut withdrawn, mut unknown) = (Vec::new(), Vec::new());
+        let (withdrawn, mistaken, unknown) = read_store(move || {
+            let (mut withdrawn, mut mistaken, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
             for (index, case) in (0..).zip(cases) {
-                let before = withdrawn.len();
+                let before = withdrawn.len() + mistaken.len();
+                if is_mistaken(&case) {
+                    mistaken.extend(node.kept_applications(&case)?);
+                }
                 node.add_withdrawals(case, cause, &mut withdrawn)?;
-                unknown.extend((withdrawn.len() == before).then_some(index));
+                unknown.extend((withdrawn.len() + mistaken.len() == before).then_some(index));
             }
-            Ok((withdrawn, unknown))
+            Ok((withdrawn, mistaken, unknown))
         })
         .await?;
         if let Some(request) = &mut request {
             request.unknown.clone_from(&unknown);
         }
         let published = self.0.publish_some(origin, request, withdrawn, None).await?;
-        self.0.forget_unrecorded(mistaken).await?;
+        self.0.forget_checks(mistaken).await?;
         let closed = published.as_ref().map_or(0, in_effect);
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
         Ok(v1::CloseActivityResponse {

@@ -1,8 +1,11 @@
 //! This member's own applications and loans, found by their numbers.
 
 use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow};
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
+use interlock_record::{
+    ActivityKind, Statement, StatementId, SubjectTag, Time, Withdraw, WithdrawCause,
+};
 use interlock_wire::{Violations, v1};
 
 use super::super::ReadContext;
@@ -57,6 +60,26 @@ impl OwnCase {
 }
 
 impl ReadContext {
+    /// The applications with this number whose checks a withdrawal may not reach: those that were never
+    /// recorded, and those of which a loan keeps a summary after they expire.
+    pub(super) fn kept_applications(
+        &self,
+        case: &OwnCase,
+    ) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
+        let tags: Vec<_> = self.expand(case.borrower.clone())?.tags().collect();
+        let (unrecorded, mut found) = (CheckRow::unrecorded_id(&case.case_ref), Vec::new());
+        for tag in &tags {
+            let kept = LoanCheckRow::under(&self.store, &tag.0)?;
+            let same = kept.iter().filter(|it| it.check.case_ref == case.case_ref);
+            let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
+            found.extend(ids.map(|id| (*tag, id, Time::MAX)));
+        }
+        if self.checks.read(self, &tags)?.iter().any(|it| it.application == unrecorded.0) {
+            found.extend(tags.into_iter().map(|tag| (tag, unrecorded, Time::MAX)));
+        }
+        Ok(found)
+    }
+
     /// Appends the withdrawals of the applications and loans with this number that `cause` would close.
     pub(super) fn add_withdrawals(
         &self,

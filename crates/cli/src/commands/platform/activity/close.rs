@@ -10,7 +10,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, ReasonArgs};
-use crate::exit::{Exit, say};
+use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 
@@ -41,6 +41,9 @@ pub(crate) struct Close {
 #[derive(Debug, Serialize)]
 struct Closed {
     closed: u32,
+    /// Whether a mistake was found, if only in the stored checks.
+    #[serde(skip)]
+    is_removed: bool,
 }
 
 impl Close {
@@ -58,20 +61,19 @@ impl Close {
             idempotency_key: random_key()?,
         };
         let node = self.audit.attach(&self.node.connect().await?);
-        let closed = node.close_activity(request).await?.closed;
-        output.result(&Closed { closed })?;
-        if closed == 0 && is_mistake(self.cause) && self.kind != Some(ActivityKind::Granted) {
-            say(
-                "any stored checks with this number are deleted, including a loan's summary of them",
-            );
-        }
-        Ok(if closed == 0 { Exit::No } else { Exit::Done })
+        let v1::CloseActivityResponse { closed, unknown } = node.close_activity(request).await?;
+        let is_removed = is_mistake(self.cause) && unknown.is_empty();
+        output.result(&Closed { closed, is_removed })?;
+        Ok(if closed > 0 || is_removed { Exit::Done } else { Exit::No })
     }
 }
 
 impl fmt::Display for Closed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.closed {
+            0 if self.is_removed => {
+                f.write_str("it was not counted; what remained of it is removed")
+            }
             0 => f.write_str("nothing with this number is open here"),
             1 => f.write_str("ended"),
             closed => write!(f, "{closed} ended"),

@@ -123,7 +123,7 @@ impl Sharing for CounterSharing<'_> {
             if entries.is_empty() && public.unknown.contains(&index) {
                 unknown.push(index);
             } else if entries.is_empty() {
-                // Only the feed had it. The item makes a retry report the same number.
+                // Only the feed or a stored check had it. The item makes a retry report the same number.
                 items.push(CounterWriteItem { is_repeat: true, ..CounterWriteItem::default() });
             }
             let new = entries.iter().filter(|it| seen.insert(it.id.clone()));

@@ -4,6 +4,7 @@
 mod batching;
 mod buffer;
 mod copies;
+mod disputes;
 mod erasures;
 mod held;
 mod keys;

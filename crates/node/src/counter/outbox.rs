@@ -1,22 +1,17 @@
 //! The background work for a counter: sending the outbox in order, and copying the open disputes.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{
-    DisputeRow, FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow,
-};
+use interlock_engine::ledger::rows::{FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow};
 use interlock_engine::ledger::{Ledger, LedgerError, row};
-use interlock_engine::replica::{EvidenceReader, Input, counter_disputes};
+use interlock_engine::replica::{EvidenceReader, Input};
 use interlock_record::{Activity, ActivityKind, MemberId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    Draft, Entry, EntryDispute, Loan, LoanVersion, MAX_BATCH, MAX_IDS, OutboxPosition, Put, Undo,
-    Update,
+    Draft, EntryDispute, Loan, LoanVersion, MAX_BATCH, OutboxPosition, Put, Undo, Update,
 };
 use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
@@ -28,13 +23,10 @@ use super::keys::tags;
 use super::{Counter, ReconcileStage, SLOW_TIMEOUT, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
-use crate::writer::WriterHandle;
 
 pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.
 const SEND_EVERY: Duration = Duration::from_millis(250);
-/// The queue shows this many pages of the counter's disputes, those with the earliest deadlines.
-const MAX_DISPUTE_PAGES: usize = 16;
 
 /// The calls for some consecutive items of the outbox.
 struct Batch {
@@ -154,47 +146,6 @@ impl Counter {
         if self.sent.borrow().is_ok() {
             let _ = timeout(self.config.timeout(), self.flush(node)).await;
         }
-    }
-
-    /// Brings the queue of disputes up to date.
-    pub(crate) async fn copy_disputes(
-        &self,
-        node: &ReadContext,
-        writer: &WriterHandle,
-    ) -> Result<(), Status> {
-        let _copying = self.copying_disputes.lock().await;
-        let mut listed = self.list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES).await?;
-        let store = node.store.clone();
-        let queued = read_for_stream(move || counter_disputes(&store)).await?;
-        // A dispute may be missing only because the counter has lost it.
-        let ids: BTreeSet<_> = listed.entries.iter().map(|it| it.id.clone()).collect();
-        let missing: Vec<_> =
-            queued.values().map(|it| it.flag.clone()).filter(|id| !ids.contains(id)).collect();
-        for ids in missing.chunks(MAX_IDS) {
-            let mut found = Box::pin(self.get_current(node, ids)).await?;
-            found.retain(|it| it.open_dispute(listed.at).is_some());
-            listed.entries.extend(found);
-        }
-        let mut open: Vec<_> =
-            listed.entries.iter().filter_map(|it| self.dispute_row(node.me, it)).collect();
-        open.sort_by_key(|it| (it.deadline, it.subject.clone(), it.flag.clone()));
-        if queued.values().ne(&open) {
-            writer.commit(Input::CounterDisputes(open)).await.map_err(|_| shutting_down())?;
-        }
-        Ok(())
-    }
-
-    fn dispute_row(&self, member: MemberId, entry: &Entry) -> Option<DisputeRow> {
-        let dispute = entry.dispute.as_ref()?;
-        Some(DisputeRow {
-            subject: self.key.open(member, entry)?.subject.0.to_vec(),
-            issuer: member.to_string(),
-            since: dispute.since,
-            deadline: dispute.deadline,
-            flag: entry.id.clone(),
-            entry: entry.encode_to_vec(),
-            ..DisputeRow::default()
-        })
     }
 
     /// Removes the items from before this node's start that the counter has applied. If they are from a

@@ -541,6 +541,9 @@ ui_import_cause =
         [OTHER_MONTH] This is more than a month away from the date that you entered.
         [WHOSE_RELATIONSHIP] This may describe the whole row, or only the phone beside it. Read it as the role, or ignore both columns.
         [UNSOLD_BUYER] The loan has a buyer, but is not reported as sold.
+        [UNCLEAR_AMOUNT] This amount cannot be read, so it is not sent. Check the cell and the decimal mark.
+        [OMITTED_AMOUNT] This amount is not sent. It is negative, in another unit or in several columns, or the row has a damaged cell.
+        [AMOUNTS_OF_ROWS] The loan has several rows, which may be instalments, so its amounts are not sent.
         [PARTIAL_AMOUNT] This amount is unclear or may not be all that is overdue, so it is not sent.
         [IN_COLLECTION] The loan is in collection, although nothing is overdue.
         [ONE_INSTALMENT] The row may be about one instalment, but the whole loan is reported as repaid.
@@ -607,7 +610,7 @@ ui_import_cause =
         [RELIEF] What it withdraws or repays takes effect at once.
         [DETAILS_DIFFER] The amounts and the buyer are not sent, because the stored report with this date has others or none. To replace it, mark the list as a correction.
         [BAD_APPLICATION] The application number is not sent, because it is unreadable, ambiguous or too long, or contains an identifier.
-        [UNREAD_GRANT] This date is unclear, so it is not sent.
+        [UNREAD_GRANT] This date is not sent. It is unclear, later than the list, or differs between the loan's rows.
         [BAD_BUYER] The amounts and the buyer are not sent, because the buyer is your own institution, is too long or contains an identifier.
         [OTHER_UNIT] A caption gives the amounts in thousands or more. They are checked, but not sent.
         [PAST_LIST] This looks like a past list. To load it without changing any current flag, go back and mark it as one.

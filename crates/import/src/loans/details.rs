@@ -17,6 +17,7 @@ const SMALL_AMOUNT: u64 = 10_000;
 /// How many overdue amounts a list needs before their size says anything about their unit.
 const MIN_AMOUNTS: usize = 10;
 
+const UNCLEAR_AMOUNT: &str = "this amount is unclear and is left out: write it like 1234.50, or confirm a map with its decimal_mark and symbols";
 pub(super) const BAD_APPLICATION: &str =
     "application: this is not one usable application number, so it is not sent";
 pub(super) const DOUBTFUL_UNIT: &str = "this may not be in yuan, so the amounts are not sent";
@@ -38,9 +39,7 @@ impl Amounts {
         if row.damaged_checks().next().is_some() {
             return (Self::default(), None);
         }
-        if row.marked(Field::Currency).is_some()
-            || only(row, Field::OverdueAmount).is_some_and(|it| has_doubtful_unit(it, row))
-        {
+        if may_have_other_unit(row) {
             return (Self::default(), warning(DOUBTFUL_UNIT));
         }
         let sums = |field| row.all(field).filter(|it| it.is_sum()).filter_map(Cell::amount);
@@ -74,6 +73,37 @@ impl Amounts {
         };
         (Self { balance, overdue }, warning)
     }
+}
+
+/// Why an amount that [`Amounts::of`] has not taken is left out; nothing if the row states none.
+pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<String> {
+    // Accounting formats show zero as `$ -`.
+    let is_stated =
+        |it: &&Cell<'_>| it.has_figure() || (it.amount().is_none() && !it.text.ends_with('-'));
+    let cell = row.all(field).find(is_stated);
+    let has_unknown_unit = cell.is_some_and(|it| it.unit() == Some(Unit::Unknown));
+    // With that unit, a map asks for the amount to be left out.
+    if (cell.is_none() && row.get(field).is_ok()) || (has_unknown_unit && row.is_confirmed) {
+        return None;
+    }
+    let title = cell.map(Cell::title).or_else(|| row.title(field))?;
+    let because = |why: &str| format!("{title}: this amount is left out, because {why}");
+    Some(if let Some((_, cause)) = row.damaged_checks().next() {
+        because(&format!("a cell is damaged ({cause})"))
+    } else if has_unknown_unit || may_have_other_unit(row) {
+        because("it may be in another currency or unit")
+    } else if only(row, field).is_none() {
+        because("several columns give it: ignore all but one in a map")
+    } else if cell.is_some_and(Cell::is_negative) {
+        because("it is negative")
+    } else {
+        format!("{title}: {UNCLEAR_AMOUNT}")
+    })
+}
+
+fn may_have_other_unit(row: &Fields<'_>) -> bool {
+    row.marked(Field::Currency).is_some()
+        || only(row, Field::OverdueAmount).is_some_and(|it| has_doubtful_unit(it, row))
 }
 
 /// Unpaid interest, which may be overdue as well.

@@ -234,11 +234,22 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     let has_one_buyer = group.iter().all(|id| items.text(*id).buyer == first.buyer);
     let has_one_application =
         group.iter().all(|id| items.text(*id).application == first.application);
-    if !has_one_application {
-        input.rows.warn(items.get(group[0]).row, BAD_APPLICATION);
+    let loans = || group.iter().map(|id| items.get(*id).data);
+    let grant = loans().find_map(|it| it.stated_grant);
+    let has_one_grant = loans().all(|it| it.stated_grant.is_none() || it.stated_grant == grant);
+    let has_amounts = loans().any(|it| it.amounts != Amounts::default());
+    let warnings = [
+        (!has_one_application).then_some(BAD_APPLICATION),
+        (!has_one_grant)
+            .then_some("granted_at: this loan date is left out, because the loan's rows differ"),
+        has_amounts.then_some("the loan has several rows, so its amounts are left out"),
+    ];
+    for warning in warnings.into_iter().flatten() {
+        input.rows.warn(items.get(group[0]).row, warning);
     }
     let loan = items.data_mut(group[0]);
     *loan = Loan {
+        stated_grant: grant.filter(|_| has_one_grant),
         has_buyer: loan.has_buyer && has_one_buyer,
         has_application: loan.has_application && has_one_application,
         ..loan.without_details()

@@ -5,7 +5,7 @@ use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers, NegativeAmounts};
-use super::details::{Amounts, BAD_APPLICATION, DOUBTFUL_UNIT, application, buyer};
+use super::details::{Amounts, BAD_APPLICATION, DOUBTFUL_UNIT, application, buyer, why_left_out};
 use super::unread::UnreadColumns;
 use crate::field::{Field, Qualifier};
 use crate::input::{Reader, Unusable, Usable};
@@ -16,6 +16,8 @@ use crate::status::{DAY, Ending, quoted};
 use crate::{Error, Kind, Status};
 
 const UNREAD_GRANT: &str = "granted_at: this loan date is unclear and is left out: correct it, or set date_format in a map";
+const FUTURE_GRANT: &str =
+    "granted_at: this loan date is left out, because it is after the date of this import";
 const MONTH: Span = Span::from_days(31);
 
 /// What a row says.
@@ -86,7 +88,10 @@ impl Reader for LoanReader<'_> {
         let other_date = self.check_date(row)?;
         // The loan date is optional, unless the activity is recorded.
         let grant = row.date(Field::GrantedAt);
-        let unread_grant = grant.is_err().then(|| UNREAD_GRANT.to_owned());
+        let unread_grant = match &grant {
+            Ok(date) => date.is_some_and(|it| it.0 > self.end_of_day()).then_some(FUTURE_GRANT),
+            Err(_) => Some(UNREAD_GRANT),
+        };
         let granted_at = match grant {
             Err(_) if !self.options.record_activity => None,
             date => date?,
@@ -107,6 +112,7 @@ impl Reader for LoanReader<'_> {
             Some(at) if at <= self.end_of_day() => Some(at.min(as_of)),
             later => later,
         };
+        let unread_grant = unread_grant.filter(|_| granted_at.is_none()).map(str::to_owned);
         let (mut identifiers, mut warnings) = row.identifiers()?;
         if identifiers.is_empty() {
             return Err("expected an identity number, or another identifier".into());
@@ -114,11 +120,7 @@ impl Reader for LoanReader<'_> {
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
         row.omit(|it| self.omitted.contains(it.title()));
-        let ((amounts, doubt), buyer) = (Amounts::of(row, status), buyer(row, status));
-        let doubt = doubt.filter(|_| is_in_arrears);
-        self.doubted_units +=
-            usize::from(doubt.as_ref().is_some_and(|it| it.ends_with(DOUBTFUL_UNIT)));
-        warnings.extend(doubt);
+        let (amounts, buyer) = (self.amounts(row, status, &mut warnings), buyer(row, status));
         warnings.extend(application.is_none().then(|| BAD_APPLICATION.to_owned()));
         let application = application.unwrap_or_default();
         let (has_buyer, has_application) = (!buyer.is_empty(), !application.is_empty());
@@ -141,6 +143,31 @@ impl Reader for LoanReader<'_> {
 impl LoanReader<'_> {
     fn end_of_day(&self) -> Time {
         self.options.as_of.plus(DAY).just_before()
+    }
+
+    /// A row's amounts. Adds a warning for each that is changed or left out.
+    fn amounts(
+        &mut self,
+        row: &Fields<'_>,
+        status: LoanStatus,
+        warnings: &mut Vec<String>,
+    ) -> Amounts {
+        let (amounts, doubt) = Amounts::of(row, status);
+        if matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff) {
+            let covers_both = doubt.as_ref().is_some_and(|it| it.ends_with(DOUBTFUL_UNIT));
+            if doubt.is_none() && amounts.overdue.is_none() {
+                warnings.extend(why_left_out(row, Field::OverdueAmount));
+            }
+            warnings.extend(doubt);
+            if covers_both {
+                self.doubted_units += 1;
+                return amounts;
+            }
+        }
+        if amounts.balance.is_none() {
+            warnings.extend(why_left_out(row, Field::Balance));
+        }
+        amounts
     }
 
     /// Compares the import's date with the columns that date the row. Gives a warning if the column may

@@ -165,6 +165,36 @@ fn a_doubtful_cell_is_named_in_a_warning() {
 }
 
 #[test]
+fn an_amount_or_loan_date_that_is_left_out_gets_a_warning_and_refuses_nothing() {
+    for (titles, cells, expected) in [
+        ("balance", "0;1500.50", ""),
+        ("balance", "0;n/a", ""),
+        ("balance", "0;$ -", ""),
+        ("balance", "0;1500,50", "decimal_mark"),
+        ("balance", "9;1.500,50", "decimal_mark"),
+        ("balance", "9;1\u{a0}500,50", "decimal_mark"),
+        ("balance", "9;0,00", "decimal_mark"),
+        ("balance", "0;1.500", "decimal_mark"),
+        ("balance", "0;about 1500", "like 1234.50"),
+        ("balance", "0;-1500", "negative"),
+        ("balance", "0;#DIV/0!", "damaged"),
+        ("balance;CCY", "0;1500;USD", "another currency"),
+        ("贷款余额;本金余额", "0;1500;1400", "several columns"),
+        ("balance", "0;1500\nA;ID;0;1400", "several rows"),
+        ("overdue_amount", "9;inf", "like 1234.50"),
+        ("overdue_amount;欠息", "9;500;#N/A", "damaged"),
+        ("granted_at", "0;2026-07-01", "after the date"),
+        ("granted_at", "0;2026-01-01\nA;ID;0;2026-02-01", "rows differ"),
+    ] {
+        let text = format!("loan;id_number;days_overdue;{titles}\nA;ID;{cells}\n");
+        let rows = loans(&text, &Map::default()).expect(titles).rows;
+        let got = rows.remarks().first().map_or("", |it| it.cause);
+        assert!(got.contains(expected) && got.is_empty() == expected.is_empty(), "{text}{got}");
+        assert_eq!(rows.counts().applied, 1, "{text}");
+    }
+}
+
+#[test]
 fn trusting_the_given_date_turns_a_date_column_into_a_warning() {
     let list = source("借据号,身份证号,dpd,数据月份\nA,ID,0,202602\n");
     let options = Options { trust_as_of: true, ..options() };

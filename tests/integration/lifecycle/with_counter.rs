@@ -1,8 +1,11 @@
 //! The same tests for a consortium that shares applications and loans through a counter.
 
+use super::cast::Lender::{Acme, Bolt};
+use super::cast::Loan;
+use super::cast::Person::{Ann, Bob};
 use super::coverage::{COMMON_WITH_COUNTER, RARE_WITH_COUNTER, seeds_reaching};
-use super::history::generate_with_counter;
-use super::{check_clerk_alone, check_seeds, target};
+use super::history::{Op, Status, generate_with_counter};
+use super::{check_clerk_alone, check_seeds, regressions, target};
 
 fn common_seeds() -> Vec<u64> {
     seeds_reaching(COMMON_WITH_COUNTER, 0..20, &[], generate_with_counter)
@@ -16,6 +19,24 @@ async fn random_histories() {
 #[tokio::test]
 async fn a_clerk_alone() {
     check_clerk_alone(target().with_counter(), 1..2).await;
+}
+
+#[tokio::test]
+async fn applications_and_their_loans_outlast_a_confirmed_loss() {
+    regressions::check(&[
+        Op::UseCounter,
+        Op::UseReports(Acme),
+        Op::Apply(Acme, Ann),
+        Op::Apply(Bolt, Ann),
+        // This gets a more severe answer than the application that the loan names.
+        Op::Apply(Acme, Ann),
+        Op::Report(Loan(Acme, Ann, 1), Status::Current),
+        Op::Report(Loan(Acme, Ann, 3), Status::Current),
+        Op::Grant(Loan(Bolt, Bob, 1)),
+        Op::ConfirmAfterLoss(Acme),
+        Op::CorrectBorrower(Loan(Acme, Ann, 1)),
+    ])
+    .await;
 }
 
 mod ci {

@@ -13,7 +13,7 @@ use interlock_torture::cluster::deployment::Network;
 use prost_types::Timestamp;
 use tokio::runtime::{Builder, Runtime};
 
-use super::{Cluster, LENDERS, Target, timestamp};
+use super::{Cluster, LENDERS, Lender, Target, timestamp};
 use crate::eventually;
 use crate::process::reserve_address;
 
@@ -105,6 +105,27 @@ impl Cluster<'_> {
 
     pub(in super::super) async fn start_counter(&mut self) {
         self.counter.as_mut().expect("there is a counter").start().await;
+    }
+
+    /// Restarts the counter on an empty store, as after `counter init --recover`.
+    pub(in super::super) async fn empty_counter(&mut self) {
+        self.stop_counter().await;
+        let counter = self.counter.as_mut().expect("there is a counter");
+        counter.options.store = Store::Memory(Memory::default());
+        counter.options.initialise_after_loss().await.expect("the store is set up");
+        counter.start().await;
+    }
+
+    /// Does what `counter confirm` does. Returns whether the counter was waiting for the lender.
+    pub(in super::super) async fn confirm(&self, lender: Lender) -> bool {
+        let options = &self.counter.as_ref().expect("there is a counter").options;
+        let member = lender.name().parse().expect("a member id");
+        options.confirm_member(member).await.expect("the store works")
+    }
+
+    /// Has these nodes compare their entries with the counter's now, instead of at their next poll.
+    pub(in super::super) fn reconcile(&self, lenders: &[Lender]) -> tonic::Result<()> {
+        lenders.iter().try_for_each(|it| self.cli(*it, "activity switch").map(drop))
     }
 
     /// Waits until a running counter has every node's queued writes.

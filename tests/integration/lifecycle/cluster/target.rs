@@ -74,6 +74,9 @@ impl Target {
         {
             return !self.is_release();
         }
+        if let Op::ConfirmAfterLoss(_) = op {
+            return !(self.is_release() || self.has_counter_database);
+        }
         // These are procedures for a single node.
         if let Op::RotateKey(at)
         | Op::RetireFeed(at)

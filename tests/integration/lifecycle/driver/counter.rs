@@ -1,5 +1,6 @@
 //! With a counter, only checks show activity: the model's counts must hold for them, and for nothing else.
 
+use futures_util::future::try_join_all;
 use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 
@@ -10,6 +11,9 @@ use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::model::policy::{DAY, severity};
 use crate::lifecycle::model::{Answer, Api, LINK_LIFE, Report, Sharing};
 use crate::lifecycle::violation::Check;
+
+/// A node sends its first eight simultaneous checks singly, and further ones with `CheckBatch`.
+const BURST: usize = 40;
 
 impl Driver<'_> {
     /// Switches as the guide says. The model's counts stay the same, so the counter must now give them.
@@ -32,6 +36,73 @@ impl Driver<'_> {
             &[Some(0); 2],
         );
         Ok(())
+    }
+
+    /// Counts lack exactly the absent lender's entries, and say so until the operator confirms it.
+    pub(super) async fn confirm_after_loss(&mut self, absent: Lender) -> tonic::Result<()> {
+        self.cluster.reconcile(&LENDERS)?;
+        self.cluster.step(self.model.now + 1, &[]).await?;
+        self.cluster.kill(absent);
+        self.cluster.empty_counter().await;
+        let others = [absent.buyer(), absent.buyer().buyer()];
+        self.cluster.reconcile(&others)?;
+        for is_awaited in [true, false] {
+            for (lender, person) in others.into_iter().zip(PEOPLE) {
+                let got = self.send_check(lender, self.expired_application(lender, person)).await?;
+                let counts = got.counts.map(|it| (it.lenders as usize, it.loans as usize));
+                self.compare(
+                    Check::Counts,
+                    format!("(counts, recovering, partial) of {person:?} after the loss"),
+                    &(counts, got.counts_recovering, got.counts_partial),
+                    &(Some(self.model.counts_without(absent, person)), is_awaited, false),
+                );
+            }
+            for lender in LENDERS {
+                let got = self.cluster.confirm(lender).await;
+                let what = format!("whether {lender:?} needed confirming");
+                self.compare(Check::Answer, what, &got, &(is_awaited && lender == absent));
+            }
+        }
+        self.cluster.launch(&[absent], 1).await;
+        self.cluster.reconcile(&[absent])
+    }
+
+    /// Sends an application many times at once, among checks of the other person. Each caller must get its own
+    /// answer, and only one may record the application. Returns one of the applicant's answers.
+    pub(super) async fn apply_in_burst(
+        &self,
+        lender: Lender,
+        applicant: Person,
+    ) -> tonic::Result<v1::CheckApplicationResponse> {
+        let other = applicant.other();
+        // A node learns from its first answer that the counter takes batches.
+        self.count(lender, other).await?;
+        let checks = (0..BURST).map(|index| async move {
+            let (person, request) = if index >= BURST / 2 && index.is_multiple_of(3) {
+                (applicant, self.application(lender, applicant))
+            } else {
+                (other, self.expired_application(lender, other))
+            };
+            let answer = self.send_check(lender, request).await?;
+            let what = format!("check {index} of a burst, of {person:?}");
+            self.check_counts(&what, person, answer.counts);
+            let expected = self.model.checked(lender, person);
+            self.compare(Check::Application, what, &answer.apply(), &expected);
+            tonic::Result::<_>::Ok((person == applicant).then_some(answer))
+        });
+        let mut answers: Vec<_> = try_join_all(checks).await?.into_iter().flatten().collect();
+        let new = answers.iter().filter(|it| !it.known).count();
+        self.compare(Check::Answer, "the new applications in a burst", &new, &1);
+        Ok(answers.swap_remove(0))
+    }
+
+    pub(super) async fn send_check(
+        &self,
+        lender: Lender,
+        request: v1::CheckApplicationRequest,
+    ) -> tonic::Result<v1::CheckApplicationResponse> {
+        let mut client = ActivitiesClient::new(self.channel(lender));
+        Ok(Box::pin(client.check_application(request)).await?.into_inner())
     }
 
     /// The check of an application that is too old to be kept, so that it adds to no count.
@@ -78,9 +149,7 @@ impl Driver<'_> {
         lender: Lender,
         person: Person,
     ) -> tonic::Result<v1::CheckApplicationResponse> {
-        let mut client = ActivitiesClient::new(self.channel(lender));
-        let response =
-            client.check_application(self.expired_application(lender, person)).await?.into_inner();
+        let response = self.send_check(lender, self.expired_application(lender, person)).await?;
         self.check_counts(&format!("a check of {person:?} at {lender:?}"), person, response.counts);
         Ok(response)
     }

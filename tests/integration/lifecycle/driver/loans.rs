@@ -54,6 +54,10 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
         );
         row = format!("{row},{value}");
     }
+    if !report.application.is_empty() {
+        header += ",application";
+        row = format!("{row},{}", report.application);
+    }
     let activity = if report.record_activity { "--record-activity" } else { "" };
     let correction = if report.correction { "--correction" } else { "" };
     let options =
@@ -201,6 +205,7 @@ impl Driver<'_> {
             applied_measure: policy::severity(report.status).map(|_| Measure::Lock.into()),
             record_activity: loan.is_shared(),
             granted_at: loan.is_shared().then(|| timestamp(0)),
+            application: self.application_number(loan, report),
             new_facts: report.new_facts,
             correction: report.correction,
             buyer: if report.status == Status::SoldToMember { loan.0.buyer().name() } else { "" }

@@ -75,6 +75,7 @@ pub(super) async fn run(
         used_keys: RefCell::default(),
         remedied: BTreeMap::new(),
         proposals: BTreeMap::new(),
+        first_applications: BTreeMap::new(),
         unreliable: None,
         probe: retention::Probe::FIRST,
     };
@@ -140,6 +141,7 @@ struct Driver<'a> {
     remedied: BTreeMap<(Lender, u64), (Person, i64)>,
     /// The draft that each lender published last.
     proposals: BTreeMap<Lender, Proposal>,
+    first_applications: BTreeMap<(Lender, Person), results::FirstApplication>,
     /// The node that will miss the next report.
     unreliable: Option<Lender>,
     probe: retention::Probe,
@@ -199,7 +201,7 @@ impl Driver<'_> {
         {
             self.check_untold(outcome).await?;
         }
-        Ok(())
+        Box::pin(self.check_named_applications()).await
     }
 
     async fn perform(&mut self) -> tonic::Result<Answer> {
@@ -280,6 +282,7 @@ impl Driver<'_> {
             Op::Draft(at, step) => return Box::pin(self.take_draft_step(at, step)).await,
             Op::SwitchToCounter => Box::pin(self.switch_to_counter()).await?,
             Op::MoveActivity(lender) => self.move_again(lender)?,
+            Op::ConfirmAfterLoss(lender) => Box::pin(self.confirm_after_loss(lender)).await?,
             Op::StopCounter => self.cluster.stop_counter().await,
             Op::StartCounter => self.cluster.start_counter().await,
             Op::DisputePhone(at, who, outcome) => self.dispute_phone(at, who, outcome).await?,

@@ -1,6 +1,5 @@
 //! Operations on people: applications, registration and flags on their phone.
 
-use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::{self, Measure};
 
 use super::{Driver, answer_of};
@@ -23,9 +22,13 @@ impl Driver<'_> {
     }
 
     pub(super) async fn apply(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let (spelling, request) = (self.model.spelling(lender), self.application(lender, person));
-        let mut client = ActivitiesClient::new(self.channel(lender));
-        let response = client.check_application(request).await?.into_inner();
+        let spelling = self.model.spelling(lender);
+        let response = if self.model.uses_counter() && lender == Lender::Acme {
+            Box::pin(self.apply_in_burst(lender, person)).await?
+        } else {
+            self.send_check(lender, self.application(lender, person)).await?
+        };
+        self.note_application(lender, person, response.apply());
         self.check_counts("the application", person, response.counts);
         self.compare(
             Check::Answer,

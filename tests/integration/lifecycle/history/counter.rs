@@ -38,6 +38,11 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
         planned.insert(0, Op::Rules3);
     } else {
         planned.insert(0, Op::UseCounter);
+        // These seeds keep the feed keys of the first charter, which is all that an empty database knows.
+        let loss = Op::ConfirmAfterLoss(draw(&select(&LENDERS), runner));
+        if seed % 8 == 3 && wanted(loss) {
+            planned.insert(planned.len() * 2 / 3, loss);
+        }
     }
     for op in planned {
         for op in model.needs_counter(op).then_some(Op::StartCounter).into_iter().chain([op]) {

@@ -229,6 +229,9 @@ pub(crate) enum Op {
     StopCounter,
     /// Starts a new instance on the same store.
     StartCounter,
+    /// The counter loses its database while this lender's node is down. The operator confirms the lender,
+    /// whose node then returns.
+    ConfirmAfterLoss(Lender),
     /// Disputes all uses of the phone at the counter, and every lender gives this answer.
     DisputePhone(Lender, Person, Outcome),
 }
@@ -300,6 +303,7 @@ impl Op {
                 | Self::ShortenRetention(_)
                 | Self::Rules3
                 | Self::SwitchToCounter
+                | Self::ConfirmAfterLoss(_)
                 | Self::StopCounter
                 | Self::StartCounter
         )

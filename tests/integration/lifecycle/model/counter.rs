@@ -29,6 +29,12 @@ impl Model {
         *Self { sharing: Sharing::Feeds, ..self.clone() }.applied(lender, person).end()
     }
 
+    /// The counts while the counter lacks one lender's entries.
+    pub(crate) fn counts_without(&self, lender: Lender, person: Person) -> (usize, usize) {
+        let applied = usize::from(self.between(lender, person).applied.is_some());
+        (self.counts(person).0 - applied, self.running(person).filter(|it| it.0 != lender).count())
+    }
+
     /// Whether an operation has to wait for the end of an outage.
     pub(crate) fn needs_counter(&self, op: Op) -> bool {
         match op {
@@ -43,6 +49,7 @@ impl Model {
             Op::Apply(..)
             | Op::Grant(_)
             | Op::MoveActivity(_)
+            | Op::ConfirmAfterLoss(_)
             | Op::DisputeApplications(..)
             | Op::DisputeActivity(..)
             | Op::DisputePhone(..)

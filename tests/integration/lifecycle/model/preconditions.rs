@@ -109,6 +109,7 @@ impl Model {
             Op::DisputeActivity(..) | Op::DisputeApplications(..) if self.switched_at.is_some() => {
                 false
             }
+            Op::ConfirmAfterLoss(_) => self.uses_counter(),
             Op::StopCounter => self.can_stop_counter(),
             Op::StartCounter => self.sharing == Sharing::CounterDown,
             Op::DisputePhone(..) => self.uses_counter() && !self.phone_uses.is_empty(),

@@ -1,8 +1,6 @@
 //! One lender's own evidence, compared with all the evidence.
 
-use interlock_engine::evidence::{Dispute, Evidence, Flag, Hold, Resolve};
 use interlock_i18n::{Message, msg};
-use interlock_record::MemberId;
 use interlock_report::LoanGain;
 use interlock_report::gain::{Report, Table};
 use serde::Serialize;
@@ -52,22 +50,5 @@ impl Summary {
             details: Vec::new(),
             assumptions,
         })
-    }
-}
-
-/// A member's flags and cures, and the disputes of those flags. Receipts and activity count only
-/// between lenders, and the breaker protects only the others.
-pub(crate) fn own_evidence(all: &Evidence, member: MemberId) -> Evidence {
-    let own: Vec<usize> =
-        (0..all.flags.len()).filter(|it| all.flags[*it].position.member == member).collect();
-    let new_index = |flag: usize| own.binary_search(&flag).ok();
-    let dispute = |it: &Dispute| Some(Dispute { flag: new_index(it.flag)?, ..*it });
-    let resolve = |it: &Resolve| Some(Resolve { flag: new_index(it.flag)?, ..*it });
-    Evidence {
-        flags: own.iter().map(|it| Flag { hold: Hold::Free, ..all.flags[*it].clone() }).collect(),
-        cures: all.cures.iter().filter(|it| it.position.member == member).cloned().collect(),
-        disputes: all.disputes.iter().filter_map(dispute).collect(),
-        resolves: all.resolves.iter().filter_map(resolve).collect(),
-        ..Evidence::default()
     }
 }

@@ -13,7 +13,6 @@ use interlock_report::{LoanGain, Measures};
 use interlock_tables::clean;
 use serde::Serialize;
 
-use crate::member::own_evidence;
 use crate::ranking::{Tally, ratio};
 use crate::replay::{Replayed, chunks};
 use crate::{ListWarnings, Loans, MemberGain, Money, MonthlyLists, Ranking, SubjectFormat, rows};
@@ -147,7 +146,7 @@ impl<'a> Backtest<'a> {
 
     /// Scores a subject's loans. Its evidence may go on after their applications.
     pub fn add(&mut self, subject: &str, evidence: &Evidence) {
-        let own = self.member.map(|it| own_evidence(evidence, it)).unwrap_or_default();
+        let own = self.member.map(|it| evidence.alone(it)).unwrap_or_default();
         self.score(subject, (evidence, &[]), evidence, &own);
     }
 

@@ -29,6 +29,27 @@ pub struct Evidence {
     pub activities: Vec<Activity>,
 }
 
+impl Evidence {
+    /// What a member would know if it acted alone: its own flags and cures, and the disputes of those flags.
+    /// Receipts and activity count only between lenders, and the breaker protects only the other members.
+    #[must_use]
+    pub fn alone(&self, member: MemberId) -> Self {
+        let own: Vec<usize> =
+            (0..self.flags.len()).filter(|it| self.flags[*it].position.member == member).collect();
+        let new_index = |flag: usize| own.binary_search(&flag).ok();
+        let dispute = |it: &Dispute| Some(Dispute { flag: new_index(it.flag)?, ..*it });
+        let resolve = |it: &Resolve| Some(Resolve { flag: new_index(it.flag)?, ..*it });
+        let unheld = |it: &usize| Flag { hold: Hold::Free, ..self.flags[*it].clone() };
+        Self {
+            flags: own.iter().map(unheld).collect(),
+            cures: self.cures.iter().filter(|it| it.position.member == member).cloned().collect(),
+            disputes: self.disputes.iter().filter_map(dispute).collect(),
+            resolves: self.resolves.iter().filter_map(resolve).collect(),
+            ..Self::default()
+        }
+    }
+}
+
 /// The ids of a subject's flags and activities, in the order in which [`Evidence`] has them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Ids<T> {

@@ -1,6 +1,7 @@
 //! What lenders answer people who ask for money. The engine decides on each application at once, with
 //! the application counted, as a node does that is asked to check it.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
@@ -285,8 +286,7 @@ impl Lending<'_> {
     fn decides(&self, platform: u32, now: Time) -> Measure {
         let known = self.seen.iter().filter_map(|seen| {
             let own = seen.platform == platform;
-            let shared = self.knowledge == Knowledge::Shared;
-            if !(own || shared && seen.arrives <= now) {
+            if !own && now < seen.arrives {
                 return None;
             }
             let mut activity = seen.activity.clone();
@@ -298,7 +298,7 @@ impl Lending<'_> {
         let own_view = Perspective::Member(self.world.members[platform as usize]);
         let is_known = |act: &&Act| {
             let is_own = act.platform == platform && act.placed.position.time <= now;
-            is_own || (act.arrives <= now && self.knowledge.includes(own_view, &act.placed))
+            is_own || act.arrives <= now
         };
         let acts: Vec<_> = self.acts.iter().filter(is_known).map(|it| it.placed.clone()).collect();
         let (mut evidence, _) = assemble(&acts);
@@ -307,6 +307,7 @@ impl Lending<'_> {
         if has_others {
             evidence.activities.sort_by_key(|activity| activity.position);
         }
+        let evidence = self.knowledge.select(own_view, Cow::Owned(evidence));
         let policies = &self.world.kind(platform).schedule;
         let (view, own) = match self.world.scenario.effects {
             Some(_) => (own_view, measure_at(&own_changes(self.world, self.acts, platform), now)),

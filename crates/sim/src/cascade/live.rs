@@ -1,6 +1,7 @@
 //! What is decided about a borrower as time goes on: at each instant by what had arrived until then,
 //! by the engine, with the platform's policy.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use interlock_engine::evidence::{Evidence, Hold, assemble};
@@ -34,11 +35,13 @@ pub(super) struct KnownStatements {
 }
 
 impl Knowledge {
-    /// Whether a statement ever reaches a viewer. A dispute of an unknown flag has no effect.
-    pub(super) fn includes(self, view: Perspective, placed: &PositionedStatement) -> bool {
-        self == Self::Shared
-            || view == Perspective::Member(placed.position.member)
-            || matches!(placed.statement, Statement::Dispute(_))
+    /// The part of the evidence that a viewer has.
+    pub(super) fn select(self, view: Perspective, all: Cow<'_, Evidence>) -> Cow<'_, Evidence> {
+        match (self, view) {
+            (Self::Shared, _) => all,
+            (Self::Own, Perspective::Member(member)) => Cow::Owned(all.alone(member)),
+            (Self::Own, Perspective::Consortium) => Cow::default(),
+        }
     }
 }
 
@@ -48,12 +51,6 @@ impl KnownStatements {
         let mut waiting: Vec<usize> = (0..plan.acts.len()).collect();
         waiting.sort_by_key(|index| std::cmp::Reverse((plan.acts[*index].arrives, *index)));
         Self { placed: Vec::with_capacity(plan.acts.len()), waiting }
-    }
-
-    /// The evidence of a viewer that acts alone.
-    fn own_evidence(&self, view: Perspective) -> Evidence {
-        let own = self.placed.iter().filter(|it| Knowledge::Own.includes(view, it));
-        assemble(&own.cloned().collect::<Vec<_>>()).0
     }
 
     /// When something arrives next.
@@ -113,16 +110,13 @@ pub(super) fn in_force(world: &World<'_>, plan: &Plan, viewers: &[Viewer]) -> Ve
     while let Some(now) = known.next(plan).filter(|now| *now <= end) {
         known.advance(plan, now);
         let until = known.next(plan).unwrap_or(Time::MAX);
-        let shared =
-            (world.scenario.knowledge == Knowledge::Shared).then(|| assemble(&known.placed).0);
+        let (all, _) = assemble(&known.placed);
         for (viewer, changes) in viewers.iter().zip(&mut changes) {
             let schedule = &world.kinds[viewer.kind].schedule;
             let setting =
                 EvaluationContext { policies: schedule, members: &world.all, view: viewer.view };
-            let timeline = match &shared {
-                Some(evidence) => timeline(&setting, evidence),
-                None => timeline(&setting, &known.own_evidence(viewer.view)),
-            };
+            let evidence = world.scenario.knowledge.select(viewer.view, Cow::Borrowed(&all));
+            let timeline = timeline(&setting, &evidence);
             within(&timeline, schedule, (now, until.min(end)), changes);
         }
     }
@@ -166,10 +160,10 @@ pub(super) fn own_changes(world: &World<'_>, acts: &[Act], platform: u32) -> Vec
     let acts: Vec<PositionedStatement> = acts
         .iter()
         .filter(|act| act.platform == platform || act.flag.is_none())
-        .filter(|act| world.scenario.knowledge.includes(view, &act.placed))
         .map(|act| act.placed.clone())
         .collect();
-    let (mut evidence, _) = assemble(&acts);
+    let all = Cow::Owned(assemble(&acts).0);
+    let mut evidence = world.scenario.knowledge.select(view, all).into_owned();
     for flag in &mut evidence.flags {
         flag.hold = Hold::Free;
     }

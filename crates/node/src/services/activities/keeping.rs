@@ -1,12 +1,12 @@
 //! What is stored with the answer to a check, in the feeds and with a counter alike.
 
 use interlock_engine::evidence::assemble;
-use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow, PositionedStatement, StatementRow};
+use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow, StatementRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError};
 use interlock_engine::local::{Mode, Profile};
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
-use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
+use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1;
 use prost::Message as _;
 use tonic::Status;
@@ -40,7 +40,7 @@ impl ReadContext {
         };
         let mut found = FeedFindings::default();
         for rows in &profile.tags {
-            let known = subject_evidence(ledger, &charters, rows.tag)?;
+            let mut known = subject_evidence(ledger, &charters, rows.tag)?;
             if !known.evidence.activities.is_empty() {
                 let accounts = activity_accounts(&setting, &known.evidence, at);
                 found.met_rules.extend(
@@ -48,35 +48,27 @@ impl ReadContext {
                 );
             }
             found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
-            let mut own = self.statements_alone(known.statements);
-            for bytes in &rows.stored_local().simulated_flags {
-                own.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
+            let simulated = &rows.stored_local().simulated_flags;
+            if !simulated.is_empty() {
+                for bytes in simulated {
+                    known
+                        .statements
+                        .push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
+                }
+                known.statements.sort_by_key(|it| it.position);
+                known.evidence = assemble(&known.statements).0;
             }
-            let flagged = if own.is_empty() {
+            let own = known.evidence.alone(self.me);
+            let flagged = if own.flags.is_empty() {
                 Measure::None
             } else {
-                own.sort_by_key(|it| it.position);
-                timeline(&setting, &assemble(&own).0).announced(at)
+                timeline(&setting, &own).announced(at)
             };
             let measure =
                 profile.local(rows, &self.settings).adjusted(flagged, setting.policies, at);
             found.own_measure = found.own_measure.max(Some(measure));
         }
         Ok(found)
-    }
-
-    /// The statements that would count if this member acted alone.
-    pub(in crate::services) fn statements_alone(
-        &self,
-        all: Vec<PositionedStatement>,
-    ) -> Vec<PositionedStatement> {
-        let own = all.into_iter().filter(|it| match it.statement {
-            Statement::Activity(_) => false,
-            Statement::Dispute(_) => true,
-            _ => it.position.member == self.me,
-        });
-        // The breaker protects the other members only.
-        own.map(|it| PositionedStatement { held: false, ..it }).collect()
     }
 
     /// Completes the row of a check with its response, and queues it.

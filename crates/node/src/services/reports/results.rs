@@ -3,7 +3,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckPage, PackedLoanRow};
 use interlock_engine::ledger::{Column, LOANS, Row};
 use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
@@ -166,7 +165,7 @@ fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<F
         let mistake = known.statements.iter().find(|it| Some(it.id) == ending.flag);
         let issuer = mistake.map(|it| it.position.member);
         // Its own mistake may have led to a restriction only together with other members' flags.
-        let alone = timeline(&setting, &assemble(&context.statements_alone(known.statements)).0);
+        let alone = timeline(&setting, &known.evidence.alone(context.me));
         let mut times = ending.since.into_iter().chain([lifted_at.just_before()]);
         if issuer == Some(context.me) && times.any(|at| alone.announced(at) >= MILDEST_RESTRICTION)
         {

@@ -17,7 +17,7 @@ const MAX_REPORT_DELAY: Span = Span::from_days(35);
 
 /// What counts as a bad loan.
 #[derive(Debug, Clone, Copy)]
-pub struct Criteria {
+pub struct BadLoanCriteria {
     /// For how many days after its grant a loan is observed.
     pub window_days: u16,
     /// The days overdue from which it is bad.
@@ -26,7 +26,7 @@ pub struct Criteria {
 
 /// The counts so far.
 #[derive(Debug)]
-pub struct Results {
+pub struct LenderResults {
     /// The grant dates that are counted. Repaid loans expire before unpaid ones, so older dates would be biased.
     pub loan_period: Range<Time>,
     /// The times of the applications that are counted. Of older ones, only those with links are still stored.
@@ -34,7 +34,7 @@ pub struct Results {
     /// By the measure alone, and the measure with sharing.
     pub measures: BTreeMap<(Measure, Measure), MeasureResults>,
     /// The loans without a usable check.
-    pub unmatched: Performance,
+    pub unmatched: LoanPerformance,
     /// The loans without a grant date.
     pub undated_loans: u64,
     /// The applications without a usable check.
@@ -45,7 +45,7 @@ pub struct Results {
     applications: BTreeMap<u64, CheckSummary>,
     /// The latest grant of a loan whose outcome was dropped with its early states.
     last_truncated: Option<i64>,
-    criteria: Criteria,
+    criteria: BadLoanCriteria,
     retention: Span,
     now: Time,
 }
@@ -56,15 +56,15 @@ pub struct MeasureResults {
     /// The number of applications.
     pub applications: u64,
     /// The loans.
-    pub loans: Performance,
+    pub loans: LoanPerformance,
 }
 
 /// Loans by their outcome.
-pub type Performance = BTreeMap<Outcome, LoanTotal>;
+pub type LoanPerformance = BTreeMap<LoanOutcome, LoanTotal>;
 
 /// How a loan performed within its window.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Outcome {
+pub enum LoanOutcome {
     /// It was reported until its window ended, and never as bad.
     Good,
     /// It was written off, or reached the days overdue.
@@ -86,15 +86,20 @@ pub struct LoanTotal {
     pub balance: u128,
 }
 
-impl Results {
+impl LenderResults {
     /// Starts to count the part of a period that is still stored completely. `retention` is the charter's.
-    pub fn new(period: &Range<Time>, criteria: Criteria, retention: Span, now: Time) -> Self {
+    pub fn new(
+        period: &Range<Time>,
+        criteria: BadLoanCriteria,
+        retention: Span,
+        now: Time,
+    ) -> Self {
         let within = |kept: Span| period.start.max(now.minus(kept))..period.end;
         Self {
             loan_period: within(retention),
             application_period: within(activity_kept(ActivityKind::Applied).min(retention)),
             measures: BTreeMap::new(),
-            unmatched: Performance::new(),
+            unmatched: LoanPerformance::new(),
             undated_loans: 0,
             unusable_applications: 0,
             incomplete_applications: 0,
@@ -176,7 +181,7 @@ impl Results {
         ];
         let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
         let (outcome, balance) = self.criteria.judge(loan, granted_at, self.now);
-        if outcome == Outcome::Unknown && self.criteria.is_truncated(loan, granted_at) {
+        if outcome == LoanOutcome::Unknown && self.criteria.is_truncated(loan, granted_at) {
             self.last_truncated = self.last_truncated.max(Some(granted_at));
         }
         let performance =
@@ -192,16 +197,21 @@ impl Results {
     }
 }
 
-impl Criteria {
+impl BadLoanCriteria {
+    /// What applies unless a request says otherwise.
+    pub const DEFAULT: Self = Self { window_days: 90, bad_days: 30 };
+    /// The longest window.
+    pub const MAX_WINDOW_DAYS: u16 = 730;
+
     /// A loan's outcome, with the balance in its first bad state or else in its latest.
-    fn judge(self, loan: &LoanRow, granted_at: i64, now: Time) -> (Outcome, Option<u64>) {
+    fn judge(self, loan: &LoanRow, granted_at: i64, now: Time) -> (LoanOutcome, Option<u64>) {
         let (end, balance) = (granted_at + days(self.window_days.into()), loan.shown().balance);
         if now.micros() < end {
-            return (Outcome::Immature, balance);
+            return (LoanOutcome::Immature, balance);
         }
         // The remaining states could prove the loan bad but never good, which would bias the rates.
         if self.is_truncated(loan, granted_at) {
-            return (Outcome::Unknown, balance);
+            return (LoanOutcome::Unknown, balance);
         }
         // All states of a packed run have one status.
         let unpaid = loan.history.iter().filter(|it| {
@@ -210,9 +220,9 @@ impl Criteria {
         let bad =
             unpaid.flat_map(|it| it.run_from(granted_at)).find(|it| self.is_bad(&it.state, end));
         match bad {
-            Some(first) => (Outcome::Bad, first.state.balance),
-            None if self.is_observed(loan, granted_at, end) => (Outcome::Good, balance),
-            None => (Outcome::Unknown, balance),
+            Some(first) => (LoanOutcome::Bad, first.state.balance),
+            None if self.is_observed(loan, granted_at, end) => (LoanOutcome::Good, balance),
+            None => (LoanOutcome::Unknown, balance),
         }
     }
 

@@ -1,6 +1,6 @@
 //! Loans and applications whose results can be worked out by hand.
 
-use super::Outcome::{Bad, Good, Immature, Unknown};
+use super::LoanOutcome::{Bad, Good, Immature, Unknown};
 use super::*;
 use crate::ledger::MemoryLedger;
 use crate::ledger::rows::LoanStatus::{
@@ -8,7 +8,7 @@ use crate::ledger::rows::LoanStatus::{
 };
 use crate::ledger::rows::{DatedState, GrantRow};
 
-const CRITERIA: Criteria = Criteria { window_days: 90, bad_days: 30 };
+const CRITERIA: BadLoanCriteria = BadLoanCriteria { window_days: 90, bad_days: 30 };
 
 fn day(number: u32) -> Time {
     Time::from_micros(days(number)).expect("a valid time")
@@ -83,7 +83,7 @@ fn nightly_states_are_judged_while_packed_until_too_many_are_dropped() {
 #[test]
 fn only_valid_loans_within_the_period_and_the_retention_count() {
     let mut results =
-        Results::new(&(Time::MIN..day(200)), CRITERIA, Span::from_days(300), day(400));
+        LenderResults::new(&(Time::MIN..day(200)), CRITERIA, Span::from_days(300), day(400));
     for (granted, state, balance) in [
         (Some(100), Some((390, Current, 0)), Some(u64::MAX)),
         (Some(150), Some((390, Current, 0)), Some(u64::MAX)),
@@ -103,7 +103,7 @@ fn only_valid_loans_within_the_period_and_the_retention_count() {
         results.add_loan(&MemoryLedger::default(), &[], &row).expect("memory does not fail");
     }
     let total = LoanTotal { count: 3, with_balance: 2, balance: 2 * u128::from(u64::MAX) };
-    assert_eq!(results.unmatched, Performance::from([(Unknown, total)]));
+    assert_eq!(results.unmatched, LoanPerformance::from([(Unknown, total)]));
     assert_eq!(results.undated_loans, 1);
 }
 
@@ -132,7 +132,7 @@ fn an_application_counts_once_with_its_most_severe_answer() {
         expires_at: days(180),
         ..CheckRow::default()
     });
-    let mut results = Results::new(&(Time::MIN..day(50)), CRITERIA, Span::MAX, day(100));
+    let mut results = LenderResults::new(&(Time::MIN..day(50)), CRITERIA, Span::MAX, day(100));
     // Each check is under another tag.
     for row in rows.into_iter().rev() {
         results.add_checks(vec![row]);
@@ -151,7 +151,7 @@ fn the_period_starts_after_the_last_loan_whose_early_states_are_gone() {
         [(5, loan([(60, WrittenOff, 0)])), (10, nightly()), (80, nightly())].map(|(on, row)| {
             LoanRow { grant: Some(GrantRow { as_of: 0, granted_at: days(on) }), ..row }
         });
-    let mut results = Results::new(&(Time::MIN..Time::MAX), CRITERIA, Span::MAX, day(500));
+    let mut results = LenderResults::new(&(Time::MIN..Time::MAX), CRITERIA, Span::MAX, day(500));
     for is_repeated in [true, false] {
         for row in &loans {
             results.add_loan(&MemoryLedger::default(), &[], row).expect("memory does not fail");

@@ -6,6 +6,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use interlock_client::timestamp;
 use interlock_client::v1::{self, Role};
+use interlock_engine::results::BadLoanCriteria;
 use interlock_i18n::{Message, msg};
 use interlock_report::results::ResultsReport;
 use serde::Deserialize;
@@ -38,7 +39,9 @@ pub(super) struct ResultsForm {
 
 pub(super) async fn index(staff: Staff) -> Page {
     staff.require(&[Role::Audit])?;
-    let form = ResultsForm { window_days: 90, bad_days: 30, ..ResultsForm::default() };
+    let criteria = BadLoanCriteria::DEFAULT;
+    let (window_days, bad_days) = (criteria.window_days.into(), criteria.bad_days.into());
+    let form = ResultsForm { window_days, bad_days, ..ResultsForm::default() };
     Ok(ResultsPage { form, problem: None, report: None }.respond(staff))
 }
 

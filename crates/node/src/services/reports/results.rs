@@ -6,7 +6,9 @@ use std::sync::Arc;
 use interlock_engine::ledger::rows::{CheckPage, PackedLoanRow};
 use interlock_engine::ledger::{Column, LOANS, Row};
 use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
-use interlock_engine::results::{Criteria, LoanTotal, Outcome, Performance, Results};
+use interlock_engine::results::{
+    BadLoanCriteria, LenderResults, LoanOutcome, LoanPerformance, LoanTotal,
+};
 use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::{Violations, time, timestamp, v1};
@@ -22,10 +24,6 @@ use crate::config::Amount;
 
 type Part = v1::ReportResultsResponse;
 
-const DEFAULT_WINDOW_DAYS: u32 = 90;
-const MAX_WINDOW_DAYS: u16 = 730;
-const DEFAULT_BAD_DAYS: u32 = 30;
-
 /// Wrongful measures, by whether this member would have imposed them alone.
 struct WrongfulCounts {
     uncounted: Vec<(SubjectTag, Ending, Time)>,
@@ -34,35 +32,32 @@ struct WrongfulCounts {
     is_partial: bool,
 }
 
-pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<Criteria, Status> {
+pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<BadLoanCriteria, Status> {
     let mut violations = Violations::default();
-    let mut days = |field: &str, given: u32, most: u16| {
+    let (defaults, longest) = (BadLoanCriteria::DEFAULT, BadLoanCriteria::MAX_WINDOW_DAYS);
+    let mut days = |field: &str, given: Option<u32>, default: u16, most: u16| {
+        let given = given.unwrap_or(u32::from(default));
         let valid = u16::try_from(given).ok().filter(|it| (1..=most).contains(it));
         violations
             .check(field, valid.ok_or_else(|| format!("expected 1 to {most} days, got {given}")))
     };
-    let window =
-        days("window_days", request.window_days.unwrap_or(DEFAULT_WINDOW_DAYS), MAX_WINDOW_DAYS);
-    let bad = days(
-        "bad_days",
-        request.bad_days.unwrap_or(DEFAULT_BAD_DAYS),
-        window.unwrap_or(MAX_WINDOW_DAYS),
-    );
+    let window = days("window_days", request.window_days, defaults.window_days, longest);
+    let bad = days("bad_days", request.bad_days, defaults.bad_days, window.unwrap_or(longest));
     let (window_days, bad_days) = violations.finish(window.zip(bad))?;
-    Ok(Criteria { window_days, bad_days })
+    Ok(BadLoanCriteria { window_days, bad_days })
 }
 
 pub(super) async fn send(
     scanner: Scanner<Part>,
     summaries: Arc<Summaries>,
     period: Period,
-    criteria: Criteria,
+    criteria: BadLoanCriteria,
 ) -> Result<Part, Status> {
     let context = &scanner.context;
     context.checks.flush(context).await;
     let now = context.now();
     let retention = context.charters.now().limits_at(now).retention;
-    let mut results = Results::new(&(period.from..period.to), criteria, retention, now);
+    let mut results = LenderResults::new(&(period.from..period.to), criteria, retention, now);
     let loans = || SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
     results = scanner.rows(loans(), results, read_loans).await?;
     if results.exclude_truncated() {
@@ -104,7 +99,7 @@ pub(super) async fn send(
 
 fn read_checks(
     context: &ReadContext,
-    (next, results): &mut (Option<Vec<u8>>, Results),
+    (next, results): &mut (Option<Vec<u8>>, LenderResults),
 ) -> Option<Found<Part>> {
     let page = CheckPage::read(&context.store, &next.take()?);
     Some(page.map(|page| {
@@ -116,7 +111,7 @@ fn read_checks(
     }))
 }
 
-fn read_loans(context: &ReadContext, results: &mut Results, rows: &[Row]) -> Found<Part> {
+fn read_loans(context: &ReadContext, results: &mut LenderResults, rows: &[Row]) -> Found<Part> {
     for (key, value) in rows {
         let PackedLoanRow(loan) = decode_row(value)?;
         results.add_loan(&context.store, key, &loan)?;
@@ -178,13 +173,16 @@ fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<F
     }))
 }
 
-fn performance(loans: &Performance) -> v1::LoanPerformance {
+fn performance(loans: &LoanPerformance) -> v1::LoanPerformance {
     let [good, bad, immature, unknown] =
-        [Outcome::Good, Outcome::Bad, Outcome::Immature, Outcome::Unknown].map(|outcome| {
-            let LoanTotal { count, with_balance, balance } =
-                loans.get(&outcome).copied().unwrap_or_default();
-            let balance = if with_balance > 0 { Amount::decimal(balance) } else { String::new() };
-            Some(v1::LoanTotal { count, with_balance, balance })
-        });
+        [LoanOutcome::Good, LoanOutcome::Bad, LoanOutcome::Immature, LoanOutcome::Unknown].map(
+            |outcome| {
+                let LoanTotal { count, with_balance, balance } =
+                    loans.get(&outcome).copied().unwrap_or_default();
+                let balance =
+                    if with_balance > 0 { Amount::decimal(balance) } else { String::new() };
+                Some(v1::LoanTotal { count, with_balance, balance })
+            },
+        );
     v1::LoanPerformance { good, bad, immature, unknown }
 }

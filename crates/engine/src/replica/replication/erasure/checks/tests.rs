@@ -10,7 +10,7 @@ use crate::ledger::rows::{
 use crate::ledger::{CHECKS, Ledger as _, MemoryLedger, loan_key, row};
 use crate::local::{IdentifierTags, Mode};
 use crate::replica::replication::erasure::loans::LoanExpiry;
-use crate::results::{Criteria, Results};
+use crate::results::{BadLoanCriteria, LenderResults};
 
 const TAG: SubjectTag = SubjectTag([1; 32]);
 const PHONE: SubjectTag = SubjectTag([2; 32]);
@@ -211,8 +211,8 @@ fn a_named_application_matches_at_any_age_before_the_grant_and_excludes_all_othe
         member.scan(54);
         // Without a replacement, the earlier summary stays, but is not used.
         assert_eq!(member.summary().map(|it| it.at), Some(day(expected).micros()), "{named}");
-        let criteria = Criteria { window_days: 90, bad_days: 30 };
-        let mut results = Results::new(&(Time::MIN..Time::MAX), criteria, Span::MAX, day(54));
+        let criteria = BadLoanCriteria { window_days: 90, bad_days: 30 };
+        let mut results = LenderResults::new(&(Time::MIN..Time::MAX), criteria, Span::MAX, day(54));
         results.add_loan(&member.ledger, &loan_key("L-1"), &loan).unwrap();
         assert_eq!(results.unmatched.is_empty(), named == "A-1", "{named}");
     }

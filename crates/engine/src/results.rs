@@ -1,13 +1,16 @@
 //! Counts a member's applications and loans by the answers to their checks, and judges how the loans performed.
 //! Only stored answers are used: evaluating a borrower again would use what became known later.
 
+mod applications;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use interlock_record::{ActivityKind, Measure, Span, Time};
 
+use self::applications::{ApplicationBatch, MAX_APPLICATIONS};
 use crate::ledger::rows::{
-    CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus, NamedApplicationRow,
+    CheckPage, CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus,
 };
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::activity_kept;
@@ -41,8 +44,7 @@ pub struct LenderResults {
     pub unusable_applications: u64,
     /// The applications in `measures` whose answers were incomplete or had partial counts.
     pub incomplete_applications: u64,
-    /// The check that stands for each application, by the digest of its number. Its checks may be under several tags.
-    applications: BTreeMap<u64, CheckSummary>,
+    applications: ApplicationBatch,
     /// The latest grant of a loan whose outcome was dropped with its early states.
     last_truncated: Option<i64>,
     criteria: BadLoanCriteria,
@@ -103,7 +105,7 @@ impl LenderResults {
             undated_loans: 0,
             unusable_applications: 0,
             incomplete_applications: 0,
-            applications: BTreeMap::new(),
+            applications: ApplicationBatch::new(MAX_APPLICATIONS),
             last_truncated: None,
             criteria,
             retention,
@@ -111,17 +113,21 @@ impl LenderResults {
         }
     }
 
-    /// Takes all checks under one tag, for [`Self::count_applications`].
-    pub fn add_checks(&mut self, checks: Vec<CheckRow>) {
-        let rank = |it: &CheckSummary| (it.severity(), is_complete(it));
-        for check in CheckRow::current(checks, self.now) {
-            let number = NamedApplicationRow::digest_of(&check.case_ref);
-            let counted = self.applications.entry(number).or_insert(check.summary);
-            counted.at = counted.at.min(check.summary.at);
-            if rank(&check.summary) > rank(counted) {
-                *counted = CheckSummary { at: counted.at, ..check.summary };
-            }
+    /// Reads the page of checks that starts at `from`, which is empty at first. Returns where to continue, or `None`
+    /// once all applications are counted. It makes several passes if they do not fit in memory together.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn add_checks(
+        &mut self,
+        ledger: &dyn Ledger,
+        from: &[u8],
+    ) -> Result<Option<Vec<u8>>, LedgerError> {
+        let page = CheckPage::read(ledger, from)?;
+        for check in page.tags.into_values().flat_map(|it| CheckRow::current(it, self.now)) {
+            self.applications.add(check);
         }
+        Ok(page.next.or_else(|| self.count_applications().then(Vec::new)))
     }
 
     /// Starts the period after the last loan whose early states are gone, because of such old grants only the
@@ -138,16 +144,19 @@ impl LenderResults {
     }
 
     /// Counts each application with its most severe answer, at the time of its first check.
-    pub fn count_applications(&mut self) {
-        let applications = std::mem::take(&mut self.applications);
-        for check in applications.values().filter(|it| contains(&self.application_period, it.at)) {
+    /// Returns whether another pass is needed.
+    fn count_applications(&mut self) -> bool {
+        self.applications.finish_pass(|check| {
+            if !contains(&self.application_period, check.at) {
+                return;
+            }
             if let Some(pair) = check.measures() {
                 self.measures.entry(pair).or_default().applications += 1;
-                self.incomplete_applications += u64::from(!is_complete(check));
+                self.incomplete_applications += u64::from(!is_complete(&check));
             } else {
                 self.unusable_applications += 1;
             }
-        }
+        })
     }
 
     /// Counts the loan with this key. Its row may be packed.

@@ -2,11 +2,11 @@
 
 use super::LoanOutcome::{Bad, Good, Immature, Unknown};
 use super::*;
-use crate::ledger::MemoryLedger;
 use crate::ledger::rows::LoanStatus::{
     Current, Overdue, ReportedInError, Settled, Sold, WrittenOff,
 };
 use crate::ledger::rows::{DatedState, GrantRow};
+use crate::ledger::{Draft, MemoryLedger};
 
 const CRITERIA: BadLoanCriteria = BadLoanCriteria { window_days: 90, bad_days: 30 };
 
@@ -107,6 +107,59 @@ fn only_valid_loans_within_the_period_and_the_retention_count() {
     assert_eq!(results.undated_loans, 1);
 }
 
+fn tag(number: u8) -> Vec<u8> {
+    vec![number; 32]
+}
+
+/// The results of these checks from day 10 to 50, and the number of pages read.
+fn count_checks(checks: &[CheckRow], capacity: usize) -> (LenderResults, usize) {
+    let mut ledger = MemoryLedger::default();
+    let mut draft = Draft::new(&ledger);
+    for check in checks {
+        draft.put(check.key(), check);
+    }
+    let changes = draft.into_changes();
+    ledger.commit(&changes);
+    let mut results = LenderResults::new(&(Time::MIN..day(50)), CRITERIA, Span::MAX, day(100));
+    results.applications = ApplicationBatch::new(capacity);
+    let (mut next, mut pages) = (Some(Vec::new()), 0);
+    while let Some(from) = next {
+        next = results.add_checks(&ledger, &from).expect("memory does not fail");
+        pages += 1;
+    }
+    (results, pages)
+}
+
+#[test]
+fn a_number_joins_only_one_applicants_checks_however_many_passes_it_takes() {
+    // Each check has its tag, and another that it named.
+    for (checks, expected) in [
+        (vec![(1, 9), (2, 9)], 2),
+        (vec![(1, 9), (2, 9), (9, 0)], 2),
+        (vec![(1, 2), (2, 1)], 1),
+        (vec![(1, 2), (2, 3), (3, 0)], 1),
+        (vec![(3, 2), (2, 1), (1, 0)], 1),
+        ((1..=9).map(|subject| (subject, 0)).collect(), 9),
+    ] {
+        let mut rows = Vec::new();
+        for on in 20..30 {
+            rows.extend(checks.iter().map(|&(subject, other)| CheckRow {
+                summary: CheckSummary { at: days(on), ..CheckSummary::default() },
+                subject: tag(subject),
+                other_tags: vec![CheckRow::tag_prefix(&tag(other))],
+                case_ref: format!("A-{on}"),
+                expires_at: days(180),
+                ..CheckRow::default()
+            }));
+        }
+        for capacity in [3, 4, MAX_APPLICATIONS] {
+            let (results, pages) = count_checks(&rows, capacity);
+            assert_eq!(results.unusable_applications, 10 * expected, "{checks:?} {capacity}");
+            assert!(pages * capacity >= rows.len(), "{checks:?} {capacity}");
+        }
+    }
+}
+
 #[test]
 fn an_application_counts_once_with_its_most_severe_answer() {
     let rebuilt = CheckSummary::default();
@@ -128,16 +181,12 @@ fn an_application_counts_once_with_its_most_severe_answer() {
     ];
     let rows = checks.map(|(on, case_ref, summary)| CheckRow {
         summary: CheckSummary { at: days(on), ..summary },
+        subject: tag(1),
         case_ref: case_ref.to_owned(),
         expires_at: days(180),
         ..CheckRow::default()
     });
-    let mut results = LenderResults::new(&(Time::MIN..day(50)), CRITERIA, Span::MAX, day(100));
-    // Each check is under another tag.
-    for row in rows.into_iter().rev() {
-        results.add_checks(vec![row]);
-    }
-    results.count_applications();
+    let (results, _) = count_checks(&rows, MAX_APPLICATIONS);
     let counted: Vec<_> =
         results.measures.iter().map(|(pair, it)| (pair.1, it.applications)).collect();
     assert_eq!(counted, [(Measure::None, 2), (Measure::Review, 1)]);

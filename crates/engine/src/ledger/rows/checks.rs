@@ -47,6 +47,10 @@ pub struct CheckRow {
     /// What the counter's answer implies for any activity rule. Empty without a counter.
     #[prost(message, repeated, tag = "11")]
     pub lender_ranges: Vec<LenderRange>,
+    /// The [prefixes](Self::tag_prefix) of the applicant's other tags, under which the application may also
+    /// have been checked.
+    #[prost(fixed64, repeated, tag = "12")]
+    pub other_tags: Vec<u64>,
 }
 
 /// The part of a check that a granted loan keeps.
@@ -121,6 +125,11 @@ impl CheckRow {
     /// What stands for the id of an application that could not be recorded.
     pub fn unrecorded_id(case_ref: &str) -> StatementId {
         StatementId(Sha256::digest(case_ref).into())
+    }
+
+    /// The first eight bytes of a tag.
+    pub fn tag_prefix(tag: &[u8]) -> u64 {
+        tag.first_chunk().copied().map_or(0, u64::from_be_bytes)
     }
 
     /// The stored checks under a tag, the oldest first.

@@ -85,6 +85,8 @@ impl ReadContext {
             .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));
         let recorded = found.applications.iter().find(|(known, _)| *known == id);
         row.subject = recorded.map_or(activity.subject, |(_, tag)| *tag).0.to_vec();
+        let others = application.applicant.borrower.tags().filter(|it| row.subject != it.0);
+        row.other_tags = others.map(|it| CheckRow::tag_prefix(&it.0)).collect();
         row.application = id.0.to_vec();
         row.attributes = response.attributes.as_ref().map(v1::Attributes::encode_to_vec);
         row.answered_at = Some(now.micros());

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::{CheckPage, PackedLoanRow};
+use interlock_engine::ledger::rows::PackedLoanRow;
 use interlock_engine::ledger::{Column, LOANS, Row};
 use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
 use interlock_engine::results::{
@@ -63,8 +63,7 @@ pub(super) async fn send(
     if results.exclude_truncated() {
         results = scanner.rows(loans(), results, read_loans).await?;
     }
-    let (_, mut results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
-    results.count_applications();
+    let (_, results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
     let wrongful = count_wrongful(&scanner, &summaries, &results.application_period).await?;
     let audit = SubjectScan::new(&context.store, Column::Audit, ROWS_PER_STEP);
     let last_loss = scanner.rows(audit, None, read_losses).await?;
@@ -101,12 +100,8 @@ fn read_checks(
     context: &ReadContext,
     (next, results): &mut (Option<Vec<u8>>, LenderResults),
 ) -> Option<Found<Part>> {
-    let page = CheckPage::read(&context.store, &next.take()?);
-    Some(page.map(|page| {
-        *next = page.next;
-        for checks in page.tags.into_values() {
-            results.add_checks(checks);
-        }
+    Some(results.add_checks(&context.store, &next.take()?).map(|from| {
+        *next = from;
         Vec::new()
     }))
 }

@@ -225,9 +225,13 @@ async fn wrongful_measures_are_counted_alone_only_if_the_lender_would_have_impos
 async fn an_import_sends_usable_application_numbers_and_refuses_no_row_for_the_others() {
     let consortium = found(&["acme"]).run(1).await;
     let acme = &consortium.nodes[0];
-    for number in 1..=5 {
-        check(acme, number, &format!("A-{number}"));
+    // Two borrowers share the number A-1, and the first of them is also checked by phone alone.
+    for (borrower, case_ref) in [(2, "A-1"), (3, "A-3"), (4, "A-4"), (5, "A-5")] {
+        check(acme, borrower, case_ref);
     }
+    let by_phone = "activity check --phone 13912340071 --case-ref A-1";
+    text(acme, by_phone);
+    text(acme, &format!("{by_phone} {}", who(1)));
     let (now, identifier) = (interlock_node::system::clock::now(), person(3));
     // Only the second loan gets a number that was never checked.
     let rows =

@@ -30,7 +30,7 @@ pub struct LoanCheckRow {
     /// The check, with only its summary, subject, application and case number.
     #[prost(message, required, tag = "3")]
     pub check: CheckRow,
-    /// The application's most severe earlier check, if `check` is milder, as it may be after proof was given.
+    /// The application's most severe check before the grant, if `check` is milder, as it may be after proof was given.
     #[prost(message, optional, tag = "20")]
     pub most_severe: Option<CheckSummary>,
 }
@@ -98,10 +98,17 @@ impl LoanCheckRow {
             return Ok(None);
         }
         let mut borrower = loan.borrower();
-        IdentifierTags::retain_personal(&mut borrower);
-        let tags = borrower.into_iter().flat_map(|it| it.all);
+        let tags = borrower.iter().flat_map(|it| it.all.iter().copied());
         let checks = CheckRow::of_person(ledger, tags, Vec::new(), now)?;
-        let candidates = checks.iter().map(|it| Self::new(key, loan, it.clone(), now));
+        IdentifierTags::retain_personal(&mut borrower);
+        // Other people can use the same phone, card or device, so only its number attributes a check under one.
+        let is_borrowers = |it: &Self| {
+            loan.application().is_some()
+                || it.has_loan_number()
+                || borrower.iter().flat_map(|own| &own.all).any(|tag| it.check.subject == tag.0)
+        };
+        let candidates =
+            checks.iter().map(|it| Self::new(key, loan, it.clone(), now)).filter(is_borrowers);
         let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank) else {
             return Ok(None);
         };
@@ -109,7 +116,7 @@ impl LoanCheckRow {
         let same =
             checks.iter().filter(|it| it.case_ref == best.check.case_ref).map(|it| it.summary);
         let most_severe = same
-            .filter(|it| it.at <= last.at && it.severity() > last.severity())
+            .filter(|it| Some(it.at) < loan.granted_before() && it.severity() > last.severity())
             .max_by_key(CheckSummary::severity);
         Ok(Some(Self { most_severe, ..best }))
     }
@@ -149,8 +156,10 @@ impl LoanCheckRow {
 
     /// The one or two checks that it keeps, the older first.
     pub fn into_checks(self) -> Vec<CheckRow> {
-        let earlier = self.most_severe.map(|summary| CheckRow { summary, ..self.check.clone() });
-        earlier.into_iter().chain([self.check]).collect()
+        let severe = self.most_severe.map(|summary| CheckRow { summary, ..self.check.clone() });
+        let mut checks: Vec<_> = severe.into_iter().chain([self.check]).collect();
+        checks.sort_by_key(|it| it.summary.at);
+        checks
     }
 
     /// The id of its content key.

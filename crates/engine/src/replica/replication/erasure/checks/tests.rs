@@ -219,6 +219,32 @@ fn a_named_application_matches_at_any_age_before_the_grant_and_excludes_all_othe
 }
 
 #[test]
+fn a_check_without_the_document_counts_for_a_loan_only_by_its_number() {
+    let answered = |on: u16, measure: u32| CheckRow {
+        summary: CheckSummary { measure: Some(measure), own_measure: Some(0), ..check(on).summary },
+        ..check(on)
+    };
+    for (on, case_ref, named, expected) in [
+        (1, "A-1", None, vec![1, 2]),
+        (3, "A-1", None, vec![2, 3]),
+        (3, "A-2", None, vec![2]),
+        (1, "A-2", Some("A-2"), vec![1]),
+        (1, "L-1", None, vec![1]),
+    ] {
+        let (subject, case_ref) = (PHONE.0.to_vec(), case_ref.to_owned());
+        let mut member =
+            Member::with(&[CheckRow { subject, case_ref, ..answered(on, 2) }, answered(2, 0)]);
+        member.grant(Some(4));
+        let (mut loan, digest) = (member.loan(), named.map(NamedApplicationRow::digest_of));
+        loan.applications.extend(digest.map(|digest| NamedApplicationRow { as_of: 0, digest }));
+        let best = LoanCheckRow::of_best_check(&member.ledger, &loan_key("L-1"), &loan, day(5));
+        let kept = best.unwrap().unwrap().into_checks();
+        let days: Vec<_> = kept.iter().map(|it| it.summary.at / day(1).micros()).collect();
+        assert_eq!(days, expected);
+    }
+}
+
+#[test]
 fn deleting_a_moved_application_removes_its_checks_from_before_the_counter() {
     let (mut member, moved) = (Member::with(&[check(1)]), (TAG, StatementId([9; 32])));
     for (case_ref, left) in [("A-2", 1), ("A-1", 0)] {

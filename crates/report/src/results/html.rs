@@ -66,6 +66,7 @@ impl ResultsReport {
     fn warnings(&self) -> Vec<Message> {
         let any = |count: u64| (count > 0).then(|| grouped(count));
         let warnings = [
+            self.period_shortened.then(|| msg!(results_shortened)),
             self.loans(|_| true).may_be_biased().then(|| msg!(results_biased)),
             any(self.undated_loans).map(|count| msg!(results_undated, count)),
             any(self.unusable_applications).map(|count| msg!(results_unusable, count)),
@@ -82,6 +83,7 @@ impl ResultsReport {
         });
         let loans = match self.gain.answer() {
             Some(answer) => answer,
+            None if self.period_shortened => msg!(results_shortened_no_outcome),
             None if self.loans(|_| true).count() > 0 => msg!(results_no_outcome),
             None => msg!(results_no_loans),
         };

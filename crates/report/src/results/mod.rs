@@ -25,6 +25,8 @@ pub struct ResultsReport {
     pub from: Time,
     /// Its end, which is excluded.
     pub to: Time,
+    /// Whether older loans are left out because the node has dropped early states of some.
+    pub period_shortened: bool,
     /// When the applications begin, since checks expire sooner than loans.
     pub applications_from: Time,
     /// For how many days after its grant a loan is observed.
@@ -109,6 +111,7 @@ impl ResultsReport {
             from: required(time(results.from), "period")?,
             to: required(time(results.to), "period")?,
             applications_from: required(time(results.applications_from), "period")?,
+            period_shortened: results.period_shortened,
             window_days: results.window_days,
             bad_days: results.bad_days,
             applications_warned,

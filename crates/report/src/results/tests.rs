@@ -95,6 +95,7 @@ fn everything_that_is_left_out_is_disclosed() {
         unusable_applications: 2,
         incomplete_applications: 3,
         wrongful_partial: true,
+        period_shortened: true,
         ..Default::default()
     };
     let results = read(response, "04-01").expect("a valid response");
@@ -103,7 +104,14 @@ fn everything_that_is_left_out_is_disclosed() {
         [["No data for this period"; 3]]
     );
     let page = results.html(Language::English);
-    for part in ["date: 1,001.", "answer: 2.", "incomplete: 3.", "may be missing"] {
+    for part in [
+        "date: 1,001.",
+        "answer: 2.",
+        "incomplete: 3.",
+        "may be missing",
+        "Older loans",
+        "fewer days",
+    ] {
         assert!(page.contains(part), "{part}: {page}");
     }
 }

@@ -60,7 +60,8 @@ pub(super) async fn send(
     let mut results = LenderResults::new(&(period.from..period.to), criteria, retention, now);
     let loans = || SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
     results = scanner.rows(loans(), results, read_loans).await?;
-    if results.exclude_truncated() {
+    let period_shortened = results.exclude_truncated();
+    if period_shortened {
         results = scanner.rows(loans(), results, read_loans).await?;
     }
     let (_, results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
@@ -92,6 +93,7 @@ pub(super) async fn send(
         wrongful_own: wrongful.own,
         wrongful_others: wrongful.others,
         wrongful_partial: wrongful.is_partial,
+        period_shortened,
     };
     Ok(Part { source, results: Some(message), ..Part::default() })
 }

@@ -121,8 +121,11 @@ impl Row {
         Self { floors: vec![floor], ..self }
     }
 
-    /// Compares the row with another from the same rounds, round by round.
+    /// Compares the row with another round by round, or with its median if their rounds differ.
     pub(crate) fn beside(self, floor: &Self) -> Self {
+        if self.values.len() != floor.values.len() {
+            return self.over(floor.value());
+        }
         Self { floors: floor.values.clone(), ..self }
     }
 
@@ -261,5 +264,16 @@ pub(crate) fn print_json(bench: &str, rows: &[Row]) {
         document["machine"] = json!({"cores": cores, "arch": std::env::consts::ARCH});
         document["commit"] = json!(std::env::var("BENCH_COMMIT").ok());
         println!("{document}");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_single_value_is_compared_with_the_median_of_its_floor() {
+        let floor = Row::rounds("floor", vec![12.0, 3.0, 2.0], "ms");
+        assert_eq!(Row::of("write", 9.0, "ms").beside(&floor).to_json()["ratio"], json!(3.0));
     }
 }

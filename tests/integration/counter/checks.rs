@@ -85,6 +85,44 @@ async fn an_answer_outlasts_new_settings_a_second_check_and_an_outage() {
     assert_eq!(exported(rig.node(0), "B-7", &["complete"]), json!([]));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_ring_counts_as_own_evidence_if_the_lender_has_seen_enough_of_it() {
+    let rig = Rig::new(found(2), Backing::Memory);
+    rig.node(0).reconfigure(|config| config["counter"]["review_defaulted"] = 1.into());
+    let rig = rig.run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let measures = async |node: &Node, who: usize, device: &str| {
+        check(node, who, &[(IdType::Device, device)]).await;
+        let rows = exported(node, &format!("A-{who}"), &["apply", "own_measure"]);
+        rows.as_array().and_then(|it| it.last().cloned()).expect("it is stored")
+    };
+    for who in 1..=6 {
+        check(acme, who, &DEVICE).await;
+    }
+    about(acme, 9, "review exempt --greatest NONE --until 30d --by li --why test");
+    for (node, who, expected) in [
+        (bolt, 7, ["REVIEW", "NONE"]),
+        (acme, 6, ["REVIEW", "NONE"]),
+        (acme, 8, ["REVIEW", "REVIEW"]),
+        (acme, 9, ["NONE", "NONE"]),
+    ] {
+        assert_eq!(measures(node, who, DEVICE[0].1).await, json!(expected), "{who}");
+    }
+
+    // In a smaller ring, it depends on who has reported the default.
+    for who in 11..=13 {
+        check(acme, who, &[(IdType::Device, "tablet-8")]).await;
+    }
+    for (lender, alone) in [(bolt, "NONE"), (acme, "REVIEW")] {
+        report(lender, 11, "WRITTEN_OFF --applied-measure LOCK");
+        eventually("the default counts", async || {
+            let got = measures(acme, 14, "tablet-8").await;
+            if got == json!(["REVIEW", alone]) { Ok(()) } else { Err(got.to_string()) }
+        })
+        .await;
+    }
+}
+
 pub(super) async fn close_as_error(
     node: &Node,
     borrower: v1::Borrower,

@@ -64,7 +64,7 @@ pub struct Check {
     pub at: Option<Time>,
     /// The answer; `None` if the check was rebuilt from the counter.
     pub apply: Option<Term<Measure>>,
-    /// What this member's own flags alone called for.
+    /// What this member's own evidence alone called for.
     pub own_measure: Option<Term<Measure>>,
     /// Whether the answer was complete.
     pub complete: Option<bool>,

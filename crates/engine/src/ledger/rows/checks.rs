@@ -62,7 +62,7 @@ pub struct CheckSummary {
     /// The measure in the answer. Unset if the check was rebuilt from the counter.
     #[prost(uint32, optional, tag = "2")]
     pub measure: Option<u32>,
-    /// The measure that this member's own flags and manual actions called for. Unset with `measure`.
+    /// The measure that this member's own evidence and manual actions called for. Unset with `measure`.
     #[prost(uint32, optional, tag = "3")]
     pub own_measure: Option<u32>,
     /// Whether the answer was complete. Unset with `measure`.

@@ -18,8 +18,8 @@ use super::own::OwnCase;
 /// What the feeds say of an applicant, beside the decision.
 #[derive(Default)]
 pub(super) struct FeedFindings {
-    /// The measure that this member's flags and manual actions alone call for.
-    own_measure: Option<Measure>,
+    /// The measure that this member's evidence and manual actions alone call for.
+    pub own_measure: Option<Measure>,
     pub met_rules: Vec<v1::ActivityAccount>,
     /// The ids that the application may have, each with its tag. A repeated check may prefer another tag.
     pub applications: Vec<(StatementId, SubjectTag)>,

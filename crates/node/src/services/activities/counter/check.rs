@@ -54,6 +54,8 @@ impl CounterSharing<'_> {
         if response.known {
             found.applications = self.possible_ids(&application, &read.profile);
         }
+        found.own_measure =
+            found.own_measure.max(self.measure_of_own_rings(&answer, &read.profile, at));
         // The response also shows a REVIEW that an exemption lifts.
         answer.exempt.clear();
         for (identifier, measure, until) in self.counter.measures(&mut answer) {
@@ -91,6 +93,24 @@ impl CounterSharing<'_> {
         response.complete &= !response.counts_recovering;
         node.keep_check(row, &application, &found, &response);
         Ok(response)
+    }
+
+    /// What the shared identifiers call for by this member's own applicants alone, after manual actions.
+    fn measure_of_own_rings(
+        &self,
+        answer: &Answer,
+        profile: &Profile,
+        at: Time,
+    ) -> Option<Measure> {
+        let rings = answer.shared_alone.iter().filter(|it| self.counter.config.needs_review(it));
+        let measures = rings.filter_map(|ring| {
+            let tag = profile.identifiers.get(ring.index as usize)?.current;
+            let rows = profile.tags.iter().find(|it| it.tag == tag)?;
+            let measure = self.most_for_person(profile, at).min(Measure::Review);
+            let local = profile.local(rows, &self.node.settings);
+            Some(local.adjusted(measure, &self.node.own_view().policies, at))
+        });
+        measures.max()
     }
 
     /// The id that the application would have under each of the applicant's tags.

@@ -240,3 +240,6 @@ pub fn recalls(recall: &Recall, time: Time, reason: Reason, rule_version: Option
         && recall.reason.is_none_or(|wanted| wanted == reason)
         && recall.rule_version.as_deref().is_none_or(|wanted| rule_version == Some(wanted))
 }
+
+#[cfg(test)]
+mod tests;

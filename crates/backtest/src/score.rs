@@ -9,7 +9,7 @@ use interlock_engine::policy::Schedule;
 use interlock_engine::replica::ReplayError;
 use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes, timeline};
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
-use interlock_report::{LoanGain, Measures};
+use interlock_report::{ComparedMeasures, LoanGain};
 use interlock_tables::clean;
 use serde::Serialize;
 
@@ -303,7 +303,7 @@ impl<'a> Backtest<'a> {
         let mut gain = LoanGain::default();
         for ([alone, sharing], loans) in self.tally(|it| it.member) {
             gain.add(
-                Measures { alone: alone.into(), sharing: sharing.into() },
+                ComparedMeasures { alone: alone.into(), sharing: sharing.into() },
                 loans.bad,
                 loans.good,
             );

@@ -46,8 +46,8 @@ pub struct Share {
 
 /// The same cases, counted with a lender's own evidence and with everybody's. Its JSON adds `intervals`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
-#[serde(into = "PairedJson")]
-pub struct Paired {
+#[serde(into = "ComparedCountsJson")]
+pub struct ComparedCounts {
     /// All cases.
     pub of: u64,
     /// Those that meet the definition when the lender acts alone.
@@ -92,7 +92,7 @@ pub struct Report {
 }
 
 #[derive(Serialize)]
-struct PairedJson {
+struct ComparedCountsJson {
     of: u64,
     alone: u64,
     sharing: u64,
@@ -167,15 +167,15 @@ impl Share {
     }
 }
 
-impl From<Paired> for PairedJson {
-    fn from(Paired { of, alone, sharing, only_sharing }: Paired) -> Self {
+impl From<ComparedCounts> for ComparedCountsJson {
+    fn from(ComparedCounts { of, alone, sharing, only_sharing }: ComparedCounts) -> Self {
         let counts = [("alone", alone), ("sharing", sharing), ("only_sharing", only_sharing)];
         let intervals = counts.map(|(name, count)| (name, Share { count, of }.interval())).into();
         Self { of, alone, sharing, only_sharing, intervals }
     }
 }
 
-impl Paired {
+impl ComparedCounts {
     /// A row for [`Table::paired`].
     pub fn row(self, figure: Figure) -> Row {
         let counts = [self.alone, self.sharing, self.only_sharing];
@@ -269,7 +269,8 @@ mod tests {
         ] {
             assert_eq!(Share { count, of }.cell().text(Language::English), expected);
         }
-        let json = serde_json::json!(Paired { of: 9, alone: 0, sharing: 9, only_sharing: 9 });
+        let json =
+            serde_json::json!(ComparedCounts { of: 9, alone: 0, sharing: 9, only_sharing: 9 });
         assert_eq!(json["sharing"], 9);
         assert_eq!(json["intervals"]["alone"][0], 0.0);
         assert_eq!(json["intervals"]["sharing"][1], 1.0);

@@ -17,6 +17,6 @@ mod page;
 mod source;
 
 pub use document::duration;
-pub use loan_gain::{LoanGain, Measures};
+pub use loan_gain::{ComparedMeasures, LoanGain};
 pub use page::{STYLE, page, page_with_script};
 pub use source::Source;

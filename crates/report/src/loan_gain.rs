@@ -5,11 +5,11 @@ use interlock_client::view::Term;
 use interlock_i18n::{Message, msg};
 use serde::Serialize;
 
-use crate::gain::{Figure, Paired, Row, grouped};
+use crate::gain::{ComparedCounts, Figure, Row, grouped};
 
 /// The two answers to an application.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub struct Measures {
+pub struct ComparedMeasures {
     /// From the lender's own evidence.
     pub alone: Term<Measure>,
     /// From all evidence.
@@ -20,16 +20,21 @@ pub struct Measures {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct LoanGain {
     /// Bad loans with a warning.
-    pub bad_warned: Paired,
+    pub bad_warned: ComparedCounts,
     /// Good loans with a warning.
-    pub good_troubled: Paired,
+    pub good_troubled: ComparedCounts,
     /// Good loans with exactly REVIEW.
-    pub good_questioned: Paired,
+    pub good_questioned: ComparedCounts,
 }
 
-impl Measures {
+impl ComparedMeasures {
     /// Adds applications with these answers to a figure that counts the measures that match.
-    pub(crate) fn count(self, figure: &mut Paired, count: u64, matches: fn(Term<Measure>) -> bool) {
+    pub(crate) fn count(
+        self,
+        figure: &mut ComparedCounts,
+        count: u64,
+        matches: fn(Term<Measure>) -> bool,
+    ) {
         let (alone, sharing) = (matches(self.alone), matches(self.sharing));
         figure.of += count;
         figure.alone += count * u64::from(alone);
@@ -40,7 +45,7 @@ impl Measures {
 
 impl LoanGain {
     /// Adds the bad and the good loans that had these answers.
-    pub fn add(&mut self, measures: Measures, bad: u64, good: u64) {
+    pub fn add(&mut self, measures: ComparedMeasures, bad: u64, good: u64) {
         measures.count(&mut self.bad_warned, bad, is_warning);
         measures.count(&mut self.good_troubled, good, is_warning);
         measures.count(&mut self.good_questioned, good, |it| it == Measure::Review);

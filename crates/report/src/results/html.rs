@@ -8,9 +8,9 @@ use interlock_i18n::{Message, msg};
 
 use super::{LoanTotal, Performance, ResultsReport};
 use crate::document::date;
-use crate::gain::{Figure, Paired, Report, Row, Table, grouped, marked};
+use crate::gain::{ComparedCounts, Figure, Report, Row, Table, grouped, marked};
 use crate::loan_gain::is_warning;
-use crate::{Measures, page};
+use crate::{ComparedMeasures, page};
 
 /// A heading, and the labelled groups of loans below it.
 type Section = (Message, Vec<(Message, Performance)>);
@@ -77,7 +77,7 @@ impl ResultsReport {
     }
 
     fn answer(&self) -> Vec<Message> {
-        let Paired { of, only_sharing, .. } = self.applications_warned;
+        let ComparedCounts { of, only_sharing, .. } = self.applications_warned;
         let applications = (of > 0).then(|| {
             msg!(results_answer_applications, warned = grouped(only_sharing), all = grouped(of))
         });
@@ -150,7 +150,10 @@ impl ResultsReport {
         ]
     }
 
-    fn by_measure(&self, side: fn(Measures) -> Term<Measure>) -> Vec<(Message, Performance)> {
+    fn by_measure(
+        &self,
+        side: fn(ComparedMeasures) -> Term<Measure>,
+    ) -> Vec<(Message, Performance)> {
         let mut sums = BTreeMap::<_, Performance>::new();
         for row in self.measures.iter().filter(|it| it.loans.count() > 0) {
             *sums.entry(side(row.measures)).or_default() += row.loans;
@@ -159,7 +162,7 @@ impl ResultsReport {
     }
 
     /// The sum of the loans whose checks match.
-    fn loans(&self, matches: fn(Measures) -> bool) -> Performance {
+    fn loans(&self, matches: fn(ComparedMeasures) -> bool) -> Performance {
         let mut sum = Performance::default();
         for row in self.measures.iter().filter(|it| matches(it.measures)) {
             sum += row.loans;

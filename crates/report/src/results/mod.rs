@@ -10,10 +10,10 @@ use interlock_client::{Client, Error, Time, v1};
 use serde::Serialize;
 
 pub use self::performance::{Balance, LoanTotal, Performance};
-use crate::gain::Paired;
+use crate::gain::ComparedCounts;
 use crate::loan_gain::is_warning;
 use crate::source::{Parts, required};
-use crate::{LoanGain, Measures, Source};
+use crate::{ComparedMeasures, LoanGain, Source};
 
 /// What one member has gained from sharing, and whom it has troubled.
 #[derive(Debug, Clone, Serialize)]
@@ -34,7 +34,7 @@ pub struct ResultsReport {
     /// How many days overdue make a loan bad.
     pub bad_days: u32,
     /// The applications with a warning.
-    pub applications_warned: Paired,
+    pub applications_warned: ComparedCounts,
     /// The figures for loans with a check and an outcome.
     #[serde(flatten)]
     pub gain: LoanGain,
@@ -57,7 +57,7 @@ pub struct ResultsReport {
 pub struct MeasureResults {
     /// The answers.
     #[serde(flatten)]
-    pub measures: Measures,
+    pub measures: ComparedMeasures,
     /// How many applications got them.
     pub applications: u64,
     /// The loans that were granted after them.
@@ -97,11 +97,12 @@ impl ResultsReport {
     }
 
     fn new(source: Source, results: v1::LenderResults) -> Result<Self, Error> {
-        let (mut applications_warned, mut gain) = (Paired::default(), LoanGain::default());
+        let (mut applications_warned, mut gain) = (ComparedCounts::default(), LoanGain::default());
         let mut rows = Vec::new();
         for row in results.measures {
             let [alone, sharing] = [row.alone, row.sharing].map(Term::from_wire);
-            let (measures, loans) = (Measures { alone, sharing }, Performance::read(row.loans)?);
+            let (measures, loans) =
+                (ComparedMeasures { alone, sharing }, Performance::read(row.loans)?);
             measures.count(&mut applications_warned, row.applications, is_warning);
             gain.add(measures, loans.bad.count, loans.good.count);
             rows.push(MeasureResults { measures, applications: row.applications, loans });

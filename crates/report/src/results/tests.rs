@@ -5,7 +5,7 @@ use interlock_client::{Error, Language, timestamp};
 use serde_json::json;
 
 use super::ResultsReport;
-use crate::gain::{Paired, Share, Table};
+use crate::gain::{ComparedCounts, Share, Table};
 
 /// The period is the first quarter of 2026.
 fn read(results: v1::LenderResults, applications_from: &str) -> Result<ResultsReport, Error> {
@@ -54,7 +54,7 @@ fn figures_and_balances_are_summed_over_pairs_of_measures() {
         row(Measure::Review, Measure::Lock, [1, 16, 0, 0], ""),
     ];
     let results = with_rows(rows).expect("a valid response");
-    let counts = |it: Paired| [it.of, it.alone, it.sharing, it.only_sharing];
+    let counts = |it: ComparedCounts| [it.of, it.alone, it.sharing, it.only_sharing];
     assert_eq!(counts(results.applications_warned), [50, 30, 30, 10]);
     assert_eq!(counts(results.gain.bad_warned), [31, 28, 26, 2]);
     assert_eq!(counts(results.gain.good_troubled), [31, 7, 11, 8]);

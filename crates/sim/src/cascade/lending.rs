@@ -13,7 +13,7 @@ use super::applications::{Applicant, Application};
 use super::enforcement::{measure_at, without_person};
 use super::live::own_changes;
 use super::plan::{Act, FEED};
-use super::scenario::Knowledge;
+use super::scenario::EvidenceScope;
 use super::world::World;
 
 /// The journey of somebody who asks through a marketplace: nobody has more than one.
@@ -91,7 +91,7 @@ struct Lending<'a> {
     world: &'a World<'a>,
     applicant: &'a Applicant,
     acts: &'a [Act],
-    knowledge: Knowledge,
+    scope: EvidenceScope,
     queue: BinaryHeap<Reverse<(Time, Event)>>,
     seen: Vec<Seen>,
     answers: Vec<Option<Answer>>,
@@ -105,8 +105,8 @@ struct Lending<'a> {
 
 impl Course {
     /// What comes of somebody's applications where lenders know so much.
-    pub(super) fn of(world: &World<'_>, applicant: &Applicant, knowledge: Knowledge) -> Self {
-        Self::amid(&[], world, applicant, knowledge)
+    pub(super) fn of(world: &World<'_>, applicant: &Applicant, scope: EvidenceScope) -> Self {
+        Self::amid(&[], world, applicant, scope)
     }
 
     /// As [`Self::of`], for a borrower about whom `acts` are published too.
@@ -114,7 +114,7 @@ impl Course {
         acts: &[Act],
         world: &World<'_>,
         applicant: &Applicant,
-        knowledge: Knowledge,
+        scope: EvidenceScope,
     ) -> Self {
         let count = applicant.applications.len();
         let applications = applicant.applications.iter().enumerate();
@@ -122,7 +122,7 @@ impl Course {
             world,
             applicant,
             acts,
-            knowledge,
+            scope,
             queue: applications
                 .map(|(index, it)| Reverse((it.at, Event::Applies(index))))
                 .collect(),
@@ -307,7 +307,7 @@ impl Lending<'_> {
         if has_others {
             evidence.activities.sort_by_key(|activity| activity.position);
         }
-        let evidence = self.knowledge.select(own_view, Cow::Owned(evidence));
+        let evidence = self.scope.select(own_view, Cow::Owned(evidence));
         let policies = &self.world.kind(platform).schedule;
         let (view, own) = match self.world.scenario.effects {
             Some(_) => (own_view, measure_at(&own_changes(self.world, self.acts, platform), now)),

@@ -12,7 +12,7 @@ use interlock_record::{Statement, Time};
 
 use super::enforcement::{Change, push};
 use super::plan::{Act, Plan};
-use super::scenario::Knowledge;
+use super::scenario::EvidenceScope;
 use super::world::World;
 
 /// Some platforms that see a borrower alike.
@@ -34,7 +34,7 @@ pub(super) struct KnownStatements {
     waiting: Vec<usize>,
 }
 
-impl Knowledge {
+impl EvidenceScope {
     /// The part of the evidence that a viewer has.
     pub(super) fn select(self, view: Perspective, all: Cow<'_, Evidence>) -> Cow<'_, Evidence> {
         match (self, view) {
@@ -87,7 +87,7 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
         .iter()
         .filter(|act| match &act.placed.statement {
             Statement::Flag(flag) => {
-                world.scenario.knowledge == Knowledge::Own
+                world.scenario.scope == EvidenceScope::Own
                     || world.kind(act.platform).private.contains(&flag.reason)
             }
             _ => false,
@@ -115,7 +115,7 @@ pub(super) fn in_force(world: &World<'_>, plan: &Plan, viewers: &[Viewer]) -> Ve
             let schedule = &world.kinds[viewer.kind].schedule;
             let setting =
                 EvaluationContext { policies: schedule, members: &world.all, view: viewer.view };
-            let evidence = world.scenario.knowledge.select(viewer.view, Cow::Borrowed(&all));
+            let evidence = world.scenario.scope.select(viewer.view, Cow::Borrowed(&all));
             let timeline = timeline(&setting, &evidence);
             within(&timeline, schedule, (now, until.min(end)), changes);
         }
@@ -163,7 +163,7 @@ pub(super) fn own_changes(world: &World<'_>, acts: &[Act], platform: u32) -> Vec
         .map(|act| act.placed.clone())
         .collect();
     let all = Cow::Owned(assemble(&acts).0);
-    let mut evidence = world.scenario.knowledge.select(view, all).into_owned();
+    let mut evidence = world.scenario.scope.select(view, all).into_owned();
     for flag in &mut evidence.flags {
         flag.hold = Hold::Free;
     }

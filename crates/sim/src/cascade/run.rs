@@ -17,7 +17,7 @@ use super::lending::Course;
 use super::loan_tally::LoanTally;
 use super::output::Row;
 use super::plan::Plan;
-use super::scenario::{Knowledge, Scenario, Setting};
+use super::scenario::{EvidenceScope, Scenario, Setting};
 use super::stories;
 use super::tally::Tally;
 use super::world::World;
@@ -118,8 +118,8 @@ fn run(
         let mut log = logged.then(Log::default);
         for borrower in first..count.min(first.saturating_add(CHUNK)) {
             if let Some(applicant) = Applicant::of(scenario, seed, borrower) {
-                let [alone, together] = [Knowledge::Own, scenario.knowledge]
-                    .map(|knowledge| Course::of(&world, &applicant, knowledge));
+                let [alone, together] = [EvidenceScope::Own, scenario.scope]
+                    .map(|scope| Course::of(&world, &applicant, scope));
                 if let Some(log) = &mut log {
                     log.applicant(&world, &applicant, &together);
                 }

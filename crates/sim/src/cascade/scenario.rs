@@ -28,7 +28,7 @@ pub use delays::{Delay, Delays};
 pub use effects::{CutOff, Effects};
 pub use read::Load;
 pub use settings::{BadSetting, Setting};
-pub use variants::{Assumption, Knowledge};
+pub use variants::{Assumption, EvidenceScope};
 
 use interlock_trials::dice::Dice;
 
@@ -70,7 +70,7 @@ pub struct Scenario {
     /// The default number of runs.
     pub runs: u32,
     /// Whether platforms share their evidence. A scenario file always does; see [`Self::alone`].
-    pub knowledge: Knowledge,
+    pub scope: EvidenceScope,
     /// What each measure does to draws and applications. Without it, no measure below `FREEZE`
     /// affects a draw.
     pub effects: Option<Effects>,

@@ -8,7 +8,7 @@ use interlock_record::{
 use super::{Draw, FlagTruth, Rightness, Script, Truth, tag};
 use crate::cascade::draw::{Stream, dice, happens};
 use crate::cascade::scenario::{
-    Cause, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, Knowledge, Observers, Stage,
+    Cause, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, EvidenceScope, Observers, Stage,
 };
 use interlock_trials::dice::Dice;
 
@@ -221,7 +221,7 @@ impl Script<'_> {
             let before = self.plan.acts.len();
             self.echo(episode, raised, &echoed, end, dice);
             // Copies are drawn even without sharing, so that all later draws stay the same.
-            if self.scenario.knowledge == Knowledge::Own {
+            if self.scenario.scope == EvidenceScope::Own {
                 self.plan.acts.truncate(before);
             }
         }

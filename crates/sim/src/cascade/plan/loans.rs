@@ -8,7 +8,7 @@ use crate::cascade::applications::Applicant;
 use crate::cascade::draw::{Stream, dice};
 use crate::cascade::lending::{Course, Seen};
 use crate::cascade::loan_tally::LoanTally;
-use crate::cascade::scenario::{Cause, Knowledge};
+use crate::cascade::scenario::{Cause, EvidenceScope};
 use crate::cascade::world::World;
 
 impl Script<'_> {
@@ -34,9 +34,8 @@ impl Plan {
             (LoanTally::default(), std::mem::take(&mut self.applicants));
         applicants.sort_by_key(|it| it.applications.first().map(|first| first.at));
         for applicant in applicants {
-            let alone = Course::of(world, &applicant, Knowledge::Own);
-            let mut together =
-                Course::amid(&self.acts, world, &applicant, world.scenario.knowledge);
+            let alone = Course::of(world, &applicant, EvidenceScope::Own);
+            let mut together = Course::amid(&self.acts, world, &applicant, world.scenario.scope);
             tally.add(LoanTally::of(&applicant, &alone, &together));
             for seen in std::mem::take(&mut together.seen) {
                 self.record(seen);

@@ -12,7 +12,7 @@ use super::delays::delays;
 use super::effects::{cut_off, effects};
 use super::read_cause::{cause, statements};
 use super::read_parts::{platforms, review, small};
-use super::{Cause, Knowledge, MAX_CAUSES, MAX_STATEMENTS, Scenario, Setting, Topic, settings};
+use super::{Cause, EvidenceScope, MAX_CAUSES, MAX_STATEMENTS, Scenario, Setting, Topic, settings};
 
 pub(super) type Read<T> = Result<T, FileError>;
 
@@ -163,7 +163,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         start,
         horizon,
         runs: table.optional("runs", |item| small(item, 1..=MAX_RUNS))?.unwrap_or(1),
-        knowledge: Knowledge::Shared,
+        scope: EvidenceScope::Shared,
         effects,
         cut_off: table.optional("cut_off", |item| item.table(cut_off))?,
         watch,

@@ -6,7 +6,7 @@ use super::{Follows, Scenario, Spread};
 
 /// Whose evidence a platform has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Knowledge {
+pub enum EvidenceScope {
     /// Its own statements, and disputes of them.
     Own,
     /// Every platform's statements.
@@ -30,7 +30,7 @@ impl Scenario {
     #[must_use]
     pub fn alone(&self) -> Self {
         let mut alone = self.clone();
-        alone.knowledge = Knowledge::Own;
+        alone.scope = EvidenceScope::Own;
         alone.platforms.follows = Follows::Nobody;
         alone.platforms.breaker = None;
         alone

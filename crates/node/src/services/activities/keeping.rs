@@ -1,7 +1,7 @@
 //! What is stored with the answer to a check, in the feeds and with a counter alike.
 
 use interlock_engine::evidence::assemble;
-use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow, StatementRow};
+use interlock_engine::ledger::rows::{CheckRow, StatementRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError};
 use interlock_engine::local::{Mode, Profile};
 use interlock_engine::replica::subject_evidence;
@@ -9,11 +9,9 @@ use interlock_engine::timeline::{EvaluationContext, Perspective, activity_accoun
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1;
 use prost::Message as _;
-use tonic::Status;
 
-use super::super::{ReadContext, WriteContext, read_store};
+use super::super::ReadContext;
 use super::check::Application;
-use super::own::OwnCase;
 
 /// What the feeds say of an applicant, beside the decision.
 #[derive(Default)]
@@ -96,35 +94,5 @@ impl ReadContext {
         row.summary.is_partial |= response.counts_partial;
         row.summary.is_simulated = self.settings.mode == Mode::Simulated;
         self.checks.push(row, now);
-    }
-}
-
-impl WriteContext {
-    /// Removes the checks of mistaken applications that no withdrawal names: those that were never
-    /// recorded, and expired ones of which a loan has a summary.
-    pub(super) async fn forget_unrecorded(&self, cases: Vec<OwnCase>) -> Result<(), Status> {
-        if cases.is_empty() {
-            return Ok(());
-        }
-        let node = self.clone();
-        let found = read_store(move || {
-            let mut found = Vec::new();
-            for case in cases {
-                let (id, borrower) =
-                    (CheckRow::unrecorded_id(&case.case_ref), node.expand(case.borrower)?);
-                let tags: Vec<_> = borrower.tags().collect();
-                for tag in &tags {
-                    let kept = LoanCheckRow::under(&node.store, &tag.0)?;
-                    let same = kept.iter().filter(|it| it.check.case_ref == case.case_ref);
-                    let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
-                    found.extend(ids.map(|id| (*tag, id, Time::MAX)));
-                }
-                if node.checks.read(&node, &tags)?.iter().any(|it| it.application == id.0) {
-                    found.extend(tags.into_iter().map(|tag| (tag, id, Time::MAX)));
-                }
-            }
-            Ok(found)
-        });
-        self.forget_checks(found.await?).await
     }
 }

@@ -187,22 +187,72 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
     let by_days = workspace.on_terminal(&format!("{REFUSALS} --wrongful wrongful_lock_days"));
     assert_contains(
         &by_days,
-        &["does less harm by --wrongful honest_refused", "contained: no interval"],
+        &["does less harm by --wrongful honest_refused", "alone: the figure to its left"],
     );
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/frontier.svg"), &["wrongful_lock_days"]);
+    // Programs that read these two files find what version 0.3.0 wrote.
+    assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
+    assert!(!workspace.read("sweep/manifest.json").contains("trade_off"));
+}
 
-    // Version 0.3.0 wrote only the basic columns, and was interrupted after one row.
-    let rows = workspace.read("sweep/rows.csv");
-    let basic = rows.split(',').position(|it| it == "loss_prevented").expect("it has the column");
-    let cut = |line: &str| line.split(',').take(basic).collect::<Vec<_>>().join(",") + "\n";
-    let lines: Vec<_> = rows.lines().map(cut).collect();
-    workspace.write("sweep/rows.csv", &lines[..2].concat());
-    let resumed = workspace.sim(REFUSALS);
-    assert_contains(&resumed.stdout, &["wrongful: wrongful_lock_days"]);
-    assert_contains(&resumed.stderr, &["against honest_refused, use a new --out"]);
-    assert_eq!(workspace.read("sweep/rows.csv"), lines.concat());
-    workspace.sim(&format!("{REFUSALS} --wrongful good_troubled")).failed(2, "use a new --out");
+#[test]
+fn a_sweep_of_applicants_does_not_prefer_refusing_to_asking() {
+    let workspace = Workspace::new();
+    let sweep = "sweep loan-stacking --frontier --out sweep \
+        --set policy.activity.2.measure=REVIEW,REDUCE_LIMIT --set review.confirms_false_ppm=0 \
+        --set applicants=[{name='ring',count=9,onset='0s',lenders=1,amount=100,repays='never'},\
+        {name='honest',count=40,onset='0s',within='1h',lenders=8,takes=1,amount=100,repays='30d'}]";
+    let points = workspace.json(sweep);
+    let costs: Vec<_> = points.iter().map(|it| json!([it["wrongful"], it["best"]])).collect();
+    assert_eq!(costs, [json!([0.0, true]), json!([40.0, false])]);
+    let mean = |value: f64, few: bool| json!({"value": value, "low": null, "high": null, "few_events": few});
+    let gain = &points[1]["gain"];
+    assert_eq!(
+        gain["honest_refused"],
+        json!({"alone": mean(0.0, true), "sharing": mean(40.0, false)})
+    );
+    assert_eq!(gain["ring_prevented"]["sharing"], mean(0.0, true));
+    let piped = one_line(workspace.sim(sweep).ended(0));
+    assert!(piped.starts_with("point runs contained wrongful best") && !piped.contains('†'));
+}
+
+#[test]
+fn a_sweep_completes_each_file_and_discards_those_of_another_sweep() {
+    let workspace = Workspace::new();
+    let sweep = "sweep small.toml --out . --set borrowers.count=9,10";
+    let remove = |name: &str| fs::remove_file(workspace.0.path().join(name)).expect("it exists");
+    let points = workspace.json(sweep);
+    let parts = ["", "-sharing", "-sharing-events", "-alone", "-alone-events"];
+    let names = parts.map(|part| format!("rows{part}.csv"));
+    let texts = || names.each_ref().map(|name| workspace.read(name));
+    let whole = texts();
+    // Version 0.3.0 wrote only the first file.
+    for name in &names[1..] {
+        remove(name);
+    }
+    assert_eq!(workspace.json(sweep), points);
+    workspace.write(&names[3], &whole[3][..whole[3].len() - 9]);
+    assert_eq!(workspace.json(sweep), points);
+    assert_eq!(texts(), whole);
+    remove("rows.csv");
+    remove("manifest.json");
+    let other = workspace.json("sweep small.toml --out . --set borrowers.count=8");
+    assert_eq!(other[0]["set"], json!(["borrowers.count=8"]));
+}
+
+#[test]
+fn a_sweep_shows_acting_alone_and_marks_any_figure_from_few_events() {
+    // In three runs, 27 and 30 people have money at risk. Nobody is locked wrongly.
+    let ended = Workspace::new().sim(
+        "sweep small.toml --out sweep --set borrowers.count=9,10 --contained amount_prevented",
+    );
+    let expected = [
+        "contained alone wrongful alone",
+        "count=9 3 900 † 433.33 ±625.21 † 0 † 0 †",
+        "count=10 3 1000 500 ±657.29 0 † 0 †",
+    ];
+    assert_contains(&one_line(ended.ended(0)), &expected);
 }
 
 #[test]
@@ -213,14 +263,6 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     let found = json!([own["runs"], own["contained"], own["wrongful_column"]]);
     assert_eq!(found, json!([3, 100.0, "wrongful_days_elsewhere"]));
     assert_eq!(workspace.json(&sweep("--out own --contained bad_warned"))[0]["contained"], 10.0);
-    let notes = [
-        "loss_prevented: 95% intervals of up to ±0\n",
-        "wrongful_measures: 95% intervals of up to ±0; under 30 events",
-    ];
-    assert_contains(
-        workspace.sim(&sweep("--out own --wrongful wrongful_measures")).ended(0),
-        &notes,
-    );
     workspace.write("lax.toml", &POLICY.replace("points = 10", "points = 90"));
     assert_ne!(workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"], 100.0);
     workspace.write("rows.csv", "somebody else's");
@@ -248,14 +290,6 @@ fn a_sweep_counts_a_wrongful_lock_as_worse_than_a_reduced_limit() {
     assert_eq!(workspace.json(sweep)[1]["best"], true);
     let by_count = workspace.sim(&format!("{sweep} --wrongful wrongful_measures"));
     assert_contains(by_count.ended(0), &["less harm by --wrongful wrongful_days_elsewhere"]);
-}
-
-#[test]
-fn a_sweep_of_basic_columns_writes_no_others() {
-    let workspace = Workspace::new();
-    workspace.sim(&format!("{REFUSALS} --wrongful wrongful_lock_days")).ended(0);
-    assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
-    assert!(!workspace.read("sweep/manifest.json").contains("trade_off"));
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::num::NonZeroUsize;
 
 use interlock_engine::text::FileError;
 
-use super::Column;
 use super::applications::Applicant;
 use super::draw::seed_of_run;
 use super::events::Log;
@@ -21,6 +20,7 @@ use super::scenario::{EvidenceScope, Scenario, Setting};
 use super::stories;
 use super::tally::Tally;
 use super::world::World;
+use super::{Column, Value};
 use crate::graph::GraphError;
 use interlock_trials::ordered::in_order;
 
@@ -217,7 +217,20 @@ pub enum SweepError {
     },
 }
 
-/// Runs every point of a sweep, all its runs one after another, and gives each run as a row to `take`,
+/// The figures of one run of a sweep.
+#[derive(Debug)]
+pub struct SweepRows {
+    /// Their values when lenders share.
+    pub sharing: Row,
+    /// How many events each of those values rests on.
+    pub sharing_events: Row,
+    /// Their values when lenders act alone, with the same seed.
+    pub alone: Row,
+    /// How many events each of those values rests on.
+    pub alone_events: Row,
+}
+
+/// Runs every point of a sweep, all its runs one after another, and gives each run's rows to `take`,
 /// in order. The first `done` runs are left out. `read` reads the scenario of a point.
 ///
 /// # Errors
@@ -228,21 +241,29 @@ pub fn sweep<E: From<SweepError>>(
     runs: &Runs,
     done: usize,
     read: impl Fn(&[Setting]) -> Result<Scenario, FileError> + Sync,
-    mut take: impl FnMut(Row) -> Result<(), E>,
+    mut take: impl FnMut(SweepRows) -> Result<(), E>,
 ) -> Result<(), E> {
     let reps = runs.reps as usize;
     let one = |piece: usize| {
         let piece = done + piece;
         let point = &points[piece / reps];
         let number = u32::try_from(piece % reps).unwrap_or(u32::MAX);
+        let rows = |scenario: &Scenario| {
+            let run = run(scenario, number, seed_of_run(runs.seed, number), 1, false);
+            let run = run.map_err(|error| SweepError::Run {
+                point: point.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
+                error,
+            })?;
+            let row = Row::with_columns(columns.to_vec(), scenario, point, &run);
+            let counts = columns.iter().map(|it| Value::Count(it.events(&run.tally, scenario)));
+            let events = Row { values: counts.collect(), ..row.clone() };
+            Ok::<_, SweepError>((row, events))
+        };
         let scenario = read(point)?;
-        let run = run(&scenario, number, seed_of_run(runs.seed, number), 1, false);
-        let run = run.map_err(|error| SweepError::Run {
-            point: point.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
-            error,
-        })?;
-        Ok::<_, SweepError>(Row::with_columns(columns.to_vec(), &scenario, point, &run))
+        let (sharing, sharing_events) = rows(&scenario)?;
+        let (alone, alone_events) = rows(&scenario.alone())?;
+        Ok::<_, SweepError>(SweepRows { sharing, sharing_events, alone, alone_events })
     };
     let left = (points.len() * reps).saturating_sub(done);
-    in_order(runs.jobs.get(), left, || (), |(), number| one(number), |row| take(row?))
+    in_order(runs.jobs.get(), left, || (), |(), number| one(number), |rows| take(rows?))
 }

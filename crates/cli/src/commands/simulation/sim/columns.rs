@@ -17,7 +17,8 @@ impl TradeOff {
     pub(super) fn basic(topic: Topic) -> Self {
         match topic {
             Topic::Locks => Self::new("contained", "wrongful_lock_days"),
-            Topic::Loans => Self::new("ring_prevented", "honest_asked"),
+            // Not `honest_asked`, which falls when a policy refuses people instead of asking them.
+            Topic::Loans => Self::new("ring_prevented", "honest_refused"),
         }
     }
 

@@ -11,7 +11,7 @@ use interlock_sim::cascade::output::{
     DAILY_HEADER, GENERATIONS_HEADER, LAGS_HEADER, LENT_HEADER, Row, write_daily,
     write_generations, write_header, write_lags, write_lent, write_rows,
 };
-use interlock_sim::cascade::{Column, Run, Scenario, Topic, row_columns};
+use interlock_sim::cascade::{Run, Scenario, Topic, row_columns};
 
 use crate::exit::Failure;
 #[cfg(not(feature = "parquet"))]
@@ -21,6 +21,8 @@ use crate::exit::say;
 pub(super) const ROWS: &str = "rows.csv";
 /// The same as Parquet.
 pub(super) const PARQUET: &str = "rows.parquet";
+/// Every figure of each run of a sweep, when lenders share.
+pub(super) const SHARING: &str = "rows-sharing.csv";
 /// Locks in force at the end of each day of each run.
 pub(super) const DAILY: &str = "daily.csv";
 /// Every lag of every run.
@@ -57,7 +59,9 @@ impl Directory {
     /// Where it has results already.
     pub(super) fn create(path: &Path, scenario: &Scenario, keys: &[&str]) -> anyhow::Result<Self> {
         check_unused(path)?;
-        let rows = begin_rows(path, &row_columns(scenario), keys)?;
+        fs::create_dir_all(path).with_context(|| format!("cannot create {}", path.display()))?;
+        let mut rows = open(path, ROWS)?;
+        write_header(&row_columns(scenario), keys, &mut rows)?;
         let begin = |name: &str, header: &str| {
             let mut file = open(path, name)?;
             writeln!(file, "{header}")?;
@@ -106,18 +110,6 @@ impl Directory {
         }
         parquet(&self.path, keys, rows)
     }
-}
-
-/// Begins the file of rows in a directory, which is created where it is not there.
-pub(super) fn begin_rows(
-    path: &Path,
-    columns: &[&Column],
-    keys: &[&str],
-) -> anyhow::Result<BufWriter<File>> {
-    fs::create_dir_all(path).with_context(|| format!("cannot create {}", path.display()))?;
-    let mut rows = open(path, ROWS)?;
-    write_header(columns, keys, &mut rows)?;
-    Ok(rows)
 }
 
 /// Refuses a directory that has results already.

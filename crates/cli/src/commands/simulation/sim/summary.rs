@@ -47,11 +47,11 @@ struct ComparisonReport {
 }
 
 #[derive(Debug, Serialize)]
-struct MeanReport {
-    value: f64,
-    low: Option<f64>,
-    high: Option<f64>,
-    few_events: bool,
+pub(super) struct MeanReport {
+    pub value: f64,
+    pub low: Option<f64>,
+    pub high: Option<f64>,
+    pub few_events: bool,
 }
 
 #[derive(Debug, Serialize)]

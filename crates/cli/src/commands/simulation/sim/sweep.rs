@@ -1,33 +1,29 @@
 //! `interlock sim sweep`: a scenario over a grid of settings.
 
-mod notes;
+mod files;
+mod report;
 
-use std::fs::{self, OpenOptions};
-use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use anyhow::Context as _;
 use clap::Args;
-use interlock_sim::cascade::output::{Row, read_rows, write_rows};
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::sweep::Axis;
 use interlock_sim::cascade::{
-    Column, Logged, Point, Runs, Scenario, SweepError, Topic, all_columns, best,
-    columns as basic_columns, points, row_columns, run_sweep,
+    Column, Logged, Runs, SweepError, Topic, all_columns, columns as basic_columns, row_columns,
+    run_sweep,
 };
-use serde::Serialize;
 
+use self::files::SweepFiles;
+use self::report::SweepReport;
 use super::columns::{TradeOff, column_name, includes, require};
-use super::directory::{ROWS, begin_rows, check_unused, parquet};
+use super::directory::parquet;
 use super::manifest::{Make, Manifest};
 use super::policy::{OWN, Replacement};
 use super::run::{Stopped, progress};
 use super::source::{RunArgs, Source};
-use super::summary::number;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::screen;
-use crate::table::Table;
 
 /// Run a scenario at every point of a grid of settings.
 ///
@@ -68,18 +64,6 @@ pub(crate) struct Sweep {
     wrongful: Option<String>,
 }
 
-#[derive(Debug, Serialize)]
-struct PointReport<'a> {
-    set: Vec<String>,
-    runs: usize,
-    contained: Option<f64>,
-    wrongful: Option<f64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    best: Option<bool>,
-    contained_column: &'a str,
-    wrongful_column: &'a str,
-}
-
 impl Sweep {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let source = Source::find(&self.args.scenario)?;
@@ -104,42 +88,34 @@ impl Sweep {
         let keys: Vec<&str> = self.settings.iter().map(|it| it.key.as_str()).collect();
         let (seed, reps) = (self.args.seed, self.args.reps(&first));
         let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
-        let mut rows = earlier_rows(&self.out, &manifest.make)?;
-        let default = TradeOff::of(&first, &modelled);
         self.check_modelled(first.topic(), &modelled)?;
-        let (weighed, columns) = self.figures(&first, &default, rows.first())?;
-        let is_basic = columns.iter().copied().eq(basic_columns(first.topic()));
+        let weighed = TradeOff::of(&first, &modelled)
+            .overridden(self.contained.as_deref(), self.wrongful.as_deref());
+        let is_basic = first.effects.is_none() && weighed.check(&row_columns(&first)).is_ok();
         manifest.trade_off = (!is_basic).then(|| weighed.clone());
-        if rows.is_empty() {
-            begin_rows(&self.out, &columns, &keys)?.flush()?;
-        }
-        if rows.is_empty() || manifest.trade_off.is_some() {
-            manifest.write(&self.out)?;
-        }
-        let total = grid.len() * reps as usize;
-        let path = self.out.join(ROWS);
-        let mut file = OpenOptions::new()
-            .append(true)
-            .open(&path)
-            .with_context(|| format!("cannot open {}", path.display()))?;
-        let bar = progress(total as u64, rows.len() as u64, "runs");
+        let mut files = SweepFiles::open(&self.out, &manifest, &first, &keys)?;
+        let (total, done) = (grid.len() * reps as usize, files.done());
+        let bar = progress(total as u64, done as u64, "runs");
         let runs = Runs { seed, reps, jobs: self.args.jobs(), logged: Logged::None };
-        let done = rows.len();
-        run_sweep(&grid, &columns, &runs, done, read, |row| {
-            let mut line = Vec::new();
-            write_rows(std::slice::from_ref(&row), &mut line).map_err(anyhow::Error::from)?;
-            file.write_all(&line).map_err(anyhow::Error::from)?;
-            rows.push(row);
+        let columns: Vec<_> = all_columns(first.topic()).collect();
+        run_sweep(&grid, &columns, &runs, done, read, |rows| {
+            files.add(rows)?;
             bar.inc(1);
             Ok::<_, Stopped>(())
         })
         .map_err(|Stopped(error)| error)?;
         bar.finish_and_clear();
-        parquet(&self.out, &keys, &rows)?;
-        let points = points(&rows);
-        self.report(output, &points, &weighed)?;
-        if screen::is_for_people() || (first.effects.is_some() && !output.is_json()) {
-            self.notes(&points, &weighed).iter().try_for_each(|note| output.line(note))?;
+        parquet(&self.out, &keys, &files.main.rows)?;
+        let mut report = SweepReport::of(&files, &weighed);
+        if self.frontier {
+            report.mark_frontier();
+        }
+        if output.is_json() {
+            report.points.iter().try_for_each(|point| output.json(point))?;
+        } else {
+            let compares = screen::is_for_people() || first.effects.is_some();
+            let lines = if compares { report.compared() } else { report.plain() };
+            lines.iter().try_for_each(|line| output.line(line))?;
         }
         Ok(Exit::Done)
     }
@@ -164,95 +140,6 @@ impl Sweep {
         }
         Ok(())
     }
-
-    /// The figures to weigh, and the columns to write. A resumed sweep keeps those of its `earlier` rows.
-    fn figures(
-        &self,
-        scenario: &Scenario,
-        default: &TradeOff,
-        earlier: Option<&Row>,
-    ) -> Result<(TradeOff, Vec<&'static Column>), Failure> {
-        let chosen =
-            |it: &TradeOff| it.overridden(self.contained.as_deref(), self.wrongful.as_deref());
-        let weighed = chosen(default);
-        let Some(Row { columns, .. }) = earlier else {
-            let mut columns = row_columns(scenario);
-            if weighed.check(&columns).is_err() {
-                columns = all_columns(scenario.topic()).collect();
-            }
-            return Ok((weighed, columns));
-        };
-        if weighed.check(columns).is_ok() {
-            return Ok((weighed, columns.clone()));
-        }
-        let lacking = format!(
-            "{} has only the basic columns; to weigh {} against {}, use a new --out",
-            self.out.display(),
-            weighed.contained,
-            weighed.wrongful
-        );
-        let basic = chosen(&TradeOff::basic(scenario.topic()));
-        if basic.check(columns).is_err() {
-            return Err(Failure::usage(lacking));
-        }
-        say(&format!("interlock: {lacking}"));
-        Ok((basic, columns.clone()))
-    }
-
-    fn notes(&self, points: &[Point], TradeOff { contained, wrongful }: &TradeOff) -> Vec<String> {
-        let mut lines = Vec::new();
-        lines.extend(notes::uncertainty(points, contained));
-        lines.extend(notes::uncertainty(points, wrongful));
-        if self.frontier {
-            lines.extend(notes::other_costs(points, &best(points, contained, wrongful)));
-        }
-        lines
-    }
-
-    fn report(
-        &self,
-        output: &mut Output,
-        points: &[Point],
-        TradeOff { contained, wrongful }: &TradeOff,
-    ) -> anyhow::Result<()> {
-        let best = best(points, contained, wrongful);
-        let mean = |point: &Point, name: &str| Some(point.summary(name)?.mean.value);
-        let mut table = Table::new(&["point", "runs", "contained", "wrongful", "best"]).right(&[
-            "runs",
-            "contained",
-            "wrongful",
-        ]);
-        for (index, point) in points.iter().enumerate() {
-            let report = PointReport {
-                set: point.settings.iter().map(ToString::to_string).collect(),
-                runs: point.runs,
-                contained: mean(point, contained),
-                wrongful: mean(point, wrongful),
-                best: self.frontier.then(|| best.contains(&index)),
-                contained_column: contained,
-                wrongful_column: wrongful,
-            };
-            if output.is_json() {
-                output.json(&report)?;
-                continue;
-            }
-            let cell = |value: Option<f64>| value.map_or("-".to_owned(), number);
-            let mark = if report.best == Some(true) { "best" } else { "" };
-            table.row([
-                report.set.join(" "),
-                report.runs.to_string(),
-                cell(report.contained),
-                cell(report.wrongful),
-                mark.to_owned(),
-            ]);
-        }
-        if !output.is_json() {
-            output.line(&table)?;
-            output
-                .line(format!("(contained: {contained}, wrongful: {wrongful}; means over runs)"))?;
-        }
-        Ok(())
-    }
 }
 
 impl From<SweepError> for Stopped {
@@ -262,26 +149,4 @@ impl From<SweepError> for Stopped {
             SweepError::Run { .. } => Self(Failure::bad_input(error.to_string()).into()),
         }
     }
-}
-
-/// The rows of an interrupted sweep with the same inputs, if the directory has one.
-fn earlier_rows(out: &Path, make: &Make) -> anyhow::Result<Vec<Row>> {
-    let Some(earlier) = Manifest::read(out)? else {
-        check_unused(out)?;
-        return Ok(Vec::new());
-    };
-    if earlier.make != *make {
-        return Err(Failure::bad_input(format!(
-            "{}: expected results of the same scenario, settings, seed and runs, to go on with; \
-             for another policy or other inputs, use a new --out",
-            out.display()
-        ))
-        .into());
-    }
-    let path = out.join(ROWS);
-    let text = fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
-    // A row that was being written when the sweep was stopped is written again.
-    let Some(end) = text.iter().rposition(|byte| *byte == b'\n') else { return Ok(Vec::new()) };
-    OpenOptions::new().write(true).open(&path)?.set_len(end as u64 + 1)?;
-    read_rows(&text[..=end]).with_context(|| format!("{}: cannot go on", path.display()))
 }

@@ -6,14 +6,14 @@ use std::io::BufReader;
 use std::path::Path;
 
 use anyhow::Context as _;
-use interlock_sim::cascade::output::read_rows;
+use interlock_sim::cascade::output::{Row, read_rows};
 use interlock_sim::cascade::{Point, Topic, points};
 use interlock_sim::plot::{PlotError, frontier, lags, locks_over_time, money_lent, phase};
 use serde::Serialize;
 
 use super::Plot;
 use crate::commands::simulation::sim::columns::{TradeOff, require};
-use crate::commands::simulation::sim::directory::{DAILY, LAGS, LENT, ROWS};
+use crate::commands::simulation::sim::directory::{DAILY, LAGS, LENT, ROWS, SHARING};
 use crate::commands::simulation::sim::manifest::Manifest;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
@@ -36,17 +36,7 @@ impl fmt::Display for Drawn {
 impl Plot {
     pub(in super::super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut drawn = Drawn::default();
-        let rows = self.directory.join(ROWS);
-        let file = File::open(&rows).map_err(|error| {
-            let hint = "a comparison of policies has its results in subdirectories, so name one";
-            let has_parts = |entry: DirEntry| entry.path().join(ROWS).exists();
-            let is_comparison =
-                self.directory.read_dir().is_ok_and(|it| it.flatten().any(has_parts));
-            let why = if is_comparison { hint.to_owned() } else { error.to_string() };
-            Failure::bad_input(format!("cannot read {}: {why}", rows.display()))
-        })?;
-        let rows = read_rows(BufReader::new(file))
-            .map_err(|error| Failure::bad_input(format!("{}: {error}", rows.display())))?;
+        let rows = self.rows(ROWS)?;
         let points = points(&rows);
         for (data, picture, draw) in [
             (
@@ -70,26 +60,47 @@ impl Plot {
             self.picture("money-lent.svg", money_lent(&text, &points), &mut drawn)?;
         }
         if points.len() > 1 {
-            self.sweep(rows[0].topic, &points, &mut drawn)?;
+            self.sweep(rows[0].topic, points, &mut drawn)?;
         }
         output.result(&drawn)?;
         Ok(Exit::Done)
     }
 
-    fn sweep(&self, topic: Topic, points: &[Point], drawn: &mut Drawn) -> anyhow::Result<()> {
-        let columns = &points[0].columns;
+    fn rows(&self, name: &str) -> Result<Vec<Row>, Failure> {
+        let rows = self.directory.join(name);
+        let file = File::open(&rows).map_err(|error| {
+            let hint = "a comparison of policies has its results in subdirectories, so name one";
+            let has_parts = |entry: DirEntry| entry.path().join(ROWS).exists();
+            let is_comparison =
+                self.directory.read_dir().is_ok_and(|it| it.flatten().any(has_parts));
+            let why = if is_comparison { hint.to_owned() } else { error.to_string() };
+            Failure::bad_input(format!("cannot read {}: {why}", rows.display()))
+        })?;
+        read_rows(BufReader::new(file))
+            .map_err(|error| Failure::bad_input(format!("{}: {error}", rows.display())))
+    }
+
+    fn sweep(&self, topic: Topic, mut grid: Vec<Point>, drawn: &mut Drawn) -> anyhow::Result<()> {
         let column = self.column.as_deref().unwrap_or(match topic {
             Topic::Locks => "wrongful_share_mean",
             Topic::Loans => "honest_asked",
         });
-        require(columns, column)?;
-        self.picture("phase.svg", phase(points, column), drawn)?;
         let default = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
         let weighed = default
             .unwrap_or_else(|| TradeOff::basic(topic))
             .overridden(self.contained.as_deref(), self.wrongful.as_deref());
-        weighed.check(columns)?;
-        let svg = frontier(points, &weighed.contained, &weighed.wrongful);
+        let check = |grid: &[Point]| {
+            grid.iter().try_for_each(|it| {
+                require(&it.columns, column)?;
+                weighed.check(&it.columns)
+            })
+        };
+        if check(&grid).is_err() && self.directory.join(SHARING).exists() {
+            grid = points(&self.rows(SHARING)?);
+        }
+        check(&grid)?;
+        self.picture("phase.svg", phase(&grid, column), drawn)?;
+        let svg = frontier(&grid, &weighed.contained, &weighed.wrongful);
         self.picture("frontier.svg", svg, drawn)
     }
 

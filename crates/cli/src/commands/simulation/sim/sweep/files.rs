@@ -1,0 +1,126 @@
+//! The CSV files of a sweep. Each has one row per run, and is resumed where it ends.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::Read as _;
+use std::path::Path;
+
+use anyhow::Context as _;
+use interlock_sim::cascade::output::{Row, read_rows, write_header, write_rows};
+use interlock_sim::cascade::{Column, Scenario, SweepRows, all_columns, row_columns};
+
+use super::super::directory::{ROWS, SHARING, check_unused};
+use super::super::manifest::Manifest;
+use crate::exit::Failure;
+
+/// The files that have every figure, in the order of the fields of [`SweepRows`].
+const COMPARED: [&str; 4] =
+    [SHARING, "rows-sharing-events.csv", "rows-alone.csv", "rows-alone-events.csv"];
+
+/// The open files of a sweep's directory.
+pub(super) struct SweepFiles {
+    /// The leading columns of `sharing`, as `sim run` writes them.
+    pub main: RowFile,
+    pub sharing: RowFile,
+    pub sharing_events: RowFile,
+    pub alone: RowFile,
+    pub alone_events: RowFile,
+}
+
+/// A file that is open for appending, and the rows in it.
+pub(super) struct RowFile {
+    file: File,
+    column_count: usize,
+    pub rows: Vec<Row>,
+}
+
+impl SweepFiles {
+    /// Starts a sweep, or resumes one with the same inputs. `keys` are those of the settings.
+    pub(super) fn open(
+        out: &Path,
+        manifest: &Manifest,
+        scenario: &Scenario,
+        keys: &[&str],
+    ) -> anyhow::Result<Self> {
+        prepare(out, manifest)?;
+        let open = |name: &str, columns: &[&Column]| {
+            let path = out.join(name);
+            RowFile::open(&path, columns, keys)
+                .with_context(|| format!("{}: cannot go on", path.display()))
+        };
+        let all: Vec<_> = all_columns(scenario.topic()).collect();
+        let [sharing, sharing_events, alone, alone_events] = COMPARED.map(|name| open(name, &all));
+        Ok(Self {
+            main: open(ROWS, &row_columns(scenario))?,
+            sharing: sharing?,
+            sharing_events: sharing_events?,
+            alone: alone?,
+            alone_events: alone_events?,
+        })
+    }
+
+    /// How many runs are in every file.
+    pub(super) fn done(&self) -> usize {
+        let others = [&self.sharing, &self.sharing_events, &self.alone, &self.alone_events];
+        others.iter().map(|it| it.rows.len()).fold(self.main.rows.len(), usize::min)
+    }
+
+    /// Appends the next run to the files that lack it.
+    pub(super) fn add(&mut self, rows: SweepRows) -> anyhow::Result<()> {
+        let index = self.done();
+        self.main.add(index, rows.sharing.clone())?;
+        self.sharing.add(index, rows.sharing)?;
+        self.sharing_events.add(index, rows.sharing_events)?;
+        self.alone.add(index, rows.alone)?;
+        self.alone_events.add(index, rows.alone_events)
+    }
+}
+
+impl RowFile {
+    fn open(path: &Path, columns: &[&Column], keys: &[&str]) -> anyhow::Result<Self> {
+        let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
+        let mut text = Vec::new();
+        file.read_to_end(&mut text)?;
+        // A row that was being written when the sweep was stopped is written again.
+        let end = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |last| last + 1);
+        file.set_len(end as u64)?;
+        let rows = if end == 0 {
+            write_header(columns, keys, &mut file)?;
+            Vec::new()
+        } else {
+            read_rows(&text[..end])?
+        };
+        Ok(Self { file, column_count: columns.len(), rows })
+    }
+
+    fn add(&mut self, index: usize, mut row: Row) -> anyhow::Result<()> {
+        if index == self.rows.len() {
+            row.columns.truncate(self.column_count);
+            row.values.truncate(self.column_count);
+            write_rows(std::slice::from_ref(&row), &mut self.file)?;
+            self.rows.push(row);
+        }
+        Ok(())
+    }
+}
+
+/// Writes the manifest, unless the directory has the results of other inputs.
+fn prepare(out: &Path, manifest: &Manifest) -> anyhow::Result<()> {
+    let Some(earlier) = Manifest::read(out)? else {
+        check_unused(out)?;
+        fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
+        // A script may reuse the directory after deleting only the manifest and the main file.
+        for path in COMPARED.map(|name| out.join(name)) {
+            File::create(&path).with_context(|| format!("cannot create {}", path.display()))?;
+        }
+        return manifest.write(out);
+    };
+    if earlier.make != manifest.make {
+        return Err(Failure::bad_input(format!(
+            "{}: expected results of the same scenario, settings, seed and runs, to go on with; \
+             for another policy or other inputs, use a new --out",
+            out.display()
+        ))
+        .into());
+    }
+    if earlier.trade_off == manifest.trade_off { Ok(()) } else { manifest.write(out) }
+}

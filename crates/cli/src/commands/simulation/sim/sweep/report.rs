@@ -1,0 +1,155 @@
+//! The result of a sweep: each point's benefit and cost, with sharing and acting alone.
+
+use std::collections::BTreeMap;
+
+use interlock_report::gain::FEW_EVENTS;
+use interlock_sim::cascade::{Point, best, points};
+use serde::Serialize;
+
+use super::super::columns::TradeOff;
+use super::super::summary::{MeanReport, number};
+use super::files::SweepFiles;
+use crate::table::Table;
+
+/// The kinds of harm that are checked beside the cost that a sweep weighs.
+const COSTS: [&str; 5] = [
+    "honest_refused",
+    "wrongful_days_elsewhere",
+    "wrongful_measures",
+    "induced_defaults",
+    "good_troubled",
+];
+
+/// What a finished sweep prints.
+pub(super) struct SweepReport<'a> {
+    pub points: Vec<PointReport<'a>>,
+    sharing: Vec<Point>,
+    weighed: &'a TradeOff,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct PointReport<'a> {
+    set: Vec<String>,
+    runs: usize,
+    contained: Option<f64>,
+    wrongful: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    best: Option<bool>,
+    contained_column: &'a str,
+    wrongful_column: &'a str,
+    /// The two figures, by name.
+    gain: BTreeMap<&'a str, FigureReport>,
+}
+
+/// A mean is `None` if no run has a value.
+#[derive(Debug, Serialize)]
+struct FigureReport {
+    alone: Option<MeanReport>,
+    sharing: Option<MeanReport>,
+}
+
+impl<'a> SweepReport<'a> {
+    pub(super) fn of(files: &SweepFiles, weighed: &'a TradeOff) -> Self {
+        let [sharing, sharing_events, alone, alone_events] =
+            [&files.sharing, &files.sharing_events, &files.alone, &files.alone_events]
+                .map(|file| points(&file.rows));
+        let (contained, wrongful) = (weighed.contained.as_str(), weighed.wrongful.as_str());
+        let report = |(index, point): (usize, &Point)| {
+            let figure = |name: &str| FigureReport {
+                alone: estimate(alone.get(index), alone_events.get(index), name),
+                sharing: estimate(Some(point), sharing_events.get(index), name),
+            };
+            PointReport {
+                set: point.settings.iter().map(ToString::to_string).collect(),
+                runs: point.runs,
+                contained: mean(point, contained),
+                wrongful: mean(point, wrongful),
+                best: None,
+                contained_column: contained,
+                wrongful_column: wrongful,
+                gain: [contained, wrongful].map(|name| (name, figure(name))).into(),
+            }
+        };
+        Self { points: sharing.iter().enumerate().map(report).collect(), sharing, weighed }
+    }
+
+    /// Marks the Pareto-optimal points.
+    pub(super) fn mark_frontier(&mut self) {
+        let best = best(&self.sharing, &self.weighed.contained, &self.weighed.wrongful);
+        for (index, point) in self.points.iter_mut().enumerate() {
+            point.best = Some(best.contains(&index));
+        }
+    }
+
+    /// Only the means with sharing. Scripts rely on this layout.
+    pub(super) fn plain(&self) -> Vec<String> {
+        self.table(&["contained", "wrongful"], |point| {
+            [point.contained, point.wrongful].map(|it| it.map(number)).into()
+        })
+    }
+
+    /// Each figure beside acting alone, with intervals and notes.
+    pub(super) fn compared(&self) -> Vec<String> {
+        let mut lines = self.table(&["contained", "alone", "wrongful", "alone"], |point| {
+            let figures = [point.contained_column, point.wrongful_column].map(|it| &point.gain[it]);
+            let means = figures.into_iter().flat_map(|it| [&it.sharing, &it.alone]);
+            means.map(|it| it.as_ref().map(cell)).collect()
+        });
+        lines.extend([
+            "alone: the figure to its left if lenders do not share".to_owned(),
+            format!("±: 95% interval, given two or more runs; †: fewer than {FEW_EVENTS} events"),
+        ]);
+        lines.extend(self.other_costs());
+        lines
+    }
+
+    /// A table with these columns of figures, and its caption.
+    fn table(
+        &self,
+        figures: &[&str],
+        cells: impl Fn(&PointReport<'_>) -> Vec<Option<String>>,
+    ) -> Vec<String> {
+        let titles = [&["point", "runs"][..], figures, &["best"][..]].concat();
+        let mut table = Table::new(&titles).right(&["runs"]).right(figures);
+        for point in &self.points {
+            let mut row = vec![point.set.join(" "), point.runs.to_string()];
+            row.extend(cells(point).into_iter().map(|it| it.unwrap_or_else(|| "-".to_owned())));
+            row.push(if point.best == Some(true) { "best" } else { "" }.to_owned());
+            table.row(row);
+        }
+        let TradeOff { contained, wrongful } = self.weighed;
+        let caption = format!("(contained: {contained}, wrongful: {wrongful}; means over runs)");
+        vec![table.to_string(), caption]
+    }
+
+    /// Says if a point that is ruled out does less of another kind of harm than all the best ones.
+    fn other_costs(&self) -> Option<String> {
+        let cost = COSTS.into_iter().find(|cost| {
+            let least = |is_best: bool| {
+                let all = self.points.iter().zip(&self.sharing);
+                let chosen = all.filter(|(report, _)| report.best == Some(is_best));
+                chosen.filter_map(|(_, point)| mean(point, cost)).reduce(f64::min)
+            };
+            least(false).zip(least(true)).is_some_and(|(ruled_out, kept)| ruled_out < kept)
+        })?;
+        Some(format!("A point that is ruled out does less harm by --wrongful {cost}."))
+    }
+}
+
+fn mean(point: &Point, name: &str) -> Option<f64> {
+    Some(point.summary(name)?.mean.value)
+}
+
+#[expect(clippy::cast_precision_loss, reason = "there are at most a million runs")]
+fn estimate(values: Option<&Point>, events: Option<&Point>, name: &str) -> Option<MeanReport> {
+    let (values, events) = (values?.summary(name)?, events?.summary(name)?);
+    let (low, high) = (values.runs > 1).then_some((values.mean.low, values.mean.high)).unzip();
+    let few_events = (events.mean.value * events.runs as f64).round() < FEW_EVENTS as f64;
+    Some(MeanReport { value: values.mean.value, low, high, few_events })
+}
+
+fn cell(mean: &MeanReport) -> String {
+    let margin = mean.high.map(|high| high - mean.value).filter(|it| *it > 0.0);
+    let margin = margin.map_or_else(String::new, |it| format!(" ±{}", number(it)));
+    format!("{}{margin}{}", number(mean.value), if mean.few_events { " †" } else { "" })
+}

@@ -76,8 +76,9 @@ fn introduction(outcome: &Outcome) -> Message {
         Message::list(outcome.settings.iter().map(Message::verbatim), msg!(separator_comma));
     let changed = changed.map(|settings| msg!(sim_changed, settings));
     let overlaid = (!scenario.platforms.overlays.is_empty()).then(|| msg!(sim_overlaid));
-    let attempts =
-        outcome.mean("bad_attempts").map(|it| msg!(sim_attempts, attempts = number(it.value)));
+    let attempts = outcome
+        .mean("bad_attempts")
+        .map(|_| msg!(sim_attempts, attempts = marked_number(outcome, "bad_attempts")));
     let averaged = (outcome.runs > 1).then(|| msg!(sim_averaged));
     let parts = [Some(setting), Some(events), changed, overlaid, attempts, averaged];
     joined(parts.into_iter().flatten(), msg!(sim_between_sentences))

@@ -138,6 +138,7 @@ fn the_report_marks_few_events_and_lists_exact_assumptions() {
     let expected = [
         "This is a single run",
         "Lenders flag 10 people †, 0 † of them",
+        "would end in a loss: 10 †",
         "100.0% † by sharing",
         "Loss prevented, with one assumption changed",
         "stops 100% of the bad draws",

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::ops::AddAssign;
 
+use interlock_report::gain::grouped;
 use interlock_tables::whole_number;
 use serde::{Serialize, Serializer};
 
@@ -30,9 +31,7 @@ impl Money {
 
     /// The amount without its fraction, with commas between thousands.
     pub fn grouped(self) -> String {
-        let digits = ((self.0 + 50) / 100).to_string();
-        let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
-        groups.collect::<Vec<_>>().join(",")
+        grouped((self.0 + 50) / 100)
     }
 }
 

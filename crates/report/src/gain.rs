@@ -246,7 +246,8 @@ pub fn marked(value: Message, events: u64) -> Message {
 }
 
 /// A number with commas between its thousands.
-pub fn grouped(count: u64) -> String {
+pub fn grouped(count: impl Into<u128>) -> String {
+    let count: u128 = count.into();
     match count / 1_000 {
         0 => count.to_string(),
         thousands => format!("{},{:03}", grouped(thousands), count % 1_000),

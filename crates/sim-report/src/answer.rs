@@ -62,7 +62,7 @@ fn introduction(outcome: &Outcome) -> Message {
         name = scenario.name,
         lenders = msg!(lenders, count = scenario.platforms.count),
         count = scenario.borrowers.count,
-        borrowers = grouped(scenario.borrowers.count.into()),
+        borrowers = grouped(scenario.borrowers.count),
         horizon = span(scenario.horizon),
     );
     let events = match scenario.topic() {

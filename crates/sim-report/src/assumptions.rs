@@ -33,7 +33,7 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     });
     all.extend(causes(scenario).map(|it| cause(it, scenario)));
     all.extend(scenario.applicants.iter().map(|group| {
-        let people = msg!(sim_people, count = group.count, number = grouped(group.count.into()));
+        let people = msg!(sim_people, count = group.count, number = grouped(group.count));
         let name = msg!(sim_assumed_group, name = group.name, people);
         let onset = msg!(sim_assumed_onset, after = spread(group.onset));
         sentences([name, onset, applications(group)].map(Some))

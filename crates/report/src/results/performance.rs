@@ -94,8 +94,7 @@ impl Balance {
 
     /// The nearest whole amount, for a reader.
     pub(super) fn rounded(self) -> String {
-        let whole = (self.0 + UNIT / 2) / UNIT;
-        u64::try_from(whole).map_or_else(|_| whole.to_string(), grouped)
+        grouped((self.0 + UNIT / 2) / UNIT)
     }
 }
 

@@ -4,11 +4,11 @@ use interlock_i18n::{Message, msg};
 use interlock_report::duration;
 use interlock_report::gain::{grouped, marked};
 
-use crate::Mean;
+use crate::FigureMean;
 
 const SECONDS_PER_HOUR: f64 = 3_600.0;
 
-impl Mean {
+impl FigureMean {
     /// The value, with the half-width of its confidence interval.
     pub(crate) fn cell(self) -> Message {
         let text = |value: f64| match self.column.unit {

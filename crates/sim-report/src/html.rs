@@ -9,7 +9,7 @@ use interlock_sim::cascade::RunError;
 
 use crate::cascade::Cascade;
 use crate::figure::whole;
-use crate::samples::Samples;
+use crate::samples::FigureSamples;
 use crate::{Outcome, all_assumptions, answer, policies};
 
 const COLOURS: [&str; 8] =
@@ -124,7 +124,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
     /// More runs would only fill the same area.
     const MAX_POINTS: usize = 200;
     let benefit = Figure::LossPrevented;
-    let runs = |samples: &Samples| -> Vec<(f64, f64)> {
+    let runs = |samples: &FigureSamples| -> Vec<(f64, f64)> {
         samples
             .values(cost.name())
             .zip(samples.values(benefit.name()))
@@ -137,7 +137,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
     let unit = 2 * 10_u64.pow((highest / 2).max(1).ilog10());
     let end = highest.max(1).next_multiple_of(unit);
     let point = |(cost, prevented): (f64, f64)| (cost / end as f64, prevented / 100.0);
-    let one = |label: Message, colour: &'static str, samples: &Samples| {
+    let one = |label: Message, colour: &'static str, samples: &FigureSamples| {
         let means = samples.mean(cost.name()).zip(samples.mean(benefit.name()));
         Series {
             label: label.text(language),

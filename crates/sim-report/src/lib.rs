@@ -16,5 +16,5 @@ mod tables;
 pub use answer::answer;
 pub use assumptions::all_assumptions;
 pub use html::{Inputs, html};
-pub use outcome::{Analysis, Outcome};
-pub use samples::{COMPARED, Mean, PairedRuns};
+pub use outcome::{Outcome, SimulationScope};
+pub use samples::{COMPARED, FigureMean, PairedRuns};

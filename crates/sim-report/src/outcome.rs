@@ -4,7 +4,7 @@ use interlock_i18n::Message;
 use interlock_sim::cascade::scenario::{Assumption, Setting};
 use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, all_columns};
 
-use crate::samples::{Mean, PairedRuns, Samples};
+use crate::samples::{FigureMean, FigureSamples, PairedRuns};
 
 /// The values that a sensitivity analysis tries, one at a time.
 const VARIED: [Assumption; 8] = [
@@ -20,7 +20,7 @@ const VARIED: [Assumption; 8] = [
 
 /// What is simulated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Analysis {
+pub enum SimulationScope {
     /// Only the scenario as it is written.
     SharingOnly,
     /// Also lenders that act alone.
@@ -46,7 +46,7 @@ pub struct Outcome {
     pub(crate) examples: [Option<Example>; 2],
 }
 
-impl Analysis {
+impl SimulationScope {
     /// How often the scenario is run with each seed.
     pub fn runs_per_seed(self, scenario: &Scenario) -> u64 {
         match self {
@@ -76,22 +76,22 @@ impl Outcome {
         self.runs += 1;
     }
 
-    /// Makes the further runs of an analysis. `runs` describes those that were added.
+    /// Makes the further runs that the scope needs. `runs` describes those that were added.
     ///
     /// # Errors
     /// [`RunError`], if one of them fails.
     pub fn analyse(
         &mut self,
-        analysis: Analysis,
+        scope: SimulationScope,
         runs: Runs,
         after_run: &dyn Fn(),
     ) -> Result<(), RunError> {
         let runs = Runs { logged: Logged::None, ..runs };
-        let simulate = |scenario: &Scenario| Samples::simulate(scenario, &runs, after_run);
-        if analysis != Analysis::SharingOnly {
+        let simulate = |scenario: &Scenario| FigureSamples::simulate(scenario, &runs, after_run);
+        if scope != SimulationScope::SharingOnly {
             self.stated.alone = simulate(&self.scenario.alone())?;
         }
-        if analysis == Analysis::Sensitivity {
+        if scope == SimulationScope::Sensitivity {
             for assumption in VARIED {
                 let paired = self.scenario.assuming(assumption).map(|it| {
                     Ok::<_, RunError>(PairedRuns {
@@ -106,7 +106,7 @@ impl Outcome {
     }
 
     /// A column's mean with sharing, or `None` if it is not modelled or no run has it.
-    pub fn mean(&self, column: &str) -> Option<Mean> {
+    pub fn mean(&self, column: &str) -> Option<FigureMean> {
         self.stated.sharing.mean(column)
     }
 

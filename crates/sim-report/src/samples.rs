@@ -23,7 +23,7 @@ pub(crate) const LOCKED_ELSEWHERE: &str = "persons_locked_elsewhere";
 
 /// A figure's mean over the runs that have it.
 #[derive(Debug, Clone, Copy)]
-pub struct Mean {
+pub struct FigureMean {
     pub(crate) column: &'static Column,
     /// The mean.
     pub value: f64,
@@ -36,16 +36,16 @@ pub struct Mean {
 /// Runs with the same seeds, in which lenders act alone and share.
 #[derive(Debug, Default)]
 pub struct PairedRuns {
-    pub(crate) alone: Samples,
-    pub(crate) sharing: Samples,
+    pub(crate) alone: FigureSamples,
+    pub(crate) sharing: FigureSamples,
 }
 
 /// The series of each column, by name.
 #[derive(Debug, Default)]
-pub(crate) struct Samples(BTreeMap<&'static str, Series>);
+pub(crate) struct FigureSamples(BTreeMap<&'static str, RunValues>);
 
 #[derive(Debug, Default)]
-struct Series {
+struct RunValues {
     values: Vec<Option<f64>>,
     events: u64,
 }
@@ -53,7 +53,7 @@ struct Series {
 impl PairedRuns {
     /// A figure alone, with sharing, and as their difference run by run. It is `None` if the figure is
     /// not modelled or no run has it.
-    pub fn compare(&self, name: &str) -> Option<[Mean; 3]> {
+    pub fn compare(&self, name: &str) -> Option<[FigureMean; 3]> {
         let (alone, sharing) = (self.alone.mean(name)?, self.sharing.mean(name)?);
         let pairs = self.alone.values(name).zip(self.sharing.values(name));
         let differences = pairs.map(|(alone, sharing)| Some(sharing? - alone?));
@@ -63,11 +63,11 @@ impl PairedRuns {
         } else {
             sharing.events.abs_diff(alone.events)
         };
-        Some([alone, sharing, Mean::of(name, differences, events)?])
+        Some([alone, sharing, FigureMean::of(name, differences, events)?])
     }
 }
 
-impl Samples {
+impl FigureSamples {
     /// Runs a scenario, and keeps the figures that are shown for acting alone.
     pub(crate) fn simulate(
         scenario: &Scenario,
@@ -107,20 +107,20 @@ impl Samples {
         self.series(name).into_iter().flat_map(|it| &it.values).copied()
     }
 
-    pub(crate) fn mean(&self, name: &str) -> Option<Mean> {
-        Mean::of(name, self.values(name), self.series(name)?.events)
+    pub(crate) fn mean(&self, name: &str) -> Option<FigureMean> {
+        FigureMean::of(name, self.values(name), self.series(name)?.events)
     }
 
     pub(crate) fn is_modelled(&self, name: &str) -> bool {
         self.series(name).is_some()
     }
 
-    fn series(&self, name: &str) -> Option<&Series> {
+    fn series(&self, name: &str) -> Option<&RunValues> {
         self.0.get(named(name).name)
     }
 }
 
-impl Mean {
+impl FigureMean {
     fn of(name: &str, values: impl Iterator<Item = Option<f64>>, events: u64) -> Option<Self> {
         let Summary { runs, mean, .. } = Summary::of(&values.flatten().collect::<Vec<_>>())?;
         let interval = (runs > 1).then_some((mean.low, mean.high));

@@ -8,8 +8,8 @@ use interlock_sim::cascade::scenario::Assumption;
 
 use crate::answer::joined;
 use crate::assumptions::percent;
-use crate::samples::{AMOUNT_PREVENTED, INDUCED_AMOUNT, LOCKED_ELSEWHERE, Samples};
-use crate::{COMPARED, Mean, Outcome, PairedRuns};
+use crate::samples::{AMOUNT_PREVENTED, FigureSamples, INDUCED_AMOUNT, LOCKED_ELSEWHERE};
+use crate::{COMPARED, FigureMean, Outcome, PairedRuns};
 
 pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
     let rows = |outcome: &Outcome| {
@@ -123,7 +123,7 @@ fn row(label: Message, outcomes: &[Outcome], columns: &[&str]) -> Row {
         let samples = &outcome.stated.sharing;
         let parts = columns
             .iter()
-            .map(|it| samples.mean(it).map_or_else(|| absent(samples, it), Mean::cell));
+            .map(|it| samples.mean(it).map_or_else(|| absent(samples, it), FigureMean::cell));
         joined(parts, Message::verbatim(" / "))
     };
     (label, outcomes.iter().map(cell).collect())
@@ -147,7 +147,7 @@ fn cells(runs: &PairedRuns, column: &str) -> Vec<Message> {
 }
 
 /// Why a column has no mean.
-fn absent(samples: &Samples, column: &str) -> Message {
+fn absent(samples: &FigureSamples, column: &str) -> Message {
     if samples.is_modelled(column) { msg!(sim_no_case) } else { msg!(sim_not_modelled) }
 }
 

@@ -18,7 +18,7 @@ use super::world::World;
 /// The gains and costs of a run. A *warning* is `REVIEW` or a more severe measure, and amounts are in
 /// the smallest unit of a currency.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Gain {
+pub struct GainTally {
     /// What draws, and applicants who never repay, would take if there were no measures.
     pub at_risk: u64,
     /// What they took.
@@ -44,7 +44,7 @@ pub struct Gain {
     pub induced_amount: u64,
 }
 
-impl Gain {
+impl GainTally {
     /// The figures of one borrower.
     pub(super) fn of(world: &World<'_>, plan: &Plan, stories: &Stories, loans: &LoanTally) -> Self {
         let mut gain =

@@ -39,7 +39,7 @@ pub use draw::seed_of_run;
 pub use enforcement::Change;
 pub use events::{Log, MAX_LOGGED_LINES};
 pub use feedback::{MAX_RECEIPTS_PER_PLATFORM, NoConvergence};
-pub use gain::Gain;
+pub use gain::GainTally;
 pub use harm::{Example, Harm};
 pub use loan_tally::LoanTally;
 pub use plan::{Act, Draw, FlagTruth, Plan, Rightness, Truth, tag};

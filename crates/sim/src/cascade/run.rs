@@ -9,7 +9,7 @@ use super::applications::Applicant;
 use super::draw::seed_of_run;
 use super::events::Log;
 use super::feedback::NoConvergence;
-use super::gain::Gain;
+use super::gain::GainTally;
 use super::harm::Harm;
 use super::held::{HeldStatements, seen};
 use super::lending::Course;
@@ -125,7 +125,7 @@ fn run(
                 }
                 let loans = LoanTally::of(&applicant, &alone, &together);
                 tally.harm.add(Harm::of_applicant(borrower, &loans, &together));
-                tally.gain.add(Gain::of_applicant(&world, applicant, together, &loans));
+                tally.gain.add(GainTally::of_applicant(&world, applicant, together, &loans));
                 tally.loans.add(loans);
                 continue;
             }

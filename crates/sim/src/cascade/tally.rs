@@ -3,7 +3,7 @@
 use interlock_record::{Measure, Span, Statement, Time};
 
 use super::enforcement::Change;
-use super::gain::{Gain, paid, refused_by_issuers};
+use super::gain::{GainTally, paid, refused_by_issuers};
 use super::harm::Harm;
 use super::loan_tally::LoanTally;
 use super::plan::{Plan, Rightness};
@@ -55,7 +55,7 @@ macro_rules! tally {
             /// Who was affected at other platforms, and how.
             pub harm: Harm,
             /// The losses that measures prevented, and what they cost good borrowers.
-            pub gain: Gain,
+            pub gain: GainTally,
         }
 
         impl Tally {
@@ -146,7 +146,7 @@ impl Tally {
     /// What one borrower came to.
     pub(super) fn of(world: &World<'_>, plan: &Plan, stories: &Stories, loans: LoanTally) -> Self {
         let scenario = world.scenario;
-        let gain = Gain::of(world, plan, stories, &loans);
+        let gain = GainTally::of(world, plan, stories, &loans);
         let mut tally = Self { loans, gain, ..Self::default() };
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
         tally.statements(plan);

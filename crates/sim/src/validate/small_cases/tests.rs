@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::cascade::scenario::Assumption;
-use crate::cascade::{Gain, SHIPPED, Shipped};
+use crate::cascade::{GainTally, SHIPPED, Shipped};
 
 const UPHELD: &str = "cause.0.disputed={share_ppm=1000000,after='65d',answered_ppm=1000000,answer='5d',upheld_ppm=1000000}";
 const WITHDRAWN: &str = "cause.0.withdrawn={share_ppm=1000000,after='70d',cause='ERROR'}";
@@ -13,7 +13,7 @@ fn tallies(text: &str, settings: &[&str]) -> [Tally; 2] {
     alone_and_sharing(&read(text, settings).expect("it is valid"))
 }
 
-fn gains(text: &str, settings: &[&str]) -> [Gain; 2] {
+fn gains(text: &str, settings: &[&str]) -> [GainTally; 2] {
     tallies(text, settings).map(|it| it.gain)
 }
 

@@ -12,7 +12,7 @@ use interlock_i18n::{Language, msg};
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{Logged, Run, RunError, Runs, Scenario};
-use interlock_sim_report::{Analysis, Inputs, Outcome, all_assumptions, answer, html};
+use interlock_sim_report::{Inputs, Outcome, SimulationScope, all_assumptions, answer, html};
 
 use super::directory::{Directory, check_unused};
 use super::manifest::{Make, Manifest};
@@ -98,9 +98,9 @@ impl SimRun {
         }
         let page = self.html.as_deref().map(PrivateFile::create).transpose()?;
         let scenario = &variants[0].scenario;
-        let (reps, analysis) = (self.args.reps(scenario), self.analysis(scenario));
+        let (reps, scope) = (self.args.reps(scenario), self.scope(scenario));
         let has_effects = scenario.effects.is_some();
-        let per_seed: u64 = variants.iter().map(|it| analysis.runs_per_seed(&it.scenario)).sum();
+        let per_seed: u64 = variants.iter().map(|it| scope.runs_per_seed(&it.scenario)).sum();
         let bar = progress(u64::from(reps) * per_seed, 0, "runs");
         let results = variants.into_iter().map(|variant| self.simulate(variant, &bar));
         let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<anyhow::Result<_>>()?;
@@ -121,7 +121,7 @@ impl SimRun {
             output.line(laid_out(&report, language))?;
             let hints = [
                 (self.policies.is_empty() && !has_effects).then(|| msg!(sim_note_compare)),
-                (analysis != Analysis::Sensitivity).then(|| msg!(sim_note_sensitivity)),
+                (scope != SimulationScope::Sensitivity).then(|| msg!(sim_note_sensitivity)),
                 self.html.is_none().then(|| msg!(sim_note_more)),
             ];
             let hints: Vec<_> = hints.into_iter().flatten().filter(|_| !shows_all).collect();
@@ -135,14 +135,14 @@ impl SimRun {
     }
 
     /// The least that the requested output needs.
-    fn analysis(&self, scenario: &Scenario) -> Analysis {
+    fn scope(&self, scenario: &Scenario) -> SimulationScope {
         let has_effects = scenario.effects.is_some();
         if self.sensitivity || (has_effects && self.html.is_some()) {
-            Analysis::Sensitivity
+            SimulationScope::Sensitivity
         } else if has_effects || self.html.is_some() || screen::is_for_people() {
-            Analysis::Comparison
+            SimulationScope::Comparison
         } else {
-            Analysis::SharingOnly
+            SimulationScope::SharingOnly
         }
     }
 
@@ -216,7 +216,7 @@ impl SimRun {
             manifest.write(path)?;
         }
         outcome
-            .analyse(self.analysis(&scenario), runs, &|| bar.inc(1))
+            .analyse(self.scope(&scenario), runs, &|| bar.inc(1))
             .map_err(|error| Stopped::from(error).0)?;
         let mut report = Report::of(&scenario, &runs, &rows, &outcome);
         report.policy = name;

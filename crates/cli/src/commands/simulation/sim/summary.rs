@@ -7,7 +7,7 @@ use interlock_report::gain::FEW_EVENTS;
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Assumption;
 use interlock_sim::cascade::{Column, Estimate, QUANTILES, Runs, Scenario, Summary, row_columns};
-use interlock_sim_report::{COMPARED, Mean, Outcome, PairedRuns};
+use interlock_sim_report::{COMPARED, FigureMean, Outcome, PairedRuns};
 use serde::Serialize;
 
 use crate::output::printable;
@@ -140,7 +140,7 @@ impl ColumnReport {
 }
 
 fn gain(runs: &PairedRuns) -> GainReport {
-    let comparison = |means: [Mean; 3]| {
+    let comparison = |means: [FigureMean; 3]| {
         let [alone, sharing, difference] = means.map(|mean| {
             let (low, high) = mean.interval.unzip();
             MeanReport { value: mean.value, low, high, few_events: mean.events < FEW_EVENTS }

@@ -14,7 +14,7 @@ use interlock_wire::v1;
 
 use crate::index;
 use crate::transaction::Transaction;
-use crate::users::UserSearch;
+use crate::users::{User, UserSearch};
 
 /// The pseudonyms of the identifiers that may be identity documents.
 fn documents(person: &[Identifier]) -> impl Iterator<Item = &Vec<u8>> {
@@ -24,7 +24,7 @@ fn documents(person: &[Identifier]) -> impl Iterator<Item = &Vec<u8>> {
 
 impl Transaction {
     /// `shared` has the indexes of the phones, cards and devices whose users are counted.
-    pub(crate) fn answer(&self, person: &[Identifier], shared: &[u32]) -> Answer {
+    pub(crate) fn answer(&self, caller: MemberId, person: &[Identifier], shared: &[u32]) -> Answer {
         let (charters, at) = (&self.consortium.charters, time(self.now));
         let setting = EvaluationContext::consortium(charters);
         let mut rules = Vec::new();
@@ -40,13 +40,16 @@ impl Transaction {
         let activities = charters.counter().map_or(created_at, |it| it.from.min(created_at));
         let coverage = Coverage { flags: at, activities };
         let attributes = attributes(&setting, &[&self.evidence(documents(person))], coverage, at);
+        let (shared, alone): (Vec<_>, Vec<_>) =
+            shared.iter().map(|index| self.shared_identifier(caller, person, *index)).unzip();
         Answer {
             exempt: Vec::new(),
             at: self.now,
             counts: Some(activity_counts(&setting, &counted, at).into()),
             rules,
             attributes: Some(v1::Attributes { overdue: Vec::new(), ..attributes.into() }),
-            shared: shared.iter().map(|index| self.shared_identifier(person, *index)).collect(),
+            shared,
+            shared_alone: alone.into_iter().flatten().collect(),
             ..Answer::default()
         }
     }
@@ -70,10 +73,30 @@ impl Transaction {
         Evidence { activities: activities.collect(), ..Evidence::default() }
     }
 
-    fn shared_identifier(&self, person: &[Identifier], index: u32) -> v1::SharedIdentifier {
-        let (identifier, policy) =
-            (&person[index as usize], self.consortium.charters.policy_at(time(self.now)));
-        let users = self.user_search(person).users(identifier);
+    /// The counts at all lenders, and at the caller alone if it has seen enough people.
+    fn shared_identifier(
+        &self,
+        caller: MemberId,
+        person: &[Identifier],
+        index: u32,
+    ) -> (v1::SharedIdentifier, Option<v1::SharedIdentifier>) {
+        let (identifier, search) = (&person[index as usize], self.user_search(person));
+        let count = |users: &[User<'_>]| v1::SharedIdentifier {
+            index,
+            id_type: identifier.id_type,
+            windows: self.windows(users),
+            review: false,
+        };
+        let ranges = search.ranges(identifier);
+        let all = count(&search.users_in(&ranges));
+        let UserSearch { links, applicant, .. } = search;
+        let alone = UserSearch { links, applicant, is_trusted: |it: &MemberId| *it == caller };
+        let own = alone.users_in(&ranges);
+        (all, (own.len() >= MIN_PEOPLE as usize).then(|| count(&own)))
+    }
+
+    fn windows(&self, users: &[User<'_>]) -> Vec<v1::SharedWindow> {
+        let policy = self.consortium.charters.policy_at(time(self.now));
         let mut last_uses: Vec<(MemberId, i64)> = Vec::new();
         for (member, at) in users.iter().flat_map(|it| it.uses.iter()) {
             match last_uses.iter_mut().find(|it| it.0 == *member) {
@@ -84,13 +107,13 @@ impl Transaction {
         let windows = WINDOW_DAYS.map(|days| {
             let since = self.now - Span::from_days(days).micros();
             let is_recent = |(_, at): &&(MemberId, i64)| *at > since;
-            let users = || users.iter().filter(|it| it.uses.iter().any(|it| is_recent(&it)));
+            let is_recent_user = |user: &&User<'_>| user.uses.iter().any(|it| is_recent(&it));
             let lenders: BTreeSet<_> =
                 last_uses.iter().filter(is_recent).map(|it| policy.group_of(it.0)).collect();
             let [people, lenders, defaulted] = [
-                users().take(MAX_PEOPLE as usize).count(),
+                users.iter().filter(is_recent_user).take(MAX_PEOPLE as usize).count(),
                 lenders.len(),
-                users().filter(|it| it.has_defaulted).count(),
+                users.iter().filter(|it| it.has_defaulted).filter(is_recent_user).count(),
             ]
             .map(|count| u32::try_from(count).unwrap_or(MAX_PEOPLE));
             let defaulted = defaulted.min(MAX_PEOPLE);
@@ -98,12 +121,7 @@ impl Transaction {
                 v1::SharedCounts { people, lenders, defaulted, capped: people == MAX_PEOPLE };
             v1::SharedWindow { days: days.into(), counts: (people >= MIN_PEOPLE).then_some(counts) }
         });
-        v1::SharedIdentifier {
-            index,
-            id_type: identifier.id_type,
-            windows: windows.into(),
-            review: false,
-        }
+        windows.into()
     }
 }
 

@@ -12,8 +12,8 @@ use prost::Message as _;
 use crate::changes::Touched;
 use crate::links::Links;
 use crate::store::{
-    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, Pseudonym, Query, RECOVERY_KEY,
-    Range, Snapshot, StampClock, StoreError,
+    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, IndexRows, Pseudonym, Query,
+    RECOVERY_KEY, Range, Snapshot, StampClock, StoreError,
 };
 use crate::{index, retention};
 
@@ -50,7 +50,7 @@ pub(crate) struct Transaction {
     pub links: Links,
     changes: BTreeMap<String, Changes>,
     subjects: BTreeMap<Pseudonym, Subject>,
-    ranges: BTreeMap<Range, BTreeMap<Vec<u8>, Vec<u8>>>,
+    ranges: BTreeMap<Range, IndexRows>,
 }
 
 #[derive(Default)]
@@ -96,7 +96,7 @@ impl Transaction {
         }
         for (range, rows) in query.ranges.into_iter().zip(snapshot.ranges) {
             self.links.load(&range, &rows);
-            self.ranges.insert(range, rows.into_iter().collect());
+            self.ranges.insert(range, rows);
         }
         self.histories.extend(query.histories.into_iter().zip(snapshot.histories));
         Ok(())
@@ -130,6 +130,7 @@ impl Transaction {
             .get(range)
             .into_iter()
             .flatten()
+            .map(|(key, value)| (key, value))
             .filter(|(key, _)| !changes.contains_key(*key));
         let added = changes
             .range(range.start()..range.end())
@@ -146,7 +147,8 @@ impl Transaction {
 
     /// The last key that was read of a range, if the store may have more.
     pub(crate) fn cut_at(&self, range: &Range) -> Option<&[u8]> {
-        Some(self.ranges.get(range).filter(|rows| rows.len() == range.limit)?.last_key_value()?.0)
+        let rows = self.ranges.get(range).filter(|rows| rows.len() == range.limit)?;
+        rows.iter().map(|(key, _)| &key[..]).max()
     }
 
     /// Changes a row that has been read, and its index rows. Unlike [`Self::update`], it tells no owner.

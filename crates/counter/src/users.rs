@@ -49,13 +49,14 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
         }
     }
 
-    pub(crate) fn users(&self, identifier: &Identifier) -> Vec<User<'a>> {
+    /// The ranges whose links count, once [`Self::want`] has got them.
+    pub(crate) fn ranges(&self, identifier: &Identifier) -> Vec<Range> {
         let ranges = newest_links(identifier).map(|range| {
             let longer = extended(&range);
             // Another check in the batch may have read more than this one needs.
             if self.links.has_read(&longer) && self.is_too_short(&range) { longer } else { range }
         });
-        self.users_in(&ranges.collect::<Vec<_>>())
+        ranges.collect()
     }
 
     /// Whether the links beyond a range could raise the number of people.
@@ -65,7 +66,7 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
 
     /// The users in these ranges. Documents are joined only within the lender that sent
     /// them together, so that one lender cannot merge the people whom others have seen.
-    fn users_in(&self, ranges: &[Range]) -> Vec<User<'a>> {
+    pub(crate) fn users_in(&self, ranges: &[Range]) -> Vec<User<'a>> {
         let is_trusted = &self.is_trusted;
         let mut links = self.links.within(ranges);
         links.retain(|it| is_trusted(&it.last_use.0));
@@ -144,7 +145,8 @@ mod tests {
     fn count_users(links: &Links, applicant: u64) -> usize {
         let search =
             UserSearch { links, applicant: vec![applicant], is_trusted: |_: &MemberId| true };
-        search.users(&Identifier { pseudonyms: vec![DEVICE.into()], ..Identifier::default() }).len()
+        let device = Identifier { pseudonyms: vec![DEVICE.into()], ..Identifier::default() };
+        search.users_in(&search.ranges(&device)).len()
     }
 
     #[test]

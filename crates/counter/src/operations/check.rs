@@ -49,7 +49,11 @@ impl Call {
         };
         let is_recovering = rows.recovering_until().is_some();
         let is_partial = rows.is_partial();
-        let answer = Answer { is_recovering, is_partial, ..rows.answer(person, &check.shared) };
+        let answer = Answer {
+            is_recovering,
+            is_partial,
+            ..rows.answer(self.feed.member, person, &check.shared)
+        };
         let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
         // Answers are in no copy, so no owner needs to be told.
         rows.rewrite(&subject, |row| {
@@ -61,8 +65,13 @@ impl Call {
             for (age, entry) in answered.into_iter().rev().enumerate() {
                 if entry.id == application.id {
                     let (exempt, repeats) = (exempt.clone().collect(), repeats.clone());
-                    entry.answer =
-                        Some(Answer { attributes: None, exempt, repeats, ..answer.clone() });
+                    entry.answer = Some(Answer {
+                        attributes: None,
+                        shared_alone: Vec::new(),
+                        exempt,
+                        repeats,
+                        ..answer.clone()
+                    });
                 } else if age >= MAX_ANSWERS || entry.answer.iter().any(|it| it.at >= answer.at) {
                     entry.answer = None;
                 }

@@ -80,6 +80,9 @@ impl Range {
     }
 }
 
+/// Keys and values, in any order.
+pub(crate) type IndexRows = Vec<(Vec<u8>, Vec<u8>)>;
+
 /// Asks about a member's list of changes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct HistoryQuery {
@@ -135,7 +138,7 @@ pub(crate) struct Snapshot {
     /// The versions and values of the rows that exist.
     pub subjects: BTreeMap<Pseudonym, (i64, Vec<u8>)>,
     /// The keys and values in each range, in the query's order.
-    pub ranges: Vec<Vec<(Vec<u8>, Vec<u8>)>>,
+    pub ranges: Vec<IndexRows>,
     /// In the query's order. They may be missing if the settings have changed.
     pub histories: Vec<History>,
     /// The last day on which each account was charged, and the total of that day.

@@ -255,8 +255,12 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     let is_closed_by_call = entry.closed_at.is_some() && !entry.is_closed_by_report;
     let is_running = loan.end() == WithdrawCause::Unspecified;
     let is_older = loan.as_of < entry.as_of || (is_closed_by_call && loan.as_of == entry.as_of);
-    let overrules =
-        if is_closed_by_call { loan.is_correction || !is_running } else { loan.overrules };
+    // A dispute keeps a mistake from leaving a tombstone. A restored node may resend an earlier correction.
+    let has_forgotten_close = entry.is_reported
+        && matches!(entry.cause(), WithdrawCause::Error | WithdrawCause::SystemFault)
+        && loan.version.is_some_and(|it| it.closed_until.is_none());
+    let corrects_close = loan.is_correction && !has_forgotten_close;
+    let overrules = if is_closed_by_call { corrects_close || !is_running } else { loan.overrules };
     // Nodes of 0.3.0 send no date.
     let date = loan.defaulted_at.map(|at| at.max(0).min(now)).or(entry.defaulted_at);
     // A node that was restored from a backup may have forgotten the request to share the loan.

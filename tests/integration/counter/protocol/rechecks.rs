@@ -181,4 +181,13 @@ async fn a_tombstone_refuses_only_a_node_that_has_forgotten_the_close() {
         assert_eq!(acme.entries(1).await.len(), 1);
         acme.call(close()).await;
     }
+
+    // A disputed entry outlasts its close.
+    acme.call(send(running(&[2], 40, None))).await;
+    acme.call(put(2, Action::Dispute(0), None)).await;
+    acme.call(close()).await;
+    for known in [None, Some(45)] {
+        acme.call(send(Loan { is_correction: true, ..running(&[2], 40, known) })).await;
+        assert_eq!(acme.entries(1).await[0].is_retracted(), known.is_none());
+    }
 }

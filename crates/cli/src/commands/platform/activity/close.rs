@@ -41,7 +41,7 @@ pub(crate) struct Close {
 #[derive(Debug, Serialize)]
 struct Closed {
     closed: u32,
-    /// Whether a mistake was found, if only in the stored checks.
+    /// Whether a mistake was found, if only in the stored checks or in a feed from before the counter.
     #[serde(skip)]
     is_removed: bool,
 }
@@ -71,9 +71,7 @@ impl Close {
 impl fmt::Display for Closed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.closed {
-            0 if self.is_removed => {
-                f.write_str("it was not counted; what remained of it is removed")
-            }
+            0 if self.is_removed => f.write_str("removed as a mistake"),
             0 => f.write_str("nothing with this number is open here"),
             1 => f.write_str("ended"),
             closed => write!(f, "{closed} ended"),

@@ -169,7 +169,7 @@ impl Loan {
             content_id: hash("summary").to_vec(),
             loan: key,
             check,
-            most_severe: None,
+            ..LoanCheckRow::default()
         };
         draft.put(summary.key(), &summary);
     }

@@ -30,9 +30,12 @@ pub struct LoanCheckRow {
     /// The check, with only its summary, subject, application and case number.
     #[prost(message, required, tag = "3")]
     pub check: CheckRow,
-    /// The application's most severe check before the grant, if `check` is milder, as it may be after proof was given.
+    /// The application's most severe earlier check, if `check` is milder, as it may be after proof was given.
     #[prost(message, optional, tag = "20")]
     pub most_severe: Option<CheckSummary>,
+    /// The time of the check that matched the loan, if `check` is a more severe one under another tag.
+    #[prost(sint64, optional, tag = "21")]
+    pub matched_at: Option<i64>,
 }
 
 /// The application that a loan report names.
@@ -66,6 +69,7 @@ impl LoanCheckRow {
             loan: key.to_vec(),
             check: CheckRow { summary, subject, application, case_ref, ..CheckRow::default() },
             most_severe: None,
+            matched_at: None,
         }
     }
 
@@ -107,24 +111,35 @@ impl LoanCheckRow {
                 || it.has_loan_number()
                 || borrower.iter().flat_map(|own| &own.all).any(|tag| it.check.subject == tag.0)
         };
-        let candidates =
-            checks.iter().map(|it| Self::new(key, loan, it.clone(), now)).filter(is_borrowers);
+        let rows = checks.iter().map(|it| Self::new(key, loan, it.clone(), now));
+        let candidates = rows.clone().filter(is_borrowers);
         let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank) else {
             return Ok(None);
         };
         let last = best.check.summary;
-        let same =
-            checks.iter().filter(|it| it.case_ref == best.check.case_ref).map(|it| it.summary);
-        let most_severe = same
-            .filter(|it| Some(it.at) < loan.granted_before() && it.severity() > last.severity())
-            .max_by_key(CheckSummary::severity);
-        Ok(Some(Self { most_severe, ..best }))
+        let has_same_tag = |it: &Self| it.check.subject == best.check.subject;
+        let severe = rows
+            .filter(|it| it.check.case_ref == best.check.case_ref)
+            .filter(
+                |it| if has_same_tag(it) { it.check.summary.at <= last.at } else { it.fits(loan) },
+            )
+            .filter(|it| it.check.summary.severity() > last.severity())
+            .max_by_key(|it| it.check.summary.severity());
+        Ok(Some(match severe {
+            // Deleting an application finds its answers by the tag, so a row has the answers under only one.
+            Some(other) if !has_same_tag(&other) => Self { matched_at: Some(last.at), ..other },
+            same => Self { most_severe: same.map(|it| it.check.summary), ..best },
+        }))
     }
 
     /// Of the checks that fit a loan, the one with the lowest rank is kept.
     pub(crate) fn rank(&self) -> (bool, Reverse<i64>, bool) {
         let summary = self.check.summary;
-        (!self.has_loan_number(), Reverse(summary.at), summary.measure.is_none())
+        (
+            !self.has_loan_number(),
+            Reverse(self.matched_at.unwrap_or(summary.at)),
+            summary.measure.is_none(),
+        )
     }
 
     /// The summaries of the checks under a tag.
@@ -156,10 +171,8 @@ impl LoanCheckRow {
 
     /// The one or two checks that it keeps, the older first.
     pub fn into_checks(self) -> Vec<CheckRow> {
-        let severe = self.most_severe.map(|summary| CheckRow { summary, ..self.check.clone() });
-        let mut checks: Vec<_> = severe.into_iter().chain([self.check]).collect();
-        checks.sort_by_key(|it| it.summary.at);
-        checks
+        let earlier = self.most_severe.map(|summary| CheckRow { summary, ..self.check.clone() });
+        earlier.into_iter().chain([self.check]).collect()
     }
 
     /// The id of its content key.

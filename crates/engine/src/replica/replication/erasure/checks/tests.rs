@@ -225,8 +225,8 @@ fn a_check_without_the_document_counts_for_a_loan_only_by_its_number() {
         ..check(on)
     };
     for (on, case_ref, named, expected) in [
-        (1, "A-1", None, vec![1, 2]),
-        (3, "A-1", None, vec![2, 3]),
+        (1, "A-1", None, vec![1]),
+        (3, "A-1", None, vec![3]),
         (3, "A-2", None, vec![2]),
         (1, "A-2", Some("A-2"), vec![1]),
         (1, "L-1", None, vec![1]),
@@ -242,6 +242,18 @@ fn a_check_without_the_document_counts_for_a_loan_only_by_its_number() {
         let days: Vec<_> = kept.iter().map(|it| it.summary.at / day(1).micros()).collect();
         assert_eq!(days, expected);
     }
+
+    // The warning outlasts its check, but not the deletion of its application.
+    let id = StatementId([8; 32]);
+    let by_phone =
+        CheckRow { subject: PHONE.0.to_vec(), application: id.0.to_vec(), ..answered(1, 2) };
+    let mut member = Member::with(&[by_phone, answered(3, 0)]);
+    member.grant(Some(4));
+    member.scan(5);
+    assert_eq!((member.scan(91), member.summary()), (1, Some(answered(1, 2).summary)));
+    member.step(91, |checks, work| checks.delete_application((PHONE, id), None, work).unwrap());
+    assert_eq!(member.summary(), None);
+    assert_eq!((member.scan(92), member.summary()), (1, Some(answered(3, 0).summary)));
 }
 
 #[test]

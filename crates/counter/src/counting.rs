@@ -40,18 +40,18 @@ impl Transaction {
         let activities = charters.counter().map_or(created_at, |it| it.from.min(created_at));
         let coverage = Coverage { flags: at, activities };
         let attributes = attributes(&setting, &[&self.evidence(documents(person))], coverage, at);
-        let (shared, alone): (Vec<_>, Vec<_>) =
-            shared.iter().map(|index| self.shared_identifier(caller, person, *index)).unzip();
-        Answer {
+        let mut answer = Answer {
             exempt: Vec::new(),
             at: self.now,
             counts: Some(activity_counts(&setting, &counted, at).into()),
             rules,
             attributes: Some(v1::Attributes { overdue: Vec::new(), ..attributes.into() }),
-            shared,
-            shared_alone: alone.into_iter().flatten().collect(),
             ..Answer::default()
+        };
+        for index in shared {
+            self.add_shared(&mut answer, caller, person, *index);
         }
+        answer
     }
 
     /// Finds the users of a phone, card or device other than `person`.
@@ -73,13 +73,8 @@ impl Transaction {
         Evidence { activities: activities.collect(), ..Evidence::default() }
     }
 
-    /// The counts at all lenders, and at the caller alone if it has seen enough people.
-    fn shared_identifier(
-        &self,
-        caller: MemberId,
-        person: &[Identifier],
-        index: u32,
-    ) -> (v1::SharedIdentifier, Option<v1::SharedIdentifier>) {
+    /// Adds the counts at all lenders, and at the caller alone if it has seen enough people.
+    fn add_shared(&self, answer: &mut Answer, caller: MemberId, person: &[Identifier], index: u32) {
         let (identifier, search) = (&person[index as usize], self.user_search(person));
         let count = |users: &[User<'_>]| v1::SharedIdentifier {
             index,
@@ -88,11 +83,14 @@ impl Transaction {
             review: false,
         };
         let ranges = search.ranges(identifier);
-        let all = count(&search.users_in(&ranges));
+        answer.shared.push(count(&search.users_in(&ranges)));
+        if !ranges.iter().any(|it| self.links.is_cut(it)) {
+            answer.fully_read.push(index);
+        }
         let UserSearch { links, applicant, .. } = search;
         let alone = UserSearch { links, applicant, is_trusted: |it: &MemberId| *it == caller };
         let own = alone.users_in(&ranges);
-        (all, (own.len() >= MIN_PEOPLE as usize).then(|| count(&own)))
+        answer.shared_alone.extend((own.len() >= MIN_PEOPLE as usize).then(|| count(&own)));
     }
 
     fn windows(&self, users: &[User<'_>]) -> Vec<v1::SharedWindow> {

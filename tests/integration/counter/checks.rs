@@ -109,6 +109,13 @@ async fn a_ring_counts_as_own_evidence_if_the_lender_has_seen_enough_of_it() {
         assert_eq!(measures(node, who, DEVICE[0].1).await, json!(expected), "{who}");
     }
 
+    // bolt's applicants displace acme's from the links that the counter reads.
+    for who in 100..230 {
+        check(bolt, who, &DEVICE).await;
+    }
+    assert_eq!(measures(acme, 10, DEVICE[0].1).await, json!(["REVIEW", null]));
+    assert_eq!(measures(bolt, 230, DEVICE[0].1).await, json!(["REVIEW", "REVIEW"]));
+
     // In a smaller ring, it depends on who has reported the default.
     for who in 11..=13 {
         check(acme, who, &[(IdType::Device, "tablet-8")]).await;

@@ -68,6 +68,7 @@ impl Call {
                     entry.answer = Some(Answer {
                         attributes: None,
                         shared_alone: Vec::new(),
+                        fully_read: Vec::new(),
                         exempt,
                         repeats,
                         ..answer.clone()

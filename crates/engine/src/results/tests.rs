@@ -177,6 +177,8 @@ fn an_application_counts_once_with_its_most_severe_answer() {
         (25, "simulated", CheckSummary { is_simulated: true, ..clear }),
         (26, "partial", CheckSummary { is_partial: true, ..clear }),
         (27, "incomplete", CheckSummary { is_complete: Some(false), ..clear }),
+        (30, "unknown alone", CheckSummary { own_measure: None, ..warned }),
+        (31, "unknown alone", warned),
         (50, "too new", warned),
     ];
     let rows = checks.map(|(on, case_ref, summary)| CheckRow {
@@ -190,7 +192,7 @@ fn an_application_counts_once_with_its_most_severe_answer() {
     let counted: Vec<_> =
         results.measures.iter().map(|(pair, it)| (pair.1, it.applications)).collect();
     assert_eq!(counted, [(Measure::None, 2), (Measure::Review, 1)]);
-    assert_eq!((results.unusable_applications, results.incomplete_applications), (2, 2));
+    assert_eq!((results.unusable_applications, results.incomplete_applications), (3, 2));
 }
 
 #[test]

@@ -62,7 +62,7 @@ pub struct CheckSummary {
     /// The measure in the answer. Unset if the check was rebuilt from the counter.
     #[prost(uint32, optional, tag = "2")]
     pub measure: Option<u32>,
-    /// The measure that this member's own evidence and manual actions called for. Unset with `measure`.
+    /// The measure that this member's own evidence and manual actions called for, if it is known.
     #[prost(uint32, optional, tag = "3")]
     pub own_measure: Option<u32>,
     /// Whether the answer was complete. Unset with `measure`.
@@ -109,15 +109,21 @@ pub struct CheckPage {
 }
 
 impl CheckSummary {
-    /// The measures alone and with sharing, unless the check was rebuilt or simulated.
+    /// The measures alone and with sharing, unless one is unknown or the check was simulated.
     pub(crate) fn measures(&self) -> Option<(Measure, Measure)> {
         let pair = (measure(self.own_measure?), measure(self.measure?));
         (!self.is_simulated).then_some(pair)
     }
 
-    /// Orders the checks of an application by their answers. Those without [`Self::measures`] come first.
-    pub(crate) fn severity(&self) -> Option<(Measure, Measure)> {
-        self.measures().map(|(alone, sharing)| (sharing, alone))
+    /// Orders the checks of an application by their answers. Rebuilt and simulated ones come first.
+    pub(crate) fn severity(&self) -> Option<(Measure, Measure, bool)> {
+        let sharing = measure(self.measure.filter(|_| !self.is_simulated)?);
+        // An unknown measure may have been a shared identifier's REVIEW.
+        Some((
+            sharing,
+            self.own_measure.map_or(Measure::Review, measure),
+            self.own_measure.is_some(),
+        ))
     }
 }
 

@@ -16,7 +16,7 @@ use super::check::Application;
 /// What the feeds say of an applicant, beside the decision.
 #[derive(Default)]
 pub(super) struct FeedFindings {
-    /// The measure that this member's evidence and manual actions alone call for.
+    /// The measure that this member's evidence and manual actions alone call for, if it is known.
     pub own_measure: Option<Measure>,
     pub met_rules: Vec<v1::ActivityAccount>,
     /// The ids that the application may have, each with its tag. A repeated check may prefer another tag.
@@ -36,7 +36,8 @@ impl ReadContext {
             members: charters.member_ids(),
             view: Perspective::Member(self.me),
         };
-        let mut found = FeedFindings::default();
+        let mut found =
+            FeedFindings { own_measure: Some(Measure::None), ..FeedFindings::default() };
         for rows in &profile.tags {
             let mut known = subject_evidence(ledger, &charters, rows.tag)?;
             if !known.evidence.activities.is_empty() {
@@ -89,7 +90,7 @@ impl ReadContext {
         row.attributes = response.attributes.as_ref().map(v1::Attributes::encode_to_vec);
         row.answered_at = Some(now.micros());
         row.summary.measure = Some(response.apply.unsigned_abs());
-        row.summary.own_measure = Some(found.own_measure.unwrap_or(Measure::None).number().into());
+        row.summary.own_measure = found.own_measure.map(|it| it.number().into());
         row.summary.is_complete = Some(response.complete);
         row.summary.is_partial |= response.counts_partial;
         row.summary.is_simulated = self.settings.mode == Mode::Simulated;

@@ -54,8 +54,7 @@ impl CounterSharing<'_> {
         if response.known {
             found.applications = self.possible_ids(&application, &read.profile);
         }
-        found.own_measure =
-            found.own_measure.max(self.measure_of_own_rings(&answer, &read.profile, at));
+        found.own_measure = self.with_own_rings(found.own_measure, &answer, &read.profile, at);
         // The response also shows a REVIEW that an exemption lifts.
         answer.exempt.clear();
         for (identifier, measure, until) in self.counter.measures(&mut answer) {
@@ -95,22 +94,28 @@ impl CounterSharing<'_> {
         Ok(response)
     }
 
-    /// What the shared identifiers call for by this member's own applicants alone, after manual actions.
-    fn measure_of_own_rings(
+    /// Raises the measure of this member's flags to what its own applicants' shared identifiers call for.
+    /// Returns `None` if that depends on links that the counter has not read.
+    fn with_own_rings(
         &self,
+        flagged: Option<Measure>,
         answer: &Answer,
         profile: &Profile,
         at: Time,
     ) -> Option<Measure> {
-        let rings = answer.shared_alone.iter().filter(|it| self.counter.config.needs_review(it));
-        let measures = rings.filter_map(|ring| {
+        let measure_of = |ring: &v1::SharedIdentifier| {
+            if !self.counter.config.needs_review(ring) {
+                return None;
+            }
             let tag = profile.identifiers.get(ring.index as usize)?.current;
             let rows = profile.tags.iter().find(|it| it.tag == tag)?;
             let measure = self.most_for_person(profile, at).min(Measure::Review);
             let local = profile.local(rows, &self.node.settings);
             Some(local.adjusted(measure, &self.node.own_view().policies, at))
-        });
-        measures.max()
+        };
+        let known = flagged.max(answer.shared_alone.iter().filter_map(measure_of).max());
+        let partly_read = answer.shared.iter().filter(|it| !answer.fully_read.contains(&it.index));
+        if partly_read.filter_map(measure_of).max() > known { None } else { known }
     }
 
     /// The id that the application would have under each of the applicant's tags.

@@ -185,13 +185,15 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
     assert_eq!(costs, [json!([41.0, true]), json!([3.0, true])]);
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/frontier.svg"), &["honest_refused"]);
+    assert_contains(&workspace.read("sweep/phase.svg"), &["honest_refused"]);
     let by_days = workspace.on_terminal(&format!("{REFUSALS} --wrongful wrongful_lock_days"));
     assert_contains(
         &by_days,
-        &["does less harm by --wrongful honest_refused", "alone: the figure to its left"],
+        &["does less harm by --wrongful honest_refused", "alone: the preceding figure"],
     );
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/frontier.svg"), &["wrongful_lock_days"]);
+    assert_contains(&workspace.read("sweep/phase.svg"), &["wrongful_share_mean"]);
     // Programs that read these two files find what version 0.3.0 wrote.
     assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
     assert!(!workspace.read("sweep/manifest.json").contains("trade_off"));
@@ -216,6 +218,8 @@ fn a_sweep_of_applicants_does_not_prefer_refusing_to_asking() {
     assert_eq!(gain["ring_prevented"]["sharing"], mean(0.0, true));
     let piped = one_line(workspace.sim(sweep).ended(0));
     assert!(piped.starts_with("point runs contained wrongful best") && !piped.contains('†'));
+    workspace.sim("plot sweep").ended(0);
+    assert_contains(&workspace.read("sweep/phase.svg"), &["honest_refused"]);
 }
 
 #[test]

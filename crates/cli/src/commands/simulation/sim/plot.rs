@@ -26,8 +26,7 @@ pub(crate) struct Plot {
     /// A directory written by `sim run --out` or `sim sweep --out`.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
-    /// The column to show in the phase diagram. Default: `wrongful_share_mean`, or `honest_asked`
-    /// in scenarios with loan applications.
+    /// The column to show in the phase diagram. Its default is in docs/reference/figures.md.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     column: Option<String>,
     /// The frontier's benefit column. Its default is in docs/reference/figures.md.

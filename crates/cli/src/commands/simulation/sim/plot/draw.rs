@@ -81,14 +81,12 @@ impl Plot {
     }
 
     fn sweep(&self, topic: Topic, mut grid: Vec<Point>, drawn: &mut Drawn) -> anyhow::Result<()> {
-        let column = self.column.as_deref().unwrap_or(match topic {
-            Topic::Locks => "wrongful_share_mean",
-            Topic::Loans => "honest_asked",
-        });
-        let default = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
-        let weighed = default
-            .unwrap_or_else(|| TradeOff::basic(topic))
-            .overridden(self.contained.as_deref(), self.wrongful.as_deref());
+        let stored = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
+        let shows_spread = stored.is_none() && topic == Topic::Locks;
+        let default = stored.unwrap_or_else(|| TradeOff::basic(topic));
+        let shown = if shows_spread { "wrongful_share_mean" } else { default.wrongful.as_str() };
+        let column = self.column.as_deref().unwrap_or(shown);
+        let weighed = default.overridden(self.contained.as_deref(), self.wrongful.as_deref());
         let check = |grid: &[Point]| {
             grid.iter().try_for_each(|it| {
                 require(&it.columns, column)?;

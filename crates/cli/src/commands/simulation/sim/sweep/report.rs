@@ -96,7 +96,7 @@ impl<'a> SweepReport<'a> {
             means.map(|it| it.as_ref().map(cell)).collect()
         });
         lines.extend([
-            "alone: the figure to its left if lenders do not share".to_owned(),
+            "alone: the preceding figure if lenders do not share".to_owned(),
             format!("±: 95% interval, given two or more runs; †: fewer than {FEW_EVENTS} events"),
         ]);
         lines.extend(self.other_costs());

@@ -6,7 +6,6 @@ use interlock_wire::v1::{self, ReportResultsRequest};
 use prost_types::Timestamp;
 
 use super::{fields, flag, found, json, register, text};
-use crate::auditing::cli;
 use crate::backing_up::{back_up, restored};
 use crate::consortium::Consortium;
 use crate::importing::person;
@@ -192,8 +191,8 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
     assert_eq!(fields(&kept["checks"], &["apply"]), serde_json::json!([["REVIEW"], ["NONE"]]));
     let lenient = ReportResultsRequest { bad_days: Some(60), ..Default::default() };
     assert_eq!(lines(&results_for(acme, lenient).await)[1], "None/Review: 0 applied, [2, 0, 0, 0]");
-    let close = format!("activity close {} --case-ref A-9 --cause ERROR", who(9));
-    assert!(cli(acme, "", &close).expect_err("nothing is open").contains("are deleted"));
+    text(acme, &format!("activity close {} --case-ref A-2 --cause ERROR", who(2)));
+    assert_eq!(lines(&results(acme).await)[1], "None/Review: 0 applied, [0, 1, 0, 0]");
 }
 
 #[tokio::test]

@@ -52,7 +52,6 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     }
     report(acme, 3, "SETTLED");
     about(acme, 4, "activity close --case-ref L-4");
-    about(acme, 5, "activity close --case-ref L-5 --cause ERROR");
     report(acme, 6, "SETTLED");
     report(acme, 6, "CURRENT");
     about(acme, 7, "activity record --kind GRANTED --case-ref L-7");
@@ -61,6 +60,8 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     use_counter(&mut rig).await;
 
     let (acme, bolt) = (rig.node(0), rig.node(1));
+    // It succeeds although only the feed has the loan.
+    about(acme, 5, "activity close --case-ref L-5 --cause ERROR");
     let moved = acme.ask("activity switch").success();
     assert_eq!(moved, json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 }));
     assert!(bolt.status().await.awaits_activity_move);

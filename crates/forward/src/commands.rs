@@ -107,7 +107,7 @@ async fn forward(
                 info!(customers = stored.customers.len(), "opened {connector}");
                 let (opened, destination) = (Instant::now(), Arc::new(destination));
                 let (sender, items) = mpsc::channel(MAX_BATCH);
-                let mirror = Mirror::new(stored.customers);
+                let mirror = Mirror::new(stored.customers, stored.cursor.as_deref());
                 let source = Source::new(config, mirror, stored.cursor, sender, metrics);
                 let outbox = Outbox::new(destination.clone(), &config.source, stored.sequence);
                 metrics.active.set(1);

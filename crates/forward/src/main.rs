@@ -16,6 +16,7 @@ mod mirror;
 mod outbox;
 mod snapshot;
 mod source;
+mod trust;
 mod webhook;
 
 use std::io::{IsTerminal as _, stderr};

@@ -6,6 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 use interlock_client::Measure;
 
 use crate::event::Change;
+use crate::trust::Trust;
 
 /// What the destination has for one customer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,49 +30,55 @@ pub(crate) enum Status {
     Removed,
 }
 
-/// Which of the node's answers may ease a measure.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Trust {
-    /// The node may lack flags: none.
-    Degraded,
-    /// The node may have lost customers: only those about customers that it knows.
-    KnownCustomers,
-    /// All. A customer that the node does not know was removed.
-    Full,
-}
-
 /// The destination's contents, including everything that is queued for it.
 #[derive(Debug)]
 pub(crate) struct Mirror {
     entries: HashMap<String, Entry>,
-    /// Customers whose measure the last snapshot was not trusted to ease.
+    /// Records of earlier runs may be missing, so a customer whom this run has not sent may have any measure.
+    has_gaps: bool,
+    /// Customers who may have a measure that the node was not trusted to ease.
     held: BTreeSet<String>,
+    /// Each customer's latest event, if it was withheld. Only an event says why a measure ended.
+    withheld_events: HashMap<String, Change>,
+    snapshot_trust: Trust,
 }
 
 impl Mirror {
-    pub(crate) const fn new(entries: HashMap<String, Entry>) -> Self {
-        Self { entries, held: BTreeSet::new() }
+    pub(crate) fn new(entries: HashMap<String, Entry>, cursor: Option<&str>) -> Self {
+        Self {
+            // Kafka's cursor outlives the topic that has the customers.
+            has_gaps: cursor.is_none() || entries.is_empty(),
+            entries,
+            held: BTreeSet::new(),
+            withheld_events: HashMap::new(),
+            snapshot_trust: Trust::Full,
+        }
     }
 
     pub(crate) const fn held(&self) -> &BTreeSet<String> {
         &self.held
     }
 
+    /// Whether changes are waiting for a snapshot that is trusted further.
+    pub(crate) fn needs_snapshot(&self) -> bool {
+        self.has_gaps
+            || self.snapshot_trust == Trust::Degraded
+            || !self.held.is_empty()
+            || !self.withheld_events.is_empty()
+    }
+
     /// Returns the change if it must be sent.
     pub(crate) fn on_event(&mut self, change: Change, trust: Trust) -> Option<Change> {
-        if let Some(entry) = self.entries.get(&change.reference) {
-            // A rebuilt node passes through milder measures while it catches up.
-            let is_held = trust == Trust::Degraded && self.held.contains(&change.reference);
-            if is_held && change.measure < entry.measure && !change.removed {
-                return None;
-            }
-            if entry.status != Status::Stored && entry.matches(&change) {
-                self.held.remove(&change.reference);
-                return None;
-            }
+        let entry = self.entries.get(&change.reference);
+        let is_repeat = entry.is_some_and(|it| it.status != Status::Stored && it.matches(&change));
+        if !is_repeat && self.must_withhold(&change, trust) {
+            self.hold(&change.reference);
+            let change = self.with_withheld_cause(change);
+            self.withheld_events.insert(change.reference.clone(), change);
+            return None;
         }
-        self.record(&change);
-        Some(change)
+        let change = self.record(change);
+        (!is_repeat).then_some(change)
     }
 
     /// Compares the mirror with all of the node's customers. The most urgent changes come first.
@@ -82,36 +89,67 @@ impl Mirror {
     ) -> Vec<Change> {
         self.held.clear();
         self.entries.retain(|_, entry| entry.status != Status::Removed);
-        let unknown = self.entries.keys().filter(|reference| !customers.contains_key(*reference));
-        let removals: Vec<Change> = unknown.cloned().map(Change::removal).collect();
+        let references = self.entries.keys().chain(self.withheld_events.keys());
+        let unknown: BTreeSet<String> =
+            references.filter(|reference| !customers.contains_key(*reference)).cloned().collect();
         let mut changes = Vec::new();
-        for change in customers.into_values().chain(removals) {
+        for change in customers.into_values().chain(unknown.into_iter().map(Change::removal)) {
             let entry = self.entries.get(&change.reference);
-            if entry.is_some_and(|entry| entry.matches(&change)) {
+            let event = self.withheld_events.get(&change.reference);
+            if event.is_none() && entry.is_some_and(|entry| entry.matches(&change)) {
                 continue;
             }
-            let before = entry.map_or(Measure::None, |entry| entry.measure);
-            let is_trusted = match trust {
-                // Without an entry, the destination may have any measure: the state may have been lost.
-                Trust::Degraded => change.measure >= before.max(Measure::Observe),
-                Trust::KnownCustomers => !change.removed,
-                Trust::Full => true,
-            };
-            if is_trusted {
-                self.record(&change);
-                changes.push((before.max(change.measure), change));
-            } else if before > Measure::None {
-                self.held.insert(change.reference);
+            let severity = entry.map_or(change.measure, |entry| entry.measure.max(change.measure));
+            let may_be_lost =
+                change.removed && trust != Trust::Full && event.is_none_or(|event| !event.removed);
+            if may_be_lost || self.must_withhold(&change, trust) {
+                self.hold(&change.reference);
+            } else {
+                changes.push((severity, self.record(change)));
             }
         }
+        self.snapshot_trust = trust;
+        self.has_gaps &= trust != Trust::Full;
         changes.sort_by_key(|(severity, _)| Reverse(*severity));
         changes.into_iter().map(|(_, change)| change).collect()
     }
 
-    fn record(&mut self, change: &Change) {
+    /// The rule for events and snapshots alike: nothing from a degraded node may ease a measure.
+    fn must_withhold(&self, change: &Change, trust: Trust) -> bool {
+        // NONE is never urgent, and would lift a measure that an old copy of the state lacks.
+        let may_ease = change.measure == Measure::None
+            || self.known_measure(&change.reference).is_none_or(|known| change.measure < known);
+        may_ease && trust == Trust::Degraded
+    }
+
+    /// The most severe measure that the destination may have for a customer, if that is known.
+    fn known_measure(&self, reference: &str) -> Option<Measure> {
+        let entry = self.entries.get(reference);
+        let is_known = !self.has_gaps || entry.is_some_and(|entry| entry.status == Status::Sent);
+        is_known.then_some(entry.map_or(Measure::None, |entry| entry.measure))
+    }
+
+    fn hold(&mut self, reference: &str) {
+        if self.known_measure(reference) != Some(Measure::None) {
+            self.held.insert(reference.to_owned());
+        }
+    }
+
+    /// Adds why the previous measure ended, if a withheld event with the same result said so.
+    fn with_withheld_cause(&self, change: Change) -> Change {
+        let event = self.withheld_events.get(&change.reference);
+        let cause = event.filter(|it| it.measure == change.measure).and_then(|it| it.ended_because);
+        Change { ended_because: cause.or(change.ended_because), ..change }
+    }
+
+    /// Records that the destination gets this change, and returns what to send.
+    fn record(&mut self, change: Change) -> Change {
+        let change = self.with_withheld_cause(change);
         let status = if change.removed { Status::Removed } else { Status::Sent };
         self.held.remove(&change.reference);
-        self.entries.insert(change.reference.clone(), Entry::new(change, status));
+        self.withheld_events.remove(&change.reference);
+        self.entries.insert(change.reference.clone(), Entry::new(&change, status));
+        change
     }
 }
 

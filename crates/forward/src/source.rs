@@ -18,9 +18,10 @@ use crate::backoff::Backoff;
 use crate::config::Config;
 use crate::event::Change;
 use crate::metrics::Metrics;
-use crate::mirror::{Mirror, Trust};
+use crate::mirror::Mirror;
 use crate::outbox::Item;
 use crate::snapshot::{Health, Snapshot, Stream, out_of_order, probe};
+use crate::trust::{Recovery, Trust};
 
 /// The longest wait before reconnecting to the node.
 const MAX_RECONNECT_BACKOFF: Duration = Duration::from_secs(5);
@@ -40,12 +41,7 @@ pub(crate) struct Source<'a> {
     /// The last message that was read. Without one, a snapshot comes first.
     cursor: Option<String>,
     health: Option<Health>,
-    /// When the node rejected the cursor, until no customer is in doubt any more.
-    rejected_at: Option<Instant>,
-    /// The last snapshot was not fully applied. No cursor is saved, so that a restart has the same doubts.
-    is_incomplete: bool,
-    /// Whether the destination has been given a cursor, in this run or an earlier one.
-    has_checkpoint: bool,
+    recovery: Recovery,
     resync_due: Instant,
     resync_not_before: Instant,
     backoff: Backoff,
@@ -64,11 +60,9 @@ impl<'a> Source<'a> {
             metrics,
             outbox,
             mirror,
-            has_checkpoint: cursor.is_some(),
             cursor,
             health: None,
-            rejected_at: None,
-            is_incomplete: false,
+            recovery: Recovery::Complete,
             resync_due: Instant::now(),
             resync_not_before: Instant::now(),
             backoff: Backoff::up_to(MAX_RECONNECT_BACKOFF),
@@ -85,7 +79,7 @@ impl<'a> Source<'a> {
             if is_lost_cursor(&error) {
                 warn!("the node cannot resume from the cursor: {error}");
                 self.cursor = None;
-                self.rejected_at = Some(Instant::now());
+                self.recovery = Recovery::Pending;
             } else {
                 warn!("{error}; reconnecting");
             }
@@ -131,8 +125,10 @@ impl<'a> Source<'a> {
             }
             self.advance(cursor.clone()).await;
             self.backoff.reset();
-            let is_due = Instant::now() >= self.resync_due.max(self.resync_not_before);
-            if is_due && has_caught_up && self.trust() != Trust::Degraded {
+            let now = Instant::now();
+            let is_due = now >= self.resync_due || self.mirror.needs_snapshot();
+            let may_resync = now >= self.resync_not_before && self.trust() != Trust::Degraded;
+            if is_due && may_resync && has_caught_up {
                 return Ok(cursor);
             }
         }
@@ -140,6 +136,7 @@ impl<'a> Source<'a> {
 
     async fn forward(&mut self, event: v1::DecisionEvent) -> Result<(), Error> {
         let ended_because = event.ended.as_ref().map(|ended| ended.because().into());
+        let was_holding = !self.mirror.held().is_empty();
         for customer in event.customers {
             // `apply` is the customer's measure now, which need not be the result of this event.
             let ended_because = ended_because.filter(|_| customer.apply == event.to);
@@ -147,6 +144,9 @@ impl<'a> Source<'a> {
             if let Some(change) = self.mirror.on_event(change, self.trust()) {
                 self.send(Item::Change(change)).await;
             }
+        }
+        if !was_holding {
+            self.report_held(self.trust());
         }
         Ok(())
     }
@@ -162,12 +162,11 @@ impl<'a> Source<'a> {
         info!(customers = count, changes = changes.len(), ?took, "resynchronised");
         self.metrics.resyncs.inc();
         self.report_held(trust);
-        self.is_incomplete = trust == Trust::Degraded || !self.mirror.held().is_empty();
-        self.resync_due = if self.is_incomplete { now } else { now + self.config.resync_interval };
+        self.resync_due = now + self.config.resync_interval;
         let pause = (took * RESYNC_PAUSE_FACTOR).min(self.config.resync_interval);
         self.resync_not_before = now + pause.max(MIN_RESYNC_PAUSE);
-        if !self.is_incomplete {
-            self.rejected_at = None;
+        if !self.mirror.needs_snapshot() {
+            self.recovery.on_nothing_held();
         }
         for change in changes {
             self.send(Item::Change(change)).await;
@@ -177,13 +176,10 @@ impl<'a> Source<'a> {
     }
 
     fn trust(&self) -> Trust {
-        let grace = self.config.forget_unknown_after;
-        let is_new_store = self.rejected_at.is_some_and(|at| at.elapsed() < grace);
-        match self.health.as_ref().filter(|health| !health.is_degraded()) {
-            None => Trust::Degraded,
-            Some(health) if health.has_lost_data || is_new_store => Trust::KnownCustomers,
-            Some(_) => Trust::Full,
+        if self.health.as_ref().is_none_or(Health::is_degraded) {
+            return Trust::Degraded;
         }
+        self.recovery.trust(self.config.forget_unknown_after, Instant::now())
     }
 
     fn has_lost_data(&self) -> bool {
@@ -193,9 +189,9 @@ impl<'a> Source<'a> {
     async fn advance(&mut self, cursor: String) {
         self.cursor = Some(cursor.clone());
         self.metrics.held.set(self.mirror.held().len().try_into().unwrap_or(i64::MAX));
-        // A webhook's first checkpoint lifts the measures of all customers that the node does not know.
-        if !self.is_incomplete && (self.has_checkpoint || !self.has_lost_data()) {
-            self.has_checkpoint = true;
+        // With the old cursor, a restart withholds the same changes. Also, a webhook's first checkpoint
+        // lifts the measures of all customers that were not sent.
+        if !self.mirror.needs_snapshot() {
             let read_at = jiff::Timestamp::now();
             self.send(Item::Checkpoint { cursor, read_at }).await;
         }
@@ -211,6 +207,7 @@ impl<'a> Source<'a> {
     }
 
     fn set_health(&mut self, health: Health) {
+        self.recovery.on_health(&health, Instant::now());
         self.metrics.node_connected.set(1);
         self.metrics.node_ready.set(health.readiness.ready.into());
         self.metrics.outdated.set(health.outdated_customers.try_into().unwrap_or(i64::MAX));

@@ -1,4 +1,5 @@
 use Measure::{Lock, None as Free, Review};
+use interlock_client::view::EndedBecause;
 
 use super::*;
 
@@ -10,7 +11,7 @@ fn mirror(entries: &[(&str, Measure, Status)]) -> Mirror {
     let entry = |&(reference, measure, status): &(&str, Measure, Status)| {
         (reference.to_owned(), Entry::new(&change(reference, measure), status))
     };
-    Mirror::new(entries.iter().map(entry).collect())
+    Mirror::new(entries.iter().map(entry).collect(), Some("cursor"))
 }
 
 /// The changes for a snapshot, as sorted words.
@@ -71,12 +72,59 @@ fn only_this_run_suppresses_an_event() {
 }
 
 #[test]
-fn a_node_that_is_catching_up_does_not_ease_a_held_lock() {
-    let mut mirror = mirror(&[("a", Lock, Status::Stored)]);
-    assert_eq!(compare(&mut mirror, &[("a", Free)], Trust::Degraded), "");
-    assert!(mirror.on_event(change("a", Review), Trust::Degraded).is_none());
-    assert!(mirror.on_event(change("a", Lock), Trust::Degraded).is_some());
-    assert!(mirror.on_event(change("a", Free), Trust::Degraded).is_some(), "a real lift");
+fn a_degraded_node_eases_nothing_by_event_or_by_snapshot() {
+    for status in [Status::Uncertain, Status::Stored, Status::Sent] {
+        for (after, is_sent) in [(Free, false), (Review, false), (Measure::Close, true)] {
+            let [mut by_event, mut by_snapshot] = [(); 2].map(|()| mirror(&[("a", Lock, status)]));
+            assert_eq!(by_event.on_event(change("a", after), Trust::Degraded).is_some(), is_sent);
+            assert_eq!(by_event.needs_snapshot(), !is_sent);
+            let sent = compare(&mut by_snapshot, &[("a", after)], Trust::Degraded);
+            assert_eq!(sent.is_empty(), !is_sent);
+            assert_eq!(by_event.held(), by_snapshot.held());
+        }
+    }
+}
+
+#[test]
+fn a_withheld_lift_keeps_its_cause_unless_the_lock_is_back() {
+    let repaid = Change { ended_because: Some(EndedBecause::Repaid), ..change("a", Free) };
+    for expected in [repaid.clone(), change("a", Lock)] {
+        let mut mirror = mirror(&[("a", Lock, Status::Stored)]);
+        assert_eq!(compare(&mut mirror, &[("a", Lock)], Trust::Degraded), "");
+        for event in [repaid.clone(), change("a", Free)] {
+            assert!(mirror.on_event(event, Trust::Degraded).is_none());
+        }
+        let node = HashMap::from([("a".to_owned(), change("a", expected.measure))]);
+        assert_eq!(mirror.on_snapshot(node, Trust::Full), [expected]);
+        assert!(!mirror.needs_snapshot());
+    }
+}
+
+#[test]
+fn withheld_events_are_sent_later_whatever_the_stored_state_says() {
+    let mut mirror = mirror(&[("a", Free, Status::Stored), ("b", Lock, Status::Stored)]);
+    let removals = ["b", "c"].map(|it| Change::removal(it.to_owned()));
+    for event in removals.into_iter().chain([change("a", Free)]) {
+        assert!(mirror.on_event(event, Trust::Degraded).is_none());
+        assert!(mirror.needs_snapshot());
+    }
+    let sent = compare(&mut mirror, &[("a", Free)], Trust::KnownCustomers);
+    assert_eq!(sent, "a=NONE b=removed c=removed");
+}
+
+#[test]
+fn without_the_stored_state_any_measure_may_ease_another() {
+    let damaged = Mirror::new(mirror(&[("a", Free, Status::Uncertain)]).entries, None);
+    for mut mirror in [mirror(&[]), damaged] {
+        assert_eq!(compare(&mut mirror, &[("a", Review)], Trust::Degraded), "");
+        assert!(mirror.on_event(change("a", Review), Trust::Degraded).is_none());
+        assert_eq!(compare(&mut mirror, &[("a", Review)], Trust::KnownCustomers), "a=REVIEW");
+        assert!(mirror.needs_snapshot(), "a reset would lift the measures of unknown customers");
+        assert!(mirror.on_event(change("a", Lock), Trust::Degraded).is_some());
+        assert_eq!(compare(&mut mirror, &[("a", Lock)], Trust::Full), "");
+        assert!(!mirror.needs_snapshot());
+        assert!(mirror.on_event(change("new", Review), Trust::Degraded).is_some());
+    }
 }
 
 #[test]

@@ -154,12 +154,32 @@ async fn after_a_loss_no_lock_is_lifted_until_it_is_acknowledged() {
 
     node.lose_store().await;
     forwarder.reports("held_customers", |count| count == 2).await;
-    node.register(&["lifted"], Free).await;
+    node.register(&["lifted"], Lock).await;
+    forwarder.reports("held_customers", |count| count == 1).await;
+    node.set("lifted", Free).await;
+    forwarder.reports("held_customers", |count| count == 2).await;
     node.register(&["new"], Lock).await;
     shows(|| receiver.measures(), "new", Some("LOCK")).await;
     assert_eq!([receiver.history("lifted"), receiver.history("gone")], [["LOCK"]; 2]);
     node.run("store acknowledge --reason imported");
     converges(&node, || receiver.measures()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn losing_the_state_directory_too_eases_nothing() {
+    let (mut node, receiver, mut forwarder) = locked(&["eased", "gone"]).await;
+    forwarder.process.kill();
+    fs::remove_dir_all(forwarder.path("state")).expect("it exists");
+    node.lose_store().await;
+    node.register(&["eased"], Review).await;
+    forwarder.process.start();
+    forwarder.reports("held_customers", |count| count == 1).await;
+    assert_eq!(receiver.history("eased"), ["LOCK"]);
+
+    node.run("store acknowledge --reason imported");
+    shows(|| receiver.measures(), "eased", Some("REVIEW")).await;
+    forwarder.reports("resyncs_total", |count| count >= 3).await;
+    assert_eq!(receiver.measures()["gone"], "LOCK", "the reset waits for forget_unknown_after");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -178,7 +198,7 @@ async fn another_node_does_not_lift_the_locks_of_customers_it_never_had() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn flags_are_forwarded_and_a_degraded_snapshot_lifts_nothing() {
+async fn flags_are_forwarded_and_a_degraded_node_lifts_nothing() {
     let [acme, mut bolt, mut cora] = Node::consortium(["acme", "bolt", "cora"]).await;
     let receiver = Receiver::start().await;
     acme.register(&["flagged", "raised"], Free).await;
@@ -199,8 +219,6 @@ async fn flags_are_forwarded_and_a_degraded_snapshot_lifts_nothing() {
     cora.process.kill();
     forwarder.reports("node_ready", |ready| ready == 0).await;
     forwarder.process.kill();
-    let file = forwarder.path("state/state.jsonl");
-    fs::write(&file, fs::read_to_string(&file).expect("it exists") + "damage\n").expect("writable");
     acme.set("lifted", Free).await;
     acme.set("raised", Lock).await;
     forwarder.process.start();

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import ExitStack, closing
 from datetime import timedelta
 from typing import Any
 
@@ -139,6 +139,37 @@ def test_a_degraded_snapshot_lifts_nothing(
         assert (accounts.mirror(), stored(connect).readiness) == ({"K-1": Measure.LOCK}, Readiness((reason,)))
         decisions.announce(readiness={"ready": True})
         until(lambda: not accounts.mirror(), "a ready node is believed")
+
+
+@one_database
+@pytest.mark.parametrize("interruption", ["none", "restart"])
+def test_events_ease_nothing_until_a_loss_is_acknowledged(
+    client: Client, decisions: Decisions, connect: Connect, interruption: str
+) -> None:
+    accounts = Accounts(connect)
+    locked = dict.fromkeys(("repaid", "overridden"), Measure.LOCK)
+    decisions.measures |= locked
+    decisions.announce(readiness={"reasons": [int(DegradedReason.DATA_LOSS)]})
+    with ExitStack() as running:
+        running.enter_context(Follower(client, connect, accounts.handle))
+        until(accounts.mirror, "the locks are stored")
+        decisions.decide("repaid", Measure.NONE)
+        decisions.decide("overridden", Measure.REVIEW)
+        decisions.decide("new", Measure.LOCK)
+        until(lambda: "new" in accounts.mirror(), "a later lock does not wait")
+        assert accounts.mirror() == locked | {"new": Measure.LOCK}
+        if interruption == "restart":
+            running.close()
+        decisions.decide("overridden", Measure.LOCK)
+        decisions.announce(readiness={"ready": True})
+        if interruption == "restart":
+            running.enter_context(Follower(client, connect, accounts.handle))
+        until(lambda: "repaid" not in accounts.mirror(), "the lift is applied")
+        decisions.announce(readiness={"reasons": [int(DegradedReason.MISSING_PEPPER)]})
+        until(lambda: stored(connect).is_degraded, "the verdict is stored")
+        decisions.decide("new", Measure.NONE)
+        until(lambda: "new" not in accounts.mirror(), "a missing pepper delays nothing")
+    assert accounts.told()[2:] == [("new", "NONE", "LOCK"), ("repaid", "LOCK", "NONE"), ("new", "LOCK", "NONE")]
 
 
 @one_database

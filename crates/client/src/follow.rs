@@ -117,6 +117,10 @@ impl Client {
     /// Opens a stream of decisions or journal entries that resumes after its last cursor.
     /// With several addresses it resumes on another node, also if its own node freezes.
     ///
+    /// It passes on every message, and stores no measures. If you enforce them, ease none while the last
+    /// `caught_up` says that the node is degraded, and read a snapshot once it is ready: a restored node
+    /// may lack an override. On every connection, `caught_up` precedes the first event.
+    ///
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn follow<W: Watch>(&self, request: W) -> Result<Follower<W>, Error> {

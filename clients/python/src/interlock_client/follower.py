@@ -65,6 +65,8 @@ class Follower:
     followers of one name may run, one in each instance of a service: one works, the others stand by, and take over when
     it stops or has been silent for `take_over` seconds. Followers of different names each get all changes.
 
+    While the node is degraded, changes that would ease a measure wait until it is ready again.
+
     If the node's data were replaced, it may not know customers to whom a measure applies here. The follower then waits
     until they are added again, since they would all be opened. `forget_unknown` takes them for removed.
 
@@ -160,7 +162,8 @@ class Follower:
         except Exception as error:  # noqa: BLE001 - whatever the driver raises
             LOG.warning("follower %s: cannot hand over, so a standby waits for its timeout: %s", self._name, error)
 
-    def _follow(self, store: FollowerStore, connection: Any) -> None:
+    def _prepare(self, store: FollowerStore) -> str | None:
+        """Prepares the tables for a new stream, and returns the stored cursor."""
         if self._create_tables:
             store.create_tables()
         place, _ = store.place()
@@ -169,9 +172,15 @@ class Follower:
             if not self._status().is_degraded:
                 self.readiness = Readiness((DegradedReason.BEHIND,), is_derived=True)
             store.report(place, self._status())
+        return place
+
+    def _follow(self, store: FollowerStore, connection: Any) -> None:
+        place = self._prepare(store)
         started = datetime.now(timezone.utc)
         snapshot = Snapshot(started) if place is None or self._must_compare else None
         is_first = self._may_ask_status = True
+        # The stored cursor stays before the first withheld change, so the next stream repeats it, in any follower.
+        has_withheld = False
         for message, arrived in self._messages("" if snapshot is not None or place is None else place):
             kind = message.WhichOneof("kind")
             if kind == "state":
@@ -180,6 +189,8 @@ class Follower:
                 continue
             if kind == "caught_up":
                 self._read_heartbeat(message.caught_up)
+            if has_withheld and self._may_ease():
+                return
             mirror = None
             changes: Iterable[Change] = ()
             is_greeting = kind == "caught_up" and is_first and snapshot is None
@@ -193,10 +204,12 @@ class Follower:
             else:
                 # The node begins with a greeting, before what happened since the cursor.
                 as_of = from_micros(0) if is_greeting else arrived
-            with store.step(place, message.cursor, to_micros(as_of), self._status(), self._idle_timeout):
+            with store.step(place, message.cursor, to_micros(as_of), self._status(), self._idle_timeout) as step:
                 for change in changes:
-                    self._apply(store, connection, change, mirror)
-            place, snapshot, is_first = message.cursor, None, False
+                    has_withheld |= not self._apply(store, connection, change, mirror)
+                if has_withheld and place is not None:
+                    step.next_place = place
+            place, snapshot, is_first = step.next_place, None, False
             self._must_compare, self._committed_place = False, place
             if not is_greeting or self.problem is None:
                 # What failed before may fail again after the greeting.
@@ -235,6 +248,14 @@ class Follower:
     def _status(self) -> FollowerStatus:
         return FollowerStatus(self.readiness, self.loss is not None, len(self.unknown_customers), self._outdated)
 
+    def _may_ease(self) -> bool:
+        # A lost pepper may never come back, so waiting for it could halt the follower permanently.
+        return self.readiness is None or set(self.readiness.reasons) <= {DegradedReason.MISSING_PEPPER}
+
+    def _must_withhold(self, before: MirrorRow, change: Change) -> bool:
+        """The rule for events and snapshots alike: nothing from a degraded node may ease a measure."""
+        return change.after < before.measure and not self._may_ease()
+
     def _compare(
         self, store: FollowerStore, place: str | None, snapshot: Snapshot
     ) -> tuple[dict[str, MirrorRow], Iterable[Change]]:
@@ -251,9 +272,7 @@ class Follower:
             )
             raise Refused(message, reason="UNKNOWN_CUSTOMERS")
         changes = list(snapshot.compared_with(mirror.values(), unknown))
-        # A lost pepper may never come back, so waiting for it could halt the follower permanently.
-        is_unreliable = self.readiness is not None and set(self.readiness.reasons) - {DegradedReason.MISSING_PEPPER}
-        if is_unreliable and any(it.after < mirror[it.reference].measure for it in changes if it.reference in mirror):
+        if any(self._must_withhold(mirror[it.reference], it) for it in changes if it.reference in mirror):
             store.report(place, self._status())
             message = f"the node is {self.readiness}: its snapshot would ease measures, so waiting until it is ready"
             raise Unavailable(message, code=grpc.StatusCode.UNAVAILABLE, reason="NODE_DEGRADED")
@@ -276,12 +295,14 @@ class Follower:
             if took > self._take_over:
                 LOG.warning("follower %s: the handler took %.1f s, which exceeds take_over", self._name, took)
 
-    def _apply(self, store: FollowerStore, connection: Any, said: Change, mirror: dict[str, MirrorRow] | None) -> None:
-        """Tells the handler what is new, and writes it to the mirror."""
+    def _apply(self, store: FollowerStore, connection: Any, said: Change, mirror: dict[str, MirrorRow] | None) -> bool:
+        """Tells the handler what is new, and writes it to the mirror. Returns False if the change must wait."""
         none = MirrorRow(said.reference, "", Measure.NONE, None)
         before = store.row(said.reference) if mirror is None else mirror.get(said.reference, none)
+        if self._must_withhold(before, said):
+            return False
         if said.after == before.measure and (said.group == before.group or said.after == Measure.NONE):
-            return
+            return True
         change = replace(said, before=before.measure)
         after = change.row()
         if change.after == change.before:
@@ -289,6 +310,7 @@ class Follower:
         else:
             self._handle(connection, change)
         store.write(before, after)
+        return True
 
     def _messages(self, cursor: str) -> Any:
         """The node's messages, each with the last time at which none waited to be read. They end early if

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 from .database import Session, Tables, schema
@@ -25,6 +25,13 @@ class Overtaken(Exception):
 
     def __init__(self) -> None:
         super().__init__("another follower of the same name is at work")
+
+
+@dataclass
+class Step:
+    """An open transaction. It stores `next_place` when it commits."""
+
+    next_place: str
 
 
 class FollowerStore:
@@ -69,14 +76,15 @@ class FollowerStore:
     @contextmanager
     def step(
         self, place: str | None, next_place: str, as_of: int, status: FollowerStatus = _UNKNOWN, idle_timeout: float = 0
-    ) -> Iterator[None]:
+    ) -> Iterator[Step]:
         """A transaction that goes from one cursor to the next. `idle_timeout` can extend the store's timeout."""
         with self._locked(place, idle_timeout) as stored_as_of:
-            yield
+            step = Step(next_place)
+            yield step
             # A time far ahead comes from a wrong clock, and must not outlast it.
             if stored_as_of <= (time.time() + self._timeout) * 1e6:
                 as_of = max(stored_as_of, as_of)
-            self._update(self._name, next_place, as_of)
+            self._update(self._name, step.next_place, as_of)
             self._write_status(status, as_of)
 
     def report(self, place: str | None, status: FollowerStatus) -> None:
@@ -119,7 +127,7 @@ class FollowerStore:
         return MirrorRow(reference, group, Measure.parse(measure), from_micros(since))
 
     def rows(self) -> dict[str, MirrorRow]:
-        """The whole mirror. It stays so until the stored cursor changes."""
+        """The whole mirror."""
         try:
             return self._mirror.rows(self._session.connection)
         finally:

@@ -21,11 +21,36 @@ final class Changes {
   private final Customers customers;
   private final HealthMonitor monitor;
 
+  /** Whether a change from the current stream was withheld. */
+  private boolean hasWithheld;
+
   Changes(FollowerStore store, ChangeHandler handler, Customers customers, HealthMonitor monitor) {
     this.store = store;
     this.handler = handler;
     this.customers = customers;
     this.monitor = monitor;
+  }
+
+  void onConnect() {
+    hasWithheld = false;
+  }
+
+  /**
+   * The cursor to store after a message. It stays before the first withheld change, so the next
+   * stream repeats that change, in any follower.
+   */
+  String nextPlace(String from, String to) {
+    return hasWithheld ? from : to;
+  }
+
+  /** Whether changes were withheld, and a new stream would now apply them. */
+  boolean shouldReplay() {
+    return hasWithheld && !monitor.health().mayLackFlags();
+  }
+
+  /** The rule for events and snapshots alike: nothing from a degraded node may ease a measure. */
+  private boolean mustWithhold(MirrorRow before, Measure after) {
+    return !after.atLeast(before.measure) && monitor.health().mayLackFlags();
   }
 
   /** The node's whole state, as far as it has come. */
@@ -40,9 +65,9 @@ final class Changes {
 
     boolean forgetsUnknown;
 
-    private boolean eases(MirrorRow before) {
-      MirrorRow after = rows.get(before.reference);
-      return after == null || !after.measure.atLeast(before.measure);
+    private Measure measure(String reference) {
+      MirrorRow row = rows.get(reference);
+      return row == null ? Measure.NONE : row.measure;
     }
 
     void add(SubjectDecision decision) {
@@ -82,7 +107,7 @@ final class Changes {
     }
     store.advance(
         from,
-        to,
+        () -> to,
         snapshot.begun,
         connection -> {
           for (String reference : gone) {
@@ -126,7 +151,7 @@ final class Changes {
               + health.unknownCustomers.size()
               + " customers who have a measure here: add them again, or use forgetUnknown");
     }
-    if (health.mayLackFlags() && mirror.values().stream().anyMatch(snapshot::eases)) {
+    if (mirror.values().stream().anyMatch(it -> mustWithhold(it, snapshot.measure(it.reference)))) {
       throw new RefusedException(
           "NODE_DEGRADED", "no measure is lifted while the node is " + health.readiness);
     }
@@ -141,13 +166,18 @@ final class Changes {
     Instant recorded = event.hasRecordedAt() ? Wire.instant(event.getRecordedAt()) : Instant.EPOCH;
     store.advance(
         from,
-        to,
+        () -> nextPlace(from, to),
         recorded.isBefore(arrived) ? recorded : arrived,
         connection -> {
           for (CustomerDecision customer : concerned) {
             Cause cause = new Cause(at, because, ended, customer.getRemoved(), false);
             MirrorRow before = store.row(connection, customer.getReference());
-            tell(connection, before, row(customer, at), cause);
+            MirrorRow after = row(customer, at);
+            if (mustWithhold(before, after.measure)) {
+              hasWithheld = true;
+            } else {
+              tell(connection, before, after, cause);
+            }
           }
         });
   }

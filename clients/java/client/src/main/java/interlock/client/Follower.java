@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>It goes on by itself after every failure of the node, the network, the database and the
  * handler. Several followers of one name may run, for example one in each instance of a service:
  * one works, the others stand by.
+ *
+ * <p>While the node is degraded, changes that would ease a measure wait until it is ready again.
  */
 public final class Follower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
@@ -149,11 +151,12 @@ public final class Follower implements AutoCloseable {
     try (DecisionWatch opened = new DecisionWatch(node, cursor)) {
       watch = opened;
       monitor.onConnect();
-      while (!isClosing() && !shouldMove) {
+      changes.onConnect();
+      while (!isClosing() && !shouldMove && !changes.shouldReplay()) {
         DecisionWatch.Arrival arrival = opened.next(snapshot == null ? SILENCE : SILENCE_IN_STATE);
         WatchDecisionsResponse message = arrival.message;
         shouldMove = opened.shouldMove(message);
-        String next = message.getCursor();
+        String next = changes.nextPlace(place, message.getCursor());
         if (message.hasCaughtUp()) {
           monitor.onHeartbeat(message.getCaughtUp());
         }
@@ -170,15 +173,16 @@ public final class Follower implements AutoCloseable {
           hasLostPlace = false;
         } else if (message.hasCaughtUp()) {
           // The first one after a cursor comes before what was missed.
-          store.advance(place, next, isCaughtUp ? arrival.at : Instant.EPOCH, connection -> {});
+          store.advance(
+              place, () -> next, isCaughtUp ? arrival.at : Instant.EPOCH, connection -> {});
           if (hasOwnFailure && !isCaughtUp) {
             isCaughtUp = true;
             continue;
           }
         }
         isCaughtUp = true;
-        place = next;
-        committed = next;
+        place = changes.nextPlace(place, next);
+        committed = place;
         hasOwnFailure = false;
         backoff.reset();
         enter(State.FOLLOWING, null);

@@ -108,9 +108,10 @@ final class FollowerStore {
 
   /**
    * Does the work and moves the follower on, in one transaction. The lock on the follower's row
-   * comes first: who holds it alone decides whether the stored place is still {@code from}.
+   * comes first: who holds it alone decides whether the stored place is still {@code from}. The
+   * next place is read from {@code to} after the work.
    */
-  void advance(String from, String to, Instant asOf, Work work) throws Exception {
+  void advance(String from, Supplier<String> to, Instant asOf, Work work) throws Exception {
     transaction(
         connection -> {
           Place stored = lock(connection, from);
@@ -119,7 +120,8 @@ final class FollowerStore {
             work.run(connection);
             // A time far ahead comes from a wrong clock, and must not outlast it.
             boolean isAhead = stored.asOf > Wire.micros(Instant.now().plusSeconds(timeoutSeconds));
-            Place next = new Place(to, Math.max(isAhead ? 0 : stored.asOf, Wire.micros(asOf)));
+            Place next =
+                new Place(to.get(), Math.max(isAhead ? 0 : stored.asOf, Wire.micros(asOf)));
             update(connection, name, next);
             writeStatus(connection, status.get(), next.asOf);
           } catch (Exception failed) {
@@ -127,14 +129,14 @@ final class FollowerStore {
             throw failed;
           }
         });
-    if (!Objects.equals(from, to)) {
+    if (!Objects.equals(from, to.get())) {
       retrySeconds = 0;
     }
   }
 
   /** Stores the status without advancing. */
   void report(String cursor) throws Exception {
-    advance(cursor, cursor, Instant.EPOCH, connection -> {});
+    advance(cursor, () -> cursor, Instant.EPOCH, connection -> {});
   }
 
   /** Tells standbys to take over. */

@@ -296,6 +296,34 @@ class FailoverTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eventsEaseNothingUntilALossIsAcknowledged(boolean restarts) throws Exception {
+    use(Database.POSTGRES);
+    node.setHeartbeat(heartbeat(DecisionOuterClass.DegradedReason.DEGRADED_REASON_DATA_LOSS_VALUE));
+    node.decide("A-1", Measure.LOCK);
+    node.decide("A-2", Measure.LOCK);
+    List<Change> changes = new CopyOnWriteArrayList<>();
+    ChangeHandler handler = (connection, change) -> changes.add(change);
+    try (Follower first = follow(handler, 15)) {
+      node.decide("A-1", Measure.NONE);
+      node.remove("A-2");
+      node.sendCaughtUp();
+      node.decide("A-3", Measure.LOCK);
+      Eventually.holds("a later lock does not wait", () -> mirror.measures().containsKey("A-3"));
+      assertEquals(Set.of("A-1", "A-2", "A-3"), mirror.measures().keySet());
+      if (restarts) {
+        first.close();
+      }
+      node.setHeartbeat(heartbeat());
+      try (Follower active = restarts ? follow(handler, 15) : first) {
+        awaitMirror();
+      }
+    }
+    assertEquals(5, changes.size());
+    assertEquals(EndedBecause.REPAID, changes.get(3).ended().orElseThrow().because());
+  }
+
   @Test
   void theMirrorIsDegradedWhileARebuiltNodeWithholdsItsSnapshot() throws Exception {
     use(Database.POSTGRES);

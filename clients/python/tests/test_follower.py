@@ -133,6 +133,12 @@ def test_a_follower_that_was_overtaken_writes_nothing(connect: Connect) -> None:
         with two.step("1.1", "1.2", 4):
             assert two.row("K-1") == locked
         assert one.place() == ("1.2", 5)
+        rows = one.rows()
+        with two.step("1.2", "1.2", 5):
+            two.check_unchanged(rows)
+            two.write(locked, none)
+        with pytest.raises(Overtaken), one.step("1.2", "1.3", 5):
+            one.check_unchanged(rows)
 
 
 def test_the_mirror_says_how_old_it_is(client: Client, decisions: Decisions, connect: Connect) -> None:

@@ -205,10 +205,11 @@ class Follower:
                 # The node begins with a greeting, before what happened since the cursor.
                 as_of = from_micros(0) if is_greeting else arrived
             with store.step(place, message.cursor, to_micros(as_of), self._status(), self._idle_timeout) as step:
+                if mirror is not None:
+                    store.check_unchanged(mirror)
                 for change in changes:
                     has_withheld |= not self._apply(store, connection, change, mirror)
-                if has_withheld and place is not None:
-                    step.next_place = place
+                step.next_place = place if has_withheld and place is not None else message.cursor
             place, snapshot, is_first = step.next_place, None, False
             self._must_compare, self._committed_place = False, place
             if not is_greeting or self.problem is None:

@@ -133,6 +133,11 @@ class FollowerStore:
         finally:
             self._rollback()  # the next transaction must not see the database as of now
 
+    def check_unchanged(self, rows: dict[str, MirrorRow]) -> None:
+        """Checks earlier `rows` within a step. A follower that withholds changes writes without moving the cursor."""
+        if self._mirror.rows(self._session.connection) != rows:
+            raise Overtaken
+
     def write(self, before: MirrorRow, after: MirrorRow) -> None:
         """Replaces a customer's row. One with NONE has none."""
         key = (self._name, after.reference)

@@ -110,6 +110,7 @@ final class Changes {
         () -> to,
         snapshot.begun,
         connection -> {
+          store.checkUnchanged(connection, mirror);
           for (String reference : gone) {
             MirrorRow none = MirrorRow.none(reference, mirror.get(reference).group);
             boolean isRemoved = unknown.contains(reference);

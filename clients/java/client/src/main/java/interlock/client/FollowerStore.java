@@ -273,6 +273,20 @@ final class FollowerStore {
     return mirror;
   }
 
+  /**
+   * Checks rows that were read before this transaction. A follower that withholds changes writes
+   * without moving the cursor.
+   */
+  void checkUnchanged(Connection connection, Map<String, MirrorRow> earlier)
+      throws SQLException, OvertakenException {
+    for (MirrorRow row : rows(connection, tables, name).values()) {
+      MirrorRow before = earlier.get(row.reference);
+      if (before == null || before.measure != row.measure) {
+        throw new OvertakenException();
+      }
+    }
+  }
+
   private static MirrorRow row(ResultSet rows) throws SQLException {
     return new MirrorRow(
         rows.getString(1),

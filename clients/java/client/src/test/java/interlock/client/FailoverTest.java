@@ -2,6 +2,7 @@ package interlock.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import interlock.client.FollowerStatus.State;
@@ -322,6 +323,25 @@ class FailoverTest {
     }
     assertEquals(5, changes.size());
     assertEquals(EndedBecause.REPAID, changes.get(3).ended().orElseThrow().because());
+  }
+
+  @Test
+  void aComparisonNoticesAnotherFollowersWrites() throws Exception {
+    use(Database.POSTGRES);
+    FollowerStore store =
+        new FollowerStore(
+            source, Tables.DEFAULT, "default", Duration.ofSeconds(15), () -> MirrorStatus.UNKNOWN);
+    for (Measure measure : List.of(Measure.REVIEW, Measure.LOCK)) {
+      Map<String, MirrorRow> earlier = store.rows();
+      node.decide("A-1", measure);
+      try (Follower follower = follow(IGNORE, 15);
+          Connection connection = source.getConnection()) {
+        awaitMirror();
+        assertThrows(
+            FollowerStore.OvertakenException.class,
+            () -> store.checkUnchanged(connection, earlier));
+      }
+    }
   }
 
   @Test

@@ -68,6 +68,7 @@ mod nginx;
 mod node;
 mod operators;
 mod outcomes;
+mod oversized;
 mod own_head;
 mod paging;
 mod path_authority;

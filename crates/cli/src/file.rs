@@ -1,56 +1,88 @@
-//! Reading what people wrote, with errors that name file and line.
+//! Reading what people wrote, with errors that name file and line. Every file may be gzipped, and
+//! `-` is stdin. Every error ends the program with [`crate::exit::Exit::BadInput`].
 
 use std::fs::File;
-use std::io::{self, BufRead as _, BufReader, Read};
+use std::io::{self, BufRead as _, BufReader, Read, Seek as _};
+use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
+use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::text::FileError;
 pub(crate) use interlock_files::directory_of;
+use interlock_files::{MAX_FILE_BYTES, read_file, read_stream};
 use interlock_tables::{MAX_BYTES, decode};
 
 use crate::exit::Failure;
 
 /// How a gzip file begins.
-pub(crate) const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// The contents of a file, or of stdin for `-`, gzipped or not.
-///
-/// # Errors
-/// When it cannot be read; the program ends with [`crate::exit::Exit::BadInput`].
-pub(crate) fn open_maybe_zipped(path: &Path) -> anyhow::Result<Box<dyn Read>> {
-    let opened: io::Result<Box<dyn Read>> = if path.as_os_str() == "-" {
-        Ok(Box::new(io::stdin()))
-    } else {
-        File::open(path).map(|file| Box::new(file) as Box<dyn Read>)
-    };
-    let unreadable = |error| Failure::bad_input(format!("cannot read {}: {error}", path.display()));
-    let mut input = BufReader::new(opened.map_err(unreadable)?);
-    let zipped = input.fill_buf().map_err(unreadable)?.starts_with(&GZIP_MAGIC);
-    Ok(if zipped { Box::new(MultiGzDecoder::new(input)) } else { Box::new(input) })
-}
-
-/// The bytes of a file, gzipped or not, or of stdin for `-`. Of one that is too large to be a table,
-/// only as many as show it.
-///
-/// # Errors
-/// When it cannot be read; the program ends with [`crate::exit::Exit::BadInput`].
+/// The bytes of a table.
 pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    open_maybe_zipped(path)?
-        .take(MAX_BYTES + 1)
-        .read_to_end(&mut bytes)
-        .map_err(|error| Failure::bad_input(format!("cannot read {}: {error}", path.display())))?;
-    Ok(bytes)
+    read_bytes_within(path, MAX_BYTES)
 }
 
-/// The text of a file, gzipped or not, or of stdin for `-`: in any encoding that people's editors save,
-/// and without a byte-order mark.
-///
-/// # Errors
-/// When it cannot be read or is no text; the program ends with [`crate::exit::Exit::BadInput`].
+/// The bytes of a file that has at most `limit` after decompression.
+pub(crate) fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
+    read_unzipped(path, limit).map_err(|error| unreadable(path, &error, limit))
+}
+
+/// The text of a file whose format has no limit of its own. It may be in any encoding that people's
+/// editors save, and loses its byte-order mark.
 pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
-    let text = decode(read_bytes(path)?).map_err(|error| FileError {
+    decode_text(path, read_bytes_within(path, MAX_FILE_BYTES)?)
+}
+
+/// The text of a policy.
+pub(crate) fn read_policy_text(path: &Path) -> anyhow::Result<String> {
+    read_text_within(path, MAX_POLICY_BYTES)
+}
+
+/// As [`read_text`], for a text of at most `limit` bytes in UTF-8.
+pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<String> {
+    let limit = limit as u64;
+    // UTF-16 and GB18030 need up to twice as many bytes, and four for a byte-order mark.
+    let bytes =
+        read_unzipped(path, 2 * limit + 4).map_err(|error| unreadable(path, &error, limit))?;
+    let text = decode_text(path, bytes)?;
+    if text.len() as u64 > limit { Err(too_large(path, limit)) } else { Ok(text) }
+}
+
+/// Whether a regular file is gzipped.
+pub(crate) fn is_gzipped(file: &File) -> bool {
+    let mut start = [0; 2];
+    file.read_exact_at(&mut start, 0).is_ok() && start == GZIP_MAGIC
+}
+
+fn read_unzipped(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
+    if path.as_os_str() == "-" {
+        return read_pipe(io::stdin(), limit);
+    }
+    let mut file = File::open(path)?;
+    if !file.metadata()?.is_file() {
+        return read_pipe(file, limit);
+    }
+    if !is_gzipped(&file) {
+        return read_file(file, limit);
+    }
+    // It is measured first, so that refusing it takes no memory.
+    let size = io::copy(&mut MultiGzDecoder::new(&file).take(limit + 1), &mut io::sink())?;
+    file.rewind()?;
+    read_stream(MultiGzDecoder::new(file), size, limit)
+}
+
+fn read_pipe(pipe: impl Read, limit: u64) -> io::Result<Vec<u8>> {
+    let mut pipe = BufReader::new(pipe);
+    if pipe.fill_buf()?.starts_with(&GZIP_MAGIC) {
+        read_stream(MultiGzDecoder::new(pipe), 0, limit)
+    } else {
+        read_stream(pipe, 0, limit)
+    }
+}
+
+fn decode_text(path: &Path, bytes: Vec<u8>) -> anyhow::Result<String> {
+    let text = decode(bytes).map_err(|error| FileError {
         file: path.display().to_string(),
         line: u32::try_from(error.line).unwrap_or(u32::MAX),
         message: error.message.to_owned(),
@@ -58,11 +90,40 @@ pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
     Ok(text)
 }
 
+fn unreadable(path: &Path, error: &io::Error, limit: u64) -> anyhow::Error {
+    if error.kind() == io::ErrorKind::FileTooLarge {
+        return too_large(path, limit);
+    }
+    Failure::bad_input(format!("cannot read {}: {error}", path.display())).into()
+}
+
+fn too_large(path: &Path, limit: u64) -> anyhow::Error {
+    let message = format!("expected at most {limit} bytes");
+    FileError { file: path.display().to_string(), line: 1, message }.into()
+}
+
 #[cfg(test)]
 mod tests {
     use std::fs;
 
     use super::*;
+
+    #[test]
+    fn the_limit_of_a_text_is_the_same_in_every_encoding() -> anyhow::Result<()> {
+        let file = tempfile::NamedTempFile::new()?;
+        let text = "version = 1\n";
+        let utf_16 = [0xfeff].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes);
+        let mut gzipped = Vec::new();
+        flate2::read::GzEncoder::new(text.as_bytes(), flate2::Compression::fast())
+            .read_to_end(&mut gzipped)?;
+        for bytes in [text.as_bytes().to_vec(), utf_16.collect(), gzipped] {
+            fs::write(file.path(), bytes)?;
+            assert_eq!(read_text_within(file.path(), 12)?, text);
+            let error = read_text_within(file.path(), 11).expect_err("too long").to_string();
+            assert!(error.ends_with(":1: expected at most 11 bytes"), "{error}");
+        }
+        Ok(())
+    }
 
     #[test]
     fn bytes_that_are_no_text_are_named_by_line() {

@@ -81,7 +81,7 @@ impl Config {
     /// As [`Self::options`].
     pub fn options_with(&self, seed: &[u8; 32]) -> anyhow::Result<Options> {
         let unreadable = || format!("cannot read the charter {}", self.charter.display());
-        let charter = std::fs::read_to_string(&self.charter).with_context(unreadable)?;
+        let charter = interlock_files::read_to_string(&self.charter).with_context(unreadable)?;
         let charters = read_charters(&charter).with_context(unreadable)?;
         let signer = SigningKey::from_seed(*seed);
         let mut feeds = charters.newest().members.values().flat_map(|it| it.feeds.values());

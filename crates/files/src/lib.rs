@@ -61,6 +61,11 @@ pub fn directory_of(path: &Path) -> &Path {
     path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
+mod read;
+pub use read::{
+    MAX_FILE_BYTES, read, read_file, read_stream, read_to_string, read_to_string_within,
+};
+
 #[cfg(test)]
 mod tests {
     use std::io::Write as _;

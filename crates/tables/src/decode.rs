@@ -28,10 +28,12 @@ const CHINESE: RangeInclusive<char> = '\u{4e00}'..='\u{9fff}';
 ///
 /// # Errors
 /// [`BadText`] when it is in none of them.
-#[expect(clippy::needless_pass_by_value, reason = "callers have no further use for the bytes")]
 pub fn decode(bytes: Vec<u8>) -> Result<String, BadText> {
     let found = likeliest(&mut bytes.as_slice());
     let (encoding, _) = found.unwrap_or(Err(BadText { line: 1, message: NEITHER }))?;
+    if encoding == UTF_8 && Encoding::for_bom(&bytes).is_none() {
+        return String::from_utf8(bytes).or(Err(BadText { line: 1, message: NEITHER }));
+    }
     Ok(encoding.decode_with_bom_removal(&bytes).0.into_owned())
 }
 

@@ -76,6 +76,11 @@ impl Input {
         Ok(if is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) })
     }
 
+    /// The size after decompression, counted no further than just beyond `limit`.
+    fn measure(&mut self, limit: u64) -> io::Result<u64> {
+        io::copy(&mut self.restart()?.take(limit + 1), &mut io::sink())
+    }
+
     fn first(&mut self, bytes: u64) -> io::Result<Vec<u8>> {
         let mut first = Vec::new();
         self.restart()?.take(bytes).read_to_end(&mut first)?;
@@ -138,15 +143,16 @@ fn content(
         return Err(other_format(name));
     }
     if magic.starts_with(ZIP_MAGIC) || magic.starts_with(COMPOUND_MAGIC) {
-        let bytes = input.first(limits.unpacked_bytes + 1)?;
-        check_unpacked(bytes.len() as u64, limits)?;
+        let size = input.measure(limits.unpacked_bytes)?;
+        check_unpacked(size, limits)?;
+        let bytes = input.first(size)?;
         if magic.starts_with(ZIP_MAGIC) {
             return archive(&bytes, as_text, options);
         }
         let sheets = workbook::read_xls(&bytes, limits).map_err(Unreadable::Other)?;
         return Ok(Content::Workbook(Format::Xls, sheets));
     }
-    let size = io::copy(&mut input.restart()?.take(limits.bytes + 1), &mut io::sink())?;
+    let size = input.measure(limits.bytes)?;
     if size > limits.bytes {
         return Err(too_large());
     }

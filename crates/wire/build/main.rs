@@ -1,5 +1,6 @@
 //! Generates the gRPC types without a `protoc`.
 
+mod lists;
 mod methods;
 
 use std::path::PathBuf;
@@ -32,6 +33,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("interlock.binpb"), prost::Message::encode_to_vec(&descriptors))?;
     std::fs::write(out.join("methods.rs"), methods::generate(&descriptors)?)?;
+    std::fs::write(out.join("lists.rs"), lists::generate(&descriptors)?)?;
     let rare = ".interlock.v1.SubjectDecision.attributes";
     let builder = tonic_prost_build::configure().codec_path("crate::codec::SmallBufferCodec");
     builder.btree_map(".").boxed(rare).compile_fds(descriptors)?;

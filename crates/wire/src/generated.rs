@@ -26,6 +26,7 @@ pub mod counter {
     }
 }
 
+include!(concat!(env!("OUT_DIR"), "/lists.rs"));
 include!(concat!(env!("OUT_DIR"), "/methods.rs"));
 
 /// All descriptors, for the reflection service.

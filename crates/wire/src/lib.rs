@@ -8,6 +8,7 @@ mod drafts;
 mod effect;
 mod error_reason;
 mod generated;
+mod list_limit;
 mod peer_frames;
 mod refusal;
 mod terms;
@@ -22,6 +23,7 @@ pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_HEADER, sentence_and
 pub use error_reason::ErrorReason;
 pub use generated::cluster::v1 as sibling;
 pub use generated::{DESCRIPTORS, peer, v1};
+pub use list_limit::{MAX_LIST_ENTRIES, too_many_entries};
 pub use peer_frames::{
     BadFrame, charter_claim, charter_signature, frame_times, frontier_heads, signed_header,
 };

@@ -167,7 +167,7 @@ impl Violations {
         }
     }
 
-    fn into_status(mut self) -> Status {
+    pub(crate) fn into_status(mut self) -> Status {
         let mut message = self.first.first().map_or_else(String::new, |violation| {
             format!("{}: {}", violation.field, violation.description)
         });

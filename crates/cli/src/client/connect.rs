@@ -52,7 +52,7 @@ pub(crate) async fn next_message<W: Watch>(
 /// The certificates that the environment trusts for this address.
 pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> {
     let read = |file: PathBuf| {
-        std::fs::read(&file).map_err(|error| {
+        interlock_files::read(&file).map_err(|error| {
             Failure::usage(format!("{CA_VARIABLE}: cannot read {}: {error}", file.display()))
         })
     };

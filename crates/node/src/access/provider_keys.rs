@@ -92,5 +92,5 @@ impl ProviderKeys {
 
 fn read(file: &Path) -> anyhow::Result<KeySet> {
     let context = || format!("sso.keys_file: {}", file.display());
-    KeySet::parse(&std::fs::read(file).with_context(context)?).with_context(context)
+    KeySet::parse(&interlock_files::read(file).with_context(context)?).with_context(context)
 }

@@ -165,7 +165,7 @@ impl TokenStore {
     /// When it cannot be read, or is none of this version.
     pub(crate) fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         let wrong = || format!("the tokens in {}", file.display());
-        let tokens = match std::fs::read_to_string(file) {
+        let tokens = match interlock_files::read_to_string(file) {
             Ok(text) => {
                 access.check(file).with_context(wrong)?;
                 read(&text).with_context(wrong)?

@@ -291,7 +291,8 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         hash.update(format!("country={}", config.country()));
     }
     if let Some(path) = &config.placeholders {
-        for word in std::fs::read_to_string(path)?.trim_start_matches('\u{feff}').split_whitespace()
+        for word in
+            interlock_files::read_to_string(path)?.trim_start_matches('\u{feff}').split_whitespace()
         {
             hash.update(word);
         }

@@ -30,13 +30,13 @@ impl DatabaseConfig {
         let password = self.password_file.as_deref().map(|path| {
             let what = || format!("cannot read {}password_file {}", self.prefix, path.display());
             access.check(path).with_context(what)?;
-            let text = Zeroizing::new(std::fs::read_to_string(path).with_context(what)?);
+            let text = Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
             let password = text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']);
             ensure!(!password.is_empty(), "{}: it is empty", what());
             Ok(Zeroizing::new(password.to_owned()))
         });
         let ca_pem = self.ca_file.as_deref().map(|path| {
-            std::fs::read(path)
+            interlock_files::read(path)
                 .with_context(|| format!("cannot read {}ca_file {}", self.prefix, path.display()))
         });
         let (password, ca_pem) = (password.transpose()?, ca_pem.transpose()?);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
+use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::local::{BrakeSettings, LocalSettings, Mode, Overlay};
 use interlock_record::{Measure, Reason, Span};
 use serde::Deserialize;
@@ -85,7 +86,7 @@ impl LocalConfig {
             None => None,
             Some(path) => {
                 let name = path.display().to_string();
-                let text = std::fs::read_to_string(path)
+                let text = interlock_files::read_to_string_within(path, MAX_POLICY_BYTES as u64)
                     .with_context(|| format!("cannot read the overlay {name}"))?;
                 Some(Overlay::parse(&name, &text)?)
             }

@@ -99,7 +99,7 @@ impl Config {
     /// The first charter, later versions that came with it, and what holds.
     pub(super) fn charters(&self) -> anyhow::Result<(Charter, Vec<SignedCharter>, Charters)> {
         let name = self.charter.display().to_string();
-        let text = std::fs::read_to_string(&self.charter)
+        let text = interlock_files::read_to_string(&self.charter)
             .with_context(|| format!("cannot read the charter {name}"))?;
         let (first, later) = interlock_engine::charter::file::read(&name, &text)?;
         let mut charters = Charters::first(first.clone());
@@ -144,7 +144,7 @@ impl Config {
         let mut placeholders = Placeholders::default();
         if let Some(path) = &self.placeholders {
             let name = path.display();
-            let list = std::fs::read_to_string(path)
+            let list = interlock_files::read_to_string(path)
                 .with_context(|| format!("cannot read the placeholders {name}"))?;
             placeholders
                 .add(&list, self.country())
@@ -238,7 +238,7 @@ impl Config {
 pub fn secret(path: &Path, access: SecretAccess) -> anyhow::Result<Zeroizing<[u8; 32]>> {
     let what = || format!("cannot read the secret {}", path.display());
     access.check(path).with_context(what)?;
-    let text = Zeroizing::new(std::fs::read_to_string(path).with_context(what)?);
+    let text = Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
     let mut bytes = unhex(text.trim()).unwrap_or_default();
     let secret = <[u8; 32]>::try_from(bytes.as_slice());
     bytes.zeroize();

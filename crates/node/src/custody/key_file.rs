@@ -324,7 +324,7 @@ impl KeyFile {
             "{}: expected a key file of at most {MAX_KEY_FILE_BYTES} bytes, got {bytes}",
             path.display()
         );
-        let text = Zeroizing::new(std::fs::read_to_string(path).with_context(what)?);
+        let text = Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
         Self::parse(&text).with_context(|| path.display().to_string())
     }
 

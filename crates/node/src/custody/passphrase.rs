@@ -71,7 +71,8 @@ impl PassphraseSource {
                 let bytes = std::fs::metadata(path).with_context(what)?.len();
                 let most = MAX_PASSPHRASE_BYTES as u64 + 2;
                 ensure!(bytes <= most, "{}: the passphrase is too long", path.display());
-                let text = Zeroizing::new(std::fs::read_to_string(path).with_context(what)?);
+                let text =
+                    Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
                 let line = text.strip_suffix('\n').unwrap_or(&text);
                 check(line.strip_suffix('\r').unwrap_or(line))
                     .with_context(|| path.display().to_string())

@@ -12,7 +12,7 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use interlock_record::Time;
 use rustls::crypto::{CryptoProvider, ring};
-use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::CertifiedKey;
@@ -47,10 +47,10 @@ pub(super) fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<
         None => builder.with_no_client_auth(),
         Some(file) => {
             let mut roots = RootCertStore::empty();
-            for certificate in CertificateDer::pem_file_iter(file)
+            for certificate in read_certificates(file)
                 .with_context(|| format!("api.client_certificates: {}", file.display()))?
             {
-                roots.add(certificate?)?;
+                roots.add(certificate)?;
             }
             ensure!(!roots.is_empty(), "{}: expected certificates, got none", file.display());
             let verifier =
@@ -146,8 +146,12 @@ fn first_end(chain: &[CertificateDer<'_>]) -> Option<Time> {
 /// # Errors
 /// When there is none in it.
 pub fn certificate_end(file: &Path) -> anyhow::Result<Time> {
-    let chain = CertificateDer::pem_file_iter(file)?.collect::<Result<Vec<_>, _>>()?;
-    first_end(&chain).context("expected a certificate, got none")
+    first_end(&read_certificates(file)?).context("expected a certificate, got none")
+}
+
+fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, pem::Error> {
+    let text = interlock_files::read(file).map_err(pem::Error::Io)?;
+    CertificateDer::pem_slice_iter(&text).collect()
 }
 
 fn versions(certificate: &Path, key: &Path) -> Versions {
@@ -156,16 +160,17 @@ fn versions(certificate: &Path, key: &Path) -> Versions {
 }
 
 fn certified(
-    certificate: &PathBuf,
-    key: &PathBuf,
+    certificate: &Path,
+    key: &Path,
     provider: &CryptoProvider,
 ) -> anyhow::Result<CertifiedKey> {
-    let chain = CertificateDer::pem_file_iter(certificate)
-        .and_then(Iterator::collect::<Result<Vec<_>, _>>)
+    let chain = read_certificates(certificate)
         .with_context(|| format!("api.certificate: {}", certificate.display()))?;
     ensure!(!chain.is_empty(), "{}: expected a certificate, got none", certificate.display());
-    let secret =
-        PrivateKeyDer::from_pem_file(key).with_context(|| format!("api.key: {}", key.display()))?;
+    let secret = interlock_files::read(key)
+        .map_err(pem::Error::Io)
+        .and_then(|text| PrivateKeyDer::from_pem_slice(&text))
+        .with_context(|| format!("api.key: {}", key.display()))?;
     CertifiedKey::from_der(chain, secret, provider).with_context(|| {
         format!("{} and {} do not fit together", certificate.display(), key.display())
     })

@@ -87,6 +87,6 @@ impl Shipped {
         };
         let file = format!("{}/scenario.toml", self.name);
         let text = text_of("scenario.toml").unwrap_or_default();
-        Scenario::parse(&file, &text, settings, &text_of)
+        Scenario::parse(&file, &text, settings, &|name: &str, _: usize| text_of(name))
     }
 }

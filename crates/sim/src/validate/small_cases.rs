@@ -127,7 +127,7 @@ fn rows_of(cases: &[SmallCase], figure: &str, value: fn(&Tally) -> f64) -> Vec<R
 fn read(text: &str, settings: &[&str]) -> Result<Scenario, FileError> {
     let settings: Vec<Setting> =
         settings.iter().map(|it| it.parse().expect("each has the form KEY=VALUE")).collect();
-    let load = |_: &str| Ok::<_, String>(SAMPLE_POLICY.to_owned());
+    let load = |_: &str, _: usize| Ok::<_, String>(SAMPLE_POLICY.to_owned());
     Scenario::parse("small", &format!("{COMMON}{text}"), &settings, &load)
 }
 

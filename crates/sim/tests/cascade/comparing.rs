@@ -12,7 +12,8 @@ const LOANS: &str = "collective-lock-loans";
 fn read(name: &str, more: &str, policy: Option<&str>, set: &[&str]) -> Scenario {
     let shipped = Shipped::named(name).expect("it is shipped");
     let text = format!("{}{more}", shipped.file("scenario.toml").expect("it has one"));
-    let load = |name: &str| shipped.file(name).map(str::to_owned).ok_or_else(|| name.to_owned());
+    let load =
+        |name: &str, _: usize| shipped.file(name).map(str::to_owned).ok_or_else(|| name.to_owned());
     let policy = policy.map(|text| ("other", text));
     Scenario::parse_under(policy, (name, &text), &settings(set), &load).expect("it is valid")
 }

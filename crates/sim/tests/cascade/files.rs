@@ -132,7 +132,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
 ];
 
 fn read(text: &str, sets: &[&str]) -> Result<Scenario, String> {
-    let load = |name: &str| match name {
+    let load = |name: &str, _: usize| match name {
         "policy.toml" => Ok(POLICY.to_owned()),
         "edges.csv" => Ok("p1,p2\np2,p9\n".to_owned()),
         "loans.csv" => Ok("p1 ann\np2 ann\np3 bob\np1 carl\n".to_owned()),
@@ -163,7 +163,7 @@ fn a_mistake_is_told_with_its_place() {
 
 #[test]
 fn a_mistake_in_the_policy_is_told_with_its_own_place() {
-    let load = |_: &str| Ok(POLICY.replace("10d", "ten days"));
+    let load = |_: &str, _: usize| Ok(POLICY.replace("10d", "ten days"));
     let error = Scenario::parse("small.toml", GOOD, &[], &load).expect_err("a bad policy");
     assert!(error.to_string().starts_with("policy.toml:4: "), "{error}");
 }

@@ -56,7 +56,7 @@ fn mesh(count: u64, follows: &str, threshold: impl Fn(u64) -> u64) -> Scenario {
         writeln!(text, "[[platforms.overlay]]\nfile = \"{platform}\"\nmembers = [\"{name}\"]")
             .expect("written");
     }
-    let load = |name: &str| match name.parse::<usize>() {
+    let load = |name: &str, _: usize| match name.parse::<usize>() {
         Ok(number) => Ok(overlays[number - 1].clone()),
         Err(_) => Ok(policy.to_owned()),
     };

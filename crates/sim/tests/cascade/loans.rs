@@ -40,7 +40,7 @@ fn rule(kind: &str, within: &str, lenders: u64, measure: &str) -> String {
 }
 
 fn read(text: &str, rules: &str, sets: &[&str]) -> Result<Scenario, String> {
-    let load = |_: &str| Ok(format!("version = 2\n{rules}"));
+    let load = |_: &str, _: usize| Ok(format!("version = 2\n{rules}"));
     Scenario::parse("evening.toml", text, &settings(sets), &load).map_err(|error| error.to_string())
 }
 

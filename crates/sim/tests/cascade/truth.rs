@@ -45,7 +45,7 @@ reason = "OTHER"
 {more}
 "#
     );
-    let load = |_: &str| Ok(policy.to_owned());
+    let load = |_: &str, _: usize| Ok(policy.to_owned());
     Scenario::parse("one.toml", &text, &[], &load).unwrap_or_else(|error| panic!("{error}"))
 }
 

@@ -46,3 +46,43 @@ fn lowered_limits_hold_after_unpacking() {
     workbook.add_worksheet().write(0, 100, "loan").expect("a valid cell");
     assert!(refusal(workbook.save_to_buffer().expect("in memory")).contains("at most 100 cells"));
 }
+
+/// A workbook with three rows on each of two sheets.
+fn six_rows() -> Vec<u8> {
+    let mut workbook = Workbook::new();
+    for cells in [["loan", "L1", "L2"], ["a", "b", "c"]] {
+        workbook.add_worksheet().write_column(0, 0, cells).expect("valid cells");
+    }
+    workbook.save_to_buffer().expect("in memory")
+}
+
+fn opening_error(workbook: Vec<u8>, limits: Limits) -> Option<String> {
+    let options = Options { limits, ..Options::default() };
+    Outline::open("t", Cursor::new(workbook), &COLUMNS, &options).err().map(|it| it.error.message)
+}
+
+#[test]
+fn the_rows_of_a_workbook_are_counted_while_it_is_opened() {
+    let error = |rows| opening_error(six_rows(), Limits { rows, ..Limits::default() });
+    assert_eq!(error(6), None);
+    assert!(error(5).is_some_and(|it| it.contains("at most 5 rows")));
+}
+
+#[test]
+fn a_workbook_cannot_claim_memory_for_strings_that_it_lacks() {
+    let error = |count: u64| {
+        let mut old = zip::ZipArchive::new(Cursor::new(six_rows())).expect("an archive");
+        let mut new = zip::ZipWriter::new(Cursor::new(Vec::new()));
+        for index in 0..old.len() {
+            let part = old.by_index(index).expect("a part");
+            let name = part.name().expect("a name").into_owned();
+            let text = std::io::read_to_string(part).expect("XML");
+            let text = text.replace("uniqueCount=\"6\"", &format!("uniqueCount=\"{count}\""));
+            new.start_file(name, zip::write::SimpleFileOptions::default()).expect("in memory");
+            new.write_all(text.as_bytes()).expect("in memory");
+        }
+        opening_error(new.finish().expect("in memory").into_inner(), Limits::default())
+    };
+    assert_eq!(error(1_000), None);
+    assert!(error(1 << 50).is_some_and(|it| it.contains("at most 20000000 cells")));
+}

@@ -32,7 +32,7 @@ impl LocalCounter {
         write_secret(&directory.join("counter.key"), &secret)?;
         let public_key = signer.public();
         let options = Options {
-            charter: std::fs::read_to_string(directory.join("charter.toml"))
+            charter: interlock_files::read_to_string(&directory.join("charter.toml"))
                 .context("cannot read the charter")?,
             key_check: CounterKey::new(&secret).check(),
             signer: Arc::new(signer),

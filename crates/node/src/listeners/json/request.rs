@@ -9,15 +9,14 @@ use hyper::header::{
 };
 use hyper::http::request::Parts;
 use hyper::{Method, Request, StatusCode, Version};
+use interlock_gateway::json_to_grpc;
 use interlock_wire::{ErrorReason, refusal};
-use prost::Message as _;
 use prost_reflect::{MessageDescriptor, MethodDescriptor};
 use tokio::time::Instant;
 use tokio_stream::{StreamExt as _, once};
 use tonic::Status;
 use tonic::body::Body;
 
-use super::codec::read_json;
 use super::descriptors;
 use super::error::HttpError;
 use super::request_body::RequestBody;
@@ -135,13 +134,7 @@ pub(super) fn grpc_request(
     Request::from_parts(head, Body::new(StreamBody::new(frame)))
 }
 
-/// A message as gRPC sends it: a flag, its length, and the message.
 async fn grpc_frame(body: RequestBody, message: MessageDescriptor) -> Result<Frame<Bytes>, Status> {
-    let message = read_json(message, &body.read().await?)?;
-    let length = message.encoded_len();
-    let mut frame = Vec::with_capacity(5 + length);
-    frame.push(0);
-    frame.extend(u32::try_from(length).unwrap_or(u32::MAX).to_be_bytes());
-    message.encode(&mut frame).map_err(|error| Status::internal(error.to_string()))?;
+    let frame = body.parse(move |text| json_to_grpc(message, text)).await?;
     Ok(Frame::data(frame.into()))
 }

@@ -1,6 +1,6 @@
+use interlock_gateway::json_to_grpc;
 use prost_reflect::MethodDescriptor;
 
-use super::codec::read_json;
 use super::descriptors::DESCRIPTORS;
 use super::*;
 
@@ -35,7 +35,7 @@ fn the_line_of_an_error_cannot_be_an_answer() {
 fn a_wrong_body_is_refused_by_name_and_place_but_never_by_value() {
     let lookup = descriptors::method("/interlock.v1.Platform/Lookup").expect("it is served");
     let refused = |body: &str| {
-        let read = read_json(lookup.input(), body.as_bytes());
+        let read = json_to_grpc(lookup.input(), body.as_bytes());
         read.expect_err("it is wrong").message().to_owned()
     };
     let cases = [
@@ -56,10 +56,20 @@ fn a_wrong_body_is_refused_by_name_and_place_but_never_by_value() {
             r#"{"subjects":[{"identifier":{"idType":"13800138001"}}]}"#,
             "body: unrecognized enum value … at line 1 column 50",
         ),
+        (r#"{"a'13800138001":1}"#, "body: unrecognized field name … at line 1 column 16"),
         ("", "body: EOF while parsing a value at line 1 column 0"),
         ("{} {}", "body: trailing characters at line 1 column 4"),
     ];
     for (body, expected) in cases {
         assert_eq!(refused(body), format!("{expected} (GET /openapi.json has the names)"));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn only_a_small_body_is_parsed_on_the_serving_thread() {
+    for (size, is_inline) in [(1 << 10, true), (1 << 20, false)] {
+        let (head, body) = Request::new(Body::new(" ".repeat(size))).into_parts();
+        let thread = RequestBody::new(&head, body).parse(|_| Ok(std::thread::current().id())).await;
+        assert_eq!(thread.expect("it fits") == std::thread::current().id(), is_inline);
     }
 }

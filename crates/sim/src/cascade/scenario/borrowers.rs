@@ -5,7 +5,7 @@ use interlock_engine::text::{Item, Table};
 use super::read::{Files, Read};
 use super::read_parts::{graph, platform, small};
 use super::{MAX_BORROWERS, member};
-use crate::graph::{Lending, NamedGraph};
+use crate::graph::{Lending, MAX_GRAPH_FILE_BYTES, NamedGraph};
 
 /// The most entries of the list of numbers of lenders.
 const MAX_LENDER_ENTRIES: usize = 64;
@@ -69,7 +69,7 @@ pub(super) fn borrowers(
 /// Who lends to whom, from a file: each edge goes from a platform to a borrower. Borrowers have any names,
 /// and are numbered as they come.
 fn loans(item: &Item<'_>, platforms: u32, files: &Files<'_>) -> Read<Lending> {
-    let (file, text) = files.text(item, &[])?;
+    let (file, text) = files.text(item, MAX_GRAPH_FILE_BYTES, &[])?;
     let NamedGraph { graph, names } = graph(&file, &text)?;
     let mut borrowers = 0;
     let numbers: Vec<(Option<u32>, u32)> = names

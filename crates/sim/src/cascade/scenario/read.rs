@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::text::{FileError, Item, Table, parse_toml};
 use interlock_record::{Measure, Span, Time};
@@ -17,7 +18,8 @@ use super::{Cause, EvidenceScope, MAX_CAUSES, MAX_STATEMENTS, Scenario, Setting,
 pub(super) type Read<T> = Result<T, FileError>;
 
 /// Gives the text of a file that a scenario names, or says why it cannot.
-pub type Load<'a> = dyn Fn(&str) -> Result<String, String> + 'a;
+/// The number is the most bytes that its format allows, so that a larger file need not be read.
+pub type Load<'a> = dyn Fn(&str, usize) -> Result<String, String> + 'a;
 
 const FORMAT: u64 = 1;
 const DEFAULT_START: &str = "2026-01-01T00:00:00Z";
@@ -81,9 +83,14 @@ impl Scenario {
 
 impl Files<'_> {
     /// The text of the file that `item` names, with `settings` in it.
-    pub(super) fn text(&self, item: &Item<'_>, settings: &[Setting]) -> Read<(String, String)> {
+    pub(super) fn text(
+        &self,
+        item: &Item<'_>,
+        limit: usize,
+        settings: &[Setting],
+    ) -> Read<(String, String)> {
         let name = item.text()?;
-        let text = (self.load)(name).map_err(|why| item.error(why))?;
+        let text = (self.load)(name, limit).map_err(|why| item.error(why))?;
         self.note((name, &text), settings)
     }
 
@@ -96,7 +103,7 @@ impl Files<'_> {
     fn policy(&self, item: &Item<'_>) -> Read<Policy> {
         let (name, text) = match self.replacement {
             Some(file) => self.note(file, self.settings)?,
-            None => self.text(item, self.settings)?,
+            None => self.text(item, MAX_POLICY_BYTES, self.settings)?,
         };
         Policy::from_toml(&name, &text)
     }

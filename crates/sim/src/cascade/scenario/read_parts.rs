@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::charter::Quota;
-use interlock_engine::limits::MAX_THRESHOLD;
+use interlock_engine::limits::{MAX_POLICY_BYTES, MAX_THRESHOLD};
 use interlock_engine::local::Overlay;
 use interlock_engine::text::{Item, Table};
 use interlock_record::Span;
 
-use crate::graph::{Direction, NamedGraph, read_edge_list, read_graphml};
+use crate::graph::{Direction, MAX_GRAPH_FILE_BYTES, NamedGraph, read_edge_list, read_graphml};
 
 use super::read::{Files, Read, span};
 use super::{
@@ -114,7 +114,7 @@ fn follows(item: &Item<'_>, count: u32, files: &Files<'_>) -> Read<Follows> {
             }
             "file" => {
                 let item = table.require("file")?;
-                let (name, text) = files.text(&item, &[])?;
+                let (name, text) = files.text(&item, MAX_GRAPH_FILE_BYTES, &[])?;
                 given(&item, &name, &text, count).map(GraphKind::Given)
             }
             other => Err(graph.error(format!(
@@ -159,7 +159,7 @@ fn overlay(
     taken: &mut BTreeSet<u32>,
     files: &Files<'_>,
 ) -> Read<OverlayFor> {
-    let (name, text) = files.text(&table.require("file")?, &[])?;
+    let (name, text) = files.text(&table.require("file")?, MAX_POLICY_BYTES, &[])?;
     let overlay = Overlay::parse(&name, &text)?;
     Ok(OverlayFor { overlay, members: members(table, count, taken)? })
 }

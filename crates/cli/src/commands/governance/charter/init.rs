@@ -16,7 +16,7 @@ use super::counter::{read_key_check, table_of};
 use super::member::MemberLine;
 use crate::clock::now;
 use crate::exit::{Exit, Failure};
-use crate::file::read_text;
+use crate::file::read_policy_text;
 use crate::output::Output;
 use crate::secret::{Secret, fill_random, read_secret, write_public};
 
@@ -134,7 +134,7 @@ impl Init {
     }
 
     fn document(self) -> anyhow::Result<String> {
-        let policy = (self.policy.display().to_string(), read_text(&self.policy)?);
+        let policy = (self.policy.display().to_string(), read_policy_text(&self.policy)?);
         let pepper = read_secret(&self.pepper)?;
         let key_check = self.counter_key.as_deref().map(read_key_check).transpose()?;
         let counter = key_check.map(|key_check| CounterTerms { key_check, from: now() });

@@ -27,7 +27,7 @@ use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::commands::operator::JoinRequest;
 use crate::exit::{Exit, Failure};
-use crate::file::read_text;
+use crate::file::read_policy_text;
 use crate::output::Output;
 use crate::secret::{read_secret, write_public};
 use crate::times::{self, Moment};
@@ -338,7 +338,7 @@ impl MemberChanges {
 impl CommonChanges {
     fn apply(&self, known: &CharterFile, next: &mut NextDocument) -> anyhow::Result<()> {
         if let Some(file) = &self.policy {
-            let text = read_text(file)?;
+            let text = read_policy_text(file)?;
             // Read as a policy first: its errors have the lines of its own file.
             Policy::from_toml(&file.display().to_string(), &text)?;
             next.set_policy(&text)?;

@@ -151,7 +151,8 @@ impl Review {
     fn save(&self, draft: &Charter, chain: &Chain) -> anyhow::Result<()> {
         let Some(file) = &self.out else { return Ok(()) };
         let text = if self.plain { draft.text.clone() } else { DraftFile::encode(draft, chain)? };
-        if file.is_file() && std::fs::read_to_string(file).is_ok_and(|saved| saved == text) {
+        if file.is_file() && interlock_files::read_to_string(file).is_ok_and(|saved| saved == text)
+        {
             return Ok(());
         }
         write_public(file, &text)

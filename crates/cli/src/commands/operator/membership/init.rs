@@ -18,7 +18,7 @@ use crate::chain::write_charters;
 use crate::commands::governance::charter::FirstCharter;
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::{Exit, Failure};
-use crate::file::read_text;
+use crate::file::read_policy_text;
 use crate::output::Output;
 use crate::secret::{new_secret, write_secret};
 
@@ -72,7 +72,7 @@ impl Init {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let Self { consortium, policy, member } = self;
         let policy = match &policy {
-            Some(file) => (file.display().to_string(), read_text(file)?),
+            Some(file) => (file.display().to_string(), read_policy_text(file)?),
             None => ("the sample policy".to_owned(), Sample::Automatic.text().to_owned()),
         };
         // Read before anybody is asked.

@@ -145,7 +145,8 @@ impl Home {
                 .map(|row| row.in_country(self.country))
                 .collect());
         }
-        let charter: toml::Table = std::fs::read_to_string(self.path("charter.toml"))?.parse()?;
+        let charter: toml::Table =
+            interlock_files::read_to_string(&self.path("charter.toml"))?.parse()?;
         let rules = charter.get("rules").and_then(toml::Value::as_integer).unwrap_or_default();
         let rules = u32::try_from(rules).unwrap_or_default();
         let lenders = self.lenders().len();
@@ -175,7 +176,7 @@ impl Home {
 
     /// The text of the token that was made at the first start.
     pub(super) fn token(&self) -> io::Result<Option<String>> {
-        match std::fs::read_to_string(self.path("token")) {
+        match interlock_files::read_to_string(&self.path("token")) {
             Ok(text) => Ok(Some(text.trim().to_owned())),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),

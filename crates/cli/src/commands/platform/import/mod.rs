@@ -9,7 +9,7 @@ mod view;
 use std::fmt::Display;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, IsTerminal as _, Write};
-use std::os::unix::fs::{FileExt as _, MetadataExt as _};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -27,7 +27,7 @@ use self::view::{Outcome, PlanView};
 use crate::client::ReasonArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
-use crate::file::{GZIP_MAGIC, read_bytes};
+use crate::file::{is_gzipped, read_bytes};
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
 use crate::screen;
@@ -250,9 +250,7 @@ fn streamable(path: &Path) -> Option<File> {
     if path.as_os_str() == "-" || !path.is_file() {
         return None;
     }
-    let (file, mut start) = (File::open(path).ok()?, [0; 2]);
-    file.read_exact_at(&mut start, 0).ok()?;
-    (start != GZIP_MAGIC).then_some(file)
+    File::open(path).ok().filter(|file| !is_gzipped(file))
 }
 
 fn is_same(one: &Path, other: &Path) -> bool {

@@ -1,7 +1,6 @@
 //! `interlock proof verify`.
 
 use std::fmt;
-use std::io::Read as _;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -12,7 +11,7 @@ use serde::Serialize;
 
 use super::verdict::VerdictView;
 use crate::exit::{Exit, Failure};
-use crate::file::{open_maybe_zipped, read_text};
+use crate::file::{read_bytes_within, read_text};
 use crate::output::Output;
 
 /// Verify the proof of a decision without a node. Exits with code 0 if it is valid, 1 if it is
@@ -53,12 +52,7 @@ impl Verify {
             }
         };
         let name = self.file.display();
-        let mut bytes = Vec::new();
-        let most = u64::try_from(MAX_BUNDLE_BYTES).unwrap_or(u64::MAX).saturating_add(1);
-        open_maybe_zipped(&self.file)?
-            .take(most)
-            .read_to_end(&mut bytes)
-            .map_err(|error| Failure::bad_input(format!("cannot read {name}: {error}")))?;
+        let bytes = read_bytes_within(&self.file, MAX_BUNDLE_BYTES as u64)?;
         match verify(&bytes, expected) {
             Ok(verdict) => {
                 output.result(&VerdictView::of(&verdict))?;

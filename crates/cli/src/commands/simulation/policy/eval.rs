@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use crate::clock;
 use crate::exit::{Exit, Failure, say};
-use crate::file::read_text;
+use crate::file::{read_policy_text, read_text};
 use crate::output::{Format, Output, printable};
 use crate::screen::worded;
 use crate::table::Table;
@@ -174,7 +174,7 @@ pub(crate) fn schedule(arguments: &[String]) -> anyhow::Result<Schedule> {
 
 /// Reads one policy file.
 pub(super) fn read_policy(path: &Path) -> anyhow::Result<Policy> {
-    Ok(Policy::from_toml(&path.display().to_string(), &read_text(path)?)?)
+    Ok(Policy::from_toml(&path.display().to_string(), &read_policy_text(path)?)?)
 }
 
 /// `FILE` or `FILE@TIME`; the name of a file may contain `@` too.

@@ -10,7 +10,7 @@ use interlock_engine::policy::Policy;
 
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};
-use crate::file::read_text;
+use crate::file::read_policy_text;
 use crate::output::{Output, counted, printable};
 use crate::view::moves::{write_kept, write_moves};
 use crate::view::{Render, time_or_dash};
@@ -33,7 +33,7 @@ pub(crate) struct Preview {
 
 impl Preview {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let text = read_text(&self.file)?;
+        let text = read_policy_text(&self.file)?;
         // Errors then name the file.
         Policy::from_toml(&self.file.display().to_string(), &text)?;
         let (node, spinner) = (self.node.connect().await?, ProgressBar::new_spinner());

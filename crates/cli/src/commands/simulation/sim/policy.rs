@@ -7,7 +7,7 @@ use interlock_sim::cascade::scenario::Setting;
 
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::Failure;
-use crate::file::read_text;
+use crate::file::read_policy_text;
 
 /// The name of the scenario's own policy.
 pub(super) const OWN: &str = "scenario";
@@ -39,7 +39,7 @@ impl Replacement {
             _ if name == OWN => return Ok(None),
             Ok(sample) => sample.text().to_owned(),
             Err(_) if name.contains(['.', '/']) || Path::new(name).exists() => {
-                read_text(Path::new(name))?
+                read_policy_text(Path::new(name))?
             }
             Err(_) => {
                 let samples = Sample::value_variants().iter().filter_map(Sample::to_possible_value);

@@ -10,7 +10,7 @@ use interlock_sim::cascade::{SHIPPED, Scenario, Shipped};
 
 use super::policy::Replacement;
 use crate::exit::Failure;
-use crate::file::read_text;
+use crate::file::{read_text, read_text_within};
 
 /// The name of a scenario's file in its directory.
 const SCENARIO_FILE: &str = "scenario.toml";
@@ -104,9 +104,9 @@ impl Source {
         let policy = policy.map(|it| (it.name.as_str(), it.text.as_str()));
         match self {
             Self::Shipped(shipped) => {
-                let load = |name: &str| match shipped.file(name) {
+                let load = |name: &str, limit: usize| match shipped.file(name) {
                     Some(text) => Ok(text.to_owned()),
-                    None => read_beside(Path::new(""), name),
+                    None => read_beside(Path::new(""), name, limit),
                 };
                 let file = format!("{}/{SCENARIO_FILE}", shipped.name);
                 let text = shipped.file(SCENARIO_FILE).unwrap_or_default();
@@ -114,13 +114,13 @@ impl Source {
             }
             Self::File { path, text } => {
                 let beside = path.parent().unwrap_or(Path::new(""));
-                let load = |name: &str| read_beside(beside, name);
+                let load = |name: &str, limit: usize| read_beside(beside, name, limit);
                 Scenario::parse_under(policy, (&path.display().to_string(), text), settings, &load)
             }
         }
     }
 }
 
-fn read_beside(directory: &Path, name: &str) -> Result<String, String> {
-    read_text(&directory.join(name)).map_err(|error| format!("{error:#}"))
+fn read_beside(directory: &Path, name: &str, limit: usize) -> Result<String, String> {
+    read_text_within(&directory.join(name), limit).map_err(|error| format!("{error:#}"))
 }

@@ -48,7 +48,7 @@ impl Rows {
         let names: Vec<String> = State::ALL.iter().map(|state| column(*state)).collect();
         let header = format!("{},{}\n", COLUMNS.join(","), names.join(","));
         if manifest.exists() {
-            let text = fs::read_to_string(&manifest)?;
+            let text = interlock_files::read_to_string(&manifest)?;
             let other = || {
                 let expected = "expected trials of the same shape and first seed, to go on with";
                 Failure::bad_input(format!("{}: {expected}", out.display()))

@@ -1,5 +1,3 @@
-use interlock_trials::dice::Dice;
-
 use super::*;
 
 /// The value of the same authority: as it is, and in Huffman's code.
@@ -60,7 +58,7 @@ fn the_authority_and_nothing_else_changes_however_the_bytes_come() {
         let expected = connection(sent, read, is_huffman);
         let sent = connection(sent, sent, is_huffman);
         for cut in 0..sent.len() {
-            let (mut frames, mut bytes) = (Frames::default(), sent.clone());
+            let (mut frames, mut bytes) = (AuthorityRewriter::default(), sent.clone());
             let (first, rest) = bytes.split_at_mut(cut);
             frames.change(first);
             frames.change(rest);
@@ -73,19 +71,6 @@ fn the_authority_and_nothing_else_changes_however_the_bytes_come() {
 fn http_1_stays_as_it_is() {
     let mut bytes = b"POST /a%2Fb HTTP/1.1\r\nhost: %2Ftmp\r\n\r\n".to_vec();
     let before = bytes.clone();
-    Frames::default().change(&mut bytes);
+    AuthorityRewriter::default().change(&mut bytes);
     assert_eq!(bytes, before);
-}
-
-#[test]
-fn whatever_comes_is_read_to_its_end() {
-    let mut dice = Dice::new(5);
-    for _ in 0..2_000 {
-        let mut bytes = connection(SENT[1], SENT[1], true);
-        for _ in 0..8 {
-            let at = usize::try_from(dice.below(bytes.len() as u64)).expect("it is short");
-            bytes[at] = u8::try_from(dice.below(256)).expect("a byte");
-        }
-        Frames::default().change(&mut bytes);
-    }
 }

@@ -1,8 +1,10 @@
 //! A node as a container runs it: settings in the environment, and files that belong to a group.
 
+use std::process::Command;
+
 use crate::auditing::cli;
 use crate::consortium::Consortium;
-use crate::node::program;
+use crate::node::{Node, program};
 use crate::tokens::create;
 
 const VARIABLES: [(&str, &str); 7] = [
@@ -14,6 +16,12 @@ const VARIABLES: [(&str, &str); 7] = [
     ("INTERLOCK_PASSPHRASE", "not a setting"),
     ("INTERLOCK_SEEN_EVERY", "5s"),
 ];
+
+/// Changes the modes of a node's files as Kubernetes does when it mounts a writable volume.
+pub(crate) fn mount_with_fs_group(node: &Node) {
+    let status = Command::new("chmod").args(["-R", "ug+rwX"]).arg(node.path(".")).status();
+    assert!(status.expect("chmod starts").success());
+}
 
 #[tokio::test]
 async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
@@ -29,10 +37,8 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
     let token = create(acme, "ops", &["--role", "operate"]);
     acme.terminate().await;
 
-    // What mounting the volume again with an fsGroup does.
-    for (file, mode) in [("volume", 0o2770), ("content-keys", 0o2770), ("tokens.toml", 0o660)] {
-        acme.set_mode(file, mode);
-    }
+    std::fs::copy(acme.path("feed.key"), acme.path("governance.key")).expect("a new file");
+    mount_with_fs_group(acme);
     let config = acme.path("node.toml");
     let run = |line: &str| {
         let mut command = program();
@@ -48,14 +54,39 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
         findings.contains("INTERLOCK__*: settings, charter and keys are consistent"),
         "{findings}"
     );
+    assert!(!findings.contains("others may read"), "{findings}");
     acme.start_told(&VARIABLES);
     acme.answers().await;
     cli(acme, &token, "status").expect("the token still works");
 
-    for mode in [0o444, 0o460] {
+    for mode in [0o444, 0o662] {
         acme.set_mode("feed.key", mode);
         for line in ["node run --check", "node run"] {
             assert_eq!(run(line).status.code(), Some(3), "{line} with mode {mode:o}");
+        }
+    }
+}
+
+#[test]
+fn commands_without_a_configuration_accept_group_access_only_with_the_variable() {
+    let consortium = Consortium::found(&["acme"]);
+    let acme = &consortium.nodes[0];
+    std::fs::write(acme.path("secret"), "ab".repeat(32)).expect("a new file");
+    let propose = "charter propose --base charter.toml --effective-from +48h --out next.toml";
+    for (line, mode) in [
+        ("key show secret".to_owned(), 0o660),
+        ("key decrypt secret --out plain".to_owned(), 0o660),
+        ("key encrypt feed.key --out sealed --new-passphrase-file secret".to_owned(), 0o440),
+        (format!("{propose} --pepper secret"), 0o440),
+    ] {
+        for (mode, allowed, code) in [(mode, "false", 3), (0o444, "true", 3), (mode, "true", 0)] {
+            acme.set_mode("secret", mode);
+            let mut command = program();
+            command.args(line.split(' ')).current_dir(acme.path(".")).env(VARIABLES[0].0, allowed);
+            let output = command.output().expect("the program starts");
+            assert_eq!(output.status.code(), Some(code), "{line}: {output:?}");
+            let is_advised = String::from_utf8_lossy(&output.stderr).contains(VARIABLES[0].0);
+            assert_eq!(is_advised, allowed == "false", "{line}: {output:?}");
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
-use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -35,9 +35,24 @@ pub(crate) struct PassphraseArgs {
     /// The environment variable containing the key's passphrase.
     #[arg(long, value_name = "NAME")]
     passphrase_env: Option<String>,
-    /// Accept key and passphrase files that their group can read, such as mode 0440.
+    /// Accept key and passphrase files that their group can use, such as mode 0440 or 0660.
     #[arg(long)]
     allow_group_secrets: bool,
+}
+
+impl PassphraseArgs {
+    /// Who may use the key and passphrase files.
+    pub(crate) fn access(&self) -> SecretAccess {
+        if self.allow_group_secrets { SecretAccess::Group } else { access_from_environment() }
+    }
+}
+
+/// Who may use the secret files of a command that reads no configuration.
+pub(crate) fn access_from_environment() -> SecretAccess {
+    match std::env::var("INTERLOCK__ALLOW_GROUP_SECRETS").as_deref() {
+        Ok("true") => SecretAccess::Group,
+        _ => SecretAccess::Owner,
+    }
 }
 
 /// The seed of a key file, encrypted or not.
@@ -45,8 +60,7 @@ pub(crate) struct PassphraseArgs {
 /// # Errors
 /// When the file or the passphrase is not what it should be.
 pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Result<Secret> {
-    let access =
-        if passphrase.allow_group_secrets { SecretAccess::GroupRead } else { SecretAccess::Owner };
+    let access = passphrase.access();
     let read = || match KeyFile::read_with(path, access)? {
         KeyFile::Plain(seed) => Ok(seed),
         KeyFile::Encrypted(key) => {
@@ -63,9 +77,14 @@ pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Res
 ///
 /// # Errors
 /// When there is no good passphrase, or the system has no randomness.
-pub(crate) fn encrypt(seed: &Secret, passphrase: Option<PathBuf>) -> anyhow::Result<EncryptedKey> {
+pub(crate) fn encrypt(
+    seed: &Secret,
+    passphrase: Option<PathBuf>,
+    access: SecretAccess,
+) -> anyhow::Result<EncryptedKey> {
     let source = passphrase.map_or(PassphraseSource::Terminal, PassphraseSource::File);
-    let passphrase = source.get_new().map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+    let passphrase =
+        source.get_new(access).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
     let mut randomness = [0; 40];
     fill_random(&mut randomness)?;
     Ok(EncryptedKey::seal(seed, &passphrase, KdfCost::RECOMMENDED, randomness)?)
@@ -146,18 +165,9 @@ fn write_new(path: &Path, bytes: &[u8], mode: u32) -> anyhow::Result<()> {
 pub(crate) fn read_secret(path: &Path) -> anyhow::Result<Secret> {
     let name = path.display();
     let mut text = Zeroizing::new(read_text(path)?);
-    let mode = path
-        .metadata()
-        .map_err(|error| Failure::bad_input(format!("cannot read {name}: {error}")))?
-        .permissions()
-        .mode();
-    if mode & 0o077 != 0 {
-        let message = format!(
-            "{name}: others may read this secret (mode {:o}): chmod 600 {name}",
-            mode & 0o777
-        );
-        return Err(Failure::bad_input(message).into());
-    }
+    access_from_environment()
+        .check(path)
+        .map_err(|error| Failure::bad_input(format!("{name}: {error}")))?;
     let bytes = unhex(text.trim()).map(Zeroizing::new);
     text.zeroize();
     let bytes = bytes.and_then(|bytes| bytes.as_slice().try_into().ok());
@@ -181,6 +191,7 @@ pub(crate) fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
 #[cfg(test)]
 mod tests {
     use std::fs;
+    use std::os::unix::fs::PermissionsExt as _;
 
     use super::*;
 

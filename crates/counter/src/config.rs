@@ -118,7 +118,7 @@ impl Config {
     }
 
     const fn access(&self) -> SecretAccess {
-        if self.allow_group_secrets { SecretAccess::GroupRead } else { SecretAccess::Owner }
+        if self.allow_group_secrets { SecretAccess::Group } else { SecretAccess::Owner }
     }
 
     fn check(&self) -> anyhow::Result<()> {

@@ -1,10 +1,16 @@
 //! Replaces a file so that, after a crash or a power cut, it has either its old or its new contents. The new contents
 //! are written to a draft beside it. Two writers must not replace the same file at once.
+//!
+//! [`SecretAccess`] decides which modes a secret file may have.
+
+mod permissions;
 
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
+
+pub use permissions::SecretAccess;
 
 /// Creates or replaces a file with what `write` writes, and returns it, still open. `mode` is subject to the umask.
 ///

@@ -1,15 +1,13 @@
 //! The configuration file. Each destination's section is defined beside that destination.
 
 use std::fmt;
-use std::fs::{self, File};
-use std::io::Read as _;
 use std::net::SocketAddr;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use interlock_client::{Client, NodeAddress, Options};
+use interlock_files::{SecretAccess, read_to_string};
 use serde::Deserialize;
 
 use crate::{kafka, webhook};
@@ -17,8 +15,6 @@ use crate::{kafka, webhook};
 const DEFAULT_RESYNC_INTERVAL: &str = "1h";
 const DEFAULT_FORGET_UNKNOWN_AFTER: &str = "1h";
 const MAX_DURATION: Duration = Duration::from_secs(365 * 24 * 3600);
-/// The permission bits of users who are neither the owner nor in the group.
-const OTHER_USERS: u32 = 0o007;
 
 /// The validated settings that all destinations share.
 pub(crate) struct Config {
@@ -75,7 +71,7 @@ impl Config {
     /// Reads the file and the secrets that it names. Needs a Tokio runtime.
     pub(crate) fn load(path: &Path) -> Result<(Self, Target), Misconfigured> {
         let directory = Directory(path.parent().unwrap_or(Path::new("")));
-        fs::read_to_string(path)
+        read_to_string(path)
             .map_err(anyhow::Error::from)
             .and_then(|text| Self::parse(&text, directory))
             .map_err(|error| Misconfigured(format!("{}: {error:#}", path.display())))
@@ -129,19 +125,15 @@ impl Directory<'_> {
 
     pub(crate) fn read(self, path: &Path) -> Result<String> {
         let path = self.resolve(path);
-        fs::read_to_string(&path).with_context(|| cannot_read(&path))
+        read_to_string(&path).with_context(|| cannot_read(&path))
     }
 
     /// Reads a file that other users must not be able to access, without its final line break.
     pub(crate) fn secret(self, path: &Path) -> Result<String> {
-        let path = self.resolve(path);
-        let mut file = File::open(&path).with_context(|| cannot_read(&path))?;
-        let mode = file.metadata().with_context(|| cannot_read(&path))?.permissions().mode();
-        let name = path.display();
-        ensure!(mode & OTHER_USERS == 0, "every user can access {name}: run chmod o-rwx on it");
-        let mut text = String::new();
-        file.read_to_string(&mut text).with_context(|| cannot_read(&path))?;
-        ensure!(!text.trim().is_empty(), "{name} is empty");
+        let file = self.resolve(path);
+        SecretAccess::Group.check(&file).with_context(|| cannot_read(&file))?;
+        let text = self.read(path)?;
+        ensure!(!text.trim().is_empty(), "{} is empty", file.display());
         Ok(text.trim_end_matches(['\r', '\n']).to_owned())
     }
 }

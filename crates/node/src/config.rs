@@ -108,7 +108,7 @@ pub struct Config {
     /// hold identifiers and keys.
     #[serde(default)]
     pub allow_core_dumps: bool,
-    /// Whether secret files may be readable by their group, as containers mount them.
+    /// Whether secret files may be read and written by their group, as containers mount them.
     #[serde(default)]
     pub allow_group_secrets: bool,
     /// Where it listens for other members, `host:port`. Default: the charter's address.

@@ -8,6 +8,7 @@
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use interlock_files::SecretAccess;
 use interlock_record::StatementId;
 use rocksdb::{
     ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, Options, WriteBatch, WriteOptions,
@@ -62,10 +63,19 @@ impl ContentKeys {
     /// # Errors
     /// [`StoreError`], also if others may access the directory.
     pub fn open(path: &Path) -> Result<Self, StoreError> {
+        Self::open_with(path, SecretAccess::Owner)
+    }
+
+    /// As [`Self::open`], for a directory whose mode allows no more than `access`. The group's rights
+    /// are removed if the system permits it.
+    ///
+    /// # Errors
+    /// As [`Self::open`].
+    pub fn open_with(path: &Path, access: SecretAccess) -> Result<Self, StoreError> {
         private::make(path)?;
         // What others could read so far is not secret any more, which only an operator can judge.
-        private::check(path)?;
-        private::protect(path)?;
+        private::check(path, access)?;
+        private::restrict(path, access)?;
         private::make_private_files();
         if let Some(Damage { file, cause, .. }) = find_damage(path)? {
             return Err(StoreError::DamagedContentKeys { file, cause });

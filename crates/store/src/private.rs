@@ -3,12 +3,12 @@
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
 
+use interlock_files::SecretAccess;
 use rustix::fs::Mode;
 
 use crate::StoreError;
 
-/// Whoever is not the owner has one of these rights.
-const OTHERS: u32 = 0o077;
+const UMASK: u32 = 0o077;
 const DIRECTORY: u32 = 0o700;
 const FILE: u32 = 0o600;
 
@@ -26,12 +26,12 @@ pub(crate) fn make(path: &Path) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Refuses a directory into which others may look.
-pub(crate) fn check(path: &Path) -> Result<(), StoreError> {
+/// Refuses a directory whose mode allows more than `access`.
+pub(crate) fn check(path: &Path, access: SecretAccess) -> Result<(), StoreError> {
     let found = std::fs::metadata(path);
     let found = found.map_err(|source| StoreError::List { path: path.to_owned(), source })?;
     let mode = found.permissions().mode() & 0o777;
-    if mode & OTHERS != 0 {
+    if !access.allows(mode) {
         return Err(StoreError::NotPrivate { path: path.to_owned(), mode });
     }
     Ok(())
@@ -43,15 +43,20 @@ pub(crate) fn check(path: &Path) -> Result<(), StoreError> {
 /// [`StoreError::NotPrivate`] where the system does not allow that, for example because the
 /// directory belongs to another user. The store can be used all the same.
 pub fn protect(path: &Path) -> Result<(), StoreError> {
+    restrict(path, SecretAccess::Owner)
+}
+
+/// As [`protect`], but a directory whose mode cannot be changed need only satisfy `access`.
+pub(crate) fn restrict(path: &Path, access: SecretAccess) -> Result<(), StoreError> {
     // A failure shows in the check.
     let _ = std::fs::set_permissions(path, std::fs::Permissions::from_mode(DIRECTORY));
-    check(path)?;
+    check(path, access)?;
     let failed = |source| StoreError::List { path: path.to_owned(), source };
     for entry in std::fs::read_dir(path).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         // RocksDB may delete a file meanwhile.
         let Ok(found) = entry.metadata() else { continue };
-        if found.is_file() && found.permissions().mode() & OTHERS != 0 {
+        if found.is_file() && !SecretAccess::Owner.allows(found.permissions().mode()) {
             let mode = std::fs::Permissions::from_mode(FILE);
             match std::fs::set_permissions(entry.path(), mode) {
                 Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
@@ -67,5 +72,5 @@ pub fn protect(path: &Path) -> Result<(), StoreError> {
 /// From now on this process makes files that only its owner may use. RocksDB has no setting for the
 /// mode of its files, and makes new ones for as long as a store is open.
 pub(crate) fn make_private_files() {
-    rustix::process::umask(Mode::from_raw_mode(OTHERS));
+    rustix::process::umask(Mode::from_raw_mode(UMASK));
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use interlock_node::CounterKey;
+use interlock_node::custody::SecretAccess;
 use interlock_node::custody::TransportKeys;
 use interlock_node::custody::key_file::KeyFile;
 use interlock_node::system::clock::Clock;
@@ -70,7 +71,9 @@ pub(super) struct Caller {
 
 impl Caller {
     pub(super) async fn connect(rig: &Rig, index: usize) -> Self {
-        let Ok(KeyFile::Plain(seed)) = KeyFile::read(&rig.node(index).path("feed.key")) else {
+        let Ok(KeyFile::Plain(seed)) =
+            KeyFile::read_with(&rig.node(index).path("feed.key"), SecretAccess::Owner)
+        else {
             panic!("a plain key")
         };
         let feed =

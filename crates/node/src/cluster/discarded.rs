@@ -86,7 +86,7 @@ pub(super) fn keep(
     }
     let name = format!("discarded-{}-{step}.backup", hex(&store.id()));
     let path = node.config.last_signed.with_file_name(name);
-    let keys = ContentKeys::open(&node.config.content_keys())?;
+    let keys = ContentKeys::open_with(&node.config.content_keys(), node.config.secret_access())?;
     let mut damage = None;
     let written = replace(&path, MODE, |file| {
         let mut out = BufWriter::new(file);

@@ -29,19 +29,13 @@ pub struct UsedFile {
 }
 
 impl Config {
-    /// Who may use the keys, peppers and passphrase.
+    /// Who may use the keys, peppers, passwords, tokens and content keys.
     pub const fn secret_access(&self) -> SecretAccess {
-        if self.allow_group_secrets { SecretAccess::GroupRead } else { SecretAccess::Owner }
-    }
-
-    /// Who may use the tokens and content keys. Kubernetes makes a volume's files writable for the
-    /// pod's `fsGroup` whenever it mounts it.
-    pub const fn state_access(&self) -> SecretAccess {
-        if self.allow_group_secrets { SecretAccess::GroupWrite } else { SecretAccess::Owner }
+        if self.allow_group_secrets { SecretAccess::Group } else { SecretAccess::Owner }
     }
 
     pub(crate) fn tokens_file(&self) -> Option<(&Path, SecretAccess)> {
-        Some((self.api.tokens.as_deref()?, self.state_access()))
+        Some((self.api.tokens.as_deref()?, self.secret_access()))
     }
 
     /// Every file and directory that the configuration names, itself not among them.

@@ -303,18 +303,10 @@ pub enum KeyFile {
 }
 
 impl KeyFile {
-    /// Reads a file that others may not read.
-    ///
-    /// # Errors
-    /// When it cannot be read, others may read it, or it is no key.
-    pub fn read(path: &Path) -> anyhow::Result<Self> {
-        Self::read_with(path, SecretAccess::Owner)
-    }
-
     /// Reads a file whose mode allows no more than `access`.
     ///
     /// # Errors
-    /// As [`Self::read`].
+    /// When it cannot be read, its mode allows more, or it is no key.
     pub fn read_with(path: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         let what = || format!("cannot read the secret {}", path.display());
         access.check(path).with_context(what)?;

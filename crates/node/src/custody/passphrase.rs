@@ -51,18 +51,10 @@ impl TryFrom<PassphraseConfig> for PassphraseSource {
 }
 
 impl PassphraseSource {
-    /// The passphrase.
-    ///
-    /// # Errors
-    /// When there is none, or it is too long.
-    pub fn get(&self) -> anyhow::Result<Passphrase> {
-        self.get_with(SecretAccess::Owner)
-    }
-
     /// The passphrase. If it is in a file, its mode must allow no more than `access`.
     ///
     /// # Errors
-    /// As [`Self::get`].
+    /// When there is none, or it is too long.
     pub fn get_with(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
         match self {
             Self::File(path) => {
@@ -96,9 +88,9 @@ impl PassphraseSource {
     /// A passphrase for a new key; at the terminal it is asked for twice.
     ///
     /// # Errors
-    /// As [`PassphraseSource::get`], and when it is too short or the two differ.
-    pub fn get_new(&self) -> anyhow::Result<Passphrase> {
-        let passphrase = self.get()?;
+    /// As [`Self::get_with`], and when it is too short or the two differ.
+    pub fn get_new(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
+        let passphrase = self.get_with(access)?;
         ensure!(
             passphrase.chars().count() >= MIN_PASSPHRASE_CHARS,
             "expected a passphrase of at least {MIN_PASSPHRASE_CHARS} characters"
@@ -141,7 +133,7 @@ mod tests {
 
     fn error(text: &str, mode: u32) -> String {
         let (_dir, source) = file(text, mode);
-        format!("{:#}", source.get().expect_err("it is wrong"))
+        format!("{:#}", source.get_with(SecretAccess::Owner).expect_err("it is wrong"))
     }
 
     #[test]
@@ -150,11 +142,11 @@ mod tests {
             [("a b \n", "a b "), ("a b ", "a b "), ("a\r\n", "a"), ("a\n\n", "a\n")]
         {
             let (_dir, source) = file(text, 0o600);
-            assert_eq!(*source.get().expect("it is there"), expected);
+            assert_eq!(*source.get_with(SecretAccess::Owner).expect("it is there"), expected);
         }
         let longest = "x".repeat(MAX_PASSPHRASE_BYTES);
         let (_dir, source) = file(&longest, 0o600);
-        assert_eq!(*source.get_new().expect("long, and not too long"), longest);
+        assert_eq!(*source.get_new(SecretAccess::Owner).expect("long, and not too long"), longest);
         assert!(error(&"x".repeat(MAX_PASSPHRASE_BYTES + 1), 0o600).contains("too long"));
         assert!(error(&"x".repeat(1 << 20), 0o600).contains("too long"));
         assert!(error("\n", 0o600).contains("empty"));
@@ -165,9 +157,9 @@ mod tests {
     #[test]
     fn a_new_passphrase_is_long_enough() {
         let (_dir, source) = file(&"x".repeat(MIN_PASSPHRASE_CHARS), 0o600);
-        source.get_new().expect("long enough");
+        source.get_new(SecretAccess::Owner).expect("long enough");
         let (_dir, source) = file(&"x".repeat(MIN_PASSPHRASE_CHARS - 1), 0o600);
-        assert!(source.get_new().is_err());
+        assert!(source.get_new(SecretAccess::Owner).is_err());
     }
 
     #[test]
@@ -181,6 +173,6 @@ mod tests {
         assert_eq!(source(None, None), Some(PassphraseSource::Terminal));
         assert_eq!(source(Some("f"), Some("E")), None);
         let missing = PassphraseSource::Environment("INTERLOCK_NO_SUCH_VARIABLE".into());
-        assert!(missing.get().is_err());
+        assert!(missing.get_with(SecretAccess::Owner).is_err());
     }
 }

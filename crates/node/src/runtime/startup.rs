@@ -411,10 +411,7 @@ fn open_stores(
     clock: &Clock,
 ) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
     let path = config.content_keys();
-    if config.allow_group_secrets && config.state_access().check(&path).is_ok() {
-        interlock_store::protect(&path)?;
-    }
-    let open = || ContentKeys::open(&path);
+    let open = || ContentKeys::open_with(&path, config.secret_access());
     std::thread::scope(|scope| {
         let content_keys = path.exists().then(|| scope.spawn(open));
         let store = open_store(config, consortium, clock);

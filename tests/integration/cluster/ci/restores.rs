@@ -141,6 +141,8 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
     assert!(of_b.diverged.contains("parted after") && !of_b.diverged.contains("step"), "{of_b:?}");
     for node in [&mut *a, &mut *b] {
         node.terminate().await;
+        node.edit("node.toml", "member =", "allow_group_secrets = true\nmember =");
+        crate::containers::mount_with_fs_group(node);
     }
     b.offline(&["cluster", "init", "--replace"]).success();
     b.start();

@@ -11,7 +11,9 @@ use serde::Serialize;
 use crate::cli::block_on;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::secret::{PassphraseArgs, encrypt, read_seed, write_encrypted, write_secret};
+use crate::secret::{
+    PassphraseArgs, access_from_environment, encrypt, read_seed, write_encrypted, write_secret,
+};
 
 /// What can be done with a key file.
 #[derive(Debug, Subcommand)]
@@ -111,7 +113,7 @@ impl KeyCommand {
             Self::FetchCounterKey(command) => return command.run(output),
             Self::Signer(command) => return command.run(output),
             Self::Show(Show { file }) => {
-                let read = KeyFile::read(&file);
+                let read = KeyFile::read_with(&file, access_from_environment());
                 match read.map_err(|error| Failure::bad_input(format!("{error:#}")))? {
                     KeyFile::Plain(seed) => plain(&seed),
                     KeyFile::Encrypted(key) => shown(&key),
@@ -119,7 +121,7 @@ impl KeyCommand {
             }
             Self::Encrypt(this) => {
                 let seed = read_seed(&this.files.file, &this.files.passphrase)?;
-                let key = encrypt(&seed, this.new_passphrase_file)?;
+                let key = encrypt(&seed, this.new_passphrase_file, this.files.passphrase.access())?;
                 write_encrypted(&this.files.out, &key)?;
                 shown(&key)
             }

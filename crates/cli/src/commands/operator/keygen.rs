@@ -10,7 +10,9 @@ use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::secret::{encrypt, new_secret, write_encrypted, write_public, write_secret};
+use crate::secret::{
+    access_from_environment, encrypt, new_secret, write_encrypted, write_public, write_secret,
+};
 
 /// The name of a feed key's files in their directory.
 const FEED: &str = "feed";
@@ -117,7 +119,9 @@ pub(super) fn new_key(
     let public_key = SigningKey::from_seed(*seed).public();
     match protection {
         Protection::Mode => write_secret(&key_file, &seed)?,
-        Protection::Passphrase(file) => write_encrypted(&key_file, &encrypt(&seed, file)?)?,
+        Protection::Passphrase(file) => {
+            write_encrypted(&key_file, &encrypt(&seed, file, access_from_environment())?)?;
+        }
     }
     write_public(&public_key_file, &format!("{public_key}\n"))?;
     Ok(public_key)

@@ -52,7 +52,7 @@ impl Key {
             write_secret(file, &new_secret()?)?;
         }
         let key_file = self.out.or(self.check).expect("clap requires one of them");
-        let key = secret(&key_file, SecretAccess::GroupRead).map_err(|error| bad_input(&error))?;
+        let key = secret(&key_file, SecretAccess::Group).map_err(|error| bad_input(&error))?;
         output.result(&KeyView { key_file, key_check: CounterKey::new(&key).check() })?;
         Ok(Exit::Done)
     }

@@ -110,11 +110,10 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
     let files = site.config.files().into_iter().filter(|file| file.usage == FileUse::Secret);
     // The node reads the key of the API's certificate whatever its mode.
     let secrets = files.map(|file| file.path).filter(|file| api.key.as_ref() != Some(file));
-    let mut open = open_to_others(secrets, site.config.secret_access());
     let state = api.tokens.iter().cloned().chain([site.config.content_keys()]);
-    open.extend(open_to_others(state, site.config.state_access()));
+    let open = open_to_others(secrets.chain(state), site.config.secret_access());
     if !open.is_empty() {
-        let is_group_only = open.iter().all(|file| SecretAccess::GroupRead.check(file).is_ok());
+        let is_group_only = open.iter().all(|file| SecretAccess::Group.check(file).is_ok());
         let why = if is_group_only {
             msg!(doctor_secret_group_why)
         } else {
@@ -310,8 +309,8 @@ fn governance_keys(config: &Path) -> Vec<PathBuf> {
 /// Looks at keys with which the node can start, and which are in danger all the same.
 pub(super) fn check_other_keys(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let keys = governance_keys(site.path);
-    let mut open = open_to_others(keys.clone(), SecretAccess::Owner);
-    open.extend(open_to_others(site.config.api.key.clone(), site.config.secret_access()));
+    let files = keys.iter().chain(&site.config.api.key).cloned();
+    let open = open_to_others(files, site.config.secret_access());
     if !open.is_empty() {
         let why = msg!(doctor_key_exposed_why);
         findings.push(secret_mode(site, &open, why));

@@ -208,6 +208,7 @@ test("unsafe or invalid options are refused at the start", async () => {
     [["--behind-proxy", "--public-url", "http://risk.acme.example"], 2, /https:\/\/HOST/],
     [["--sso-issuer", "https://localhost"], 2, /--sso-client-id/],
     [["--sso-issuer", "localhost", "--sso-client-id", "interlock"], 3, /expected an https/],
+    [["--sso-issuer", "https://localhost", "--sso-client-id", "a", "--sso-proxy", "localhost"], 3, /--sso-proxy: expected/],
     [["--idle-timeout", "0s"], 2, /--idle-timeout/],
     [["--tls-certificate", missing, "--tls-key", missing], 3, /cannot load the TLS certificate/],
     [["--listen", site.listen], 8, /cannot listen/],

@@ -17,6 +17,7 @@ import {
   submitAction,
 } from "./harness/index.mjs";
 import { startProvider } from "./harness/provider.mjs";
+import { startTunnel } from "./harness/tunnel.mjs";
 
 const provider = await startProvider();
 const config = `
@@ -169,4 +170,23 @@ test("a provider with an unknown certificate is not trusted", async () => {
   const other = await acme.startConsole(options);
   assert.equal((await request(other, "/sso/start")).status, 503);
   await other.waitFor("the cause is logged", () => other.log.includes("certificate"));
+});
+
+test("the console and the node use a proxy only if it is set", async () => {
+  const proxy = await startTunnel(provider.url);
+  const trusting = [...options, "--sso-ca-file", provider.certificate];
+  const direct = await acme.startConsole(trusting, { HTTPS_PROXY: proxy.url, https_proxy: proxy.url });
+  const expected = (await request(site, "/sso/start")).status;
+  assert.ok(expected < 400);
+  assert.equal((await request(direct, "/sso/start")).status, expected);
+  assert.equal(proxy.tunnels, 0);
+
+  const proxied = await acme.startConsole([...trusting, "--sso-proxy", proxy.url]);
+  assert.equal((await request(proxied, "/sso/start")).status, expected);
+  assert.equal(proxy.tunnels, 1);
+
+  const members = [{ id: "bolt", name: "Bolt Loans" }];
+  const [{ node }] = await startConsortium({ members, config: config.replace("[sso]", `[sso]\nproxy = "${proxy.url}"`) });
+  await node.waitFor("the keys are loaded", () => node.log.includes("loaded the identity provider's keys"));
+  assert.ok(proxy.tunnels > 1);
 });

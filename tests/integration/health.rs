@@ -173,7 +173,7 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
     for (case, files, trusted, state) in [
         ("issued by an authority", issued, "ca.crt", "GOOD"),
         ("self-signed", self_signed(|_| ()), "api.crt", "GOOD"),
-        ("marked as an authority", authority, "api.crt", "WRONG"),
+        ("marked as an authority", authority, "api.crt", "GOOD"),
         ("without a name", self_signed(|it| it.subject_alt_names.clear()), "api.crt", "WRONG"),
         ("for clients only", client, "api.crt", "WRONG"),
         ("not valid yet", early, "api.crt", "WRONG"),

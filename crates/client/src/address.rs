@@ -3,14 +3,14 @@
 use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
+use std::sync::Arc;
 use std::time::Duration;
 
-use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
+use interlock_outbound::tls::Verifier;
+use tonic::transport::{ClientTlsConfig, Endpoint};
 
 use crate::Error;
 
-/// How a certificate in a PEM file begins.
-const BEGIN: &[u8] = b"-----BEGIN CERTIFICATE-----";
 /// How long connecting may take.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 /// With several nodes, how long a connection with open calls may be silent before it is pinged.
@@ -61,18 +61,18 @@ impl NodeAddress {
         if !self.is_tls() {
             return Ok(endpoint);
         }
-        let tls = match ca_pem {
-            None => ClientTlsConfig::new().with_native_roots(),
-            Some(pem) if pem.windows(BEGIN.len()).any(|part| part == BEGIN) => {
-                ClientTlsConfig::new().ca_certificate(Certificate::from_pem(pem))
-            }
-            Some(_) => return Err(Error::NoCertificates),
-        };
+        let verifier = Verifier::new(ca_pem).map_err(|error| match error {
+            interlock_outbound::Error::NoCertificates => Error::NoCertificates,
+            other => Error::Tls(other.to_string()),
+        })?;
+        let tls = ClientTlsConfig::new();
         let tls = match handshake {
             Some(limit) => tls.timeout(limit),
             None => tls,
         };
-        endpoint.tls_config(tls).map_err(|error| Error::Tls(error.to_string()))
+        endpoint
+            .tls_config_with_verifier(tls, Arc::new(verifier))
+            .map_err(|error| Error::Tls(error.to_string()))
     }
 
     /// Whether others could read along on the way to this one node.

@@ -1,22 +1,20 @@
 //! Verifies the database server's certificate.
 //!
-//! The rules of the web PKI apply, with three additions that libpq also accepts and that PostgreSQL's
+//! The shared verifier applies, with three additions that libpq also accepts and that PostgreSQL's
 //! manual relies on. They hold only for certificates in `ca_file`, never for the system's authorities:
 //!
-//! - The server's own certificate may be in the file, even if it is marked as an authority.
+//! - The server's own certificate may be in the file, whoever issued it and for whatever purpose.
 //! - A version 1 certificate, which has no extensions, may be issued by an authority in the file,
 //!   directly or through one intermediate.
 //! - A certificate without a `subjectAltName` is valid for its common name.
 
+use interlock_outbound::tls::{self, check_validity, is_for_servers, parse};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use rustls::crypto::{
-    WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature_with_raw_key,
-};
-use rustls::pki_types::pem::PemObject as _;
+use rustls::client::verify_server_name;
+use rustls::crypto::verify_tls13_signature_with_raw_key;
 use rustls::pki_types::{CertificateDer, ServerName, SignatureVerificationAlgorithm, UnixTime};
 use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use rustls::{CertificateError, DigitallySignedStruct, Error, SignatureScheme};
 use x509_parser::certificate::X509Certificate;
 use x509_parser::oid_registry::{OID_X509_EXT_BASIC_CONSTRAINTS, OID_X509_EXT_KEY_USAGE};
 use x509_parser::x509::X509Version;
@@ -33,33 +31,15 @@ pub(crate) enum NameCheck {
 
 #[derive(Debug)]
 pub(crate) struct Verifier {
-    roots: RootCertStore,
-    /// The certificates of `ca_file`. Empty if the system's authorities are used.
-    listed: Vec<CertificateDer<'static>>,
+    shared: tls::Verifier,
     names: NameCheck,
-    algorithms: WebPkiSupportedAlgorithms,
 }
 
 impl Verifier {
     pub(crate) fn new(ca_pem: Option<&[u8]>, names: NameCheck) -> Result<Self, crate::Error> {
-        let (mut roots, mut listed) = (RootCertStore::empty(), Vec::new());
-        if let Some(pem) = ca_pem {
-            for certificate in CertificateDer::pem_slice_iter(pem) {
-                let certificate = certificate.map_err(|_| invalid("ca_file is not valid PEM"))?;
-                listed.push(certificate.clone());
-                roots.add(certificate).map_err(|error| invalid(format!("ca_file: {error}")))?;
-            }
-        } else {
-            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        }
-        if roots.is_empty() {
-            return Err(invalid(match ca_pem {
-                Some(_) => "ca_file contains no certificate",
-                None => "the system has no certificate authorities: set ca_file",
-            }));
-        }
-        let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms;
-        Ok(Self { roots, listed, names, algorithms })
+        let shared =
+            tls::Verifier::new(ca_pem).map_err(|error| invalid(format!("ca_file: {error}")))?;
+        Ok(Self { shared, names })
     }
 
     fn verify_issuer(
@@ -69,25 +49,19 @@ impl Verifier {
         now: UnixTime,
     ) -> Result<(), Error> {
         let leaf = parse(der)?;
-        if self.listed.iter().any(|listed| listed == der) {
+        if self.shared.listed().iter().any(|listed| listed == der) {
             return check_validity(&leaf, now);
         }
         if leaf.version() != X509Version::V1 {
             if leaf.is_ca() && leaf.subject() == leaf.issuer() {
                 return Err(explained("is self-signed: add it to ca_file"));
             }
-            let (parsed, algorithms) = (ParsedCertificate::try_from(der)?, self.algorithms.all);
-            return verify_server_cert_signed_by_trust_anchor(
-                &parsed,
-                &self.roots,
-                intermediates,
-                now,
-                algorithms,
-            );
+            return self.shared.verify_chain(der, intermediates, now);
         }
         check_validity(&leaf, now)?;
         let has_listed_issuer = |certificate: &X509Certificate<'_>, depth| {
-            parse_all(&self.listed).any(|issuer| self.has_issued(&issuer, certificate, depth, now))
+            parse_all(self.shared.listed())
+                .any(|issuer| self.has_issued(&issuer, certificate, depth, now))
         };
         let is_link = |it: X509Certificate<'_>| {
             self.has_issued(&it, &leaf, 0, now) && has_listed_issuer(&it, 1)
@@ -112,19 +86,17 @@ impl Verifier {
             if it.value.ca && it.value.path_len_constraint.is_none_or(|most| most >= depth));
         let may_sign =
             issuer.key_usage().is_ok_and(|it| it.is_none_or(|it| it.value.key_cert_sign()));
-        let may_serve =
-            issuer.extended_key_usage().is_ok_and(|it| it.is_none_or(|it| it.value.server_auth));
         let understood = [OID_X509_EXT_BASIC_CONSTRAINTS, OID_X509_EXT_KEY_USAGE];
         let (message, signature) =
             (certificate.tbs_certificate.as_ref(), &certificate.signature_value.data);
         is_authority
             && may_sign
-            && may_serve
+            && is_for_servers(issuer)
             && is_unconstrained(issuer)
             && issuer.extensions().iter().all(|it| !it.critical || understood.contains(&it.oid))
             && issuer.subject().as_raw() == certificate.issuer().as_raw()
             && check_validity(issuer, now).is_ok()
-            && has_signed(issuer, self.algorithms.all, message, signature)
+            && has_signed(issuer, self.shared.algorithms().all, message, signature)
     }
 
     fn verify_name(
@@ -135,9 +107,9 @@ impl Verifier {
     ) -> Result<(), Error> {
         let leaf = parse(der)?;
         // Name constraints are checked against `subjectAltName` only, so a common name could evade them.
-        let uses_common_name = !self.listed.is_empty()
+        let uses_common_name = !self.shared.listed().is_empty()
             && matches!(leaf.subject_alternative_name(), Ok(None))
-            && self.listed.iter().all(has_no_constraints)
+            && self.shared.listed().iter().all(has_no_constraints)
             && intermediates.iter().all(has_no_constraints);
         if !uses_common_name {
             return verify_server_name(&ParsedCertificate::try_from(der)?, host);
@@ -177,9 +149,10 @@ impl ServerCertVerifier for Verifier {
     ) -> Result<HandshakeSignatureValid, Error> {
         let certificate = parse(der)?;
         if certificate.version() != X509Version::V1 {
-            return verify_tls12_signature(message, der, signed, &self.algorithms);
+            return self.shared.verify_tls12_signature(message, der, signed);
         }
-        let mut schemes = self.algorithms.mapping.iter().filter(|(it, _)| *it == signed.scheme);
+        let mut schemes =
+            self.shared.algorithms().mapping.iter().filter(|(it, _)| *it == signed.scheme);
         if schemes.any(|(_, it)| has_signed(&certificate, it, message, signed.signature())) {
             return Ok(HandshakeSignatureValid::assertion());
         }
@@ -193,17 +166,12 @@ impl ServerCertVerifier for Verifier {
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         let key = parse(der)?.tbs_certificate.subject_pki.raw;
-        verify_tls13_signature_with_raw_key(message, &key.into(), signed, &self.algorithms)
+        verify_tls13_signature_with_raw_key(message, &key.into(), signed, self.shared.algorithms())
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.algorithms.supported_schemes()
+        self.shared.supported_verify_schemes()
     }
-}
-
-fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, Error> {
-    let parsed = x509_parser::parse_x509_certificate(der);
-    parsed.map(|(_, certificate)| certificate).map_err(|_| CertificateError::BadEncoding.into())
 }
 
 fn parse_all<'a>(list: &'a [CertificateDer<'_>]) -> impl Iterator<Item = X509Certificate<'a>> {
@@ -217,17 +185,6 @@ fn has_no_constraints(der: &CertificateDer<'_>) -> bool {
 
 fn is_unconstrained(certificate: &X509Certificate<'_>) -> bool {
     matches!(certificate.name_constraints(), Ok(None))
-}
-
-fn check_validity(certificate: &X509Certificate<'_>, now: UnixTime) -> Result<(), Error> {
-    let (validity, now) = (certificate.validity(), now.as_secs().try_into().unwrap_or(i64::MAX));
-    if now < validity.not_before.timestamp() {
-        Err(CertificateError::NotValidYet.into())
-    } else if now > validity.not_after.timestamp() {
-        Err(CertificateError::Expired.into())
-    } else {
-        Ok(())
-    }
 }
 
 /// Whether the key of `signer` has signed `message`, with one of the algorithms for its kind of key.

@@ -1,21 +1,16 @@
-//! Requests to the identity provider. They follow no redirects and use no proxy.
+//! Requests to the identity provider.
 
 use std::path::Path;
 use std::pin::Pin;
 use std::time::Duration;
 
-use http_body_util::{BodyExt as _, Full, Limited};
 use hyper::body::Bytes;
-use hyper::header::{HeaderValue, USER_AGENT};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
+use hyper::header::HeaderValue;
+use interlock_outbound::Proxy;
+use interlock_outbound::http::{Client, Options, read_body, within};
+use interlock_outbound::tls::Verifier;
 use oauth2::url::{Host, Url};
 use oauth2::{AsyncHttpClient, HttpRequest, HttpResponse};
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject as _;
-use rustls::{ClientConfig, RootCertStore};
 use serde::Deserialize;
 
 use crate::{Error, KeySet};
@@ -23,13 +18,11 @@ use crate::{Error, KeySet};
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 
-type Cause = Box<dyn std::error::Error + Send + Sync>;
-
 /// An identity provider.
 #[derive(Debug, Clone)]
 pub struct Provider {
     issuer: String,
-    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    client: Client,
 }
 
 /// The provider's discovery document.
@@ -39,6 +32,7 @@ pub(crate) struct Metadata {
     jwks_uri: String,
     pub authorization_endpoint: String,
     pub token_endpoint: String,
+    pub revocation_endpoint: Option<String>,
 }
 
 /// Parses a URL of the provider.
@@ -57,34 +51,27 @@ pub fn secure_url(text: &str) -> Result<Url, Error> {
 }
 
 impl Provider {
-    /// Trusts the authorities in `ca_file`, or else those of the system. It makes no request.
+    /// Trusts the certificates in `ca_file`, or else the system's authorities. It makes no request.
     ///
     /// # Errors
     /// [`Error::Unusable`].
-    pub fn new(issuer: &str, ca_file: Option<&Path>) -> Result<Self, Error> {
+    pub fn new(issuer: &str, ca_file: Option<&Path>, proxy: Option<Proxy>) -> Result<Self, Error> {
         secure_url(issuer)?;
-        let mut roots = RootCertStore::empty();
-        if let Some(file) = ca_file {
+        let verifier = if let Some(file) = ca_file {
             let unusable = |why: String| Error::Unusable(format!("{}: {why}", file.display()));
-            let certificates: Vec<_> = CertificateDer::pem_file_iter(file)
-                .and_then(Iterator::collect)
-                .map_err(|error| unusable(error.to_string()))?;
-            roots.add_parsable_certificates(certificates);
-            if roots.is_empty() {
-                return Err(unusable("expected certificates in PEM format".to_owned()));
-            }
+            let pem = interlock_files::read(file).map_err(|error| unusable(error.to_string()))?;
+            Verifier::new(Some(pem.as_slice())).map_err(|error| unusable(error.to_string()))?
         } else {
-            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        }
-        let tls = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
-        let connector = HttpsConnectorBuilder::new()
-            .with_tls_config(tls)
-            .https_or_http()
-            .enable_http1()
-            .build();
-        // Requests are rare, and a firewall may drop an idle connection silently.
-        let client =
-            Client::builder(TokioExecutor::new()).pool_max_idle_per_host(0).build(connector);
+            Verifier::system()
+        };
+        let client = Client::new(Options {
+            verifier,
+            proxy,
+            address_check: None,
+            user_agent: HeaderValue::from_static("interlock"),
+            // Requests are rare, and a firewall may drop an idle connection silently.
+            max_connection_age: Duration::ZERO,
+        });
         Ok(Self { issuer: issuer.to_owned(), client })
     }
 
@@ -116,16 +103,15 @@ impl Provider {
         let request = hyper::Request::get(secure_url(url)?.as_str()).body(Vec::new());
         let response = self.call(request.map_err(|error| unavailable(url, &error))?).await?;
         if !response.status().is_success() {
-            return Err(Error::Unavailable(format!("{url}: {}", response.status())));
+            return Err(unavailable(url, &response.status()));
         }
         Ok(response.into_body())
     }
 
-    async fn send(&self, mut request: HttpRequest) -> Result<HttpResponse, Cause> {
-        request.headers_mut().insert(USER_AGENT, HeaderValue::from_static("interlock"));
-        let (head, body) = self.client.request(request.map(Full::from)).await?.into_parts();
-        let body = Limited::new(body, MAX_RESPONSE_BYTES).collect().await?;
-        Ok(HttpResponse::from_parts(head, body.to_bytes().into()))
+    async fn send(&self, request: HttpRequest) -> Result<HttpResponse, interlock_outbound::Error> {
+        let (head, body) = self.client.send(request.map(Bytes::from)).await?.into_parts();
+        let body = read_body(body, MAX_RESPONSE_BYTES).await?;
+        Ok(HttpResponse::from_parts(head, body.into()))
     }
 }
 
@@ -136,17 +122,17 @@ impl<'a> AsyncHttpClient<'a> for Provider {
     fn call(&'a self, request: HttpRequest) -> Self::Future {
         Box::pin(async move {
             let url = request.uri().to_string();
-            let sent = tokio::time::timeout(REQUEST_TIMEOUT, self.send(request)).await;
-            sent.map_err(|error| unavailable(&url, &error))?
-                .map_err(|error| unavailable(&url, &*error))
+            let sent = within(REQUEST_TIMEOUT, self.send(request)).await;
+            let response = sent.map_err(|error| unavailable(&url, &error))?;
+            // These say nothing about the request, and `oauth2` hides the status from its caller.
+            if matches!(response.status().as_u16(), 408 | 429 | 500..) {
+                return Err(unavailable(&url, &response.status()));
+            }
+            Ok(response)
         })
     }
 }
 
-/// Names the root cause, such as a refused connection or an unknown certificate authority.
-fn unavailable(url: &str, mut error: &dyn std::error::Error) -> Error {
-    while let Some(source) = error.source() {
-        error = source;
-    }
-    Error::Unavailable(format!("{url}: {error}"))
+fn unavailable(url: &str, cause: &dyn std::fmt::Display) -> Error {
+    Error::Unavailable(format!("{url}: {cause}"))
 }

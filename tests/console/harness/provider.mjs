@@ -25,7 +25,7 @@ export async function startProvider() {
   const [certificate, key, secretFile] = ["tls.crt", "tls.key", "secret"].map((name) => join(directory, name));
   const generate = [
     ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=provider -days 2".split(" "),
-    ...["-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"],
+    ...["-addext", "subjectAltName=IP:127.0.0.1"],
   ];
   execFileSync("openssl", [...generate, "-out", certificate, "-keyout", key], { stdio: "ignore" });
   const secret = `${randomUUID()}+/=`;

@@ -142,6 +142,8 @@ fn unusable_settings_are_refused() {
         ("\"watch\"", "\"admin\"", "expected a role"),
         ("keys.json", "missing.json", "missing.json"),
         ("keys_file", "keys_url = \"https://localhost\"\nkeys_file", "neither keys_url"),
+        ("[sso]", "[sso]\nproxy = 'http://u:p@localhost:1'", "sso.proxy: expected http://"),
+        ("[sso]", "[sso]\nproxy = 'http://localhost:1'", "sso.proxy: it has no effect"),
     ] {
         acme.edit("node.toml", from, to);
         let error = cli(acme, "", "node run --check --config node.toml").expect_err(to);

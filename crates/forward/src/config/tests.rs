@@ -1,3 +1,6 @@
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+
 use super::*;
 
 const NODE: &str = "source = '/acme'\n[node]\naddress = 'http://127.0.0.1:7200'\n";
@@ -31,12 +34,13 @@ async fn errors_name_the_key_and_never_quote_a_secret() {
     let plain = format!("{KAFKA}security_protocol = 'PLAINTEXT'\n");
     let sasl =
         "sasl_mechanism = 'PLAIN'\nsasl_username = 'u'\nsasl_password_file = 'kafka.password'";
+    let proxied = |url: &str, proxy: &str| format!("{WEBHOOK}url = '{url}'\nproxy = '{proxy}'\n");
     for (rest, expected) in [
         (String::new(), "either [kafka] or [webhook]"),
         (format!("{plain}{WEBHOOK}url = 'https://a.example'"), "either [kafka] or [webhook]"),
         (KAFKA.to_owned(), "missing field `security_protocol`"),
         (format!("{plain}sasl_password = 'hunter2'"), "line 8: unknown field `sasl_password`"),
-        (format!("token_file = 'public'\n{plain}"), "node.token_file: every user can access"),
+        (format!("token_file = 'public'\n{plain}"), "run chmod o="),
         (format!("token_file = 'absent'\n{plain}"), "node.token_file: cannot read"),
         (format!("resync_interval = 'soon'\n{plain}"), "node.resync_interval: expected a dur"),
         (format!("resync_interval = '0s'\n{plain}"), "node.resync_interval: expected more"),
@@ -54,6 +58,12 @@ async fn errors_name_the_key_and_never_quote_a_secret() {
         (format!("{WEBHOOK}url = 'https://127.0.0.1/hunter2'"), "allow_private_addresses"),
         (format!("{WEBHOOK}url = 'https://[::1]/'"), "allow_private_addresses"),
         (format!("{WEBHOOK}url = 'https://a.example'\nmax_in_flight = 0"), "max_in_flight"),
+        (proxied("https://a.example", "http://u:hunter2@p:1"), "webhook.proxy: expected http://"),
+        (proxied("https://a.example", "http://p:1"), "set allow_private_addresses"),
+        (
+            proxied("http://a.example", "http://p:1") + "allow_private_addresses = true",
+            "webhook.proxy: it has no effect",
+        ),
         (
             format!("{WEBHOOK}url = 'https://a.example'").replace("webhook.secret", "watch.token"),
             "webhook.secret_file: line 1",

@@ -1,60 +1,44 @@
-//! An HTTP/1.1 client for one URL. It resolves the host itself and connects only to addresses that it has
-//! checked. It follows no redirects and uses no proxy.
+//! A receiver's URL, and the requests to it.
 
 use std::fmt;
-use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
-use http_body_util::{BodyExt as _, Full, Limited};
-use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::header::{HOST, HeaderMap, USER_AGENT};
+use hyper::header::{HOST, HeaderMap, HeaderValue};
 use hyper::{Request, StatusCode, Uri};
-use hyper_util::rt::TokioIo;
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
+use interlock_outbound::Proxy;
+use interlock_outbound::http::{self, AddressCheck, read_body, within};
+use interlock_outbound::tls::Verifier;
+use rustls::pki_types::ServerName;
 use sha2::{Digest as _, Sha256};
-use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpStream, lookup_host};
-use tokio::time::{Instant, timeout};
-use tokio_rustls::TlsConnector;
 
 use super::address::Networks;
 
 /// How long an attempt may take, including the connection.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
-/// How long each of the host's addresses may take to accept a connection.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
-/// Older connections are not reused: a firewall may have dropped them, or the host may have moved.
+/// A slower response body closes its connection.
+const BODY_TIMEOUT: Duration = Duration::from_secs(4);
 const MAX_CONNECTION_AGE: Duration = Duration::from_secs(60);
 /// A longer response body closes its connection.
 const MAX_RESPONSE_BYTES: usize = 64 * 1024;
+const USER_AGENT: &str = concat!("interlock-forward/", env!("CARGO_PKG_VERSION"));
 
 /// A receiver's URL. It displays without path and query, which may hold a secret.
 pub(super) struct Url {
     uri: Uri,
     is_tls: bool,
     authority: String,
-    host: String,
-    port: u16,
     networks: Networks,
 }
 
 pub(super) struct Client {
     url: Url,
-    tls: Option<(TlsConnector, ServerName<'static>)>,
-    /// At most as many as there have been concurrent requests.
-    idle: Mutex<Vec<Connection>>,
-}
-
-struct Connection {
-    sender: SendRequest<Full<Bytes>>,
-    opened: Instant,
+    http: http::Client,
 }
 
 impl Url {
@@ -73,18 +57,16 @@ impl Url {
         };
         let authority = uri.authority().context(expected)?;
         ensure!(!authority.as_str().contains('@'), "expected no user name or password");
-        let port = match authority.port_u16() {
-            Some(port) => port,
-            None if authority.as_str() != authority.host() => bail!("the port is invalid"),
-            None if is_tls => 443,
-            None => 80,
-        };
-        let host = authority.host().trim_matches(['[', ']']).to_owned();
-        ServerName::try_from(host.as_str()).context("the host is invalid")?;
+        ensure!(
+            authority.port_u16().is_some() || authority.as_str() == authority.host(),
+            "the port is invalid"
+        );
+        let host = authority.host().trim_matches(['[', ']']);
+        ServerName::try_from(host).context("the host is invalid")?;
         if let Ok(address) = host.parse() {
             networks.check(address)?;
         }
-        Ok(Self { authority: authority.to_string(), uri, is_tls, host, port, networks })
+        Ok(Self { authority: authority.to_string(), uri, is_tls, networks })
     }
 
     /// Identifies the URL without revealing it.
@@ -92,32 +74,35 @@ impl Url {
         URL_SAFE_NO_PAD.encode(Sha256::digest(self.uri.to_string()))
     }
 
-    fn target(&self) -> String {
-        let query = self.uri.query().map(|query| format!("?{query}"));
-        format!("{}{}", self.uri.path(), query.unwrap_or_default())
+    /// Parses the proxy for this URL.
+    pub(super) fn proxy(&self, text: &str) -> Result<Proxy> {
+        let proxy: Proxy = text.parse()?;
+        ensure!(self.is_tls, "it has no effect without https://");
+        ensure!(
+            self.networks == Networks::All,
+            "the receiver's address cannot be checked through a proxy: set allow_private_addresses"
+        );
+        Ok(proxy)
     }
 }
 
 impl Client {
-    /// Trusts the authorities in `ca_pem`, or else those of the system.
-    pub(super) fn new(url: Url, ca_pem: Option<&str>) -> Result<Self> {
+    /// Trusts the certificates in `ca_pem`, or else the system's authorities.
+    pub(super) fn new(url: Url, ca_pem: Option<&str>, proxy: Option<Proxy>) -> Result<Self> {
         ensure!(url.is_tls || ca_pem.is_none(), "it has no effect without https://");
-        let mut tls = None;
-        if url.is_tls {
-            let certificates = match ca_pem {
-                Some(pem) => {
-                    CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<_, _>>()?
-                }
-                None => rustls_native_certs::load_native_certs().certs,
-            };
-            let mut roots = RootCertStore::empty();
-            roots.add_parsable_certificates(certificates);
-            ensure!(!roots.is_empty(), "found no trusted certificates");
-            let config =
-                ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
-            tls = Some((Arc::new(config).into(), ServerName::try_from(url.host.clone())?));
-        }
-        Ok(Self { url, tls, idle: Mutex::default() })
+        let verifier =
+            if url.is_tls { Verifier::new(ca_pem.map(str::as_bytes))? } else { Verifier::system() };
+        let networks = url.networks;
+        let check: AddressCheck =
+            Arc::new(move |address: IpAddr| networks.check(address).map_err(|it| it.to_string()));
+        let http = http::Client::new(http::Options {
+            verifier,
+            proxy,
+            address_check: Some(check),
+            user_agent: HeaderValue::from_static(USER_AGENT),
+            max_connection_age: MAX_CONNECTION_AGE,
+        });
+        Ok(Self { url, http })
     }
 
     pub(super) const fn url(&self) -> &Url {
@@ -126,77 +111,18 @@ impl Client {
 
     /// Connects, and sends no request.
     pub(super) async fn check(&self) -> Result<()> {
-        within(REQUEST_TIMEOUT, self.connect()).await.map(drop)
+        Ok(within(REQUEST_TIMEOUT, self.http.check(self.url.uri.clone())).await?)
     }
 
     pub(super) async fn post(&self, headers: HeaderMap, body: Bytes) -> Result<StatusCode> {
-        let mut request = Request::post(self.url.target())
-            .header(HOST, &self.url.authority)
-            .header(USER_AGENT, concat!("interlock-forward/", env!("CARGO_PKG_VERSION")))
-            .body(Full::new(body))?;
+        let mut request =
+            Request::post(self.url.uri.clone()).header(HOST, &self.url.authority).body(body)?;
         request.headers_mut().extend(headers);
-        let (response, connection) = within(REQUEST_TIMEOUT, async {
-            let mut connection = match self.reusable() {
-                Some(connection) => connection,
-                None => self.connect().await?,
-            };
-            connection.sender.ready().await?;
-            Ok((connection.sender.send_request(request).await?, connection))
-        })
-        .await?;
+        let response = within(REQUEST_TIMEOUT, self.http.send(request)).await?;
         let status = response.status();
         // The status alone is the answer. The body is read only to reuse the connection.
-        let body = Limited::new(response.into_body(), MAX_RESPONSE_BYTES).collect();
-        if let Ok(Ok(_)) = timeout(CONNECT_TIMEOUT, body).await {
-            self.idle().push(connection);
-        }
+        let _ = within(BODY_TIMEOUT, read_body(response.into_body(), MAX_RESPONSE_BYTES)).await;
         Ok(status)
-    }
-
-    fn reusable(&self) -> Option<Connection> {
-        let mut idle = self.idle();
-        idle.retain(|it| !it.sender.is_closed() && it.opened.elapsed() < MAX_CONNECTION_AGE);
-        // A connection that was returned just now may be about to close.
-        let index = idle.iter().rposition(|it| it.sender.is_ready())?;
-        Some(idle.swap_remove(index))
-    }
-
-    async fn connect(&self) -> Result<Connection> {
-        let Url { host, port, networks, .. } = &self.url;
-        let resolved = lookup_host((host.as_str(), *port)).await;
-        let addresses: Vec<SocketAddr> =
-            resolved.with_context(|| format!("cannot resolve {host}"))?.collect();
-        for address in &addresses {
-            networks.check(address.ip())?;
-        }
-        let mut failure = anyhow!("{host} has no address");
-        for address in addresses {
-            match within(CONNECT_TIMEOUT, async { Ok(TcpStream::connect(address).await?) }).await {
-                Ok(stream) => return self.secure(stream).await,
-                Err(error) => failure = error.context(format!("cannot connect to {address}")),
-            }
-        }
-        Err(failure)
-    }
-
-    async fn secure(&self, stream: TcpStream) -> Result<Connection> {
-        stream.set_nodelay(true)?;
-        let Some((tls, name)) = &self.tls else { return Connection::over(stream).await };
-        let stream = tls.connect(name.clone(), stream).await.context("the TLS handshake failed")?;
-        Connection::over(stream).await
-    }
-
-    fn idle(&self) -> MutexGuard<'_, Vec<Connection>> {
-        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Connection {
-    async fn over(stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static) -> Result<Self> {
-        let (sender, driver) = handshake(TokioIo::new(stream)).await?;
-        // It ends when the sender and its request are dropped. Its errors also reach the request.
-        tokio::spawn(driver);
-        Ok(Self { sender, opened: Instant::now() })
     }
 }
 
@@ -204,8 +130,4 @@ impl fmt::Display for Url {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}://{}", if self.is_tls { "https" } else { "http" }, self.authority)
     }
-}
-
-async fn within<T>(limit: Duration, call: impl Future<Output = Result<T>>) -> Result<T> {
-    timeout(limit, call).await.map_err(|_| anyhow!("no answer within {limit:?}"))?
 }

@@ -34,6 +34,7 @@ pub(crate) struct Section {
     secret_file: PathBuf,
     state_directory: PathBuf,
     ca_file: Option<PathBuf>,
+    proxy: Option<String>,
     #[serde(default)]
     allow_private_addresses: bool,
     max_in_flight: Option<usize>,
@@ -64,7 +65,8 @@ impl Section {
         let url = http::Url::parse(&self.url, networks).context("webhook.url")?;
         let ca_pem = self.ca_file.map(|file| directory.read(&file));
         let ca_pem = ca_pem.transpose().context("webhook.ca_file")?;
-        let client = http::Client::new(url, ca_pem.as_deref()).context("webhook.ca_file")?;
+        let proxy = self.proxy.map(|text| url.proxy(&text)).transpose().context("webhook.proxy")?;
+        let client = http::Client::new(url, ca_pem.as_deref(), proxy).context("webhook.ca_file")?;
         let signer = directory.secret(&self.secret_file).and_then(|text| Signer::parse(&text));
         let max_in_flight = self.max_in_flight.unwrap_or(DEFAULT_MAX_IN_FLIGHT);
         ensure!(

@@ -1,4 +1,4 @@
-//! A private certificate authority.
+//! A private certificate authority, and self-signed certificates.
 
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
@@ -24,4 +24,13 @@ impl Authority {
         let key = KeyPair::generate().expect("a key");
         (params.signed_by(&key, &self.issuer).expect("a certificate").pem(), key.serialize_pem())
     }
+}
+
+/// A certificate as `openssl req -x509` makes it and its key, in PEM.
+pub(crate) fn self_signed() -> (String, String) {
+    let host = interlock_test_support::ports::HOST.to_string();
+    let mut params = CertificateParams::new([host]).expect("an address");
+    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let key = KeyPair::generate().expect("a key");
+    (params.self_signed(&key).expect("a certificate").pem(), key.serialize_pem())
 }

@@ -8,6 +8,7 @@ mod kafka;
 mod kills;
 mod node;
 mod process;
+mod proxy;
 mod receiver;
 mod webhook;
 

@@ -29,7 +29,7 @@ const TARGET: &str = "/hooks?key=hunter2";
 
 #[derive(Clone)]
 pub(crate) struct Receiver {
-    address: SocketAddr,
+    pub address: SocketAddr,
     ca_pem: String,
     state: Arc<Mutex<State>>,
 }
@@ -60,15 +60,20 @@ struct State {
 
 impl Receiver {
     pub(crate) async fn start() -> Self {
-        let (authority, address) = (Authority::new(), reserve_address());
+        let authority = Authority::new();
         let (certificate, key) = authority.certify();
+        Self::with_certificate(&certificate, &key, authority.pem).await
+    }
+
+    pub(crate) async fn with_certificate(certificate: &str, key: &str, ca_pem: String) -> Self {
+        let address = reserve_address();
         let certificate = CertificateDer::from_pem_slice(certificate.as_bytes()).expect("PEM");
         let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).expect("PEM");
         let config = rustls::ServerConfig::builder().with_no_client_auth();
         let config = config.with_single_cert(vec![certificate], key).expect("the key matches");
         let tls = TlsAcceptor::from(Arc::new(config));
         let listener = TcpListener::bind(address).await.expect("the address is reserved");
-        let receiver = Self { address, ca_pem: authority.pem, state: Arc::default() };
+        let receiver = Self { address, ca_pem, state: Arc::default() };
         let server = receiver.clone();
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {

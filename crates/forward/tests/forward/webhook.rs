@@ -9,7 +9,7 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt as _, copy};
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::certificates::Authority;
+use crate::certificates::{Authority, self_signed};
 use crate::forwarder::Forwarder;
 use crate::node::{Node, device};
 use crate::receiver::{Mode, Receiver, text};
@@ -76,6 +76,21 @@ async fn rejected_events_are_retried_in_order_and_redirects_are_not_followed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_self_signed_receiver_is_reached_through_a_proxy() {
+    let (node, (certificate, key)) = (Node::alone().await, self_signed());
+    let receiver = Receiver::with_certificate(&certificate, &key, certificate.clone()).await;
+    node.register(&["a"], Lock).await;
+    // Nothing listens at the URL's address, so only the proxy can deliver.
+    let closed = reserve_address();
+    let proxy = crate::proxy::start(closed, receiver.address).await.expect("a free port");
+    let mut section = receiver.section();
+    let text = section.text.replace(&receiver.address.to_string(), &closed.to_string());
+    section.text = format!("{text}proxy = '{proxy}'\n");
+    let _forwarder = Forwarder::start(&node, &section);
+    shows(|| receiver.measures(), "a", Some("LOCK")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn private_addresses_and_unknown_authorities_are_refused() {
     let (node, receiver) = (Node::alone().await, Receiver::start().await);
     node.register(&["a"], Lock).await;
@@ -94,7 +109,7 @@ async fn private_addresses_and_unknown_authorities_are_refused() {
     assert!(listener.accept().is_err(), "no connection was made");
 
     let untrusting = receiver.section().with_file("ca.crt", &Authority::new().pem);
-    Forwarder::start(&node, &untrusting).process.logs("the TLS handshake failed").await;
+    Forwarder::start(&node, &untrusting).process.logs("invalid peer certificate").await;
     assert_eq!(receiver.requests(), 0);
 }
 

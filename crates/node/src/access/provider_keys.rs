@@ -39,7 +39,8 @@ impl ProviderKeys {
             ensure!(!keys.is_empty(), "sso.keys_file: {NO_USABLE_KEY}");
             (Source::File(file.clone()), keys)
         } else {
-            let provider = Provider::new(&config.issuer, config.ca_file.as_deref());
+            let provider =
+                Provider::new(&config.issuer, config.ca_file.as_deref(), config.proxy()?);
             let provider = Box::new(provider.context("sso.ca_file")?);
             (Source::Provider { provider, url: config.keys_url.clone() }, KeySet::default())
         };

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
 use interlock_oidc::secure_url;
+use interlock_outbound::Proxy;
 use interlock_wire::v1::Role;
 use serde::Deserialize;
 
@@ -30,6 +31,8 @@ pub struct SsoConfig {
     pub keys_url: Option<String>,
     /// The certificates that verify the provider's TLS, in PEM. Default: the system's.
     pub ca_file: Option<PathBuf>,
+    /// An HTTP proxy for requests to the provider, as `http://HOST:PORT`.
+    pub proxy: Option<String>,
 }
 
 /// A role, written as for `interlock token create`.
@@ -48,6 +51,10 @@ impl TryFrom<String> for RoleName {
 }
 
 impl SsoConfig {
+    pub(crate) fn proxy(&self) -> anyhow::Result<Option<Proxy>> {
+        self.proxy.as_deref().map(str::parse::<Proxy>).transpose().context("sso.proxy")
+    }
+
     pub(super) fn check(&self, api: &ApiConfig) -> anyhow::Result<()> {
         ensure!(
             api.tokens.is_some(),
@@ -58,6 +65,10 @@ impl SsoConfig {
         ensure!(
             self.keys_file.is_none() || (self.keys_url.is_none() && self.ca_file.is_none()),
             "sso.keys_file: expected neither keys_url nor ca_file beside it"
+        );
+        ensure!(
+            self.proxy()?.is_none() || self.keys_file.is_none(),
+            "sso.proxy: it has no effect with keys_file"
         );
         for (key, value) in [
             ("client_id", &self.client_id),

@@ -4,12 +4,12 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
-use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use rustls::crypto::ring;
+use interlock_outbound::tls::Verifier;
+use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, Error, RootCertStore};
+use rustls::{CertificateError, Error};
 use x509_parser::certificate::X509Certificate;
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::FromDer as _;
@@ -19,14 +19,11 @@ use x509_parser::prelude::FromDer as _;
 /// # Errors
 /// When the file cannot be read, or the client refuses the certificate whomever it trusts.
 pub fn certificate_hosts(file: &Path) -> anyhow::Result<Vec<String>> {
-    let chain = CertificateDer::pem_file_iter(file)?.collect::<Result<Vec<_>, _>>()?;
-    let (leaf, issuers) = chain.split_first().context("expected a certificate, got none")?;
+    let pem = interlock_files::read(file)?;
+    let chain = CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>()?;
+    let leaf = chain.first().context("expected a certificate, got none")?;
     let parsed = ParsedCertificate::try_from(leaf)?;
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(issuers.iter().cloned());
-    let algorithms = ring::default_provider().signature_verification_algorithms.all;
-    let now = UnixTime::now();
-    match verify_server_cert_signed_by_trust_anchor(&parsed, &roots, &[], now, algorithms) {
+    match Verifier::new(Some(pem.as_slice()))?.verify_chain(leaf, &[], UnixTime::now()) {
         // The issuer is looked up last, and only the clients may have its certificate.
         Ok(()) | Err(Error::InvalidCertificate(CertificateError::UnknownIssuer)) => {}
         Err(error) => return Err(error.into()),

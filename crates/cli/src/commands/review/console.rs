@@ -12,6 +12,7 @@ use interlock_i18n::Language;
 use interlock_node::runtime::service_manager;
 use interlock_node::system::{hardening, open_files};
 use interlock_oidc::{Provider, RelyingParty};
+use interlock_outbound::Proxy;
 use interlock_record::Span;
 use serde::Serialize;
 
@@ -96,6 +97,9 @@ struct Sso {
     /// The certificates that verify the provider's TLS, in PEM format. Default: the system's.
     #[arg(long = "sso-ca-file", value_name = "FILE", requires = "issuer")]
     ca_file: Option<PathBuf>,
+    /// An HTTP proxy for requests to the provider. Default: none, whatever the environment says.
+    #[arg(long = "sso-proxy", value_name = "URL", requires = "issuer")]
+    proxy: Option<String>,
 }
 
 const NODE_HELP: &str = "The node's API, or a comma-separated list of a cluster's nodes. \
@@ -156,7 +160,9 @@ impl Console {
 impl Sso {
     fn relying_party(self) -> anyhow::Result<Option<RelyingParty>> {
         let Some((issuer, client_id)) = self.issuer.zip(self.client_id) else { return Ok(None) };
-        let provider = Provider::new(&issuer, self.ca_file.as_deref())
+        let proxy = self.proxy.as_deref().map(str::parse::<Proxy>).transpose();
+        let proxy = proxy.map_err(|error| Failure::bad_input(format!("--sso-proxy: {error}")))?;
+        let provider = Provider::new(&issuer, self.ca_file.as_deref(), proxy)
             .map_err(|error| Failure::bad_input(format!("single sign-on: {error}")))?;
         let secret = self.secret_file.as_deref().map(read_text).transpose()?;
         let client_secret = secret.map(|text| text.trim().to_owned());

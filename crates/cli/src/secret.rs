@@ -61,12 +61,12 @@ pub(crate) fn access_from_environment() -> SecretAccess {
 /// When the file or the passphrase is not what it should be.
 pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Result<Secret> {
     let access = passphrase.access();
-    let read = || match KeyFile::read_with(path, access)? {
+    let read = || match KeyFile::read(path, access)? {
         KeyFile::Plain(seed) => Ok(seed),
         KeyFile::Encrypted(key) => {
             let PassphraseArgs { passphrase_file: file, passphrase_env: env, .. } = passphrase;
             let config = PassphraseConfig { file: file.clone(), env: env.clone() };
-            let passphrase = PassphraseSource::try_from(config)?.get_with(access)?;
+            let passphrase = PassphraseSource::try_from(config)?.get(access)?;
             key.open(&passphrase).with_context(|| path.display().to_string())
         }
     };

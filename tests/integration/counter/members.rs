@@ -72,7 +72,7 @@ pub(super) struct Caller {
 impl Caller {
     pub(super) async fn connect(rig: &Rig, index: usize) -> Self {
         let Ok(KeyFile::Plain(seed)) =
-            KeyFile::read_with(&rig.node(index).path("feed.key"), SecretAccess::Owner)
+            KeyFile::read(&rig.node(index).path("feed.key"), SecretAccess::Owner)
         else {
             panic!("a plain key")
         };

@@ -139,11 +139,11 @@ fn unusable_settings_are_refused() {
     for (from, to, expected) in [
         (TOKENS, "#open\n", "expected api.tokens"),
         (ISSUER, "http://login.example", "sso.issuer"),
+        ("[sso]", "[sso]\nproxy = 'http://u:p@localhost:1'", "sso.proxy: expected http://"),
+        ("[sso]", "[sso]\nproxy = 'http://localhost:1'", "sso.proxy: it has no effect"),
         ("\"watch\"", "\"admin\"", "expected a role"),
         ("keys.json", "missing.json", "missing.json"),
         ("keys_file", "keys_url = \"https://localhost\"\nkeys_file", "neither keys_url"),
-        ("[sso]", "[sso]\nproxy = 'http://u:p@localhost:1'", "sso.proxy: expected http://"),
-        ("[sso]", "[sso]\nproxy = 'http://localhost:1'", "sso.proxy: it has no effect"),
     ] {
         acme.edit("node.toml", from, to);
         let error = cli(acme, "", "node run --check --config node.toml").expect_err(to);

@@ -80,7 +80,7 @@ impl Config {
             let path = path.display();
             format!("the key in {path} is not the one that the charter names for feed {feed}")
         };
-        let key = KeyFile::read_with(&path, self.secret_access())?;
+        let key = KeyFile::read(&path, self.secret_access())?;
         if let KeyFile::Encrypted(key) = &key {
             // Before anybody is asked for the passphrase.
             ensure!(key.public() == named, other());
@@ -96,7 +96,7 @@ impl Config {
             KeyFile::Plain(seed) => seed,
             KeyFile::Encrypted(key) => {
                 let passphrase = PassphraseSource::try_from(self.passphrase.clone())?
-                    .get_with(self.secret_access())?;
+                    .get(self.secret_access())?;
                 key.open(&passphrase).with_context(|| path.display().to_string())?
             }
         };
@@ -110,7 +110,7 @@ impl Config {
     pub fn joining_signer(&self) -> anyhow::Result<Arc<dyn Signer>> {
         Ok(match self.keyholder()? {
             Keyholder::File(path) => {
-                Arc::new(self.open_key(&path, KeyFile::read_with(&path, self.secret_access())?)?)
+                Arc::new(self.open_key(&path, KeyFile::read(&path, self.secret_access())?)?)
             }
             Keyholder::Signer(way) => Arc::new(ExternalSigner::connect_unnamed(way)?),
         })

@@ -133,7 +133,7 @@ impl Config {
 
     /// Whether [`Self::problems`] cannot decrypt the feed key, and so checks only its public half.
     pub fn lacks_passphrase(&self) -> bool {
-        let key = self.feed_key.as_ref().map(|path| KeyFile::read_with(path, self.secret_access()));
+        let key = self.feed_key.as_ref().map(|path| KeyFile::read(path, self.secret_access()));
         matches!((key, self.has_passphrase()), (Some(Ok(KeyFile::Encrypted(_))), Ok(false)))
     }
 
@@ -155,7 +155,7 @@ impl Config {
                 return find_program(program).map(drop).context("signer.command");
             }
         };
-        let key = KeyFile::read_with(&path, self.secret_access())?;
+        let key = KeyFile::read(&path, self.secret_access())?;
         let is_at_hand = self.has_passphrase()?;
         let public = match &key {
             KeyFile::Encrypted(key) if !is_at_hand => key.public(),

@@ -307,7 +307,7 @@ impl KeyFile {
     ///
     /// # Errors
     /// When it cannot be read, its mode allows more, or it is no key.
-    pub fn read_with(path: &Path, access: SecretAccess) -> anyhow::Result<Self> {
+    pub fn read(path: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         let what = || format!("cannot read the secret {}", path.display());
         access.check(path).with_context(what)?;
         let bytes = std::fs::metadata(path).with_context(what)?.len();

@@ -55,7 +55,7 @@ impl PassphraseSource {
     ///
     /// # Errors
     /// When there is none, or it is too long.
-    pub fn get_with(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
+    pub fn get(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
         match self {
             Self::File(path) => {
                 let what = || format!("cannot read the passphrase {}", path.display());
@@ -88,9 +88,9 @@ impl PassphraseSource {
     /// A passphrase for a new key; at the terminal it is asked for twice.
     ///
     /// # Errors
-    /// As [`Self::get_with`], and when it is too short or the two differ.
+    /// As [`Self::get`], and when it is too short or the two differ.
     pub fn get_new(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
-        let passphrase = self.get_with(access)?;
+        let passphrase = self.get(access)?;
         ensure!(
             passphrase.chars().count() >= MIN_PASSPHRASE_CHARS,
             "expected a passphrase of at least {MIN_PASSPHRASE_CHARS} characters"
@@ -133,7 +133,7 @@ mod tests {
 
     fn error(text: &str, mode: u32) -> String {
         let (_dir, source) = file(text, mode);
-        format!("{:#}", source.get_with(SecretAccess::Owner).expect_err("it is wrong"))
+        format!("{:#}", source.get(SecretAccess::Owner).expect_err("it is wrong"))
     }
 
     #[test]
@@ -142,7 +142,7 @@ mod tests {
             [("a b \n", "a b "), ("a b ", "a b "), ("a\r\n", "a"), ("a\n\n", "a\n")]
         {
             let (_dir, source) = file(text, 0o600);
-            assert_eq!(*source.get_with(SecretAccess::Owner).expect("it is there"), expected);
+            assert_eq!(*source.get(SecretAccess::Owner).expect("it is there"), expected);
         }
         let longest = "x".repeat(MAX_PASSPHRASE_BYTES);
         let (_dir, source) = file(&longest, 0o600);
@@ -173,6 +173,6 @@ mod tests {
         assert_eq!(source(None, None), Some(PassphraseSource::Terminal));
         assert_eq!(source(Some("f"), Some("E")), None);
         let missing = PassphraseSource::Environment("INTERLOCK_NO_SUCH_VARIABLE".into());
-        assert!(missing.get_with(SecretAccess::Owner).is_err());
+        assert!(missing.get(SecretAccess::Owner).is_err());
     }
 }

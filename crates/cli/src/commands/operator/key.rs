@@ -113,7 +113,7 @@ impl KeyCommand {
             Self::FetchCounterKey(command) => return command.run(output),
             Self::Signer(command) => return command.run(output),
             Self::Show(Show { file }) => {
-                let read = KeyFile::read_with(&file, access_from_environment());
+                let read = KeyFile::read(&file, access_from_environment());
                 match read.map_err(|error| Failure::bad_input(format!("{error:#}")))? {
                     KeyFile::Plain(seed) => plain(&seed),
                     KeyFile::Encrypted(key) => shown(&key),

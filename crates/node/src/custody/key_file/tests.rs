@@ -118,7 +118,7 @@ fn a_key_file_is_bounded_and_its_owner_s() {
         std::fs::write(&path, text).expect("it is ours");
         let mode = std::fs::Permissions::from_mode(mode);
         std::fs::set_permissions(&path, mode).expect("it is ours");
-        KeyFile::read_with(&path, SecretAccess::Owner).map_err(|error| format!("{error:#}"))
+        KeyFile::read(&path, SecretAccess::Owner).map_err(|error| format!("{error:#}"))
     };
     let key = "ab".repeat(32);
     let most = usize::try_from(MAX_KEY_FILE_BYTES).expect("small");

@@ -168,7 +168,7 @@ impl<'a> Newcomer<'a> {
         let (name, feed) = (path.display(), self.feed);
         let named = self.known.charters.feed(feed);
         if path.exists() {
-            let has = match KeyFile::read_with(path, self.config.secret_access())
+            let has = match KeyFile::read(path, self.config.secret_access())
                 .map_err(|error| bad_input(&error))?
             {
                 KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),

@@ -77,7 +77,7 @@ impl Files {
             )
         })?;
         let read = |path: &Path| {
-            KeyFile::read_with(path, self.config.secret_access()).map_err(|error| bad_input(&error))
+            KeyFile::read(path, self.config.secret_access()).map_err(|error| bad_input(&error))
         };
         let path = old.with_file_name(format!("feed.{feed}.key"));
         if !path.try_exists()? {
@@ -87,7 +87,7 @@ impl Files {
                 KeyFile::Encrypted(key) => {
                     let source = PassphraseSource::try_from(self.config.passphrase.clone())?;
                     let passphrase = source
-                        .get_with(self.config.secret_access())
+                        .get(self.config.secret_access())
                         .map_err(|error| bad_input(&error))?;
                     // A mistyped passphrase would make the new key unusable.
                     key.open(&passphrase).with_context(|| old.display().to_string())?;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -55,6 +55,21 @@ test("every response has a strict Content Security Policy, and is not stored", a
     assert.equal(headers["cache-control"], "no-store");
     assert.equal(headers["x-content-type-options"], "nosniff");
   }
+});
+
+test("an oversized certificate is refused", async () => {
+  const file = join(temporaryDirectory(), "huge.crt");
+  writeFileSync(file, "");
+  truncateSync(file, 2 ** 30);
+  const { stderr } = await tryInterlock(["console", "--node", acme.address, "--tls-certificate", file, "--tls-key", file]);
+  assert.match(stderr, /huge\.crt: .*bytes/);
+});
+
+test("only the health probe answers under any host name", async () => {
+  const headers = { host: "pod.example:7300" };
+  const { status, body } = await request(site, "/healthz", { headers });
+  assert.deepEqual([status, JSON.parse(body)], [200, { alive: true }]);
+  for (const path of ["/sign-in", "/healthz/x"]) assert.equal((await request(site, path, { headers })).status, 421);
 });
 
 test("signing out ends the session on the server", async () => {

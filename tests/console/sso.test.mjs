@@ -15,6 +15,7 @@ import {
   startConsortium,
   startSession,
   submitAction,
+  tryInterlock,
 } from "./harness/index.mjs";
 import { startProvider } from "./harness/provider.mjs";
 import { startTunnel } from "./harness/tunnel.mjs";
@@ -36,15 +37,18 @@ compliance = ["audit"]`;
 const [acme] = await startConsortium({ members: [{ id: "acme", name: "Acme Credit" }], config });
 const options = ["--sso-issuer", provider.url, "--sso-client-id", "interlock", "--sso-secret-file", provider.secretFile];
 const site = await acme.startConsole([...options, "--sso-ca-file", provider.certificate], { RUST_LOG: "debug" });
-provider.register(site);
+const parameters = ["prompt=login", "response_mode=form_post", "login_hint=a=b&c"].map((it) => `--sso-parameter=${it}`);
+const posting = await acme.startConsole([...options, "--sso-ca-file", provider.certificate, "--sso-prompt=", ...parameters]);
+provider.register(site, posting);
 
 /** In seconds. The console renews such a token five times as often. */
 const SHORT_LIFETIME = 6;
 
 const status = async (page, path) => (await page.request.get(path, { maxRedirects: 0 })).status();
+const revoked = (name) => eventually(`the refresh token of ${name} is revoked`, () => provider.revoked.includes(name));
 
-async function openSignIn(t, language) {
-  const page = await openPage(t, site, { language, providerOrigin: provider.url, ignoreHTTPSErrors: true });
+async function openSignIn(t, language, target = site) {
+  const page = await openPage(t, target, { language, providerOrigin: provider.url, ignoreHTTPSErrors: true });
   await page.goto("/");
   return page;
 }
@@ -94,6 +98,7 @@ test("signing in again asks for the account again, and returns to the case", asy
   const cookie = (await page.context().cookies(site.url)).map((it) => `${it.name}=${it.value}`).join("; ");
   await request(site, "/", { headers: { cookie }, localAddress: "127.0.0.2" });
   await page.locator("#sso").waitFor();
+  await revoked("chen");
   await logIn(page, "chen");
   assert.equal(page.url(), url);
   await page.locator("#answer").waitFor();
@@ -103,6 +108,7 @@ test("a login that is more than five minutes old starts no session", async (t) =
   assert.equal(await status(await signInAs(t, "recent", { groups: ["desk"], loginAge: 240 }), "/"), 200);
   assert.equal(await status(await signInAs(t, "stale", { groups: ["desk"], loginAge: 301 }), "/"), 303);
   await eventually("the log gives the cause", () => site.log.includes("requires a recent auth_time"));
+  await revoked("stale");
 });
 
 test("a removed group takes its roles away, and the last one ends the session", async (t) => {
@@ -143,6 +149,87 @@ test("an outage of the provider pauses sessions, and does not affect tokens", as
   await eventually("the ID token is renewed", async () => (await status(page, "/")) === 200);
   await page.reload();
   await page.locator("#answer").waitFor();
+});
+
+test("signing out revokes the refresh token, and replacing a session does not", async (t) => {
+  const page = await signInAs(t, "he", { groups: ["desk"] });
+  await page.goto("/sign-in");
+  await logIn(page, "he");
+  assert.ok(!provider.revoked.includes("he"));
+  await follow(page.locator('form[action="/sign-out"] button'));
+  await revoked("he");
+});
+
+test("a refused renewal leads to the sign-in page, whatever its code", async (t) => {
+  const onRenewal = (context) => Object.assign(context, { status: 400, body: { error: "invalid_request" } });
+  const page = await signInAs(t, "dex", { groups: ["desk"], lifetime: SHORT_LIFETIME, onRenewal });
+  await eventually("the session ends", async () => (await status(page, "/")) === 303);
+});
+
+test("only an answer that may change counts as an outage", async (t) => {
+  t.after(() => (provider.failure = undefined));
+  const { headers } = await request(site, "/sso/start");
+  const [cookie] = headers["set-cookie"][0].split(";");
+  const finish = `/sso/finish?code=c&state=${new URL(headers.location).searchParams.get("state")}`;
+  for (const [answer, error, expected] of [
+    [429, "invalid_request", 503],
+    [500, "invalid_grant", 503],
+    [400, "temporarily_unavailable", 503],
+    [400, "interaction_required", 401],
+    [401, "invalid_client", 502],
+    [403, undefined, 502],
+  ]) {
+    provider.failure = [answer, { error }];
+    assert.equal((await request(site, finish, { headers: { cookie } })).status, expected, `${answer} ${error}`);
+  }
+});
+
+test("a renewal without an ID token keeps the session and the rotated refresh token", async (t) => {
+  let renewals = 0;
+  const onRenewal = (context) => ++renewals === 1 && delete context.body.id_token;
+  const page = await signInAs(t, "gao", { groups: ["desk"], lifetime: SHORT_LIFETIME, onRenewal });
+  await eventually("the next renewal succeeds", () => renewals > 1);
+  assert.equal(await status(page, "/"), 200);
+});
+
+test("a session that gets no more usable ID tokens ends", async (t) => {
+  let first;
+  const changes = { omitted: () => undefined, repeated: (it) => (first ??= it), unsigned: (it) => it.replace(/[^.]+$/, "") };
+  const pages = [];
+  for (const [name, change] of Object.entries(changes)) {
+    const onRenewal = ({ body }) => (body.id_token = change(body.id_token));
+    pages.push(await signInAs(t, name, { groups: ["desk"], lifetime: SHORT_LIFETIME, onRenewal }));
+  }
+  for (const name of Object.keys(changes)) await revoked(name);
+  for (const page of pages) assert.equal(await status(page, "/"), 303);
+});
+
+test("a person whose groups were left out is told so", async (t) => {
+  const claims = { _claim_names: { groups: "src1" }, _claim_sources: { src1: { endpoint: provider.url } } };
+  const page = await signInAs(t, "busy", { claims });
+  await page.getByText("so many groups").waitFor();
+  await eventually("the log gives the cause", () => site.log.includes("sso/busy has too many groups"));
+  await revoked("busy");
+});
+
+test("extra parameters reach the provider, which may post its answer, and stopping revokes", async (t) => {
+  const sent = new URL((await request(posting, "/sso/start")).headers.location).searchParams;
+  assert.deepEqual(["prompt", "login_hint", "max_age"].flatMap((it) => sent.getAll(it)), ["login", "a=b&c"]);
+  provider.accounts.set("lin", { groups: ["desk"] });
+  const page = await openSignIn(t, undefined, posting);
+  await logIn(page, "lin");
+  assert.equal(await status(page, "/"), 200);
+  await page.goto("about:blank");
+  assert.equal(await posting.stop(), 0);
+  await revoked("lin");
+});
+
+test("an extra parameter cannot replace one of the console's", async () => {
+  for (const parameter of ["state=x", "prompt=none", "max_age=9", "response_mode=fragment", "=x", "x"]) {
+    const { code, stderr } = await tryInterlock(["console", "--node", acme.address, ...options, "--sso-parameter", parameter]);
+    assert.equal(code, 2, parameter);
+    assert.match(stderr, /--sso-parameter/);
+  }
 });
 
 test("a cancelled sign-in says so", async (t) => {

@@ -2,7 +2,7 @@
 //!
 //! Cross-site request forgery is prevented here, for all routes at once: a request that is not GET
 //! or HEAD must come from the console according to `Origin` or `Sec-Fetch-Site`, which browsers set
-//! and pages cannot forge.
+//! and pages cannot forge. The identity provider's callback changes nothing, and counts as a read.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use cookie::Cookie;
 use interlock_i18n::msg;
 
 use crate::server::App;
-use crate::{Transport, locale};
+use crate::{Transport, locale, sso};
 
 /// Added unless the handler has set them.
 const HEADERS: [(HeaderName, &str); 6] = [
@@ -40,7 +40,8 @@ const HEADERS: [(HeaderName, &str); 6] = [
 pub(crate) async fn check(State(app): State<Arc<App>>, request: Request, next: Next) -> Response {
     let headers = request.headers();
     let host = header(headers, HOST).or_else(|| request.uri().authority().map(Authority::as_str));
-    let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
+    let is_read = matches!(*request.method(), Method::GET | Method::HEAD)
+        || request.uri().path() == sso::CALLBACK_PATH;
     let language = locale::language(&app, headers);
     let mut response = if !host.is_some_and(|host| app.site.has_host(host)) {
         (StatusCode::MISDIRECTED_REQUEST, msg!(ui_wrong_host).text(language)).into_response()

@@ -10,6 +10,7 @@ mod assets;
 mod config;
 mod effect;
 mod filters;
+mod grant;
 mod guard;
 mod layout;
 mod locale;

@@ -2,12 +2,16 @@
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::middleware::from_fn_with_state;
+use axum::response::IntoResponse;
+use axum::routing::get;
 use axum_server::Handle;
 use axum_server::tls_rustls::RustlsConfig;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
@@ -15,6 +19,7 @@ use hyper_util::server::conn::auto::Builder;
 use interlock_client::Client;
 
 use crate::config::Site;
+use crate::grant::Grants;
 use crate::session::Sessions;
 use crate::sign_in::{Attempts, Links};
 use crate::{Config, Transport, assets, guard, pages, sign_in, staff};
@@ -23,7 +28,7 @@ use crate::{Config, Transport, assets, guard, pages, sign_in, staff};
 const MAX_FORM_BYTES: usize = 64 * 1024;
 /// How long a client may take to send a request's headers.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long running requests may take after a stop.
+/// How long running requests may take after a stop, and then the revocation of refresh tokens.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often expired sessions are dropped and the certificate is read again.
 const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(60);
@@ -60,6 +65,7 @@ pub(crate) struct App {
     pub config: Config,
     pub site: Site,
     pub sessions: Sessions,
+    pub grants: Grants,
     pub attempts: Attempts,
     /// Counted separately, so that wrong tokens do not lock an office out of single sign-on.
     pub sso_attempts: Attempts,
@@ -82,9 +88,9 @@ impl Console {
         // An unsafe configuration is refused before any socket is opened.
         config.site(config.listen.port())?;
         let tls = match &config.transport {
-            Transport::Tls { certificate, key } => Some(
-                RustlsConfig::from_pem_file(certificate, key).await.map_err(Error::Certificate)?,
-            ),
+            Transport::Tls { certificate, key } => {
+                Some(load_tls(certificate, key).await.map_err(Error::Certificate)?)
+            }
             Transport::Plain | Transport::Proxy => None,
         };
         let failed = |error| Error::Listen(config.listen, error);
@@ -97,6 +103,7 @@ impl Console {
             attempts: Attempts::default(),
             sso_attempts: Attempts::default(),
             links: Links::default(),
+            grants: Grants::new(),
             config,
         };
         Ok(Self { app: Arc::new(app), listener, tls })
@@ -142,10 +149,15 @@ impl Console {
             }
             std::future::pending().await
         };
-        tokio::select! {
+        let served = tokio::select! {
             served = serving => served.map_err(failed),
             never = background => never,
+        };
+        app.sessions.end_all();
+        if tokio::time::timeout(STOP_TIMEOUT, app.grants.all_released()).await.is_err() {
+            tracing::warn!("stopping before all refresh tokens were revoked");
         }
+        served
     }
 }
 
@@ -156,6 +168,13 @@ fn router(app: &Arc<App>) -> Router {
         .merge(assets::routes())
         .layer(DefaultBodyLimit::max(MAX_FORM_BYTES))
         .layer(from_fn_with_state(app.clone(), guard::check))
+        // Outside the guard, because a probe names the pod's own address as the host.
+        .route("/healthz", get(health))
+}
+
+/// Asks neither the node nor the identity provider: restarting the console would not help them.
+async fn health() -> impl IntoResponse {
+    ([(CONTENT_TYPE, "application/json"), (CACHE_CONTROL, "no-store")], "{\"alive\":true}\n")
 }
 
 fn limit_slow_clients(builder: &mut Builder<TokioExecutor>) {
@@ -167,10 +186,21 @@ async fn maintain(app: &App, tls: Option<&RustlsConfig>) {
     loop {
         tokio::time::sleep(MAINTENANCE_INTERVAL).await;
         app.sessions.drop_expired();
-        if let (Some(tls), Transport::Tls { certificate, key }) = (tls, &app.config.transport)
-            && let Err(error) = tls.reload_from_pem_file(certificate, key).await
-        {
-            tracing::warn!(%error, "cannot reload the TLS certificate; keeping the previous one");
+        if let (Some(tls), Transport::Tls { certificate, key }) = (tls, &app.config.transport) {
+            match load_tls(certificate, key).await {
+                Ok(loaded) => tls.reload_from_config(loaded.get_inner()),
+                Err(error) => {
+                    tracing::warn!(%error, "cannot reload the TLS certificate; keeping the previous one");
+                }
+            }
         }
     }
+}
+
+async fn load_tls(certificate: &Path, key: &Path) -> io::Result<RustlsConfig> {
+    let read = |path: &Path| {
+        interlock_files::read(path)
+            .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
+    };
+    RustlsConfig::from_pem(read(certificate)?, read(key)?).await
 }

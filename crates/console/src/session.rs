@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use axum::http::Extensions;
 use interlock_client::{Client, random_key, v1};
+use tokio::sync::oneshot;
 
 /// A session ends after this time even if it is in use.
 const MAX_AGE: Duration = Duration::from_secs(12 * 60 * 60);
@@ -25,6 +26,15 @@ pub(crate) enum Credential {
     Sso,
 }
 
+/// Why a session is no longer open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum End {
+    /// The same account signed in again in the same browser.
+    Replaced,
+    /// Any other reason, such as signing out or a timeout.
+    Closed,
+}
+
 /// One person's sign-in.
 pub(crate) struct Session {
     /// Calls the node with the person's token.
@@ -38,6 +48,7 @@ pub(crate) struct Session {
     last_used: Mutex<Instant>,
     state: Mutex<Extensions>,
     resumable: Mutex<Extensions>,
+    on_end: Mutex<Option<oneshot::Sender<End>>>,
 }
 
 impl Session {
@@ -58,6 +69,7 @@ impl Session {
             last_used: Mutex::new(now),
             state: Mutex::default(),
             resumable: Mutex::default(),
+            on_end: Mutex::default(),
         }
     }
 
@@ -69,6 +81,19 @@ impl Session {
     /// Like [`Self::state`], but the value survives if the person has to sign in again.
     pub(crate) fn resumable_state<T: Default + Send + Sync + 'static>(&self) -> Arc<T> {
         lock(&self.resumable).get_or_insert_default::<Arc<T>>().clone()
+    }
+
+    /// Completes when the session ends. Only the latest caller is told.
+    pub(crate) fn ended(&self) -> oneshot::Receiver<End> {
+        let (sender, receiver) = oneshot::channel();
+        *lock(&self.on_end) = Some(sender);
+        receiver
+    }
+
+    fn announce(&self, end: End) {
+        if let Some(sender) = lock(&self.on_end).take() {
+            let _ = sender.send(end);
+        }
     }
 
     /// Restarts the idle timeout.
@@ -105,7 +130,7 @@ impl Sessions {
             && let Some((oldest, _)) = same_token().min_by_key(|(_, it)| *lock(&it.last_used))
         {
             let oldest = oldest.clone();
-            open.remove(&oldest);
+            close(&mut open, &oldest);
         }
         let secret = secret();
         open.insert(secret.clone(), Arc::new(session));
@@ -115,7 +140,11 @@ impl Sessions {
     /// Ends a browser's previous session. If it had the same account, `new` inherits its resumable
     /// state, and the result is true.
     pub(crate) fn resume(&self, previous: &str, new: &Session) -> bool {
-        self.suspend(&mut lock(&self.open), previous);
+        let mut open = lock(&self.open);
+        if let Some(old) = open.get(previous).filter(|old| old.token_id == new.token_id) {
+            old.announce(End::Replaced);
+        }
+        self.suspend(&mut open, previous);
         let old = lock(&self.suspended).remove(previous);
         let Some(old) = old.filter(|old| old.token_id == new.token_id) else { return false };
         *lock(&new.resumable) = old.state;
@@ -135,13 +164,15 @@ impl Sessions {
         None
     }
 
-    pub(crate) fn is_open(&self, secret: &str) -> bool {
-        lock(&self.open).get(secret).is_some_and(|session| self.is_live(session))
+    pub(crate) fn end_all(&self) {
+        for (_, session) in lock(&self.open).drain() {
+            session.announce(End::Closed);
+        }
     }
 
     /// Ends a session, and keeps nothing of it.
     pub(crate) fn end(&self, secret: &str) {
-        lock(&self.open).remove(secret);
+        close(&mut lock(&self.open), secret);
         lock(&self.suspended).remove(secret);
     }
 
@@ -170,7 +201,7 @@ impl Sessions {
     }
 
     fn suspend(&self, open: &mut HashMap<String, Arc<Session>>, secret: &str) {
-        let Some(session) = open.remove(secret) else { return };
+        let Some(session) = close(open, secret) else { return };
         let (token_id, state) = (session.token_id.clone(), lock(&session.resumable).clone());
         let mut suspended = lock(&self.suspended);
         if suspended.values().filter(|it| it.token_id == token_id).count() < MAX_SESSIONS_PER_TOKEN
@@ -184,6 +215,10 @@ impl Sessions {
         lock(&session.last_used).elapsed() < self.idle_timeout
             && session.started.elapsed() < MAX_AGE
     }
+}
+
+fn close(open: &mut HashMap<String, Arc<Session>>, secret: &str) -> Option<Arc<Session>> {
+    open.remove(secret).inspect(|session| session.announce(End::Closed))
 }
 
 /// 128 random bits, in hexadecimal.

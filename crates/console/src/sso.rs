@@ -1,35 +1,31 @@
-//! Signing in at the company's identity provider, and renewing the ID token for the session.
+//! Signing in at the company's identity provider.
 //!
 //! The console only passes the token on. The node verifies it, and decides the person's roles.
 
-use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Instant;
 
 use askama::Template;
-use axum::Router;
-use axum::extract::{Query, RawQuery};
+use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::http::header::{REFRESH, SET_COOKIE};
 use axum::response::{AppendHeaders, IntoResponse as _, Redirect, Response};
 use axum::routing::get;
-use interlock_client::Client;
+use axum::{Form, Router};
 use interlock_i18n::msg;
-use interlock_oidc::{Attempt, Error, Grant, RelyingParty};
+use interlock_oidc::{Attempt, Error, RelyingParty};
 use serde::{Deserialize, Serialize};
 use tonic::Code;
 
+use crate::grant::{self, SignedIn};
 use crate::server::App;
 use crate::session::Credential;
 use crate::sign_in::{Visitor, private};
 use crate::{assets, filters, guard, problem};
 
-const CALLBACK_PATH: &str = "/sso/callback";
+pub(crate) const CALLBACK_PATH: &str = "/sso/callback";
 /// How long a person may take at the provider.
 const MAX_ATTEMPT_AGE: cookie::time::Duration = cookie::time::Duration::minutes(15);
-/// Early renewal leaves most of a token's life for a long call, or for an outage of the provider.
-const RENEWALS_PER_LIFETIME: u32 = 5;
-const MIN_RENEWAL_INTERVAL: Duration = Duration::from_secs(1);
-const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A sign-in that has begun. It is kept in a cookie, so anonymous visitors use no memory here.
 #[derive(Serialize, Deserialize)]
@@ -40,7 +36,7 @@ struct Pending {
 }
 
 /// The provider's answer.
-#[derive(Default, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct Answer {
     state: String,
@@ -58,7 +54,7 @@ struct Callback {
 pub(crate) fn routes() -> Router<Arc<App>> {
     Router::new()
         .route("/sso/start", get(start))
-        .route(CALLBACK_PATH, get(callback))
+        .route(CALLBACK_PATH, get(callback).post(callback))
         .route("/sso/finish", get(finish))
 }
 
@@ -77,8 +73,12 @@ async fn start(visitor: Visitor) -> Response {
 
 /// Browsers send no `SameSite=Strict` cookie when they come from the provider's site, even after a
 /// redirect. They do when this page continues by itself.
-async fn callback(visitor: Visitor, RawQuery(query): RawQuery) -> Response {
-    let finish = format!("/sso/finish?{}", query.unwrap_or_default());
+///
+/// With `response_mode=form_post`, the provider's page posts the answer. So any site may post here,
+/// and this handler must change nothing.
+async fn callback(visitor: Visitor, Form(answer): Form<Answer>) -> Response {
+    let query = serde_urlencoded::to_string(answer).expect("all fields are strings");
+    let finish = format!("/sso/finish?{query}");
     ([(REFRESH, format!("0; url={finish}"))], visitor.render(&Callback { finish })).into_response()
 }
 
@@ -121,48 +121,27 @@ async fn redeem(
         Ok(grant) => grant,
         Err(error) => return failed(visitor, &error),
     };
-    match visitor.identify(grant.id_token(), Credential::Sso).await {
+    let mut signed_in = None;
+    let response = match visitor.identify(grant.id_token(), Credential::Sso).await {
         Ok(session) => {
-            let client = session.client.clone();
-            visitor.enter(session, |secret| {
-                tokio::spawn(keep_renewed(Arc::downgrade(app), secret, client, grant));
-            })
+            let (client, ended) = (session.client.clone(), session.ended());
+            visitor.enter(session, |secret| signed_in = Some(SignedIn { secret, client, ended }))
         }
         Err(error) => {
             tracing::warn!(%address, %error, "the node did not accept an ID token");
             let (status, advice) = match error.code() {
+                Some(Code::PermissionDenied) if grant.withholds_groups() => {
+                    (StatusCode::FORBIDDEN, msg!(ui_sso_too_many_groups))
+                }
                 Some(Code::PermissionDenied) => (StatusCode::FORBIDDEN, msg!(ui_sso_no_role)),
                 Some(Code::Unauthenticated) => (StatusCode::BAD_GATEWAY, msg!(ui_sso_not_accepted)),
                 _ => (StatusCode::SERVICE_UNAVAILABLE, problem::describe(&error)),
             };
             visitor.refuse(status, advice)
         }
-    }
-}
-
-/// Renews the token of a session's client, and so of its running imports, while the session lasts.
-async fn keep_renewed(app: Weak<App>, secret: String, client: Client, mut grant: Grant) {
-    let mut is_failing = false;
-    loop {
-        let interval = (grant.lifetime() / RENEWALS_PER_LIFETIME).max(MIN_RENEWAL_INTERVAL);
-        tokio::time::sleep(if is_failing { interval.min(RETRY_INTERVAL) } else { interval }).await;
-        let Some(app) = app.upgrade().filter(|app| app.sessions.is_open(&secret)) else { return };
-        let renewed = match grant.renew().await {
-            Ok(()) => client.replace_token(grant.id_token()).map_err(|error| error.to_string()),
-            Err(error @ Error::Unavailable(_)) => {
-                if !std::mem::replace(&mut is_failing, true) {
-                    tracing::warn!(%error, "cannot renew an ID token; retrying");
-                }
-                continue;
-            }
-            Err(error) => Err(error.to_string()),
-        };
-        if let Err(error) = renewed {
-            tracing::info!(error, "a session ended because its ID token was not renewed");
-            return app.sessions.end(&secret);
-        }
-        is_failing = false;
-    }
+    };
+    grant::hold(app.clone(), grant, signed_in);
+    response
 }
 
 fn failed(visitor: &Visitor, error: &Error) -> Response {

@@ -3,7 +3,7 @@
 /// Why a person could not be identified. No message contains a credential.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A URL, a certificate or a key set cannot be used.
+    /// A setting, a key set or the provider's answer cannot be used.
     #[error("{0}")]
     Unusable(String),
     /// The provider gave no usable answer. A later attempt may succeed.

@@ -17,8 +17,8 @@ const LOGIN_FORM = '<form method="post"><input name="account"><button>Log in</bu
 
 /**
  * Starts a provider on another site than the consoles'. Call `register` with the console before signing in.
- * `accounts` maps names to `{ groups, disabled, lifetime, loginAge }`: the lifetime of ID tokens and the age of their
- * `auth_time` are in seconds.
+ * `accounts` maps names to `{ groups, disabled, lifetime, loginAge, claims, onRenewal }`. The lifetime of ID tokens and
+ * the age of their `auth_time` are in seconds. `onRenewal` may change the response to a successful renewal.
  */
 export async function startProvider() {
   const directory = temporaryDirectory();
@@ -35,6 +35,10 @@ export async function startProvider() {
   const server = createServer({ cert: readFileSync(certificate), key: readFileSync(key) }, (request, response) => {
     if (!oidc || provider.isDown) return response.writeHead(503).end();
     if (request.url.startsWith("/interaction/")) return logIn(oidc, provider.accounts, request, response);
+    if (request.url === "/token" && provider.failure) {
+      const [status, body] = provider.failure;
+      return response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+    }
     return oidc.callback()(request, response);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -47,21 +51,33 @@ export async function startProvider() {
     /** Every token response, oldest first. */
     issued: [],
     isDown: false,
-    register(site) {
-      oidc = new Provider(provider.url, configuration(site, secret, provider.accounts));
+    /** If set, the `[status, body]` with which the token endpoint answers. */
+    failure: undefined,
+    /** The account of every valid refresh token that was revoked. */
+    revoked: [],
+    register(...sites) {
+      oidc = new Provider(provider.url, configuration(sites, secret, provider.accounts));
       oidc.on("grant.success", (context) => provider.issued.push(context.body));
+      oidc.use(async (context, next) => {
+        await next();
+        const token = context.oidc?.entities.RefreshToken;
+        if (!token || context.status !== 200) return;
+        if (context.oidc.route === "revocation" && !token.consumed) provider.revoked.push(token.accountId);
+        if (context.oidc.params.grant_type === "refresh_token") provider.accounts.get(token.accountId).onRenewal?.(context);
+      });
     },
   };
   return provider;
 }
 
-function configuration(site, secret, accounts) {
-  const client = { client_id: "interlock", client_secret: secret, redirect_uris: [`${site.url}/sso/callback`] };
+function configuration(sites, secret, accounts) {
+  const callbacks = sites.map((site) => `${site.url}/sso/callback`);
+  const client = { client_id: "interlock", client_secret: secret, redirect_uris: callbacks };
   return {
     clients: [{ ...client, grant_types: ["authorization_code", "refresh_token"] }],
     jwks: { keys: [generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" })] },
     cookies: { keys: [randomUUID()] },
-    features: { devInteractions: { enabled: false } },
+    features: { devInteractions: { enabled: false }, revocation: { enabled: true } },
     pkce: { required: () => true },
     claims: { profile: ["preferred_username", "groups"] },
     // Otherwise those claims would be only in the UserInfo response.
@@ -73,8 +89,9 @@ function configuration(site, secret, accounts) {
       IdToken: (context) => accounts.get(context.oidc.account.accountId).lifetime ?? 3600,
     },
     findAccount(_, name) {
-      const { groups, disabled } = accounts.get(name);
-      return disabled ? undefined : { accountId: name, claims: () => ({ sub: name, preferred_username: name, groups }) };
+      const { groups, disabled, claims } = accounts.get(name);
+      if (disabled) return undefined;
+      return { accountId: name, claims: () => ({ sub: name, preferred_username: name, groups, ...claims }) };
     },
   };
 }

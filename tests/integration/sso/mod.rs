@@ -79,6 +79,34 @@ async fn groups_give_roles_and_the_audit_log_names_the_person() {
     assert!(metrics.contains("token=\"sso/*\"") && !metrics.contains("李娜"), "{metrics}");
 }
 
+/// The node has the keys in a file, so it does not contact the issuer.
+#[tokio::test]
+async fn the_allowance_for_backdating_extends_a_tokens_age_but_not_its_expiry() {
+    const ENTRA: &str = "https://login.microsoftonline.com/tenant/v2.0";
+    let issuer = Issuer::new("a");
+    for (name, setting, max_age) in [
+        (ENTRA, "", 600),
+        (ENTRA, "backdating_allowance = \"0s\"", 300),
+        (ISSUER, "backdating_allowance = \"2m\"", 420),
+    ] {
+        let mut consortium = configured(&issuer);
+        consortium.nodes[0].edit(
+            "node.toml",
+            &format!("{ISSUER}\""),
+            &format!("{name}\"\n{setting}"),
+        );
+        let acme = start(&mut consortium).await;
+        let now = now();
+        let ends = async |age: i64, exp: i64| {
+            let token = issuer.token(&json!({"iss": name, "iat": now - age, "exp": now + exp}));
+            caller(acme, &token).await.map(|it| it.expires_at.expect("an end").seconds - now)
+        };
+        assert_eq!(ends(max_age - 300, 3600).await, Ok(300), "{name} {setting}");
+        assert_eq!(ends(max_age - 300, 200).await, Ok(200), "{name} {setting}");
+        assert_eq!(ends(max_age, 3600).await, Err("BAD_TOKEN".to_owned()), "{name} {setting}");
+    }
+}
+
 #[tokio::test]
 async fn a_stream_ends_with_its_id_token_and_a_renewal_reaches_running_work() {
     let issuer = Issuer::new("a");
@@ -137,6 +165,7 @@ fn unusable_settings_are_refused() {
     let consortium = configured(&Issuer::new("a"));
     let acme = &consortium.nodes[0];
     for (from, to, expected) in [
+        ("name_claim", "backdating_allowance = \"11m\"\nname_claim", "at most 10m"),
         (TOKENS, "#open\n", "expected api.tokens"),
         (ISSUER, "http://login.example", "sso.issuer"),
         ("[sso]", "[sso]\nproxy = 'http://u:p@localhost:1'", "sso.proxy: expected http://"),

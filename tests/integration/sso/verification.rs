@@ -1,13 +1,13 @@
 //! Each check of an ID token, without a node.
 
-use interlock_oidc::{IdToken, KeySet, secure_url};
+use interlock_oidc::{IdToken, KeySet, known_backdating_secs, secure_url};
 use serde_json::json;
 
 use super::issuer::{ISSUER, Issuer, now};
 
 fn verify(key_set: &str, token: &str, now: i64) -> Result<i64, String> {
     let keys = KeySet::parse(key_set.as_bytes()).expect("a key set");
-    let identity = IdToken::parse(token).and_then(|it| it.verify(&keys, ISSUER, "console", now));
+    let identity = IdToken::parse(token).and_then(|it| it.verify(&keys, ISSUER, "console", 0, now));
     identity.map(|it| it.valid_until).map_err(|error| error.to_string())
 }
 
@@ -39,6 +39,41 @@ fn an_id_token_needs_the_right_issuer_audience_and_age() {
 }
 
 #[test]
+fn only_entras_issuers_are_known_to_date_tokens_back() {
+    for (issuer, expected) in [
+        ("https://login.microsoftonline.com/tenant/v2.0", 300),
+        ("https://login.partner.microsoftonline.cn/tenant/v2.0", 300),
+        ("https://sts.windows.net/tenant/", 300),
+        ("https://login.microsoftonline.com.example/tenant/v2.0", 0),
+        ("https://login.microsoftonline.com@a.example", 0),
+        ("https://a.example/login.microsoftonline.com", 0),
+    ] {
+        assert_eq!(known_backdating_secs(issuer), expected, "{issuer}");
+    }
+}
+
+#[test]
+fn a_path_leads_into_nested_claims_whose_names_may_have_dots() {
+    let issuer = Issuer::new("a");
+    let keys = KeySet::parse(issuer.key_set().as_bytes()).expect("a key set");
+    let token = issuer.token(&json!({
+        "realm_access": {"roles": ["risk", "desk"]},
+        "https://a.example/apps": {"risk.console": {"name": "li"}},
+        "a.b": "literal",
+        "a": {"b": "nested"},
+    }));
+    let identity =
+        IdToken::parse(&token).and_then(|it| it.verify(&keys, ISSUER, "console", 0, now()));
+    let identity = identity.expect("a valid token");
+    assert_eq!(identity.texts("realm_access.roles"), ["risk", "desk"]);
+    assert_eq!(identity.text("https://a.example/apps.risk.console.name"), Some("li"));
+    assert_eq!(identity.text("a.b"), Some("literal"));
+    for path in ["realm_access", "realm_access.", "realm_access.roles.0", "roles", "."] {
+        assert!(identity.texts(path).is_empty(), "{path}");
+    }
+}
+
+#[test]
 fn only_the_providers_signature_makes_an_id_token() {
     let (issuer, claims) = (Issuer::new("a"), json!({}));
     let (keys, token) = (issuer.key_set(), issuer.token(&claims));
@@ -50,6 +85,7 @@ fn only_the_providers_signature_makes_an_id_token() {
     assert!(verify(&keys.replace("\"sig\"", "\"enc\""), &token, now()).is_err());
     for header in [
         json!({"alg": "none"}),
+        json!(["ES256", "a", null, null]),
         json!({"alg": "HS256"}),
         json!({"alg": "RS256"}),
         json!({"alg": "ES256", "kid": "b"}),

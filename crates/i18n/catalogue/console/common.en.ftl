@@ -77,6 +77,7 @@ ui_sso_continue = Continue
 ui_sso_not_completed = The sign-in was cancelled, refused or took too long. Please try again.
 ui_sso_unavailable = Your company's sign-in service is not available. Try again shortly, or ask your administrator.
 ui_sso_no_role = Your account has no access to Interlock. If you need it for your work, ask your administrator.
+ui_sso_too_many_groups = Your account is in so many groups that your company's sign-in service sent none of them. Ask your administrator to limit the groups that it sends to Interlock.
 ui_sso_not_accepted = Your sign-in could not be verified. Ask your administrator to check the console's log.
 ui_sso_unconfirmed = Your company's sign-in service cannot confirm your account at the moment, so nothing was done. Reload this page shortly.
 ui_error_sign_in_expired = Your sign-in expired before this was finished. Try again, and ask your administrator if it keeps happening.

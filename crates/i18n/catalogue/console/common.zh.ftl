@@ -77,6 +77,7 @@ ui_sso_continue = 继续
 ui_sso_not_completed = 登录已取消、被拒绝或已超时，请重试。
 ui_sso_unavailable = 公司登录服务暂时不可用。请稍后重试，或联系管理员。
 ui_sso_no_role = 您的账号没有 Interlock 的使用权限。如工作需要，请联系管理员。
+ui_sso_too_many_groups = 您的账号所属的用户组过多，公司登录服务未提供用户组信息。请联系管理员限定发送给 Interlock 的用户组。
 ui_sso_not_accepted = 无法验证您的登录信息。请联系管理员查看控制台日志。
 ui_sso_unconfirmed = 公司登录服务暂时无法确认您的账号，未执行任何操作。请稍后刷新本页。
 ui_error_sign_in_expired = 操作完成前登录已失效。请重试；如反复出现，请联系管理员。

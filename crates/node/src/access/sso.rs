@@ -64,15 +64,23 @@ impl Sso {
     pub(super) fn verify(&self, text: &str, now: Time) -> Result<Arc<Token>, Status> {
         let SsoConfig { issuer, client_id, groups_claim, groups, .. } = &self.config;
         let now = interlock_wire::timestamp(now).seconds;
+        let backdating = self.config.backdating_secs();
         let identity = IdToken::parse(text)
-            .and_then(|token| token.verify(&self.keys.current(), issuer, client_id, now))
+            .and_then(|token| {
+                token.verify(&self.keys.current(), issuer, client_id, backdating, now)
+            })
             .map_err(|error| refusal(ErrorReason::BadToken, error))?;
         let (name, person) = self.names(&identity)?;
         let roles = identity.texts(groups_claim).into_iter().filter_map(|group| groups.get(group));
         let roles: BTreeSet<i32> = roles.flatten().map(|role| role.0.into()).collect();
         if roles.is_empty() {
-            let why =
-                format!("{name} has no role: the claim {groups_claim:?} names none of sso.groups");
+            let why = if identity.is_withheld(groups_claim) {
+                format!(
+                    "{name} has too many groups: the provider left the claim {groups_claim:?} out"
+                )
+            } else {
+                format!("{name} has no role: the claim {groups_claim:?} names none of sso.groups")
+            };
             return Err(refusal(ErrorReason::MissingRole, why));
         }
         let token = Token::unstored(v1::Token {

@@ -6,10 +6,13 @@ use std::path::PathBuf;
 use anyhow::{Context as _, ensure};
 use interlock_oidc::secure_url;
 use interlock_outbound::Proxy;
+use interlock_record::Span;
 use interlock_wire::v1::Role;
 use serde::Deserialize;
 
 use super::ApiConfig;
+
+const MAX_BACKDATING_ALLOWANCE: Span = Span::from_secs(10 * 60);
 
 /// Single sign-on with the company's identity provider.
 #[derive(Debug, Clone, Deserialize)]
@@ -19,9 +22,11 @@ pub struct SsoConfig {
     pub issuer: String,
     /// The console's id at the provider, which tokens must have as their audience.
     pub client_id: String,
-    /// The claim that names the person.
+    /// How far the provider dates its tokens back. Default: five minutes for Entra, otherwise none.
+    pub backdating_allowance: Option<Span>,
+    /// The claim that names the person. Dots lead into nested claims.
     pub name_claim: String,
-    /// The claim that lists the person's groups.
+    /// The claim that lists the person's groups. Dots lead into nested claims.
     pub groups_claim: String,
     /// The roles of each group.
     pub groups: BTreeMap<String, Vec<RoleName>>,
@@ -81,6 +86,20 @@ impl SsoConfig {
             self.groups.values().any(|roles| !roles.is_empty()),
             "sso.groups: expected a group with a role"
         );
+        ensure!(
+            self.backdating_allowance.is_none_or(|span| span <= MAX_BACKDATING_ALLOWANCE),
+            "sso.backdating_allowance: expected at most {MAX_BACKDATING_ALLOWANCE}"
+        );
         Ok(())
+    }
+
+    pub(crate) fn backdating_secs(&self) -> u32 {
+        self.backdating_allowance.map_or_else(
+            || interlock_oidc::known_backdating_secs(&self.issuer),
+            |span| {
+                let secs = span.min(MAX_BACKDATING_ALLOWANCE).micros() / 1_000_000;
+                u32::try_from(secs).expect("the maximum fits")
+            },
+        )
     }
 }

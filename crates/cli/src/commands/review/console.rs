@@ -85,6 +85,9 @@ struct Sso {
         requires = "issuer"
     )]
     scopes: String,
+    /// Add a parameter to the authorisation request. Repeat it for several.
+    #[arg(long = "sso-parameter", value_name = "NAME=VALUE", value_parser = parameter, requires = "issuer")]
+    parameters: Vec<(String, String)>,
     /// What the provider must ask for at each sign-in, separated by commas. If empty, it may sign
     /// people in without asking.
     #[arg(
@@ -173,8 +176,18 @@ impl Sso {
             text.split([',', ' ']).filter(|it| !it.is_empty()).map(str::to_owned).collect()
         };
         let (scopes, prompt) = (list(&self.scopes), list(&self.prompt));
-        Ok(Some(RelyingParty { provider, client_id, client_secret, scopes, prompt }))
+        let parameters = self.parameters;
+        let party = RelyingParty { provider, client_id, client_secret, scopes, prompt, parameters };
+        party
+            .check_parameters()
+            .map_err(|error| Failure::new(Exit::Usage, format!("--sso-parameter: {error}")))?;
+        Ok(Some(party))
     }
+}
+
+fn parameter(text: &str) -> Result<(String, String), &'static str> {
+    let pair = text.split_once('=').filter(|(name, _)| !name.is_empty());
+    pair.map(|(name, value)| (name.to_owned(), value.to_owned())).ok_or("expected NAME=VALUE")
 }
 
 fn idle_timeout(text: &str) -> Result<Span, String> {

@@ -74,6 +74,16 @@ notice_reason_item =
         [yes] { "  " }{ $number }. { $reason }, first observed on { $earlier } in past records, and on { $since } in current reports; reported by { $reporters }; last reported on { $last }
        *[no] { "  " }{ $number }. { $reason }, first observed on { $since }; reported by { $reporters }; last reported on { $last }
     }
+notice_arrears = Late payments reported in your name:
+# One line per loan. Members share only a range of days. $repayment is one of the next three entries.
+notice_arrears_item =
+    { KNOWN($to) ->
+        [yes] { "  " }- On { $date }, a loan from { $lender } was { $from } to { $to } days overdue. { $repayment }
+       *[no] { "  " }- On { $date }, a loan from { $lender } was at least { $from } days overdue, or had been written off. { $repayment }
+    }
+notice_arrears_repaid = The lender reported on { $date } that the overdue amount had been repaid.
+notice_arrears_unpaid = The lender has not reported it as repaid.
+notice_arrears_past = This is a past record, which does not show whether the loan was repaid.
 # Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_identifier = { "     " }This includes a report on a { $identifier } linked to you. It may concern someone else who has used that { $identifier }.
 notice_identifier =
@@ -141,6 +151,8 @@ notice_decided_by =
     }
 # For a restriction other than DECIDED, whose text already offers a review.
 notice_ask_review = If you disagree, you may ask us to review this decision.
+# A dispute that waits for a second person. On a phone, card or device, it may be from another user.
+notice_dispute_pending = On { $since } we received a dispute of { $about }. We are checking it, and it has no effect yet. Unless we decline it, it will take effect by { $deadline }, and the lender must then answer.
 # One line per dispute. $about is one of the next three entries.
 notice_dispute_open = On { $since } we received your dispute of { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
 notice_disputed_report = the report by { $lender } on { $case } ({ $reason })

@@ -71,9 +71,19 @@ notice_reports = 现有记录及报送机构：
 # $earlier dates late payments that the same lenders have reported only as history.
 notice_reason_item =
     { KNOWN($earlier) ->
-        [yes] { "  " }{ $number }. { $reason }（本次自 { $since } 起，往期记录最早为 { $earlier }，最近报送日 { $last }），报送机构：{ $reporters }
-       *[no] { "  " }{ $number }. { $reason }（{ $since } 起，最近报送日 { $last }），报送机构：{ $reporters }
+        [yes] { "  " }{ $number }. { $reason }（本次首次记录日 { $since }，往期记录最早为 { $earlier }，最近报送日 { $last }），报送机构：{ $reporters }
+       *[no] { "  " }{ $number }. { $reason }（首次记录日 { $since }，最近报送日 { $last }），报送机构：{ $reporters }
     }
+notice_arrears = 您名下被报送的逾期记录：
+# One line per loan. Members share only a range of days. $repayment is one of the next three entries.
+notice_arrears_item =
+    { KNOWN($to) ->
+        [yes] { "  " }- 截至 { $date }，{ $lender }的借款已逾期 { $from } 至 { $to } 天。{ $repayment }
+       *[no] { "  " }- 截至 { $date }，{ $lender }的借款已逾期 { $from } 天及以上，或已核销。{ $repayment }
+    }
+notice_arrears_repaid = 该机构于 { $date } 报送，逾期款项已归还。
+notice_arrears_unpaid = 该机构尚未报送还清记录。
+notice_arrears_past = 此为往期记录，未载明此后是否还清。
 # Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_identifier = { "     " }其中有记录针对的是与您关联的{ $identifier }，可能由该{ $identifier }的其他使用人引起。
 notice_identifier =
@@ -148,6 +158,8 @@ notice_decided_by =
     }
 # For a restriction other than DECIDED, whose text already offers a review.
 notice_ask_review = 如您不认可该决定，可以向我们申请复核。
+# A dispute that waits for a second person. On a phone, card or device, it may be from another user.
+notice_dispute_pending = 我们已收到异议（{ $since } 提出，涉及{ $about }），正在复核，尚未生效。除复核不通过外，最迟于 { $deadline } 正式受理，并由报送机构答复。
 # One line per dispute. $about is one of the next three entries.
 notice_dispute_open = 您的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
 notice_disputed_report = { $lender }报送的“{ $reason }”记录，业务编号 { $case }

@@ -185,6 +185,7 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
         ..Default::default()
     };
     let id = pending(li.call(&answer).await);
+    assert_eq!(open_disputes(acme).await[0].pending_answer, id);
     assert_eq!(counts(bolt, 1).await.1, 1);
     wang.call(&v1::ApproveRequest {
         id,

@@ -168,7 +168,7 @@ async fn reports_on_a_phone_and_disputes_without_case_numbers_are_identified() {
     acme.notice(&["a payment is late"], &["phone"]);
     let on_phone = acme.flag_on(&format!("--phone {PHONE}"));
     acme.on("01-03").await;
-    acme.notice(&["a report on a phone number", "手机号"], &[]);
+    acme.notice(&["a report on a phone number", "手机号"], &["On 2090-01-02, a loan"]);
     for flag in [&on_document, &on_phone] {
         acme.run(&format!("dispute open {flag}"));
     }
@@ -302,7 +302,10 @@ async fn a_notice_dates_back_filled_arrears_and_states_a_loans_dispute_once() {
         let notice = acme.run(&format!("explain {who} --borrower --lang en"))["text"].to_string();
         assert_eq!(notice.matches("rejected on").count(), 1, "{notice}");
     }
-    acme.notice(&["first observed on 2089-10-19", "2089-12-20 起", "最早为 2089-10-19"], &[]);
+    acme.notice(
+        &["first observed on 2089-10-19", "首次记录日 2089-12-20", "最早为 2089-10-19"],
+        &[],
+    );
 }
 
 #[tokio::test]

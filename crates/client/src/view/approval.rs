@@ -82,7 +82,7 @@ pub struct PendingItemView {
 
 impl From<v1::PendingChange> for PendingChangeView {
     fn from(
-        v1::PendingChange { act, items, item_count, imported, takes_effect, recall }: v1::PendingChange,
+        v1::PendingChange { act, items, item_count, imported, takes_effect, recall, .. }: v1::PendingChange,
     ) -> Self {
         let items = items.into_iter().map(|it| PendingItemView {
             subject: hex(&it.subject),

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Position, Reason, Time};
 
-use crate::evidence::{Activity, Cure, Evidence, Flag, ReceiptBasis};
+use crate::evidence::{Cure, Evidence, Flag, ReceiptBasis};
 use crate::timeline::{
     DisputeState, Disputes, EvaluationContext, Explanation, FlagScore, FlagStatus, Period, explain,
-    may_dispute_activity, periods, scored_arrears, timeline,
+    periods, scored_arrears, timeline,
 };
 
 /// The most reasons that are listed.
@@ -111,19 +111,6 @@ impl<'a> Reports<'a> {
             && policies.at(self.at).may_dispute(self.member, flag.position.member)
             && state(tag) == DisputeState::Quiet
             && !epochs.any(|other| matches!(state(other), DisputeState::Resting { .. }))
-    }
-
-    /// The activities that are young enough for a rule, and that the member can dispute.
-    pub fn disputable_activities(&self) -> impl Iterator<Item = &Activity> {
-        let policies = self.setting.policies;
-        self.tags.iter().flat_map(|tag| &tag.evidence.activities).filter(move |activity| {
-            let mut rules = policies.at(self.at).activities.iter();
-            activity.position.time <= self.at
-                && rules.any(|rule| {
-                    rule.kind == activity.kind && self.at.since(activity.observed_at) < rule.within
-                })
-                && may_dispute_activity(policies, self.member, activity, self.at)
-        })
     }
 
     /// Whether the decision would fall below the applied measure if every lender reported repayment.

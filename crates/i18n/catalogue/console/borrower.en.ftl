@@ -119,6 +119,11 @@ ui_answer_shared = Some of the evidence is on a { $identifier }, which somebody 
 ui_waiting_review = “{ $measure }” is proposed and awaits approval.
 ui_waiting_approval = Not in effect until a second person approves: { $action }. Requested by { $by }.
 ui_waiting_open = Decide
+ui_waiting_flag = Awaits a second person: { $action }
+ui_waiting_closed = A request for this item already awaits a second person.
+ui_waiting_closed_advice = Nothing more can be sent until it is decided. If it is wrong, ask a reviewer to reject it.
+ui_request_unapproved = Your request did not take effect: { $action }. { $details }
+ui_past_arrears = Past arrears that lenders still see
 
 ## Flags, loans and the letter
 

@@ -119,6 +119,11 @@ ui_answer_shared = 部分依据来自{ $identifier }，可能由他人使用过�
 ui_waiting_review = 拟采取“{ $measure }”，待人工确认。
 ui_waiting_approval = 待第二人批准，尚未生效：{ $action }。申请人：{ $by }。
 ui_waiting_open = 处理
+ui_waiting_flag = 待第二人批准：{ $action }
+ui_waiting_closed = 此项已有申请待第二人批准。
+ui_waiting_closed_advice = 该申请有结果之前不能再次提交。如申请有误，请联系审核人员驳回。
+ui_request_unapproved = 您的申请未生效：{ $action }。{ $details }
+ui_past_arrears = 放款机构仍可见的往期逾期
 
 ## Flags, loans and the letter
 

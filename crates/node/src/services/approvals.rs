@@ -1,5 +1,6 @@
 //! The service for manual actions that wait for a second person. The engine decides which ones do.
 
+mod cases;
 mod changes;
 
 use std::collections::BTreeSet;
@@ -14,6 +15,7 @@ use interlock_wire::v1::approvals_server::Approvals;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
+pub(super) use self::changes::pending_statements;
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
@@ -147,18 +149,6 @@ impl ReadContext {
     /// Whether overrides and exemptions wait for a second token.
     pub(super) fn four_eyes(&self) -> bool {
         self.settings.four_eyes
-    }
-
-    /// The pending requests on a person, as the caller sees them. Blocks.
-    pub(super) fn approvals_of(
-        &self,
-        borrower: &Borrower,
-        caller: &Caller,
-    ) -> Result<Vec<v1::Approval>, LedgerError> {
-        let mut rows = self.requests()?;
-        self.retain_person(&mut rows, borrower)?;
-        // The items of a change may be about other people.
-        rows.iter().map(|row| self.request(row, caller, 0)).collect()
     }
 
     /// The person whom a request is about, or the first of several. For a closed one, whose answer may

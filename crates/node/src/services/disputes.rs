@@ -77,7 +77,7 @@ pub(super) fn ground(number: i32, violations: &mut Violations) -> Option<Dispute
     ground
 }
 
-fn ground_number(ground: Option<DisputeGround>) -> i32 {
+pub(super) fn ground_number(ground: Option<DisputeGround>) -> i32 {
     ground.map_or(0, |ground| ground.number().into())
 }
 

@@ -14,6 +14,7 @@ mod cached;
 mod casework;
 mod customers;
 mod diagnostics;
+mod disputable;
 mod disputes;
 mod effect;
 mod governance;

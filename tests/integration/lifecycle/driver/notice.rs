@@ -109,7 +109,12 @@ impl Driver<'_> {
         }
         let mut repaid = self.model.clone();
         repaid.accounts.values_mut().for_each(|it| (it.flag, it.running) = (None, None));
-        let helps = *repaid.applied(lender, person).end() < notice.measure();
+        let may_be_victim = self.model.is_protected(person)
+            || notice.disputes.iter().any(|it| {
+                (it.ground() == v1::DisputeGround::NotMine || it.activities > 0)
+                    && it.outcome() != v1::Outcome::Rejected
+            });
+        let helps = !may_be_victim && *repaid.applied(lender, person).end() < notice.measure();
         self.compare(
             Check::NoticeOutlook,
             format!("repaying helps {who}"),

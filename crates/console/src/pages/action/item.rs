@@ -29,7 +29,12 @@ pub(super) async fn facts(
     Ok(match task {
         Task::Review(_) => case.and_then(|case| case.queued(task)).map(|it| review(staff, it)),
         Task::Approval(_) => pending.map(|it| approval(staff, it)),
-        Task::Dispute(id) | Task::Withdraw(id) => case.and_then(|case| flag(staff, case, id)),
+        Task::Dispute(id) | Task::Withdraw(id) => case.and_then(|case| {
+            // Arrears that were withdrawn as repaid still count as history.
+            let is_disputable = task.is_dispute() && case.disputable_flags.contains(id);
+            let history = case.flag(id).filter(|it| is_disputable || it.taken_back_at.is_none())?;
+            Some(flag(staff, case, history))
+        }),
         Task::DisputeActivity(only) if staff.uses_counter => {
             let kinds = ActivityKind::ALL.iter().filter(|it| only.is_none_or(|kind| kind == **it));
             Some(
@@ -62,6 +67,21 @@ pub(super) async fn facts(
         }
         _ => Some(Vec::new()),
     })
+}
+
+/// Whether somebody has already done the task, and it waits for a second person.
+pub(super) async fn awaits_approval(
+    staff: &Staff,
+    task: &Task,
+    case: Option<&Case>,
+) -> Result<bool, Error> {
+    if case.is_some_and(|it| it.awaits_approval(task)) {
+        return Ok(true);
+    }
+    // Staff can answer disputes without the right to read a case.
+    let Task::Answer(id) = task else { return Ok(false) };
+    let open = own_dispute(staff, unhex(id).unwrap_or_default()).await?;
+    Ok(open.is_some_and(|it| it.pending_answer != 0))
 }
 
 async fn own_dispute(staff: &Staff, flag: Vec<u8>) -> Result<Option<v1::OpenDispute>, Error> {
@@ -127,8 +147,8 @@ fn wrongful(staff: &Staff, measure: v1::WrongfulMeasure) -> Facts {
     ]
 }
 
-fn flag(staff: &Staff, case: &Case, id: &str) -> Option<Facts> {
-    let history = case.flag(id).filter(|it| it.taken_back_at.is_none())?;
+fn flag(staff: &Staff, case: &Case, history: &FlagHistory) -> Facts {
+    let id = &history.flag.statement;
     let mut facts = vec![
         (msg!(report_lender), Message::verbatim(&history.issuer_name)),
         (msg!(report_reason_title), msg!(report_reason, reason = history.flag.reason)),
@@ -149,7 +169,7 @@ fn flag(staff: &Staff, case: &Case, id: &str) -> Option<Facts> {
             facts.push((msg!(ui_dispute_note), msg!(ui_dispute_similar)));
         }
     }
-    Some(facts)
+    facts
 }
 
 /// What a dispute of applications and loans would cover.

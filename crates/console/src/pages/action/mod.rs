@@ -101,6 +101,8 @@ struct Work {
     case: Option<Case>,
     /// `None` if the item is no longer open.
     facts: Option<Facts>,
+    /// Whether it is closed because an earlier submission waits for a second person.
+    awaits_approval: bool,
     effect: Option<RequestEffect>,
     position: Position,
 }
@@ -225,13 +227,15 @@ impl Work {
             _ => None,
         };
         let facts = item::facts(&staff, &task, case.as_ref(), pending.as_ref()).await?;
+        let awaits_approval = item::awaits_approval(&staff, &task, case.as_ref()).await?;
         Ok(Self {
             staff,
             task,
             subject,
             page: subject::path(&handle),
             case,
-            facts,
+            facts: facts.filter(|_| !awaits_approval),
+            awaits_approval,
             effect: pending.as_ref().and_then(RequestEffect::of),
             position: position.0,
         })

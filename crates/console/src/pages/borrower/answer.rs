@@ -156,7 +156,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
         Some(_) => msg!(ui_answer_disputed),
         None => msg!(ui_answer_dispute_open),
     }));
-    notes.extend(part.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
+    notes.extend(case.notice.view.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
     notes.extend(unheard(staff, &case.account.freshness.members_unheard));
     notes
 }

@@ -8,6 +8,7 @@ use interlock_client::view::{
 };
 use interlock_client::{Error, Language, Reason, Severity, v1};
 use interlock_i18n::{Message, msg};
+use interlock_record::hex;
 use interlock_report::history::{Dispute, FlagHistory};
 use interlock_report::person::{Action, Activity, FollowUp};
 
@@ -31,6 +32,8 @@ pub(crate) struct Case {
     pub actions: Vec<Action>,
     pub queued: Vec<v1::QueueItem>,
     pub approvals: Vec<v1::Approval>,
+    /// How the reader's recent requests ended, unless they were approved.
+    pub unapproved_requests: Vec<v1::AuditEntry>,
     pub audit_head: u64,
     pub truncated: bool,
     /// The identifier for a new flag.
@@ -39,6 +42,7 @@ pub(crate) struct Case {
     /// The members that raised the flags, by id.
     pub issuers: BTreeMap<String, v1::Reporter>,
     pub disputable_activities: Vec<v1::DisputableActivity>,
+    pub disputable_flags: Vec<String>,
     /// The id of the flag that each of `disputes` named.
     pub disputed_flags: Vec<Vec<u8>>,
     overdue_days: Vec<u32>,
@@ -83,6 +87,7 @@ impl Case {
             notice_required: case.notice_required,
             issuers: case.issuers,
             disputable_activities: case.disputable_activities,
+            disputable_flags: case.disputable_flags.iter().map(|id| hex(id)).collect(),
             disputed_flags: case.disputes.iter().map(|it| it.flag.clone()).collect(),
             disputes: views(case.disputes),
             follow_ups: views(case.follow_ups),
@@ -91,6 +96,7 @@ impl Case {
             actions: views(case.actions),
             queued: case.queued,
             approvals: case.approvals,
+            unapproved_requests: case.unapproved_requests,
             audit_head: case.audit_head,
             truncated: case.truncated,
             overdue_days: case.overdue_days,
@@ -107,16 +113,6 @@ impl Case {
 
     /// The flags that have not ended, with the most points first.
     pub(crate) fn open_flags(&self) -> Vec<&FlagHistory> {
-        let has_ended = |it: &FlagHistory| {
-            it.taken_back_at.is_some()
-                || matches!(
-                    it.flag.standing,
-                    Standing::Expired
-                        | Standing::TakenBack
-                        | Standing::Replaced
-                        | Standing::Settled
-                )
-        };
         let mut flags: Vec<_> = self.flags.iter().filter(|it| !has_ended(it)).collect();
         flags.sort_by_key(|it| std::cmp::Reverse((it.flag.points, it.flag.time)));
         flags
@@ -139,6 +135,27 @@ impl Case {
             .map(|(_, flag)| flag.clone())
     }
 
+    /// The pending changes that name a flag.
+    pub(crate) fn changes_of(&self, flag: &str) -> impl Iterator<Item = &v1::PendingChange> {
+        let changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
+        changes.filter(move |it| it.flags.iter().any(|id| hex(id) == flag))
+    }
+
+    /// Whether somebody has already done a task, and it waits for a second person.
+    pub(crate) fn awaits_approval(&self, task: &Task) -> bool {
+        let (flag, act) = match task {
+            Task::Dispute(flag) => (flag, "DISPUTE"),
+            Task::Answer(flag) => (flag, "RESOLVE"),
+            Task::Withdraw(flag) => (flag, "WITHDRAW"),
+            Task::Review(_) => {
+                let mut changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
+                return changes.any(|it| matches!(it.act.as_str(), "CONFIRMED" | "REFUSED"));
+            }
+            _ => return false,
+        };
+        self.changes_of(flag).any(|it| it.act == act)
+    }
+
     /// The queued measure that a task is the review of.
     pub(crate) fn queued(&self, task: &Task) -> Option<&v1::QueueItem> {
         self.queued.iter().find(|item| Task::review(item) == *task)
@@ -159,6 +176,14 @@ impl Case {
             }
         }
     }
+}
+
+pub(super) const fn has_ended(history: &FlagHistory) -> bool {
+    history.taken_back_at.is_some()
+        || matches!(
+            history.flag.standing,
+            Standing::Expired | Standing::TakenBack | Standing::Replaced | Standing::Settled
+        )
 }
 
 fn views<T, V: From<T>>(items: Vec<T>) -> Vec<V> {

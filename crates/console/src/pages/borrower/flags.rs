@@ -1,4 +1,4 @@
-//! The flags that have not ended, with what staff can do about each.
+//! A table of flags, with what staff can do about each.
 
 use askama::Template;
 use interlock_client::Reason;
@@ -7,7 +7,7 @@ use interlock_client::view::{FlagView, group_copies};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::FlagHistory;
 
-use super::case::Case;
+use super::case::{Case, has_ended};
 use crate::pages::action::Task;
 use crate::pages::borrower::subject::masked;
 use crate::staff::Staff;
@@ -28,12 +28,25 @@ struct Row<'a> {
     /// This member's loan number or other reference, if the flag is its own.
     own_case: Option<String>,
     documents: Option<Message>,
+    /// The requests on it that wait for a second person.
+    requests: Vec<Message>,
     actions: Vec<(Message, String)>,
 }
 
 impl<'a> Flags<'a> {
-    /// With `page`, the path of the Borrower page, rows link to their actions.
+    /// The flags that have not ended. With `page`, the path of the Borrower page, rows link to their actions.
     pub(crate) fn new(staff: &Staff, case: &'a Case, page: Option<&str>) -> Self {
+        Self::of(staff, case, case.open_flags(), page)
+    }
+
+    /// The arrears that have ended but can be disputed, because they count as history.
+    pub(super) fn past(staff: &Staff, case: &'a Case, page: &str) -> Option<Self> {
+        let disputable = case.disputable_flags.iter().filter_map(|id| case.flag(id));
+        let flags: Vec<_> = disputable.filter(|it| has_ended(it)).collect();
+        (!flags.is_empty()).then(|| Self::of(staff, case, flags, Some(page)))
+    }
+
+    fn of(staff: &Staff, case: &Case, flags: Vec<&'a FlagHistory>, page: Option<&str>) -> Self {
         let row = |history: &'a FlagHistory, documents| Row {
             history,
             documents,
@@ -41,9 +54,13 @@ impl<'a> Flags<'a> {
                 .then(|| case.severity(&history.flag)),
             reference: words::record_reference(&history.flag.statement),
             own_case: own_case(staff, &history.flag),
-            actions: page.map(|page| actions(staff, case, &history.flag, page)).unwrap_or_default(),
+            requests: case
+                .changes_of(&history.flag.statement)
+                .map(|it| msg!(ui_waiting_flag, action = msg!(ui_change_act, act = it.act)))
+                .collect(),
+            actions: page.map(|page| actions(staff, case, history, page)).unwrap_or_default(),
         };
-        let groups = group_copies(case.open_flags(), |it| &it.flag);
+        let groups = group_copies(flags, |it| &it.flag);
         let rows: Vec<_> = groups.iter().map(|it| row(it[0], documents(case, it))).collect();
         Self { has_actions: rows.iter().any(|row| !row.actions.is_empty()), rows }
     }
@@ -61,16 +78,26 @@ pub(crate) fn own_case(staff: &Staff, flag: &FlagView) -> Option<String> {
     flag.case_number().filter(|_| flag.issuer == staff.source.member).map(masked)
 }
 
-fn actions(staff: &Staff, case: &Case, flag: &FlagView, page: &str) -> Vec<(Message, String)> {
+fn actions(
+    staff: &Staff,
+    case: &Case,
+    history: &FlagHistory,
+    page: &str,
+) -> Vec<(Message, String)> {
+    let flag = &history.flag;
     let (id, is_own) = (|| flag.statement.clone(), flag.issuer == staff.source.member);
     let may_dispute = staff.may(&[Role::Dispute]);
     let tasks = [
-        (may_dispute && case.account.borrower.disputable_flags.contains(&flag.statement))
+        (may_dispute && case.disputable_flags.contains(&flag.statement))
             .then(|| (msg!(ui_flag_dispute), Task::Dispute(id()))),
         (may_dispute && is_own && flag.disputed_since.is_some())
             .then(|| (msg!(ui_flag_answer), Task::Answer(id()))),
-        (staff.may(&[Role::Flag]) && is_own && flag.reason != Reason::IdentityTheftVictim)
+        (staff.may(&[Role::Flag])
+            && is_own
+            && !has_ended(history)
+            && flag.reason != Reason::IdentityTheftVictim)
             .then(|| (msg!(ui_flag_withdraw), Task::Withdraw(id()))),
     ];
-    tasks.into_iter().flatten().map(|(label, task)| (label, task.path(page))).collect()
+    let offered = tasks.into_iter().flatten().filter(|(_, task)| !case.awaits_approval(task));
+    offered.map(|(label, task)| (label, task.path(page))).collect()
 }

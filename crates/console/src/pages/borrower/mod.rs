@@ -15,10 +15,11 @@ use axum::Router;
 use axum::extract::{Path, Query};
 use axum::routing::get;
 use interlock_client::explanation::{Body, ColumnKind, Explanation, Topic};
-use interlock_client::v1::Role;
-use interlock_client::view::{ActKind, Hint, Term};
+use interlock_client::v1::{AuditEntry, Role};
+use interlock_client::view::{ActKind, Hint, Term, time};
 use interlock_client::{Language, Measure};
 use interlock_i18n::{Message, msg};
+use interlock_report::person::NO_REASON;
 use serde::Deserialize;
 
 use self::answer::Answer;
@@ -57,9 +58,12 @@ struct BorrowerPage<'a> {
     case: &'a Case,
     search: SearchForm<'a>,
     answer: Answer<'a>,
-    /// What waits for somebody's decision, with the path to it.
-    waiting: Vec<(Message, String)>,
+    /// What waits for somebody's decision, with the path to it if the reader may decide.
+    waiting: Vec<(Message, Option<String>)>,
+    /// The reader's requests that did not take effect.
+    unapproved: Vec<Message>,
     flags: Flags<'a>,
+    past_arrears: Option<Flags<'a>>,
     timeline: Option<Timeline>,
     history: History,
     /// The code and the path of each action.
@@ -95,7 +99,9 @@ async fn show(
         search,
         answer: Answer::new(&staff, &subject, &case),
         waiting: waiting(&staff, &case, &path),
+        unapproved: case.unapproved_requests.iter().map(|it| unapproved(&staff, it)).collect(),
         flags: Flags::new(&staff, &case, Some(&path)),
+        past_arrears: Flags::past(&staff, &case, &path),
         timeline: Timeline::new(&staff, &case),
         history: History::new(&staff, &case),
         tasks: tasks(&staff, &subject, &case, &path),
@@ -129,15 +135,31 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
     explanation
 }
 
-fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, String)> {
-    let queued = case.queued.iter().map(|item| {
+fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, Option<String>)> {
+    let link = |task: Task| staff.may(&[task.role()]).then(|| task.path(page));
+    let queued = case.queued.iter().filter(|item| !case.awaits_approval(&Task::review(item)));
+    let queued = queued.map(|item| {
         let measure = msg!(ui_measure, measure = Term::<Measure>::from_wire(item.measure));
-        (msg!(ui_waiting_review, measure), Task::review(item).path(page))
+        (msg!(ui_waiting_review, measure), link(Task::review(item)))
     });
-    let approvals = case.approvals.iter().map(|approval| {
-        (action::awaiting(staff, approval), Task::Approval(approval.id).path(page))
-    });
+    let approvals = case
+        .approvals
+        .iter()
+        .map(|approval| (action::awaiting(staff, approval), link(Task::Approval(approval.id))));
     queued.chain(approvals).collect()
+}
+
+/// How a request ended, when, and who rejected it for what reason.
+fn unapproved(staff: &Staff, entry: &AuditEntry) -> Message {
+    let details = [
+        Some(msg!(report_act, act = entry.act)),
+        time(entry.at).map(|at| Message::verbatim(staff.locale.time(at))),
+        (!entry.person.is_empty()).then(|| Message::verbatim(&entry.person)),
+        (entry.why != NO_REASON).then(|| msg!(ui_quote, text = entry.why)),
+    ];
+    let details = Message::list(details.into_iter().flatten(), Message::verbatim(" · "))
+        .expect("the first detail is always present");
+    msg!(ui_request_unapproved, action = msg!(ui_change_act, act = entry.requested), details)
 }
 
 /// The actions on the whole person that the roles allow.
@@ -159,10 +181,7 @@ fn tasks(staff: &Staff, subject: &Subject, case: &Case, page: &str) -> Vec<(&'st
         (Task::VerifyIdentity, !case.open_flags().is_empty()),
         (Task::EndProtection, has_own_marker),
         // A counter does not tell beforehand whether there is anything to dispute.
-        (
-            Task::DisputeActivity(None),
-            staff.uses_counter || case.account.borrower.disputable_activities > 0,
-        ),
+        (Task::DisputeActivity(None), staff.uses_counter || !case.disputable_activities.is_empty()),
         (Task::DisputeIdentifier, staff.uses_counter && subject.shared_type().is_none()),
     ];
     let offered = tasks.into_iter().filter(|(task, applies)| *applies && staff.may(&[task.role()]));

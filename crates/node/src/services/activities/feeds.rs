@@ -7,7 +7,6 @@ use interlock_engine::local::{Actor, Mode};
 use interlock_engine::replica::{
     ActivityChange, IdempotencyKey, Repeated, StatementOutcome, subject_evidence,
 };
-use interlock_engine::timeline::may_dispute_activity;
 use interlock_record::{
     ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
@@ -213,11 +212,8 @@ impl ReadContext {
     ) -> Result<Vec<StatementId>, LedgerError> {
         let charters = self.charters.now();
         let known = subject_evidence(&self.store, &charters, subject)?;
-        let activities = known.evidence.activities.iter().zip(&known.ids.activities);
-        let open = activities.filter(|(activity, _)| {
-            kind.is_none_or(|kind| kind == activity.kind)
-                && may_dispute_activity(charters.policies(), self.me, activity, at)
-        });
-        Ok(open.map(|(_, id)| *id).collect())
+        let mut open = self.disputable_activities(&known, at);
+        open.retain(|(_, activity)| kind.is_none_or(|kind| kind == activity.kind));
+        Ok(open.into_iter().map(|(id, _)| id).collect())
     }
 }

@@ -60,6 +60,7 @@ impl ReadContext {
             imported: import.flatten().map(|it| self.import(it)).transpose()?,
             takes_effect: row.is_dispute,
             recall: None,
+            flags: Vec::new(),
         };
         let borrower = self.first_borrower(row)?.filter(|_| count == 1);
         Ok(v1::Approval {
@@ -267,6 +268,16 @@ impl ReadContext {
 
     fn registered_identifiers(&self, reference: &str) -> Result<Vec<IdentifierTags>, LedgerError> {
         Ok(self.customer(reference)?.unwrap_or_default().identifier_tags(self.epoch()))
+    }
+}
+
+/// The statements that a request would sign.
+pub(in crate::services) fn pending_statements(row: &PendingChangeRow) -> Vec<Statement> {
+    match change_of(row) {
+        Some(Write::Statements { drafts, .. }) => {
+            drafts.into_iter().map(|it| it.statement).collect()
+        }
+        _ => Vec::new(),
     }
 }
 

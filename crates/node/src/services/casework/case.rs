@@ -5,9 +5,8 @@ use std::iter::once;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ManualAction, Profile, TagRows};
-use interlock_engine::timeline::may_dispute_activity;
 use interlock_i18n::Language;
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{Span, SubjectTag, Time};
 use interlock_wire::v1::Role;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
@@ -27,6 +26,10 @@ use crate::access::Caller;
 const MAX_LISTED: usize = 500;
 /// The most customers that are listed for a phone, card or device.
 const MAX_SHARING: usize = 16;
+/// The audit entries that end a request without its approval.
+const UNAPPROVED: [&str; 3] = ["APPROVAL_REJECTED", "APPROVAL_EXPIRED", "APPROVAL_DROPPED"];
+/// How long a case shows them to the requester.
+const UNAPPROVED_SHOWN_FOR: Span = Span::from_days(14);
 
 impl CaseworkService {
     /// `reference` is whatever staff typed, so it may be an identifier.
@@ -99,7 +102,7 @@ impl CaseworkService {
         let may_review = caller.has_any(&[Role::Review]);
         let counted = self.counted_person(&borrower).await;
         let read = read_store(move || {
-            let (mut case, search) = this.read_case(&borrower, &counted, at)?;
+            let (mut case, search) = this.read_case(&borrower, &counted, &caller, at)?;
             case.notice =
                 language.map(|it| this.notice(&borrower, (&counted, None), at, it)).transpose()?;
             // A look-up alone tells how many applications and loans there are, but not which.
@@ -116,13 +119,12 @@ impl CaseworkService {
             }
             if !caller.has_any(&[Role::Dispute]) {
                 case.disputable_activities.clear();
-            }
-            if may_review {
-                case.approvals = this.approvals_of(&borrower, &caller)?;
+                case.disputable_flags.clear();
             }
             Ok((case, search))
         });
         let (mut case, search) = read.await?;
+        case.unapproved_requests = self.unapproved_requests(&search.tags, at).await?;
         if may_review {
             case = self.with_review_part(case, search, at).await?;
         }
@@ -134,11 +136,12 @@ impl CaseworkService {
         Ok(case)
     }
 
-    /// The part of a case that every caller sees. Blocks.
+    /// The part of a case that needs no search of the audit log. Blocks.
     fn read_case(
         &self,
         borrower: &Borrower,
         counted: &CountedPerson,
+        caller: &Caller,
         at: Time,
     ) -> Result<(v1::GetCaseResponse, Search), LedgerError> {
         // Read first: an action that is committed meanwhile must count as unseen.
@@ -172,7 +175,9 @@ impl CaseworkService {
             preferred_identifier: preferred_identifier(borrower, &evidence),
             notice_required: self.needs_notice,
             issuers: issuers.into_iter().map(|it| (it.to_string(), self.reporter(it))).collect(),
-            disputable_activities: self.disputable_activities(&evidence, at),
+            disputable_activities: self.disputable_counts(&evidence, at),
+            disputable_flags: self.disputable_flags(&profile, &evidence, at),
+            approvals: self.approvals_of(borrower, &evidence, caller)?,
             overdue_days: self.charters.now().policy_at(at).overdue_days.to_vec(),
             ..Default::default()
         };
@@ -184,15 +189,13 @@ impl CaseworkService {
         Ok((case, search))
     }
 
-    fn disputable_activities(
+    fn disputable_counts(
         &self,
         evidence: &PersonEvidence,
         at: Time,
     ) -> Vec<v1::DisputableActivity> {
-        let (charters, mut counts) = (self.charters.now(), BTreeMap::new());
-        let all = evidence.values().flat_map(|known| &known.evidence.activities);
-        for activity in all.filter(|it| may_dispute_activity(charters.policies(), self.me, it, at))
-        {
+        let mut counts = BTreeMap::new();
+        for (_, activity) in evidence.values().flat_map(|it| self.disputable_activities(it, at)) {
             let kind = v1::ActivityKind::from(activity.kind).into();
             let count =
                 counts.entry(kind).or_insert(v1::DisputableActivity { kind, own: 0, others: 0 });
@@ -219,6 +222,39 @@ impl CaseworkService {
             Ok(person.of_customer(reference, &self.required_peppers()))
         };
         references.into_iter().take(MAX_SHARING).map(decide).collect()
+    }
+
+    /// How the caller's recent requests about a person ended, unless they were approved.
+    async fn unapproved_requests(
+        &self,
+        tags: &BTreeSet<SubjectTag>,
+        at: Time,
+    ) -> Result<Vec<v1::AuditEntry>, Status> {
+        let (this, caller) = (self.clone(), Caller::require()?);
+        if caller.person().is_none() {
+            return Ok(Vec::new());
+        }
+        let (index, _) = self.summaries.audit.read(self).await?;
+        let numbers: Vec<u64> = index.candidates(tags).take(MAX_LISTED).collect();
+        drop(index);
+        let (tags, start) = (tags.clone(), at.minus(UNAPPROVED_SHOWN_FOR));
+        read_store(move || {
+            let mut found = Vec::new();
+            for number in numbers {
+                let entry = this.audit_entry(number)?;
+                if entry.at.and_then(|at| interlock_wire::time(&at).ok()) < Some(start) {
+                    break;
+                }
+                if UNAPPROVED.contains(&entry.act.as_str())
+                    && SubjectTag::from_slice(&entry.subject).is_some_and(|it| tags.contains(&it))
+                    && this.is_requester(&caller, &entry)?
+                {
+                    found.push(entry);
+                }
+            }
+            Ok(found)
+        })
+        .await
     }
 
     /// Adds the audit entries and the queued measures.

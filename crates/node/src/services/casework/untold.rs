@@ -103,7 +103,12 @@ impl Untold {
         for (&number, &(subject, kind)) in &self.cases {
             let results = match kind {
                 Kind::Dispute => disputes(context, subject, opened)?,
-                Kind::Approval if caller.has_any(&[Role::Review]) => approval(context, number)?,
+                Kind::Approval
+                    if caller.has_any(&[Role::Review])
+                        || context.is_requester(caller, &context.audit_entry(number)?)? =>
+                {
+                    approval(context, number)?
+                }
                 Kind::Approval => continue,
             };
             // A dispute is audited before it reaches the counter.

@@ -16,6 +16,7 @@ use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 
 use super::super::borrower::{PersonDecision, PersonEvidence};
+use super::super::disputes::ground_number;
 use super::super::{ReadContext, responses};
 
 /// How long the result of a dispute is shown.
@@ -81,7 +82,9 @@ impl ReadContext {
             let flags = tag.counting().filter(|(_, flag, _)| reports.is_disputable(tag, flag));
             flags.map(|(index, ..)| known.ids.flags[index].0.to_vec())
         });
-        let kinds: BTreeSet<_> = reports.disputable_activities().map(|it| it.kind).collect();
+        let activities = known.iter().flat_map(|known| self.disputable_activities(known, at));
+        let activities: Vec<_> = activities.filter(|(_, it)| it.position.time <= at).collect();
+        let kinds: BTreeSet<_> = activities.iter().map(|(_, it)| it.kind).collect();
         let v1::Reporter { name, contact } = self.reporter(self.me);
         let days = view.policies.at(at).dispute_deadline.micros() / MICROS_PER_DAY;
         let is_overridden = person.tags.iter().any(|tag| {
@@ -111,10 +114,6 @@ impl ReadContext {
             contact,
             because: decision.applied_because,
             answer_days: u32::try_from(days).unwrap_or(u32::MAX),
-            ended: None,
-            last_check: None,
-            protection_ended: false,
-            disputes_resume_at: None,
             lasting_change: decision.apply_until.and(person.lasting_change()).map(|(at, next)| {
                 v1::PlannedMeasure {
                     at: Some(timestamp(at)),
@@ -125,14 +124,14 @@ impl ReadContext {
             repayment_helps: !is_overridden && reports.repayment_helps(),
             disputes,
             disputable_flags: disputable_flags.take(MAX_DISPUTABLE_FLAGS).collect(),
-            disputable_activities: u32::try_from(reports.disputable_activities().count())
-                .unwrap_or(u32::MAX),
+            disputable_activities: u32::try_from(activities.len()).unwrap_or(u32::MAX),
             disputable_kinds: kinds.iter().map(|kind| kind.number().into()).collect(),
             protection: reports.protection().map(|(until, issuers, id_type)| v1::Protection {
                 shared_id_type: shared(id_type),
                 until: Some(timestamp(until)),
                 reporters: issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
             }),
+            ..Default::default()
         };
         self.apply_dispute_limit(&mut part, at)?;
         Ok(part)
@@ -223,21 +222,33 @@ impl ReadContext {
                 if is_old || role.is_copy {
                     continue;
                 }
-                let flag = &tag.evidence.flags[dispute.opened_by.flag];
-                shown.push(v1::BorrowerDispute {
-                    reason: v1::Reason::from(flag.reason).into(),
-                    reporter: Some(self.reporter(flag.position.member)),
-                    case_ref: self.own_case(known, dispute.opened_by.flag)?,
-                    flag: known.ids.flags[dispute.opened_by.flag].0.to_vec(),
-                    reported_at: Some(timestamp(flag.position.time)),
+                let state = v1::BorrowerDispute {
                     rests_until: rests_until.map(timestamp),
-                    shared_id_type: shared(flag.id_type),
                     moot: role.is_moot,
+                    ground: ground_number(dispute.statements().find_map(|it| it.ground)),
                     ..progress(dispute.since(), dispute.deadline, closed)
-                });
+                };
+                shown.push(self.with_disputed_flag(state, known, dispute.opened_by.flag)?);
             }
         }
         Ok(shown)
+    }
+
+    /// Describes the flag that a dispute names. Blocks.
+    pub(super) fn with_disputed_flag(
+        &self,
+        mut dispute: v1::BorrowerDispute,
+        known: &SubjectEvidence,
+        index: usize,
+    ) -> Result<v1::BorrowerDispute, LedgerError> {
+        let flag = &known.evidence.flags[index];
+        dispute.set_reason(flag.reason.into());
+        dispute.reporter = Some(self.reporter(flag.position.member));
+        dispute.case_ref = self.own_case(known, index)?;
+        dispute.flag = known.ids.flags[index].0.to_vec();
+        dispute.reported_at = Some(timestamp(flag.position.time));
+        dispute.shared_id_type = shared(flag.id_type);
+        Ok(dispute)
     }
 }
 

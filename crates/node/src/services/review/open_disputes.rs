@@ -85,6 +85,7 @@ impl ReviewService {
         let mut disputes = listed.collect::<Result<Vec<_>, _>>()?;
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
+        self.add_pending_answers(&mut disputes, at)?;
         let as_of = Some(timestamp(at));
         Ok(v1::ListDisputesResponse { disputes, next_page, as_of, knows_filters: true })
     }

@@ -1,16 +1,13 @@
 //! `GetNotice`: a `BorrowerPart` as a letter. It says what applies, why, what comes next and what the
 //! borrower can do. It never shows points.
 
-use interlock_engine::ledger::LedgerError;
+mod facts;
+
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
-use interlock_record::{Reason, StatementId, Time};
+use interlock_record::{Reason, StatementId};
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
-
-use super::super::ReadContext;
-use super::super::activities::CountedPerson;
-use super::super::borrower::Borrower;
 
 /// How many digits of a flag's id tell it apart from a borrower's other flags.
 const REFERENCE_DIGITS: usize = 8;
@@ -116,6 +113,23 @@ impl Notice<'_> {
         self.adverse().next().map(|_| heading).into_iter().chain(items).collect()
     }
 
+    /// How long a loan was overdue, and whether it was repaid.
+    fn arrears(&self, arrears: &v1::ReportedArrears) -> Message {
+        let repayment = match arrears.repaid_at {
+            Some(at) => msg!(notice_arrears_repaid, date = self.day(&at)),
+            None if arrears.current => msg!(notice_arrears_unpaid),
+            None => msg!(notice_arrears_past),
+        };
+        msg!(
+            notice_arrears_item,
+            lender = arrears.reporter.clone().unwrap_or_default().name,
+            date = self.day(&arrears.observed_at.unwrap_or_default()),
+            from = arrears.min_days,
+            to = arrears.max_days,
+            repayment,
+        )
+    }
+
     /// Counted applications or loans: at how many lenders, but not at which.
     fn borrowing(&self, account: &v1::ActivityAccount) -> Message {
         let seconds = account.within.map_or(0, |within| within.seconds);
@@ -204,15 +218,9 @@ impl Notice<'_> {
         }
     }
 
-    fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
-        if let Some(identifier) =
-            identifier(dispute.shared_id_type()).filter(|_| dispute.activities > 0)
-        {
-            let [since, deadline] =
-                [dispute.since, dispute.deadline].map(|at| self.day(&at.unwrap_or_default()));
-            return msg!(notice_identifier_disputed, identifier, since, deadline);
-        }
-        let about = match &dispute.reporter {
+    /// What a dispute is about.
+    fn disputed(&self, dispute: &v1::BorrowerDispute) -> Message {
+        match &dispute.reporter {
             Some(reporter) if dispute.case_ref.is_empty() => {
                 let id = StatementId::from_slice(&dispute.flag);
                 let mut reference = id.map(|id| id.to_string()).unwrap_or_default();
@@ -232,7 +240,24 @@ impl Notice<'_> {
                 case = dispute.case_ref,
             ),
             None => msg!(notice_disputed_activities, count = dispute.activities),
-        };
+        }
+    }
+
+    fn pending_dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
+        let [since, deadline] =
+            [dispute.since, dispute.deadline].map(|at| self.day(&at.unwrap_or_default()));
+        msg!(notice_dispute_pending, about = self.disputed(dispute), since, deadline)
+    }
+
+    fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
+        if let Some(identifier) =
+            identifier(dispute.shared_id_type()).filter(|_| dispute.activities > 0)
+        {
+            let [since, deadline] =
+                [dispute.since, dispute.deadline].map(|at| self.day(&at.unwrap_or_default()));
+            return msg!(notice_identifier_disputed, identifier, since, deadline);
+        }
+        let about = self.disputed(dispute);
         let since = self.day(&dispute.since.unwrap_or_default());
         let shared = identifier(dispute.shared_id_type());
         if dispute.moot {
@@ -273,8 +298,8 @@ impl Notice<'_> {
         if let Some(items) = Message::list(items, msg!(separator_items)) {
             let is_over =
                 |it: &v1::BorrowerDispute| it.closed_at.is_some() && it.rests_until.is_none();
-            let is_all =
-                part.disputes.iter().all(is_over) && self.adverse().all(|it| it.disputable);
+            let is_all = part.disputes.iter().chain(&part.pending_disputes).all(is_over)
+                && self.adverse().all(|it| it.disputable);
             let which = msg!(notice_dispute_which, items = (!is_all).then_some(items));
             let within = msg!(
                 notice_dispute_within,
@@ -321,52 +346,17 @@ fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> St
     let mut lines = notice.opening();
     lines.extend(notice.reasons());
     lines.extend(part.activities.iter().map(|account| notice.borrowing(account)));
+    lines.extend(part.arrears.first().map(|_| msg!(notice_arrears)));
+    lines.extend(part.arrears.iter().map(|arrears| notice.arrears(arrears)));
     lines.extend(part.protection.iter().map(|protection| notice.protection(protection)));
     lines.extend(notice.outlook());
     lines.extend(part.last_check.iter().flat_map(|check| notice.last_check(check)));
     lines.extend(part.scored_history.iter().flat_map(|history| notice.history(history)));
     lines.extend(part.disputes.iter().map(|dispute| notice.dispute(dispute)));
+    lines.extend(part.pending_disputes.iter().map(|dispute| notice.pending_dispute(dispute)));
     lines.extend(notice.invitations());
     lines.push(msg!(notice_questions, contact = contact(&part.member_name, &part.contact)));
     lines.iter().map(|line| line.text(language)).collect::<Vec<_>>().join("\n")
-}
-
-impl ReadContext {
-    /// What the borrower may be told at `at`.
-    pub(in crate::services) fn notice(
-        &self,
-        asked: &Borrower,
-        (counted, past): (&CountedPerson, Option<Time>),
-        at: Time,
-        language: Language,
-    ) -> Result<v1::GetNoticeResponse, LedgerError> {
-        let readiness = Some(self.readiness.verdict().into());
-        let mut explained = self.explanation(asked, at, (None, 1))?;
-        counted.explain(&mut explained, past);
-        let borrower = explained.borrower.unwrap_or_default();
-        let v1::SubjectDecision { mut warning, warning_diagnostic, .. } =
-            explained.decision.unwrap_or_default();
-        let mut text = text(&borrower, language, &self.time_zone);
-        if let Some(error) = &counted.error {
-            let (note, omitted) = if borrower.last_check.is_some() {
-                (msg!(notice_disputes_unknown), "disputes of applications and loans")
-            } else {
-                (msg!(notice_check_unknown), "the last application check")
-            };
-            text = format!("{text}\n{}", note.text(language));
-            if warning.is_empty() {
-                warning = format!("the notice omits {omitted}, because {}", error.message());
-            }
-        }
-        Ok(v1::GetNoticeResponse {
-            warning,
-            warning_diagnostic,
-            readiness,
-            text,
-            time_zone: self.time_zone.iana_name().unwrap_or("UTC").to_owned(),
-            borrower: Some(borrower),
-        })
-    }
 }
 
 #[cfg(test)]

@@ -1,0 +1,78 @@
+//! What a notice says about overdue loans and their repayment.
+
+use super::{Lender, WHO};
+
+const UNPAID: &[&str] = &["has not reported it as repaid", "尚未报送还清记录"];
+const UNKNOWN: &[&str] = &["does not show whether", "未载明"];
+const ADVICE: &[&str] = &["Repaying helps", "还款有助于"];
+
+#[tokio::test]
+async fn a_loan_is_stated_once_with_its_days_overdue_and_its_repayment() {
+    let mut acme = Lender::start(3).await;
+    let documents = format!("{WHO} --passport USA910239248");
+    acme.overdue(&documents, "2089-12-20", "");
+    acme.overdue(&documents, "2089-10-19", "--backfill");
+    acme.rotate("01-02", "01-03").await;
+    acme.overdue(&documents, "2090-01-02", "");
+    acme.on("01-04").await;
+    let days: &[&str] = &[
+        "On 2090-01-02, a loan from acme was at least 90 days overdue",
+        "截至 2090-01-02，acme的借款已逾期 90 天及以上",
+    ];
+    acme.notice(&[days, UNPAID].concat(), &["2089-12-20 起"]);
+    let text = acme.run(&format!("explain {documents} --borrower --lang en"))["text"].to_string();
+    assert_eq!(text.matches("days overdue").count(), 1, "{text}");
+
+    acme.run(&format!("loan report L-1 {documents} --as-of 2090-01-04T00:00:00Z --status SETTLED"));
+    acme.on("01-05").await;
+    let repaid: &[&str] = &["on 2090-01-04 that the overdue amount had been repaid", "已归还"];
+    acme.notice(&[days, repaid].concat(), &[UNPAID, UNKNOWN].concat());
+}
+
+#[tokio::test]
+async fn only_the_loan_that_was_reported_as_repaid_is_called_repaid() {
+    let acme = Lender::start(3).await;
+    let [repaid, ended, wrong] = [("LOW", "L-1"), ("HIGH", "L-2"), ("CRITICAL", "L-3")]
+        .map(|(severity, case)| acme.flag("OVERDUE", severity, case));
+    acme.flag("OVERDUE", "MEDIUM", "L-4");
+    acme.on("01-02").await;
+    for (flag, cause) in [(repaid, "REPAID"), (ended, "EXPIRED_EARLY"), (wrong, "ERROR")] {
+        acme.run(&format!("flag withdraw {flag} --cause {cause}"));
+    }
+    acme.on("01-03").await;
+    let says = [
+        "1 to 29 days overdue. The lender reported on 2090-01-02",
+        "30 to 59 days overdue. The lender has not",
+        "60 to 89 days overdue. This is a past record",
+        "逾期 60 至 89 天。此为往期记录",
+    ];
+    acme.notice(&says, &["at least 90"]);
+}
+
+#[tokio::test]
+async fn a_possible_victim_is_not_advised_to_repay() {
+    let acme = Lender::start(3).await;
+    let flag = acme.flag("OVERDUE", "CRITICAL", "L-1");
+    acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-2"));
+    for (day, command, is_advised) in [
+        ("01-02", format!("protect {WHO}"), false),
+        ("01-03", format!("protect --end {WHO}"), true),
+        ("01-04", format!("dispute open {flag} --ground NOT_MINE"), false),
+        ("01-05", format!("dispute resolve {flag} --outcome REJECTED"), true),
+        ("01-06", format!("activity dispute {WHO} --ground NOT_MINE"), false),
+    ] {
+        acme.run(&command);
+        acme.on(day).await;
+        let (says, omits) = ADVICE.split_at(if is_advised { ADVICE.len() } else { 0 });
+        acme.notice(says, omits);
+    }
+}
+
+#[tokio::test]
+async fn a_victim_is_told_to_dispute_a_loan_that_is_older_than_every_rule() {
+    let acme = Lender::start(3).await;
+    acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-1"));
+    acme.on("02-10").await;
+    let protected = acme.attempt(&format!("protect {WHO}"));
+    assert!(protected.stderr.contains("loans in this name: 1"), "{protected:?}");
+}

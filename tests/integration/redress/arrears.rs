@@ -34,7 +34,12 @@ async fn only_the_loan_that_was_reported_as_repaid_is_called_repaid() {
     let acme = Lender::start(3).await;
     let [repaid, ended, wrong] = [("LOW", "L-1"), ("HIGH", "L-2"), ("CRITICAL", "L-3")]
         .map(|(severity, case)| acme.flag("OVERDUE", severity, case));
-    acme.flag("OVERDUE", "MEDIUM", "L-4");
+    for loan in ["L-4", "L-5"] {
+        acme.run(&format!(
+            "loan report {loan} {WHO} --as-of 2089-12-31T00:00:00Z --status OVERDUE \
+             --days-overdue 35 --applied-measure LOCK"
+        ));
+    }
     acme.on("01-02").await;
     for (flag, cause) in [(repaid, "REPAID"), (ended, "EXPIRED_EARLY"), (wrong, "ERROR")] {
         acme.run(&format!("flag withdraw {flag} --cause {cause}"));
@@ -47,6 +52,8 @@ async fn only_the_loan_that_was_reported_as_repaid_is_called_repaid() {
         "逾期 60 至 89 天。此为往期记录",
     ];
     acme.notice(&says, &["at least 90"]);
+    let text = acme.run(&format!("explain {WHO} --borrower --lang en"))["text"].to_string();
+    assert_eq!(text.matches("30 to 59").count(), 2, "{text}");
 }
 
 #[tokio::test]

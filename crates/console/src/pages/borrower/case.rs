@@ -149,7 +149,9 @@ impl Case {
             Task::Withdraw(flag) => (flag, "WITHDRAW"),
             Task::Review(_) => {
                 let mut changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
-                return changes.any(|it| matches!(it.act.as_str(), "CONFIRMED" | "REFUSED"));
+                return changes.any(|it| {
+                    matches!(it.act.as_str(), "CONFIRMED" | "REFUSED" | "BRAKE_KEPT_BACK")
+                });
             }
             _ => return false,
         };

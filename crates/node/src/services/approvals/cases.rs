@@ -26,7 +26,18 @@ impl ReadContext {
         caller: &Caller,
     ) -> Result<Vec<v1::Approval>, LedgerError> {
         let (mut rows, mut approvals) = (self.requests()?, Vec::new());
+        // A refusal of everything that the brake holds names nobody.
+        let mut of_brake: Vec<_> = rows
+            .extract_if(.., |it| matches!(it, Request::Change(row) if row.change.keeps_braked))
+            .collect();
         self.retain_person(&mut rows, borrower)?;
+        for tag in evidence.keys() {
+            if !of_brake.is_empty()
+                && self.queue_item_of(*tag, self.now())?.is_some_and(|it| it.braked)
+            {
+                rows.append(&mut of_brake);
+            }
+        }
         for row in &rows {
             // The items of a change may be about other people.
             let mut approval = self.request(row, caller, 0)?;

@@ -1,7 +1,8 @@
 //! Reads the facts of a notice: the explanation, each loan's arrears, and the disputes that wait to be sent.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter::repeat_n;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::PendingChangeRow;
@@ -104,8 +105,10 @@ impl ReadContext {
     fn reported_arrears(&self, all: &PersonEvidence, at: Time) -> Vec<v1::ReportedArrears> {
         let charters = self.charters.now();
         let setting = self.evidence_reader(&charters).setting();
-        let mut loans = BTreeSet::new();
+        // Equal reports are different loans under one tag, but copies under several.
+        let mut loans: BTreeMap<Arrears, usize> = BTreeMap::new();
         for known in all.values() {
+            let mut of_tag: BTreeMap<Arrears, usize> = BTreeMap::new();
             let scores = self.flag_accounts(known, at).1.flags;
             let counts = |index: usize| scores[index].standing == FlagStatus::Counts;
             for index in flags_on_file(&setting, &known.evidence, at, counts) {
@@ -113,18 +116,26 @@ impl ReadContext {
                 // A loan under a phone, card or device may be another person's.
                 if flag.reason == Reason::Overdue && flag.id_type.is_document() {
                     let repaid_at = repayment(known, index, at);
-                    loans.insert(Arrears {
+                    let arrears = Arrears {
                         is_current: counts(index) && repaid_at.is_none(),
                         observed_at: flag.observed_at,
                         days: charters.policy_at(flag.position.time).overdue_range(flag.severity),
                         lender: Reverse(flag.position.member),
                         repaid_at,
-                    });
+                    };
+                    *of_tag.entry(arrears).or_default() += 1;
                 }
             }
+            for (arrears, count) in of_tag {
+                let most = loans.entry(arrears).or_default();
+                *most = count.max(*most);
+            }
         }
-        let listed =
-            loans.iter().rev().filter(|it| !loans.iter().any(|later| it.is_continued_by(later)));
+        let listed = loans
+            .iter()
+            .rev()
+            .filter(|(it, _)| !loans.keys().any(|later| it.is_continued_by(later)))
+            .flat_map(|(it, count)| repeat_n(it, *count));
         let listed = listed.take(MAX_ARREARS).map(|it| v1::ReportedArrears {
             reporter: Some(self.reporter(it.lender.0)),
             observed_at: Some(timestamp(it.observed_at)),

@@ -26,13 +26,15 @@ async function enter(t, { link }) {
   return page;
 }
 
-test("the demo has work in every list, and its links sign in", async (t) => {
+test("the demo has work of every kind, and its links sign in", async (t) => {
   for (const account of accounts) {
     assert.equal(await (await enter(t, account)).locator("header .who").innerText(), account.name);
   }
   const page = await enter(t, accounts[0]);
-  for (const list of ["#reviews tbody tr", "#disputes tbody tr", "#approvals tbody tr", "#wrongful li"]) {
-    assert.ok((await page.locator(list).count()) > 0, list);
+  for (const kind of ["reviews", "disputes", "approvals", "remedies"]) {
+    await page.goto(`/work?kind=${kind}`);
+    assert.ok((await page.locator(`[data-kind=${kind}]`).count()) > 0, kind);
+    assert.equal(await page.getByText("The effect cannot be shown").count(), 0, kind);
   }
   for (const example of examples) {
     await search(page, example.search);
@@ -83,7 +85,7 @@ for (const language of LANGUAGES) {
       for (const tab of tabs) paths.add(tab);
       await checkAllWidths(page);
     }
-    for (const path of ["/queues", "/queues/disputes", "/queues/approvals"]) {
+    for (const path of ["/work?kind=reviews", "/work?kind=disputes", "/work?kind=approvals"]) {
       await page.goto(path);
       await follow(page.locator("table.queue tbody a").first());
       await checkAllWidths(page);

@@ -231,7 +231,8 @@ test("a lookup token sees no action, and can change nothing", async (t) => {
     ...["dispute", "answer", "withdraw"].map((name) => `${base}/action/${name}?item=${flag}`),
     ...["report", "fraud", "loan"].map((name) => `${base}/${name}`),
     "/recall",
-    "/queues/brake",
+    "/work/brake",
+    "/work/decide",
   ];
   const form = { choice: "NONE", why: "Asked nicely", until: "2099-01-01", key: "k", count: "0" };
   for (const path of paths) {
@@ -274,9 +275,10 @@ test("withdrawing an own flag lifts the lock everywhere, and leaves a measure to
   await bolt.waitForMeasure(idNumber(3), "REDUCE_LIMIT");
 
   await page.goto("/");
-  await follow(page.locator("#wrongful").getByRole("link", { name: /C-3/ }));
+  await follow(page.locator("[data-kind=remedies]").getByRole("link", { name: /C-3/ }));
   await submitAction(page, undefined, "Apologised and restored the limit");
-  assert.equal(await page.locator("#wrongful").getByRole("link", { name: /C-3/ }).count(), 0);
+  await page.goto("/");
+  assert.equal(await page.locator("[data-kind=remedies]").getByRole("link", { name: /C-3/ }).count(), 0);
 });
 
 test("protecting a victim asks every lender to verify identity", async (t) => {

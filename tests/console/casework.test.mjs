@@ -184,13 +184,14 @@ test("both lenders find a dispute by its reference, and its answer waits until t
   await submitAction(answerer, "REJECTED");
   await eventually("the answer arrives", async () => {
     await opener.goto("/");
-    return (await opener.locator("#untold a").count()) === 1;
+    return (await opener.locator("[data-kind=tell] a").count()) === 1;
   });
   await checkAllWidths(opener);
-  await open(opener, /Customer C-3.*Dispute closed/);
+  await follow(opener.locator("tr", { hasText: /Customer C-3.*Dispute closed/s }).getByRole("link"));
   assert.ok((await text(opener, "#decision")).includes(reference));
   await submitAction(opener, undefined, "Phoned her");
-  assert.equal(await opener.locator("#untold").count(), 0);
+  await opener.goto("/");
+  assert.equal(await opener.locator("[data-kind=tell]").count(), 0);
 });
 
 test("a dispute of activity shows what it covers without naming lenders, and can be narrowed", async (t) => {
@@ -211,7 +212,7 @@ test("a dispute of activity shows what it covers without naming lenders, and can
   assert.match(await text(page, "#flash"), /Records disputed: 1/);
 
   const answerer = await signIn(t, boltSite, zhao);
-  const link = answerer.locator("#disputes tr", { hasText: "GRANTED-4" }).getByRole("link");
+  const link = answerer.locator("[data-kind=disputes]", { hasText: "GRANTED-4" }).getByRole("link");
   await eventually("the dispute arrives", async () => (await answerer.reload()) && (await link.count()) === 1);
   await follow(link);
   await search(page, (await text(answerer, "#decision")).match(/Record reference\s+(\w{8}).*Acme Credit/s)[1]);

@@ -66,8 +66,11 @@ test("an import is approved before any row is sent, and a colleague undoes it", 
   assert.match(await text(colleague), /Monthly list[^]*不会自动导入[^]*<b>list\.csv.*已采取的措施：锁定[^]*无限制\s*→\s*降额/);
   await press(colleague, "批准", "已核对");
   assert.equal(await acme.measure(idNumber(2)), "NONE");
+  const today = async () => (await clerk.request.get("/")).text();
+  assert.match(await today(), /start the import again/);
   await press(clerk, "Apply");
   await bolt.waitForMeasure(idNumber(2), "REDUCE_LIMIT");
+  assert.doesNotMatch(await today(), /start the import again/);
 
   await colleague.goto("/imports");
   await checkAllWidths(colleague);

@@ -47,7 +47,7 @@ const customer = async (page) => Number((await page.locator("#answer .subject").
 
 test("the queue is paged and filtered", async (t) => {
   const page = await signIn(t, site, li);
-  await page.goto("/queues");
+  await page.goto("/work");
   const first = await rows(page);
   await follow(page.locator("a[rel=next]"));
   assert.deepEqual([...first, ...(await rows(page))].sort(), queued.map((n) => `Customer C-${n}`).sort());
@@ -59,8 +59,8 @@ test("the queue is paged and filtered", async (t) => {
 test("submit and next works through the queue, and passes over a colleague's item", async (t) => {
   const [page, colleague] = [await signIn(t, site, li), await signIn(t, site, wang)];
   for (const each of [colleague, page]) {
-    await each.goto("/queues");
-    await follow(each.getByRole("link", { name: "Work through the queue" }));
+    await each.goto("/work");
+    await follow(each.getByRole("link", { name: "Work through the list" }));
   }
   const seen = [await customer(colleague), await customer(page)];
   await submitAction(page, "YES");
@@ -127,17 +127,19 @@ test("a second person approves an override, and the first cannot", async (t) => 
   assert.equal(await acme.measure(idNumber(100)), "NONE");
 
   await approver.reload();
-  await follow(approver.locator("#approvals tbody a"));
+  await follow(approver.locator("[data-kind=approvals] a"));
   assert.match(await approver.locator("#decision").innerText(), /li.*Court order/s);
   await submitAction(approver, "YES");
   assert.equal(await acme.measure(idNumber(100)), "LOCK");
   assert.match(await acme.cli(["audit"]), /li +- +APPROVAL_REQUESTED.*wang +- +APPROVAL_GRANTED/s);
 
-  await requester.goto("/");
-  await follow(requester.locator("#untold a"));
+  await requester.goto("/work?page=1");
+  assert.equal(await requester.getByText("Request approved").count(), 1);
+  await requester.goto("/work?kind=tell");
+  await follow(requester.locator("[data-kind=tell] a"));
   assert.match(await requester.locator("#decision").innerText(), /wang.*Checked the documents/s);
   await submitAction(requester, undefined, "Sent a letter");
-  assert.equal(await requester.locator("#untold").count(), 0);
+  assert.equal(await requester.locator("[data-kind=tell]").count(), 0);
 });
 
 test("restricted customers and manual actions are each listed once, across pages", async (t) => {

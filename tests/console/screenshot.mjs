@@ -89,6 +89,9 @@ async function drawGuide(page, language, report) {
     await page.locator(selector).screenshot({ path, caret: "initial" });
     console.log(path);
   };
+  await page.setViewportSize({ width: WIDTHS[0], height: 1000 });
+  await page.goto("/");
+  await draw("work", "#work");
   await page.setViewportSize({ width: 720, height: 1000 });
   await search(page, report.examples[0].search);
   await draw("answer", "#answer");
@@ -99,7 +102,7 @@ async function drawGuide(page, language, report) {
   await page.locator("[name=case_ref]").fill("A-2041");
   await follow(page.locator("#show-preview"));
   await draw("preview", "#entry");
-  await page.goto("/queues/disputes");
+  await page.goto("/work?kind=disputes");
   await follow(page.locator("table.queue tbody a").first());
   await draw("dispute", "#decision .facts");
   await search(page, report.examples.at(-1).search);

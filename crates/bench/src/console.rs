@@ -71,10 +71,10 @@ impl Console {
         let pages = [
             ("Today", browser.another().await?.page("/")),
             ("Borrower, the search and its page", self.borrowers(browser.another().await?)),
-            ("Queues, the first page", browser.another().await?.page("/queues")),
-            ("Queues, customers only", browser.another().await?.page("/queues?whose=customers")),
-            ("Queues, no match", browser.another().await?.page("/queues?only=CLOSE")),
-            ("Queues, an item", queue_items(browser.another().await?)),
+            ("Work list, the first page", browser.another().await?.page("/work")),
+            ("Work list, customers only", browser.another().await?.page("/work?whose=customers")),
+            ("Work list, no match", browser.another().await?.page("/work?only=CLOSE")),
+            ("Work list, an item", queue_items(browser.another().await?)),
             ("  floor: the icon", browser.page("/assets/icon.svg")),
         ];
         let servers = Processes::These(vec![console.id(), node.process_id()]);
@@ -137,7 +137,7 @@ fn queue_items(mut browser: Browser) -> Case<'static> {
         let mut items = Vec::new();
         let open = async || {
             if items.is_empty() {
-                let list = browser.get("/queues").await?;
+                let list = browser.get("/work").await?;
                 let links = list.split("href=\"").filter_map(|rest| Some(rest.split_once('"')?.0));
                 items.extend(links.filter(|it| it.starts_with("/borrower/")).map(str::to_owned));
             }

@@ -1,4 +1,4 @@
-// Progressive enhancement: live regions, session expiry, copying, printing and busy forms. Pages work without it.
+// Progressive enhancement: live regions, session expiry, copying, selecting, printing and busy forms. Pages work without it.
 
 /** The live regions whose last refresh failed. @type {Set<HTMLElement>} */
 const failing = new Set();
@@ -97,10 +97,18 @@ document.addEventListener("click", (event) => {
   if (button?.hasAttribute("data-print")) print();
 });
 
+document.addEventListener("change", ({ target }) => {
+  if (!(target instanceof HTMLInputElement) || !target.closest("[data-select-all]")) return;
+  for (const box of target.form?.elements ?? []) {
+    if (box instanceof HTMLInputElement && box.type === "checkbox") box.checked = target.checked;
+  }
+});
+
 // A form is sent once. One that downloads a file or opens a tab stays on the page, so it is left alone.
 document.addEventListener("submit", (event) => {
   const form = event.target;
   if (!(form instanceof HTMLFormElement) || form.target || form.hasAttribute("data-download")) return;
+  if (event.submitter?.getAttribute("formmethod") === "dialog") return;
   if (form.ariaBusy === "true") return event.preventDefault();
   form.ariaBusy = "true";
   event.submitter?.classList.add("busy");

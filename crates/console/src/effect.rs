@@ -2,7 +2,7 @@
 
 use askama::Template;
 use interlock_client::view::{ChangeView, EffectView};
-use interlock_client::{Client, diagnostic, v1};
+use interlock_client::{Client, Error, diagnostic, v1};
 use interlock_i18n::{Message, msg};
 
 use crate::{filters, problem, words};
@@ -40,15 +40,15 @@ impl EffectSummary {
     pub(crate) async fn preview(client: &Client, action: v1::PreviewActionRequest) -> Option<Self> {
         match client.effect_of(&action).await {
             Ok(effect) => effect.map(Self::new),
-            Err(error) => {
-                let warning = msg!(
-                    ui_sentences,
-                    first = msg!(ui_effect_unknown),
-                    next = problem::describe(&error)
-                );
-                Some(Self { measures: Vec::new(), absence: None, warnings: vec![warning] })
-            }
+            Err(error) => Some(Self::unknown(&error)),
         }
+    }
+
+    /// Says why a preview failed.
+    pub(crate) fn unknown(error: &Error) -> Self {
+        let warning =
+            msg!(ui_sentences, first = msg!(ui_effect_unknown), next = problem::describe(error));
+        Self { measures: Vec::new(), absence: None, warnings: vec![warning] }
     }
 
     /// For a place that explains the write's outcome itself.

@@ -11,6 +11,9 @@ use crate::session::lock;
 use crate::staff::Staff;
 use crate::{assets, filters, sign_in};
 
+/// The roles that work on cases. For other roles, the work list has only their own requests.
+pub(crate) const CASE_ROLES: &[Role] = &[Role::Review, Role::Dispute];
+
 /// An entry of the navigation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Section {
@@ -18,7 +21,7 @@ pub(crate) enum Section {
     None,
     Today,
     Borrower,
-    Queues,
+    Work,
     Import,
     Consortium,
     Policy,
@@ -29,7 +32,7 @@ impl Section {
     const ALL: [Self; 7] = [
         Self::Today,
         Self::Borrower,
-        Self::Queues,
+        Self::Work,
         Self::Import,
         Self::Consortium,
         Self::Policy,
@@ -41,7 +44,14 @@ impl Section {
         match self {
             Self::None | Self::Today => &[],
             Self::Borrower => &[Role::Lookup, Role::Review],
-            Self::Queues => &[Role::Review, Role::Dispute],
+            Self::Work => &[
+                Role::Review,
+                Role::Dispute,
+                Role::Protect,
+                Role::Watch,
+                Role::Apply,
+                Role::Govern,
+            ],
             Self::Import => &[Role::Flag, Role::Watch, Role::Apply],
             Self::Consortium => &[Role::Operate, Role::Govern],
             Self::Policy => &[Role::Audit, Role::Govern, Role::Operate],
@@ -49,11 +59,11 @@ impl Section {
         }
     }
 
-    const fn path(self) -> &'static str {
+    pub(crate) const fn path(self) -> &'static str {
         match self {
             Self::None | Self::Today => "/",
             Self::Borrower => "/borrower",
-            Self::Queues => "/queues",
+            Self::Work => "/work",
             Self::Import => "/import",
             Self::Consortium => "/consortium",
             Self::Policy => "/policy",
@@ -65,7 +75,7 @@ impl Section {
         match self {
             Self::None | Self::Today => msg!(ui_nav_today),
             Self::Borrower => msg!(ui_nav_borrower),
-            Self::Queues => msg!(ui_nav_queues),
+            Self::Work => msg!(ui_nav_work),
             Self::Import => msg!(ui_nav_import),
             Self::Consortium => msg!(ui_nav_consortium),
             Self::Policy => msg!(ui_nav_policy),
@@ -113,9 +123,17 @@ impl Layout<'_> {
 }
 
 impl Staff {
+    /// Whether the person works on cases, or can make requests that wait for a second person.
+    pub(crate) fn has_work_list(&self) -> bool {
+        self.may(if self.strict_four_eyes { Section::Work.roles() } else { CASE_ROLES })
+    }
+
     /// A whole page. `body` has the `h1`.
     pub(crate) fn page(&self, section: Section, title: &Message, body: &impl Template) -> Response {
-        let is_open = |section: &Section| section.roles().is_empty() || self.may(section.roles());
+        let is_open = |section: &Section| match section {
+            Section::Work => self.has_work_list(),
+            _ => section.roles().is_empty() || self.may(section.roles()),
+        };
         let layout = Layout {
             staff: self,
             language: self.locale.language,

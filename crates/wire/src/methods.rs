@@ -192,6 +192,7 @@ impl Method {
             Self::PreviewAction      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag, Protect, Govern])),
             Self::GetCaller          => (Read,    Current,       Safe,   Unaudited, AnyToken),
             Self::GetOverview        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
+            Self::ListOwnRequests    => (Read,    Leader,        Safe,   Unaudited, AnyToken),
             // Staff can look people up while there is no leader.
             Self::FindBorrower       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review, Role::Audit])),
             // Previews share its entry in the look-up log only if they run on the same node.

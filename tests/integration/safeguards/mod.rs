@@ -5,6 +5,7 @@ mod imports;
 mod methods;
 mod plans;
 mod recalls;
+mod work_list;
 
 use std::collections::BTreeMap;
 

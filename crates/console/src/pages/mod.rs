@@ -8,10 +8,10 @@ mod download;
 mod import;
 mod log_filter;
 mod policy;
-mod queues;
 mod reports;
 mod today;
 mod untold;
+mod work;
 
 use axum::routing::get;
 use axum::{Extension, Router};
@@ -26,12 +26,12 @@ pub(crate) fn routes() -> Router {
         .route("/status", get(async |staff: Staff| staff.fragment(&Status { staff: &staff })))
         .merge(borrower::routes())
         .merge(action::routes())
-        .merge(queues::routes())
+        .merge(work::routes())
         .merge(consortium::routes())
         .merge(policy::routes())
         .merge(import::routes())
         .merge(reports::routes())
         .merge(audit::routes())
         .fallback(async || Problem::NotFound)
-        .layer(Extension(queues::Claims::default()))
+        .layer(Extension(work::Claims::default()))
 }

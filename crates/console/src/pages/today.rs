@@ -1,24 +1,22 @@
-//! Today: the search box, the work that waits, and the locks of the last days.
+//! Today: the search box, the top of the work list, and the locks of the last days.
 
 use askama::Template;
+use axum::Extension;
 use interlock_client::v1::{self, Role};
-use interlock_client::view::{EndingView, time};
+use interlock_client::view::time;
 use interlock_i18n::{Message, msg};
 
-use super::action::Task;
 use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
-use super::borrower::subject::{Subject, by_tag};
 use super::policy::{self, Announcement};
-use super::queues::{self, List, Position, Queue};
-use super::untold::Untold;
-use crate::filters;
-use crate::layout::Section;
+use super::work::{Claims, Kind, List, Position, Stage, Table, Whose};
+use crate::layout::{CASE_ROLES, Section};
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
+use crate::{filters, words};
 
-/// How many items of each list are shown.
-const ROWS: u32 = 5;
+/// How many items of the work list are shown.
+const ROWS: usize = 10;
 /// The height of the tallest bar, in pixels.
 const BAR_HEIGHT: u64 = 84;
 
@@ -27,24 +25,20 @@ const BAR_HEIGHT: u64 = 84;
 struct Today<'a> {
     staff: &'a Staff,
     search: Option<SearchForm<'a>>,
-    overview: Option<v1::GetOverviewResponse>,
+    overview: v1::GetOverviewResponse,
     is_work_unavailable: bool,
-    may_review: bool,
-    approvals: Option<u64>,
-    lists: Vec<List>,
-    wrongful: Vec<Wrongful>,
-    more_wrongful: Vec<Wrongful>,
+    declined: usize,
+    tiles: Vec<Tile>,
+    table: Option<Table>,
     days: Vec<Day>,
-    untold: Vec<Untold>,
-    more_untold: Vec<Untold>,
-    is_untold_cut: bool,
     unheard: Option<Message>,
     announcements: Vec<Announcement>,
 }
 
-struct Wrongful {
-    label: Message,
-    ending: EndingView,
+/// A count that links to its part of the work list.
+struct Tile {
+    count: String,
+    name: Message,
     path: String,
 }
 
@@ -56,87 +50,77 @@ struct Day {
     lifted_height: u64,
 }
 
-pub(super) async fn show(staff: Staff) -> Page {
-    let may_review = staff.may(&[Role::Review]);
-    let has_queues = staff.may(Section::Queues.roles());
-    let list = async |queue, is_shown: bool| -> Result<Option<List>, Problem> {
-        if !is_shown {
-            return Ok(None);
-        }
-        List::read(&staff, &Position::start(queue), ROWS).await.map(Some)
-    };
-    let overview = async {
-        if !has_queues {
-            return Ok(None);
-        }
-        Ok(Some(staff.client.call(&v1::GetOverviewRequest {}).await?))
-    };
+pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> Page {
+    let position = Position::start(Kind::All);
     let work = async {
-        tokio::try_join!(
-            overview,
-            queues::pending_approvals(&staff),
-            list(Queue::Approvals, may_review),
-            list(Queue::Reviews, may_review),
-            list(Queue::Disputes, has_queues),
-            untold(&staff),
-        )
+        if !staff.has_work_list() {
+            return Ok(None);
+        }
+        List::read(&staff, &position, ROWS, &|_| true).await.map(Some)
     };
     let (work, announcements) = tokio::join!(work, policy::announcements(&staff));
     // The search box needs no leader, and this is the page that staff see first.
     let is_work_unavailable = !staff.source.readiness.ready
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
-    let (overview, approvals, requests, reviews, disputes, results) =
-        if is_work_unavailable { Default::default() } else { work? };
-    let lists = [requests.filter(|list| !list.rows.is_empty()), disputes, reviews];
-    let mut wrongful: Vec<_> =
-        overview.iter().flat_map(|it| wrongful(&staff, &it.wrongful)).collect();
-    let mut untold: Vec<_> = results.results.iter().map(|it| Untold::new(&staff, it)).collect();
+    let list = if is_work_unavailable { None } else { work? };
+    let tiles = list.as_ref().map(|it| tiles(&staff, it)).unwrap_or_default();
+    let declined = list.as_ref().map_or(0, |it| it.declined);
+    let (table, overview) = match list {
+        Some(List { mut items, overview, .. }) => {
+            items.truncate(ROWS);
+            (Some(Table::new(&staff, &claims, &position, items).await), overview)
+        }
+        None => (None, v1::GetOverviewResponse::default()),
+    };
     let page = Today {
-        more_untold: untold.split_off(untold.len().min(ROWS as usize)),
-        untold,
-        is_untold_cut: results.more,
-        unheard: overview.as_ref().and_then(|it| unheard(&staff, &it.members_unheard)),
-        announcements,
         staff: &staff,
         search: staff.may(Section::Borrower.roles()).then(|| SearchForm::new(&staff)),
-        more_wrongful: wrongful.split_off(wrongful.len().min(ROWS as usize)),
-        wrongful,
-        days: overview.iter().flat_map(|it| days(&staff, &it.days)).collect(),
+        unheard: unheard(&staff, &overview.members_unheard),
+        days: days(&staff, &overview.days),
         overview,
         is_work_unavailable,
-        may_review,
-        approvals,
-        lists: lists.into_iter().flatten().collect(),
+        declined,
+        tiles,
+        table,
+        announcements,
     };
     Ok(staff.page(Section::Today, &Section::Today.title(), &page))
 }
 
-async fn untold(staff: &Staff) -> Result<v1::ListUntoldResponse, Problem> {
-    if !staff.may(Section::Queues.roles()) {
-        return Ok(v1::ListUntoldResponse::default());
-    }
-    match staff.client.call(&v1::ListUntoldRequest {}).await {
-        // The first page must open while a cluster's leader is still to be upgraded.
-        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
-            Ok(v1::ListUntoldResponse::default())
-        }
-        result => Ok(result?),
-    }
-}
-
-fn wrongful(staff: &Staff, measures: &[v1::WrongfulMeasure]) -> Vec<Wrongful> {
-    let row = |measure: &v1::WrongfulMeasure| {
-        let purpose = msg!(ui_purpose_remedy);
-        // By tag, since the customer may have been removed.
-        let subject =
-            Subject::listed(staff, by_tag(&measure.subject), &measure.customers, &purpose);
-        Wrongful {
-            label: subject.label.clone(),
-            ending: measure.ending.clone().unwrap_or_default().into(),
-            path: Task::Remedy(measure.id).path(&subject.remember(staff)),
-        }
+fn tiles(staff: &Staff, List { items, overview, incomplete, .. }: &List) -> Vec<Tile> {
+    let (has_cases, may_review) = (staff.may(CASE_ROLES), staff.may(&[Role::Review]));
+    let open = |kind: Kind| {
+        items
+            .iter()
+            .filter(|it| it.kind == kind && it.stage() == Stage::Open && !it.is_own_request())
+            .count() as u64
     };
-    measures.iter().map(row).collect()
+    let requests = open(Kind::Approvals);
+    // Each count, and whether there may be more.
+    let counts = [
+        has_cases
+            .then(|| (Kind::Disputes, open(Kind::Disputes), incomplete.contains(&Kind::Disputes))),
+        (may_review && (staff.four_eyes || requests > 0)).then_some((
+            Kind::Approvals,
+            requests,
+            false,
+        )),
+        may_review.then_some((Kind::Remedies, overview.wrongful_count, overview.counting)),
+        may_review.then_some((Kind::Reviews, overview.queued, false)),
+        has_cases.then(|| (Kind::Tell, open(Kind::Tell), incomplete.contains(&Kind::Tell))),
+    ];
+    let tiles = counts.into_iter().flatten().map(|(kind, count, has_more)| Tile {
+        count: words::number(count) + if has_more { "+" } else { "" },
+        name: msg!(ui_today_tile, kind = kind.code()),
+        path: Position::start(kind).path(),
+    });
+    let waiting = items.iter().filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);
+    let own = Tile {
+        count: words::number(waiting.count()),
+        name: msg!(ui_today_tile, kind = "MINE"),
+        path: Position { whose: Whose::Mine, ..Position::start(Kind::All) }.path(),
+    };
+    tiles.chain(staff.four_eyes.then_some(own)).collect()
 }
 
 fn days(staff: &Staff, days: &[v1::LockDay]) -> Vec<Day> {
@@ -149,10 +133,4 @@ fn days(staff: &Staff, days: &[v1::LockDay]) -> Vec<Day> {
         lifted_height: height(counts.lifted),
     };
     days.iter().map(day).collect()
-}
-
-impl Today<'_> {
-    fn date(&self, at: Option<interlock_client::Time>) -> String {
-        at.map(|at| self.staff.locale.date(at)).unwrap_or_default()
-    }
 }

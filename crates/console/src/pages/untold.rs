@@ -1,4 +1,4 @@
-//! A result that the borrower has not been told, as Today lists it and its form describes it.
+//! A result that the borrower has not been told, as the work list and its form describe it.
 
 use interlock_client::view::time;
 use interlock_client::{Time, v1};
@@ -6,18 +6,16 @@ use interlock_i18n::{Message, msg};
 use interlock_report::history::Dispute;
 use interlock_report::person::NO_REASON;
 
-use super::action::Task;
-use super::borrower::subject::Subject;
 use crate::staff::Staff;
 use crate::words;
 
 pub(super) struct Untold {
-    pub label: Message,
     pub result: Message,
     pub at: Option<Time>,
     /// Labels and values for the form.
     pub facts: Vec<(Message, Message)>,
-    pub path: String,
+    /// What it was about, and who decided it.
+    pub details: Vec<Message>,
 }
 
 impl Untold {
@@ -28,7 +26,8 @@ impl Untold {
                 (!view.issuer_name.is_empty()).then(|| Message::verbatim(&view.issuer_name));
             let parts = [Some(view.about()), lender, words::record_note(&dispute.flag)];
             let about = Message::list(parts.into_iter().flatten(), Message::verbatim(" · "));
-            let facts = about.map(|about| (msg!(report_about), about)).into_iter().collect();
+            let facts: Vec<_> =
+                about.map(|about| (msg!(report_about), about)).into_iter().collect();
             (msg!(ui_history_answered, result = view.state()), view.closed_at, facts)
         } else {
             let entry = untold.approval.clone().unwrap_or_default();
@@ -45,17 +44,9 @@ impl Untold {
             }
             (msg!(report_act, act = entry.act), time(entry.at), facts)
         };
+        let details = facts.iter().map(|(_, value)| value.clone()).collect();
         facts.insert(0, (msg!(report_result), result.clone()));
         facts.extend(at.map(|at| (msg!(report_time), Message::verbatim(staff.locale.time(at)))));
-        let subject =
-            Subject::of_tag(staff, &untold.subject, &untold.customers, &msg!(ui_purpose_told));
-        let label = subject.label.clone();
-        Self {
-            label,
-            result,
-            at,
-            facts,
-            path: Task::Told(untold.id).path(&subject.remember(staff)),
-        }
+        Self { result, at, facts, details }
     }
 }

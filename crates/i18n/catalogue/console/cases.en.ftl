@@ -34,9 +34,6 @@ ui_dispute_scope =
 ## Telling the borrower
 
 ui_purpose_told = Telling the borrower a result
-ui_untold = Borrowers to tell
-ui_untold_hint = These disputes and requests have been decided. Each stays here until somebody has told the borrower.
-ui_untold_more = This list is not complete yet. More will appear as you work through it.
 ui_told_how = How was the borrower told, or why is that not needed?
 
 ## Lists

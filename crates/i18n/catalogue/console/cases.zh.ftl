@@ -34,9 +34,6 @@ ui_dispute_scope =
 ## Telling the borrower
 
 ui_purpose_told = 告知处理结果
-ui_untold = 待告知借款人
-ui_untold_hint = 以下异议和申请已有结果，登记告知后即从此处移除。
-ui_untold_more = 尚未全部列出，处理后会继续显示其余事项。
 ui_told_how = 告知方式（或无需告知的理由）
 
 ## Lists

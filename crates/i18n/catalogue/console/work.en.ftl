@@ -162,58 +162,118 @@ ui_done_activities =
        *[no] Records disputed: { $count }.
     }
 
-## Queues
+## The work list
 
-ui_queue =
-    { $queue ->
-        [REVIEWS] Awaiting approval
-        [DISPUTES] Disputes
+ui_work_kind =
+    { $kind ->
+        [DISPUTES] Dispute
+        [APPROVALS] Request for approval
+        [REMEDIES] Wrongful measure to remedy
+        [REVIEWS] Proposed measure
+        [TELL] Borrower to tell
+       *[ALL] All
+    }
+ui_work_state =
+    { $state ->
+        [OPEN] To do
+        [WAITING] Waiting for others
+        [CLOSED] Closed
+        [BRAKED] Held by the brake
+        [MOOT] No longer counts
+        [REQUESTED] Your request awaits a second person
+        [TO_IMPORT] Approved: start the import again
+        [ANSWERED] Answer awaits a second person
+        [ELSEWHERE] Awaits the other lender
+       *[ALL] All
+    }
+ui_work_whose =
+    { $whose ->
+        [MINE] My requests
+        [CUSTOMERS] Our customers only
+        [OTHERS] Disputes at other lenders
+       *[ALL] All our work
+    }
+ui_work_filter =
+    { $field ->
+        [KIND] Kind
+        [WHOSE] Show
+       *[ONLY] Measure or reason
+    }
+ui_work_expiry =
+    { $expiry ->
+        [LAPSES] Then the record lapses
+        [TAKES_EFFECT] Then it takes effect
+       *[EXPIRES] Then it expires
+    }
+ui_work_item = Item
+ui_work_effect = Effect
+ui_work_deadline = Deadline
+ui_work_no_deadline = No deadline
+ui_work_request = Request #{ $id }
+ui_work_holder = Opened by { $name }
+ui_work_ended = Ended on { $date }: { $cause }.
+ui_work_includes = Includes: { $subject }
+ui_work_effect_of_record = Recording this changes no measure.
+ui_work_effect_upheld = If the borrower is right
+ui_work_effect_requested = Expected when it was requested
+ui_work_effect_of_request = It depends on request #{ $id }.
+ui_work_effect_for_respondent = Shown to those who may answer it.
+ui_work_start = Work through the list
+ui_work_empty = Nothing is waiting.
+ui_work_incomplete = This list is not complete yet. More will appear as you work through it.
+ui_together = Decide the selected items together
+ui_together_hint = Only routine items can be selected. Each is decided only if its effect is still the one shown above.
+ui_together_select = Select: { $subject }
+ui_together_all = Select all routine items on this page
+ui_together_choice =
+    { $choice ->
+        [YES] Approve the requests
+        [NO] Reject the requests
+       *[TOLD] Record as told
+    }
+ui_together_done =
+    { $choice ->
+        [YES] Requests approved: { $count }.
+        [NO] Requests rejected: { $count }.
+       *[TOLD] Recorded as told: { $count }.
+    }
+ui_together_needs_items = Select at least one item.
+ui_together_changed = Not decided, because its effect has changed or could not be checked.
+ui_together_other_kind = Not decided, because it is another kind of item.
+ui_together_closed = Items that were no longer open: { $count }.
+ui_restrictions =
+    { $tab ->
         [MANUAL] Eased or set by hand
-        [RESTRICTED] Restricted customers
-       *[APPROVALS] Awaiting a second person
+       *[RESTRICTED] Restricted customers
     }
-ui_queue_about =
-    { $queue ->
-        [REVIEWS] Proposed measure and reasons
-        [DISPUTES] Disputed record
+ui_restrictions_about =
+    { $tab ->
         [MANUAL] Action and reason
-        [RESTRICTED] Enforced here
-       *[APPROVALS] Request
+       *[RESTRICTED] Enforced here
     }
-ui_queue_time =
-    { $queue ->
-        [REVIEWS] Waiting since
-        [DISPUTES] Deadline
+ui_restrictions_time =
+    { $tab ->
         [MANUAL] Until
-        [RESTRICTED] Since
-       *[APPROVALS] Requested
+       *[RESTRICTED] Since
     }
-ui_queue_empty =
-    { $queue ->
-        [REVIEWS] No measures await approval.
-        [DISPUTES] No disputes need our answer.
+ui_restrictions_empty =
+    { $tab ->
         [MANUAL] Nothing is eased or set by hand at present.
-        [RESTRICTED] No registered customer is restricted.
-       *[APPROVALS] No requests await a second person.
+       *[RESTRICTED] No registered customer is restricted.
     }
-ui_queue_none_yet = There is nothing to show in this part of the queue, but it continues.
+ui_restrictions_none_yet = There is nothing to show in this part of the list, but it continues.
 ui_queue_proposed = Proposed measure
 ui_queue_since = Waiting since
-ui_queue_braked = Held by the brake
-ui_queue_start = Work through the queue
 ui_queue_next_item = Next item
 ui_queue_first_page = First page
 ui_queue_next_page = Next page
 ui_filter = Filter
 ui_filter_all = All
-ui_filter_customers = Our customers only
-ui_filter_others = Other lenders
 ui_filter_no_match = Nothing matches these filters.
 ui_dispute_activity = An application or loan
 ui_dispute_note = Note
 ui_dispute_ground = The borrower says
 ui_dispute_other_cases = Upholding it also ends
-ui_dispute_moot = No longer counts
 ui_dispute_left = { $period } left
 ui_approval_action = Request
 ui_approval_by = Requested by
@@ -229,9 +289,8 @@ ui_approval_import = Approving imports nothing yet: the requester must then star
 ui_approval_open = Open the request
 ui_approval_request = { $action } until { $until }
 ui_approval_detail = { $by }: “{ $why }”
-ui_approval_own = Your request
 ui_brake = Measures held by the brake: { $count }
-ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one in the queue, or all at once here. Enforcing all also suspends the brake for one period.
+ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one in the work list, or all at once here. Enforcing all also suspends the brake for one period.
 ui_brake_choice =
     { $choice ->
         [YES] Enforce all { $count } here
@@ -244,17 +303,20 @@ ui_brake_done = Done. People affected: { $count }.
 
 ui_today_ready = The node is ready
 ui_today_degraded = The node is degraded
-ui_today_unavailable = Queues and actions are unavailable at the moment. You can still look up borrowers.
-ui_today_disputes = Disputes to answer
-ui_today_other_disputes = Disputes at other lenders
-ui_today_list =
-    { $queue ->
-        [REVIEWS] Awaiting approval, oldest first
-        [DISPUTES] Disputes, by deadline
-       *[APPROVALS] Awaiting a second person
+ui_today_unavailable = The work list and actions are unavailable at the moment. You can still look up borrowers.
+ui_today_tile =
+    { $kind ->
+        [DISPUTES] Disputes to answer
+        [APPROVALS] Requests to decide
+        [REMEDIES] Measures to remedy
+        [REVIEWS] Proposed measures
+        [TELL] Borrowers to tell
+       *[MINE] My waiting requests
     }
+ui_today_declined = Your requests that were not approved in the last 14 days: { $count }
+ui_today_work = Most urgent work
 ui_today_all = Show all
-ui_today_nothing = Your role has no work lists. Choose a page above.
+ui_today_nothing = Your role has no work list. Choose a page above.
 ui_today_counting = The node is still counting recent locks and wrongful measures.
 ui_today_locks = Locks
 ui_today_begun = Begun today
@@ -262,8 +324,3 @@ ui_today_lifted = Lifted today
 ui_today_lifted_as_wrong = Lifted because of a mistake: { $count }
 ui_today_chart = Locks begun and lifted on each of the last { $count } days
 ui_today_day = { $date }: { $begun } begun, { $lifted } lifted
-ui_today_wrongful = Wrongful measures to remedy
-ui_today_wrongful_hint = These customers were restricted because of a mistake. The oldest come first.
-ui_today_wrongful_ended = Ended on { $date }: { $cause }.
-ui_today_no_wrongful = No customer is waiting for a remedy.
-ui_today_more = Show more

@@ -162,58 +162,118 @@ ui_done_activities =
        *[no] 已对 { $count } 条记录提出异议。
     }
 
-## Queues
+## The work list
 
-ui_queue =
-    { $queue ->
-        [REVIEWS] 待人工确认
+ui_work_kind =
+    { $kind ->
         [DISPUTES] 异议
+        [APPROVALS] 审批申请
+        [REMEDIES] 待补救
+        [REVIEWS] 待人工确认
+        [TELL] 待告知借款人
+       *[ALL] 全部
+    }
+ui_work_state =
+    { $state ->
+        [OPEN] 待处理
+        [WAITING] 等待他人处理
+        [CLOSED] 已结束
+        [BRAKED] 批量暂缓
+        [MOOT] 记录已不再计入
+        [REQUESTED] 您的申请待第二人批准
+        [TO_IMPORT] 已批准，请再次导入
+        [ANSWERED] 答复待第二人批准
+        [ELSEWHERE] 待其他机构答复
+       *[ALL] 全部
+    }
+ui_work_whose =
+    { $whose ->
+        [MINE] 我的申请
+        [CUSTOMERS] 仅本机构客户
+        [OTHERS] 待其他机构答复的异议
+       *[ALL] 本机构全部事项
+    }
+ui_work_filter =
+    { $field ->
+        [KIND] 类型
+        [WHOSE] 范围
+       *[ONLY] 措施或原因
+    }
+ui_work_expiry =
+    { $expiry ->
+        [LAPSES] 届时记录失效
+        [TAKES_EFFECT] 届时自动生效
+       *[EXPIRES] 届时申请失效
+    }
+ui_work_item = 事项
+ui_work_effect = 影响
+ui_work_deadline = 期限
+ui_work_no_deadline = 无期限
+ui_work_request = 申请 #{ $id }
+ui_work_holder = { $name } 正在查看
+ui_work_ended = { $date }结束：{ $cause }。
+ui_work_includes = 涉及：{ $subject }
+ui_work_effect_of_record = 仅作登记，不改变措施。
+ui_work_effect_upheld = 异议成立后
+ui_work_effect_requested = 申请时预计
+ui_work_effect_of_request = 取决于申请 #{ $id }。
+ui_work_effect_for_respondent = 仅向有权答复的人员显示。
+ui_work_start = 开始逐项处理
+ui_work_empty = 没有待办事项。
+ui_work_incomplete = 尚未全部列出，处理后会继续显示其余事项。
+ui_together = 一并处理所选事项
+ui_together_hint = 只有常规事项可以勾选。每个事项的影响须仍与上方所示一致，才会被处理。
+ui_together_select = 选择：{ $subject }
+ui_together_all = 选择本页全部常规事项
+ui_together_choice =
+    { $choice ->
+        [YES] 批准所选申请
+        [NO] 驳回所选申请
+       *[TOLD] 登记为已告知
+    }
+ui_together_done =
+    { $choice ->
+        [YES] 已批准 { $count } 项申请。
+        [NO] 已驳回 { $count } 项申请。
+       *[TOLD] 已登记告知 { $count } 项。
+    }
+ui_together_needs_items = 请至少选择一个事项。
+ui_together_changed = 影响已变化或无法核对，未予处理。
+ui_together_other_kind = 事项类型不符，未予处理。
+ui_together_closed = 另有 { $count } 项已不在待办之列。
+ui_restrictions =
+    { $tab ->
         [MANUAL] 放宽与人工调整
-        [RESTRICTED] 受限客户
-       *[APPROVALS] 待第二人批准
+       *[RESTRICTED] 受限客户
     }
-ui_queue_about =
-    { $queue ->
-        [REVIEWS] 拟采取的措施及原因
-        [DISPUTES] 异议对象
+ui_restrictions_about =
+    { $tab ->
         [MANUAL] 操作及理由
-        [RESTRICTED] 本机构执行
-       *[APPROVALS] 申请内容
+       *[RESTRICTED] 本机构执行
     }
-ui_queue_time =
-    { $queue ->
-        [REVIEWS] 开始等待时间
-        [DISPUTES] 答复期限
+ui_restrictions_time =
+    { $tab ->
         [MANUAL] 截止时间
-        [RESTRICTED] 起始时间
-       *[APPROVALS] 申请时间
+       *[RESTRICTED] 起始时间
     }
-ui_queue_empty =
-    { $queue ->
-        [REVIEWS] 没有待确认的措施。
-        [DISPUTES] 没有待答复的异议。
+ui_restrictions_empty =
+    { $tab ->
         [MANUAL] 目前没有生效中的放宽或人工调整。
-        [RESTRICTED] 没有受限的已登记客户。
-       *[APPROVALS] 没有待第二人批准的申请。
+       *[RESTRICTED] 没有受限的已登记客户。
     }
-ui_queue_none_yet = 队列的这一部分没有可显示的事项，后面还有更多。
+ui_restrictions_none_yet = 名单的这一部分没有可显示的客户，后面还有更多。
 ui_queue_proposed = 拟采取的措施
 ui_queue_since = 开始等待时间
-ui_queue_braked = 批量暂缓
-ui_queue_start = 开始逐项处理
 ui_queue_next_item = 下一项
 ui_queue_first_page = 第一页
 ui_queue_next_page = 下一页
 ui_filter = 筛选
 ui_filter_all = 全部
-ui_filter_customers = 仅本机构客户
-ui_filter_others = 其他机构
 ui_filter_no_match = 没有符合筛选条件的事项。
 ui_dispute_activity = 申请或借款记录
 ui_dispute_note = 提示
 ui_dispute_ground = 借款人称
 ui_dispute_other_cases = 异议成立将同时撤销
-ui_dispute_moot = 记录已不再计入
 ui_dispute_left = 还剩 { $period }
 ui_approval_action = 申请内容
 ui_approval_by = 申请人
@@ -229,9 +289,8 @@ ui_approval_import = 批准后不会自动导入，须由申请人再次导入�
 ui_approval_open = 查看申请
 ui_approval_request = { $action }，至 { $until }
 ui_approval_detail = { $by }：“{ $why }”
-ui_approval_own = 您的申请
 ui_brake = { $count } 项措施被批量暂缓
-ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在队列中逐项处理，也可在此一并处理。全部执行后，批量暂缓会停用一个周期。
+ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在待办中逐项处理，也可在此一并处理。全部执行后，批量暂缓会停用一个周期。
 ui_brake_choice =
     { $choice ->
         [YES] 在本机构执行全部 { $count } 项
@@ -244,15 +303,18 @@ ui_brake_done = 已完成，涉及 { $count } 人。
 
 ui_today_ready = 节点正常
 ui_today_degraded = 节点异常
-ui_today_unavailable = 待办队列和各项操作暂时不可用，仍可查询借款人。
-ui_today_disputes = 待答复的异议
-ui_today_other_disputes = 待其他机构答复的异议
-ui_today_list =
-    { $queue ->
-        [REVIEWS] 待人工确认（最早的在前）
-        [DISPUTES] 异议（按答复期限）
-       *[APPROVALS] 待第二人批准
+ui_today_unavailable = 待办事项和各项操作暂时不可用，仍可查询借款人。
+ui_today_tile =
+    { $kind ->
+        [DISPUTES] 待答复的异议
+        [APPROVALS] 待审批的申请
+        [REMEDIES] 待补救
+        [REVIEWS] 待人工确认
+        [TELL] 待告知借款人
+       *[MINE] 我的待批申请
     }
+ui_today_declined = 近 14 天内，您有 { $count } 项申请未获批准
+ui_today_work = 优先处理
 ui_today_all = 查看全部
 ui_today_nothing = 您的角色没有待办事项，请在上方选择页面。
 ui_today_counting = 节点仍在统计近期的锁定和误判情况。
@@ -262,8 +324,3 @@ ui_today_lifted = 今日解除
 ui_today_lifted_as_wrong = 其中 { $count } 例因误标解除
 ui_today_chart = 近 { $count } 天每日新增和解除的锁定
 ui_today_day = { $date }：新增 { $begun }，解除 { $lifted }
-ui_today_wrongful = 待补救
-ui_today_wrongful_hint = 以下客户曾因错误记录受到限制，最早的在前。
-ui_today_wrongful_ended = { $date }结束：{ $cause }。
-ui_today_no_wrongful = 没有待补救的客户。
-ui_today_more = 显示更多

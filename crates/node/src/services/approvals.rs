@@ -180,6 +180,27 @@ impl ReadContext {
             .unwrap_or_default())
     }
 
+    /// The caller's pending requests, without their items. Blocks.
+    pub(super) fn own_approvals(&self, caller: &Caller) -> Result<Vec<v1::Approval>, LedgerError> {
+        let mut own = Vec::new();
+        for row in self.requests()? {
+            own.extend(Some(self.request(&row, caller, 0)?).filter(|it| it.own));
+        }
+        Ok(own)
+    }
+
+    /// A closed request, for its requester. Only the audit log still has it. Blocks.
+    pub(super) fn audited_request(&self, id: u64) -> Result<v1::Approval, LedgerError> {
+        let entry = self.audit_entry(id)?;
+        let borrower = SubjectTag::from_slice(&entry.subject).map(Borrower::of_tag);
+        let approval = v1::Approval {
+            own: true,
+            change: Some(v1::PendingChange { act: entry.requested.clone(), ..Default::default() }),
+            ..borrower.map(|it| self.approval_for(it)).transpose()?.unwrap_or_default()
+        };
+        Ok(with_requester(approval, entry))
+    }
+
     /// Whether approving a request signs statements.
     async fn signs(&self, id: u64) -> Result<bool, Status> {
         let this = self.clone();
@@ -222,15 +243,8 @@ impl ReadContext {
             Request::Action(row) => self.approval(row, caller.name())?,
             Request::Change(row) => self.pending_change(row, items)?,
         };
-        Ok(v1::Approval {
-            own: approval.own || caller.person() == Some(&entry.person),
-            id: entry.number,
-            requested_by: if entry.person.is_empty() { entry.by } else { entry.person },
-            why: entry.why,
-            requested_at: entry.at,
-            requested_effect: entry.effect,
-            ..approval
-        })
+        let own = approval.own || caller.person() == Some(&entry.person);
+        Ok(with_requester(v1::Approval { own, ..approval }, entry))
     }
 
     /// An approval with only the fields that name a borrower.
@@ -272,6 +286,18 @@ impl ReadContext {
             own: token == Some(row.token.as_str()),
             ..self.approval_for(borrower_of(row))?
         })
+    }
+}
+
+/// Adds what the request's audit entry records.
+fn with_requester(approval: v1::Approval, entry: v1::AuditEntry) -> v1::Approval {
+    v1::Approval {
+        id: entry.number,
+        requested_by: if entry.person.is_empty() { entry.by } else { entry.person },
+        why: entry.why,
+        requested_at: entry.at,
+        requested_effect: entry.effect,
+        ..approval
     }
 }
 

@@ -53,6 +53,7 @@ impl CaseworkService {
             // The role `govern` must not reveal which customers exist.
             violations = Violations::default();
         }
+        let shows_decisions = caller.may_look_up() && !request.effect_only;
         let Validated { write, drafts, borrower } =
             Box::pin(self.validate(request, &origin, violations)).await?;
         // There may be no activity left to dispute, which is not an error.
@@ -71,7 +72,7 @@ impl CaseworkService {
         if !is_empty && let WriteOutcome::Statements(published) = self.outcome(result)? {
             response.outcomes = after.previewed_outcomes(drafts, published).await?;
         }
-        if let Some(borrower) = shown.or(borrower).filter(|_| caller.may_look_up()) {
+        if let Some(borrower) = shown.or(borrower).filter(|_| shows_decisions) {
             let before = self.decision_on(borrower.clone(), now).await?;
             let view = View::new(&caller, &texts, &borrower);
             if !self.summaries.views.covers(&view, before.apply, now) {
@@ -102,7 +103,14 @@ impl CaseworkService {
         mut violations: Violations,
     ) -> Result<Validated, Status> {
         let v1::PreviewActionRequest {
-            borrower, action, erase, recall, release, answer_brake, ..
+            borrower,
+            action,
+            erase,
+            recall,
+            release,
+            answer_brake,
+            effect_only,
+            ..
         } = request;
         let given = [
             action.as_ref().map(method),
@@ -115,6 +123,16 @@ impl CaseworkService {
             [] => Err("required, but not given"),
             [Method::Recall | Method::Release | Method::AnswerBrake] if borrower.is_some() => {
                 Err("this action is about many people, so it takes no borrower")
+            }
+            // The effect of any other action would be an unlogged look-up of whomever it names.
+            [method]
+                if effect_only
+                    && !matches!(
+                        method,
+                        Method::Confirm | Method::ResolveDispute | Method::Approve
+                    ) =>
+            {
+                Err("expected confirm, resolve_dispute or approve, because effect_only is set")
             }
             [method] => Ok(method),
             _ => Err("expected one action, got several"),

@@ -1,11 +1,13 @@
 //! Under four eyes, one clerk can neither impose nor ease a measure of FREEZE or more.
 
 use interlock_wire::v1::approvals_client::ApprovalsClient;
+use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
 use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::violation::Check;
+use crate::tokens::with_token;
 
 impl Driver<'_> {
     /// The requests that wait for a second person, the newest last.
@@ -48,6 +50,26 @@ impl Driver<'_> {
             &is_refused,
             &true,
         );
-        self.cluster.cli_as(lender, "checker", &approve)
+        self.cluster.cli_as(lender, "checker", &approve)?;
+
+        let request =
+            with_token(v1::ListOwnRequestsRequest {}, self.cluster.token(lender, "clerk"));
+        let own = match CaseworkClient::new(self.cluster.channel(lender))
+            .list_own_requests(request)
+            .await
+        {
+            // Released programs lack the call.
+            Err(status) if status.code() == tonic::Code::Unimplemented => return Ok(()),
+            response => response?.into_inner(),
+        };
+        let latest =
+            own.decided.first().and_then(|it| Some((it.request.as_ref()?.id, it.outcome.as_str())));
+        self.compare(
+            Check::FourEyes,
+            "the clerk's latest decided request",
+            &latest,
+            &Some((id, "APPROVAL_GRANTED")),
+        );
+        Ok(())
     }
 }

@@ -2,10 +2,10 @@
 //! an import, is answered on a page of its own.
 
 use askama::Template;
-use axum::Form;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
+use axum::{Extension, Form};
 use interlock_client::v1;
 use interlock_client::view::{ApprovedEffect, PendingChangeView, PendingItemView, RecallView};
 use interlock_i18n::{Message, msg};
@@ -14,17 +14,18 @@ use serde::Deserialize;
 use super::item::{self, Facts};
 use super::reason;
 use super::send::with_effect;
-use super::task::YES;
+use super::task::{Task, YES};
 use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::pages::borrower::subject::masked;
 use crate::pages::import::history::ImportDetails;
+use crate::pages::work::{Claims, Position};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
 
-const QUEUE: &str = "/queues/approvals";
+type Address = (Path<u64>, Query<Position>, Extension<Claims>);
 
 #[derive(Deserialize)]
 pub(super) struct Answer {
@@ -38,7 +39,11 @@ pub(super) struct Answer {
 
 #[derive(Template)]
 #[template(path = "action/change.html")]
-struct ChangePage {
+struct ChangePage<'a> {
+    task: Task,
+    position: &'a Position,
+    /// The colleague who has this request open.
+    claimed_by: Option<String>,
     facts: Facts,
     import: Option<ImportDetails>,
     effect: Option<RequestEffect>,
@@ -82,13 +87,19 @@ pub(crate) fn path(id: u64) -> String {
     format!("/approvals/{id}")
 }
 
-pub(super) async fn show(staff: Staff, Path(id): Path<u64>) -> Page {
-    form(&staff, id, String::new(), None).await
+pub(super) async fn show(staff: Staff, address: Address) -> Page {
+    form(&staff, &address, String::new(), None).await
 }
 
-async fn form(staff: &Staff, id: u64, typed_reason: String, error: Option<Message>) -> Page {
-    let Some(approval) = staff.client.find_approval(id).await? else {
-        return Ok(staff.redirect(QUEUE, Tone::Warning, msg!(ui_action_closed)));
+async fn form(
+    staff: &Staff,
+    address: &Address,
+    typed_reason: String,
+    error: Option<Message>,
+) -> Page {
+    let (Path(id), Query(position), Extension(claims)) = address;
+    let Some(approval) = staff.client.find_approval(*id).await? else {
+        return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
     };
     let (facts, effect) = (item::approval(staff, &approval), RequestEffect::of(&approval));
     let change = approval.change.unwrap_or_default();
@@ -98,15 +109,29 @@ async fn form(staff: &Staff, id: u64, typed_reason: String, error: Option<Messag
         import = Some(if effect.is_some() { details.without_effects() } else { details });
     }
     let status = if error.is_some() { StatusCode::CONFLICT } else { StatusCode::OK };
-    let is_own = approval.own;
-    let page = ChangePage { facts, import, effect, admits_import, is_own, typed_reason, error };
-    Ok((status, staff.page(Section::Queues, &msg!(ui_task, task = "APPROVAL"), &page))
+    let (task, is_own) = (Task::Approval(*id), approval.own);
+    let claimed_by = if is_own { None } else { claims.claim(staff, &task) };
+    let page = ChangePage {
+        task,
+        position,
+        claimed_by,
+        facts,
+        import,
+        effect,
+        admits_import,
+        is_own,
+        typed_reason,
+        error,
+    };
+    Ok((status, staff.page(Section::Work, &msg!(ui_task, task = "APPROVAL"), &page))
         .into_response())
 }
 
-pub(super) async fn submit(staff: Staff, Path(id): Path<u64>, Form(answer): Form<Answer>) -> Page {
+pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<Answer>) -> Page {
+    let (id, Query(position)) = (*address.0, &address.1);
+    let here = format!("{}?{}", path(id), position.query());
     let done = match reason(&staff, &answer.why) {
-        Err(problem) => return Ok(staff.redirect(&path(id), Tone::Warning, problem)),
+        Err(problem) => return Ok(staff.redirect(&here, Tone::Warning, problem)),
         Ok(why) if answer.choice == YES => {
             let request = v1::ApproveRequest {
                 id,
@@ -128,12 +153,24 @@ pub(super) async fn submit(staff: Staff, Path(id): Path<u64>, Form(answer): Form
             .map(|_| (Tone::Done, msg!(ui_done_rejected))),
     };
     match done {
-        Ok((tone, notice)) => Ok(staff.redirect(QUEUE, tone, notice)),
+        Ok((tone, notice)) => Ok(staff.redirect(&position.path(), tone, notice)),
         Err(error) if error.exceeds_approved_effect() => {
-            form(&staff, id, answer.why, Some(problem::describe(&error))).await
+            form(&staff, &address, answer.why, Some(problem::describe(&error))).await
         }
-        Err(error) => Ok(staff.redirect(&path(id), Tone::Warning, problem::describe(&error))),
+        Err(error) => Ok(staff.redirect(&here, Tone::Warning, problem::describe(&error))),
     }
+}
+
+/// A change in one line: its import, its only item, or the number of its items.
+pub(crate) fn summary(staff: &Staff, change: &v1::PendingChange) -> Option<Message> {
+    if let Some(import) = &change.imported {
+        return Some(msg!(ui_imports_one, id = import.id));
+    }
+    if change.item_count > 1 {
+        return Some(msg!(ui_change_items, count = change.item_count));
+    }
+    let PendingChangeView { act, items, .. } = change.clone().into();
+    items.first().map(|it| describe(staff, &act, it))
 }
 
 /// One line for each item, after any notes on the change as a whole.

@@ -37,10 +37,10 @@ use super::borrower::case::Case;
 use super::borrower::flags::Flags;
 use super::borrower::search::SearchForm;
 use super::borrower::subject::{self, Subject};
-use super::queues::{Claims, Position};
 use super::reports::instant;
+use super::work::{Claims, Position};
 use crate::filters;
-use crate::layout::Section;
+use crate::layout::{CASE_ROLES, Section};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
@@ -131,7 +131,10 @@ type Address = (Path<(String, String)>, Query<Target>, Query<Position>);
 
 async fn show(staff: Staff, address: Address, Extension(claims): Extension<Claims>) -> Page {
     let work = Work::open(staff, address).await?;
-    work.form(&work.blank(), None, claims.claim(&work.staff, &work.task)).await
+    // A requester who looks at their request must not keep it from the approvers.
+    let claimed_by =
+        if work.is_own_request() { None } else { claims.claim(&work.staff, &work.task) };
+    work.form(&work.blank(), None, claimed_by).await
 }
 
 async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) -> Page {
@@ -207,7 +210,7 @@ impl Work {
         let Path((handle, name)) = path;
         let task = Task::parse(&name, &target.item).ok_or(Problem::NotFound)?;
         if matches!(task, Task::Told(_)) {
-            staff.require(Section::Queues.roles())?;
+            staff.require(CASE_ROLES)?;
         } else {
             staff.require(&[task.role()])?;
         }
@@ -283,7 +286,7 @@ impl Work {
             earliest_end: self.day(Span::from_days(1)),
         };
         let section =
-            if self.position.list_path().is_some() { Section::Queues } else { Section::Borrower };
+            if self.position.list_path().is_some() { Section::Work } else { Section::Borrower };
         Ok(self.staff.page(section, &msg!(ui_task, task = self.task.code()), &page))
     }
 

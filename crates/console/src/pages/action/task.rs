@@ -94,7 +94,12 @@ impl Task {
         format!("{page}/action/{}?item={}", self.name(), self.item())
     }
 
-    pub(super) fn name(&self) -> String {
+    /// Its name and item in one word, for a form or a query.
+    pub(crate) fn key(&self) -> String {
+        format!("{}:{}", self.name(), self.item())
+    }
+
+    fn name(&self) -> String {
         self.code().to_lowercase().replace('_', "-")
     }
 

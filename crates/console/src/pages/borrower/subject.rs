@@ -18,11 +18,11 @@ use crate::words;
 
 /// A session forgets its least recently listed subjects beyond this number.
 const MAX_SUBJECTS: usize = 2_000;
-/// What the look-up log has as consent when staff open an item of their own queues.
+/// What the look-up log has as consent when staff open an item of the work list.
 const INTERNAL_CONSENT: &str = "none: internal review";
 
 /// A person, and why they are looked up. It has no `Debug`, since it may hold a raw identifier.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(crate) struct Subject {
     pub borrower: v1::Borrower,
     /// The person's name on screen, with identifiers masked.

@@ -10,6 +10,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use super::super::ReadContext;
 use super::super::review::audit_entry;
 use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
+use super::own_requests::Decisions;
 
 /// The audit log's name for `MarkRemedied`.
 pub(super) const REMEDIED: &str = "REMEDIED";
@@ -24,6 +25,7 @@ pub(super) struct AuditIndex {
     entries: VecDeque<(u64, u64)>,
     /// The names of the actions that occur.
     pub acts: BTreeSet<String>,
+    pub decisions: Decisions,
     /// Whether entries were dropped.
     pub is_truncated: bool,
     /// The end and subject of each remedied measure. Unlike journal numbers, they survive a restore.
@@ -61,6 +63,7 @@ impl Summary for AuditIndex {
             let entry = audit_entry(key, value);
             self.last = self.last.max(entry.number);
             self.acts.extend(entry.at.map(|_| entry.act.clone()));
+            self.decisions.add(&entry, context)?;
             let Some(subject) = SubjectTag::from_slice(&entry.subject) else { continue };
             if self.entries.len() == MAX_INDEXED {
                 self.entries.pop_front();

@@ -7,6 +7,7 @@ mod endings;
 mod follower;
 mod members;
 mod overview;
+mod own_requests;
 mod records;
 mod restricted;
 mod untold;
@@ -79,6 +80,13 @@ impl Casework for CaseworkService {
         self.overview().await.map(Response::new)
     }
 
+    async fn list_own_requests(
+        &self,
+        _: Call<v1::ListOwnRequestsRequest>,
+    ) -> Reply<v1::ListOwnRequestsResponse> {
+        self.own_requests().await.map(Response::new)
+    }
+
     async fn find_borrower(
         &self,
         call: Call<v1::FindBorrowerRequest>,
@@ -87,7 +95,7 @@ impl Casework for CaseworkService {
     }
 
     async fn get_case(&self, call: Call<v1::GetCaseRequest>) -> Reply<v1::GetCaseResponse> {
-        self.case(call.into_inner()).await.map(Response::new)
+        Box::pin(self.case(call.into_inner())).await.map(Response::new)
     }
 
     async fn preview_action(

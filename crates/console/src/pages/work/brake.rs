@@ -7,7 +7,7 @@ use interlock_client::v1::{self, Role};
 use interlock_i18n::msg;
 use serde::Deserialize;
 
-use super::Queue;
+use super::PATH;
 use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::{Section, Tone};
@@ -17,7 +17,7 @@ use crate::session::secret;
 use crate::staff::Staff;
 
 #[derive(Template)]
-#[template(path = "queues/brake.html")]
+#[template(path = "work/brake.html")]
 struct BrakePage {
     count: u64,
     choices: [(&'static str, Option<EffectSummary>); 2],
@@ -37,7 +37,7 @@ pub(super) async fn show(staff: Staff) -> Page {
     staff.require(&[Role::Review])?;
     let count = staff.client.call(&v1::GetOverviewRequest {}).await?.braked;
     if count == 0 {
-        return Ok(Redirect::to(Queue::Reviews.path()).into_response());
+        return Ok(Redirect::to(PATH).into_response());
     }
     let effect = |let_through| {
         let answer_brake = Some(v1::AnswerBrakeRequest { let_through, ..Default::default() });
@@ -46,12 +46,12 @@ pub(super) async fn show(staff: Staff) -> Page {
     };
     let (enforced, refused) = tokio::join!(effect(true), effect(false));
     let page = BrakePage { count, choices: [("YES", enforced), ("NO", refused)], key: secret() };
-    Ok(staff.page(Section::Queues, &msg!(ui_brake, count), &page))
+    Ok(staff.page(Section::Work, &msg!(ui_brake, count), &page))
 }
 
 pub(super) async fn answer(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Page {
     staff.require(&[Role::Review])?;
-    let back = |tone, notice| Ok(staff.redirect(Queue::Reviews.path(), tone, notice));
+    let back = |tone, notice| Ok(staff.redirect(PATH, tone, notice));
     let why = match action::reason(&staff, &answer.why) {
         Ok(why) => why,
         Err(error) => return back(Tone::Warning, error),

@@ -18,13 +18,13 @@ const CLAIM_PERIOD: Duration = Duration::from_secs(5 * 60);
 pub(crate) struct Claims(Arc<Mutex<HashMap<String, (Task, Instant)>>>);
 
 impl Claims {
-    /// Claims a queue item, and returns the colleague who already has it open.
+    /// Claims an item of the work list, and returns the colleague who already has it open.
     pub(crate) fn claim(&self, staff: &Staff, task: &Task) -> Option<String> {
-        let is_queued = matches!(
+        let is_listed = matches!(
             task,
             Task::Review(_) | Task::Answer(_) | Task::Approval(_) | Task::Remedy(_) | Task::Told(_)
         );
-        is_queued.then_some(())?;
+        is_listed.then_some(())?;
         let holder = self.holder(staff, task);
         lock(&self.0).insert(staff.token.name.clone(), (task.clone(), Instant::now()));
         holder

@@ -1,0 +1,94 @@
+//! The effect that the list shows for an item, and whether that makes the item routine.
+
+use std::time::Duration;
+
+use interlock_client::v1::preview_action_request::Action;
+use interlock_client::view::{ApprovedEffect, EffectView};
+use interlock_client::{Measure, v1};
+use interlock_i18n::{Message, msg};
+
+use super::item::Item;
+use crate::effect::EffectSummary;
+use crate::staff::Staff;
+
+/// The list opens without an effect that takes longer than this.
+const PREVIEW_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// Where an item's effect comes from.
+pub(super) enum Forecast {
+    /// The node previews this action.
+    Preview(Box<Action>),
+    /// The node counted it when the request was made.
+    Requested(v1::EffectSummary),
+    /// There is nothing to count.
+    Note(Message),
+}
+
+pub(super) struct ItemEffect {
+    pub caption: Message,
+    pub summary: Option<EffectSummary>,
+    /// The effect that a decision in the list is tied to. `None` unless the item is routine.
+    pub routine: Option<ApprovedEffect>,
+}
+
+impl ItemEffect {
+    pub(super) async fn of(staff: &Staff, item: &Item) -> Self {
+        let (caption, summary, current) = match &item.forecast {
+            Forecast::Note(note) => (note.clone(), None, Some(v1::EffectSummary::default())),
+            Forecast::Requested(effect) => {
+                (msg!(ui_work_effect_requested), Some(EffectSummary::new(effect.clone())), None)
+            }
+            Forecast::Preview(action) => {
+                let request = v1::PreviewActionRequest {
+                    action: Some(Action::clone(action)),
+                    effect_only: true,
+                    // Nodes up to 0.3.0 log it as a look-up.
+                    purpose: msg!(ui_nav_work).text(staff.locale.language),
+                    ..Default::default()
+                };
+                let client = staff.client.with_timeout(PREVIEW_TIMEOUT);
+                let caption = match **action {
+                    Action::ResolveDispute(_) => msg!(ui_work_effect_upheld),
+                    _ => msg!(ui_change_effect),
+                };
+                match client.call(&request).await.map(|it| it.effect) {
+                    Ok(None) => (msg!(ui_effect_unknown), None, None),
+                    Ok(effect) => (caption, effect.clone().map(EffectSummary::new), effect),
+                    Err(error) => (caption, Some(EffectSummary::unknown(&error)), None),
+                }
+            }
+        };
+        let routine = current.filter(|it| item.may_be_routine && is_mild(&it.clone().into()));
+        Self { caption, summary, routine: routine.map(Into::into) }
+    }
+}
+
+/// Whether an effect is fully known, has no warning, and neither begins nor ends FREEZE or more.
+pub(super) fn is_mild(effect: &EffectView) -> bool {
+    !(effect.partial || effect.measures_hidden || effect.no_effect)
+        && effect.warnings.is_empty()
+        && effect.measures.iter().all(|it| it.from.max(it.to) < Measure::Freeze)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_known_effect_below_a_freeze_is_mild() {
+        let parse =
+            |text: &str| v1::EffectSummary::from(text.parse::<ApprovedEffect>().expect(text));
+        assert!(is_mild(&parse("NONE:ZERO_LIMIT=1").into()));
+        for effect in [
+            parse("NONE:FREEZE=1"),
+            parse("NONE:REVIEW=1,LOCK:NONE=1"),
+            parse("NONE:UNKNOWN_99=1"),
+            parse("none,partial"),
+            v1::EffectSummary { no_effect: true, ..parse("none") },
+            v1::EffectSummary { measures_hidden: true, ..parse("none") },
+            v1::EffectSummary { warnings: vec![v1::EffectWarning::default()], ..parse("none") },
+        ] {
+            assert!(!is_mild(&effect.clone().into()), "{effect:?}");
+        }
+    }
+}

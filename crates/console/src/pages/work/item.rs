@@ -1,0 +1,397 @@
+//! An item of the work list, and how each of the node's lists becomes such items.
+
+use std::collections::BTreeSet;
+
+use interlock_client::v1::preview_action_request::Action;
+use interlock_client::v1::{self, Role};
+use interlock_client::view::{DisputeView, EndingView, Term, time};
+use interlock_client::{Measure, Reason, Time};
+use interlock_i18n::{Message, msg};
+use interlock_record::Span;
+use interlock_report::person::NO_REASON;
+
+use super::effect::{Forecast, is_mild};
+use super::{Kind, Position, Stage};
+use crate::layout::Section;
+use crate::pages::action::{self, Task};
+use crate::pages::borrower::subject::{Subject, by_tag, masked};
+use crate::pages::untold::Untold;
+use crate::staff::Staff;
+use crate::words;
+
+/// A deadline within this period is close.
+const DUE_SOON: Span = Span::from_days(3);
+/// The requests that can be routine, if their effect is mild.
+const ROUTINE_ACTS: [&str; 5] =
+    ["LOAN_REPORTED", "FLAG_RAISED", "CURE", "RECEIPT", "CUSTOMER_REGISTERED"];
+
+pub(crate) struct Item {
+    pub kind: Kind,
+    pub(super) state: State,
+    /// `None` unless it is about one borrower, whom the person may know.
+    pub(super) subject: Option<Subject>,
+    pub(super) has_customer: bool,
+    /// The measure that is proposed, or was wrongful.
+    pub(super) measure: Option<Term<Measure>>,
+    pub(super) what: Message,
+    pub(super) details: Vec<Message>,
+    /// When it entered its state.
+    pub(super) since: Option<Time>,
+    pub(super) deadline: Option<(Time, Expiry)>,
+    pub(super) forecast: Forecast,
+    /// The form that it opens, if the person's roles allow that.
+    pub(super) task: Option<Task>,
+    /// The request that it is, or whose result it is; otherwise 0.
+    pub(super) request: u64,
+    pub(super) may_be_routine: bool,
+    /// Whether it is a report whose effect was mild when it was requested.
+    is_minor: bool,
+}
+
+pub(super) enum State {
+    Open,
+    Braked,
+    /// A dispute of a record that no longer counts.
+    Moot,
+    /// The person's own request waits for a colleague.
+    Requested,
+    /// The person's own import was approved, but they have not finished it.
+    ToImport,
+    /// Its answer waits for a second person.
+    Answered,
+    /// A dispute that another lender must answer.
+    Elsewhere,
+    /// The person's own request was closed by the audit entry of this name.
+    Decided(String),
+}
+
+/// What happens at a deadline.
+#[derive(Clone, Copy)]
+pub(super) enum Expiry {
+    RecordLapses,
+    TakesEffect,
+    RequestExpires,
+}
+
+/// The parts of the list, from the top. Minor requests come in hundreds, so they have parts of their own.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Urgency {
+    DueSoon,
+    MinorDueSoon,
+    DueLater,
+    MinorDueLater,
+    Remedy,
+    Review,
+    Tell,
+    Declined,
+    Waiting,
+    Closed,
+}
+
+impl Item {
+    pub(super) fn review(staff: &Staff, item: &v1::QueueItem, answer: Option<u64>) -> Self {
+        let customers: Vec<_> = item.customers.iter().map(|it| it.reference.clone()).collect();
+        let subject = Subject::of_tag(staff, &item.subject, &customers, &msg!(ui_purpose_review));
+        let reasons: BTreeSet<_> =
+            item.flags.iter().map(|it| Term::<Reason>::from_wire(it.reason)).collect();
+        let reasons = reasons.iter().map(|reason| msg!(report_reason, reason));
+        let what = Message::list(reasons, msg!(separator_semicolon))
+            .unwrap_or_else(|| msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"));
+        let lenders: BTreeSet<_> =
+            item.flags.iter().map(|it| staff.member_name(&it.issuer)).collect();
+        let confirm = Action::Confirm(v1::ConfirmRequest {
+            subject: item.subject.clone(),
+            measure: item.measure,
+            since: item.since,
+            ..Default::default()
+        });
+        let review = Self {
+            state: if item.braked { State::Braked } else { State::Open },
+            measure: Some(Term::from_wire(item.measure)),
+            details: lenders.into_iter().map(Message::verbatim).collect(),
+            since: time(item.since),
+            forecast: Forecast::Preview(Box::new(confirm)),
+            task: Some(Task::review(item)),
+            ..Self::new(Kind::Reviews, Some(subject), &customers, what)
+        };
+        review.answered_by(answer)
+    }
+
+    pub(super) fn dispute(staff: &Staff, open: &v1::OpenDispute) -> Self {
+        let subject =
+            Subject::of_tag(staff, &open.subject, &open.customers, &msg!(ui_purpose_dispute));
+        let view = DisputeView::from(open.clone());
+        let details = [
+            (!view.own).then(|| Message::verbatim(staff.member_name(&view.issuer))),
+            (!view.case_ref.is_empty())
+                .then(|| msg!(report_case_note, case = masked(&view.case_ref))),
+            view.ground.map(|ground| msg!(report_ground, ground)),
+            words::record_note(&open.disputed),
+            (!open.forwarder_name.is_empty()).then(|| {
+                msg!(ui_import_pair, name = msg!(ui_dispute_forwarder), value = open.forwarder_name)
+            }),
+        ];
+        let may_answer = view.own && staff.may(&[Role::Dispute]);
+        let uphold = Action::ResolveDispute(v1::ResolveDisputeRequest {
+            flag: open.flag.clone(),
+            outcome: v1::Outcome::Upheld.into(),
+            ..Default::default()
+        });
+        let dispute = Self {
+            state: match (view.moot, view.own) {
+                (true, _) => State::Moot,
+                (false, true) => State::Open,
+                (false, false) => State::Elsewhere,
+            },
+            details: details.into_iter().flatten().collect(),
+            since: view.since,
+            deadline: view.deadline.filter(|_| !view.moot).map(|at| (at, Expiry::RecordLapses)),
+            forecast: if may_answer {
+                Forecast::Preview(Box::new(uphold))
+            } else {
+                Forecast::Note(msg!(ui_work_effect_for_respondent))
+            },
+            task: may_answer.then(|| Task::Answer(view.flag.clone())),
+            ..Self::new(Kind::Disputes, Some(subject), &open.customers, action::disputed(&view))
+        };
+        dispute.answered_by(Some(open.pending_answer).filter(|id| *id > 0))
+    }
+
+    /// `lapse` is the deadline of the dispute that the request answers.
+    pub(super) fn pending(staff: &Staff, approval: &v1::Approval, lapse: Option<Time>) -> Self {
+        let (id, change) = (approval.id, approval.change.as_ref());
+        let expiry = if change.is_some_and(|it| it.takes_effect) {
+            Expiry::TakesEffect
+        } else {
+            Expiry::RequestExpires
+        };
+        let is_report = change.is_some_and(|it| ROUTINE_ACTS.contains(&it.act.as_str()));
+        let expires_at = time(approval.expires_at);
+        let mut item = Self {
+            state: if approval.own { State::Requested } else { State::Open },
+            deadline: match lapse {
+                Some(at) if Some(at) <= expires_at => Some((at, Expiry::RecordLapses)),
+                _ => expires_at.map(|at| (at, expiry)),
+            },
+            is_minor: is_report
+                && approval.requested_effect.clone().is_some_and(|it| is_mild(&it.into())),
+            task: staff.may(&[Role::Review]).then_some(Task::Approval(id)),
+            ..Self::of_request(staff, approval)
+        };
+        // Counting the effect of an import or a recall can take seconds, so only its own page does.
+        if item.task.is_some() && item.subject.is_some() {
+            let approve = Action::Approve(v1::ApproveRequest { id, ..Default::default() });
+            item.forecast = Forecast::Preview(Box::new(approve));
+            item.may_be_routine = !approval.own && is_report;
+        }
+        item
+    }
+
+    pub(super) fn decided(
+        staff: &Staff,
+        decided: v1::DecidedRequest,
+        imports: &[v1::Import],
+    ) -> Self {
+        let mut item = Self {
+            state: State::Decided(decided.outcome),
+            since: time(decided.at),
+            ..Self::of_request(staff, &decided.request.unwrap_or_default())
+        };
+        // The audit log names only a request's first borrower, so the request's number is the label.
+        if let Some(subject) = &item.subject {
+            item.details[0] = msg!(ui_work_includes, subject = subject.label);
+        }
+        if imports
+            .iter()
+            .any(|it| it.approval == item.request && it.state() == v1::ImportState::Open)
+        {
+            item.state = State::ToImport;
+        }
+        item.details.extend((decided.why != NO_REASON).then(|| quote(&decided.by, &decided.why)));
+        item
+    }
+
+    pub(super) fn remedy(staff: &Staff, measure: &v1::WrongfulMeasure) -> Self {
+        // By tag, since the customer may have been removed.
+        let (borrower, customers) = (by_tag(&measure.subject), &measure.customers);
+        let subject = Subject::listed(staff, borrower, customers, &msg!(ui_purpose_remedy));
+        let ending = EndingView::from(measure.ending.clone().unwrap_or_default());
+        let date = ending.at.map(|at| staff.locale.date(at)).unwrap_or_default();
+        let cause = msg!(explain_end_cause, cause = ending.because);
+        Self {
+            measure: Some(ending.measure),
+            since: ending.at,
+            task: Some(Task::Remedy(measure.id)),
+            ..Self::new(Kind::Remedies, Some(subject), customers, msg!(ui_work_ended, date, cause))
+        }
+    }
+
+    pub(super) fn untold(staff: &Staff, untold: &v1::UntoldResult) -> Self {
+        let subject =
+            Subject::of_tag(staff, &untold.subject, &untold.customers, &msg!(ui_purpose_told));
+        let Untold { result, at, details, .. } = Untold::new(staff, untold);
+        Self {
+            details,
+            since: at,
+            task: Some(Task::Told(untold.id)),
+            request: untold.approval.as_ref().map_or(0, |it| it.approval),
+            may_be_routine: true,
+            ..Self::new(Kind::Tell, Some(subject), &untold.customers, result)
+        }
+    }
+
+    fn new(kind: Kind, subject: Option<Subject>, customers: &[String], what: Message) -> Self {
+        Self {
+            kind,
+            state: State::Open,
+            subject,
+            has_customer: !customers.is_empty(),
+            measure: None,
+            what,
+            details: Vec::new(),
+            since: None,
+            deadline: None,
+            forecast: Forecast::Note(msg!(ui_work_effect_of_record)),
+            task: None,
+            request: 0,
+            may_be_routine: false,
+            is_minor: false,
+        }
+    }
+
+    fn of_request(staff: &Staff, approval: &v1::Approval) -> Self {
+        let (customers, purpose) = (&approval.customers, msg!(ui_purpose_approval));
+        let subject =
+            approval.borrower.clone().map(|it| Subject::listed(staff, it, customers, &purpose));
+        let details = [
+            subject.is_some().then(|| msg!(ui_work_request, id = approval.id)),
+            approval.change.as_ref().and_then(|it| action::change::summary(staff, it)),
+            Some(quote(&approval.requested_by, &approval.why)),
+        ];
+        let mut parts = approval.change.iter().flat_map(|it| &it.items);
+        Self {
+            has_customer: !customers.is_empty() || parts.any(|it| !it.customers.is_empty()),
+            details: details.into_iter().flatten().collect(),
+            since: time(approval.requested_at),
+            forecast: approval
+                .requested_effect
+                .clone()
+                .map_or_else(|| Forecast::Note(msg!(ui_effect_unknown)), Forecast::Requested),
+            request: approval.id,
+            ..Self::new(Kind::Approvals, subject, customers, action::requested(staff, approval))
+        }
+    }
+
+    fn answered_by(self, request: Option<u64>) -> Self {
+        let Some(id) = request else { return self };
+        let forecast = Forecast::Note(msg!(ui_work_effect_of_request, id));
+        Self { state: State::Answered, forecast, task: None, ..self }
+    }
+
+    pub(crate) const fn stage(&self) -> Stage {
+        match self.state {
+            State::Open | State::Braked | State::ToImport => Stage::Open,
+            State::Requested | State::Answered | State::Elsewhere => Stage::Waiting,
+            State::Moot | State::Decided(_) => Stage::Closed,
+        }
+    }
+
+    pub(crate) const fn is_own_request(&self) -> bool {
+        matches!(self.state, State::Requested | State::ToImport | State::Decided(_))
+    }
+
+    pub(super) fn is_declined(&self) -> bool {
+        let applied = ["APPROVAL_GRANTED", "APPROVAL_TIMED_OUT"];
+        matches!(&self.state, State::Decided(outcome) if !applied.contains(&outcome.as_str()))
+    }
+
+    pub(super) fn is_due_soon(&self, now: Time) -> bool {
+        self.deadline.is_some_and(|(at, _)| at <= now.plus(DUE_SOON))
+    }
+
+    /// The sort key. Within a part, the nearest deadline or the oldest item comes first, but of
+    /// closed items the newest.
+    pub(super) fn rank(&self, now: Time) -> (Urgency, i64) {
+        let at = self.deadline.map(|(at, _)| at).or(self.since).map_or(0, Time::micros);
+        let urgency = match (self.stage(), self.kind) {
+            _ if self.is_declined() => Urgency::Declined,
+            (Stage::Closed, _) => Urgency::Closed,
+            (Stage::Waiting, _) => Urgency::Waiting,
+            (_, Kind::Remedies) => Urgency::Remedy,
+            (_, Kind::Reviews) => Urgency::Review,
+            (_, Kind::Tell) => Urgency::Tell,
+            _ => match (self.is_due_soon(now), self.is_minor) {
+                (true, false) => Urgency::DueSoon,
+                (true, true) => Urgency::MinorDueSoon,
+                (false, false) => Urgency::DueLater,
+                (false, true) => Urgency::MinorDueLater,
+            },
+        };
+        (urgency, if self.stage() == Stage::Closed { -at } else { at })
+    }
+
+    /// The task, if the person can decide it now.
+    pub(super) fn open_task(&self) -> Option<&Task> {
+        self.task.as_ref().filter(|_| self.stage() == Stage::Open)
+    }
+
+    pub(super) fn label(&self) -> Message {
+        let request = || msg!(ui_work_request, id = self.request);
+        let subject = self.subject.as_ref().filter(|_| !matches!(self.state, State::Decided(_)));
+        subject.map_or_else(request, |it| it.label.clone())
+    }
+
+    /// The task's form, or else the Borrower page.
+    pub(super) fn path(&self, staff: &Staff, position: &Position) -> Option<String> {
+        let (page, query) = (self.subject.clone().map(|it| it.remember(staff)), position.query());
+        match (&self.task, page) {
+            _ if matches!(self.state, State::ToImport) => Some(Section::Import.path().to_owned()),
+            (Some(task), Some(page)) => Some(format!("{}&{query}", task.path(&page))),
+            (Some(_), None) => Some(format!("{}?{query}", action::change::path(self.request))),
+            (None, page) => page.filter(|_| staff.may(Section::Borrower.roles())),
+        }
+    }
+}
+
+fn quote(by: &str, why: &str) -> Message {
+    if why == NO_REASON { Message::verbatim(by) } else { msg!(ui_approval_detail, by, why) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn items_are_ranked_by_deadline_but_minor_requests_bury_nothing() {
+        let now = Time::from_micros(1_800_000_000_000_000).expect("a valid time");
+        let item = |kind, state, days, expiry: Option<Expiry>| Item {
+            state,
+            since: Some(now.minus(Span::from_days(days))),
+            deadline: expiry.map(|it| (now.plus(Span::from_days(days)), it)),
+            ..Item::new(kind, None, &[], Message::verbatim(""))
+        };
+        let decided = |outcome: &str| State::Decided(outcome.to_owned());
+        let request = |days| item(Kind::Approvals, State::Open, days, Some(Expiry::RequestExpires));
+        let dispute = |days| item(Kind::Disputes, State::Open, days, Some(Expiry::RecordLapses));
+        let items = [
+            request(2),
+            dispute(3),
+            Item { is_minor: true, ..request(1) },
+            dispute(5),
+            request(6),
+            dispute(17),
+            Item { is_minor: true, ..request(4) },
+            item(Kind::Remedies, State::Open, 1, None),
+            item(Kind::Reviews, State::Braked, 9, None),
+            item(Kind::Reviews, State::Open, 8, None),
+            item(Kind::Tell, State::Open, 30, None),
+            item(Kind::Approvals, decided("APPROVAL_REJECTED"), 5, None),
+            item(Kind::Disputes, State::Answered, 1, Some(Expiry::RecordLapses)),
+            item(Kind::Approvals, decided("APPROVAL_GRANTED"), 1, None),
+            item(Kind::Approvals, decided("APPROVAL_TIMED_OUT"), 2, None),
+        ];
+        for (index, pair) in items.windows(2).enumerate() {
+            assert!(pair[0].rank(now) < pair[1].rank(now), "item {index}");
+        }
+    }
+}

@@ -1,0 +1,268 @@
+//! Merges the node's lists into one, with the most urgent item first.
+//!
+//! Everything that has a deadline is read in full, so the order holds across pages. The review queue
+//! can be long, but is already sorted, so it is read only as far as needed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_client::term::wire;
+use interlock_client::v1::{self, Role};
+use interlock_client::view::time;
+use interlock_client::{Error, Measure, Reason, Rpc};
+
+use super::item::{Item, Urgency};
+use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
+use crate::layout::Section;
+use crate::problem::Problem;
+use crate::staff::Staff;
+
+/// The most pages that are read of the disputes, and of the review queue.
+const MAX_READS: usize = 100;
+/// The node's largest page of the review queue.
+const QUEUE_PAGE: usize = 100;
+/// The node's largest page of its other lists.
+const LIST_PAGE: u32 = 1_000;
+
+pub(crate) struct List {
+    /// Beyond the number that was wanted, proposed measures may be missing.
+    pub items: Vec<Item>,
+    /// All zero without one of [`CASE_ROLES`].
+    pub overview: v1::GetOverviewResponse,
+    /// The kinds of which the node may have more items than it has listed.
+    pub incomplete: Vec<Kind>,
+    /// How many of the person's recent requests were not approved.
+    pub declined: usize,
+}
+
+/// The filters of a position.
+struct Reader<'a> {
+    staff: &'a Staff,
+    position: &'a Position,
+    measure: Option<Measure>,
+    reason: Option<Reason>,
+}
+
+impl List {
+    /// Reads at least the first `wanted` items that pass the position's filters and `keep`.
+    pub(crate) async fn read(
+        staff: &Staff,
+        position: &Position,
+        wanted: usize,
+        keep: &(dyn Fn(&Item) -> bool + Sync),
+    ) -> Result<Self, Problem> {
+        let (measure, reason) = (position.only.parse().ok(), position.only.parse().ok());
+        let reader = Reader { staff, position, measure, reason };
+        if !position.only.is_empty() && reader.measure.is_none() && reader.reason.is_none() {
+            return Err(Problem::NotFound);
+        }
+        let (mut list, requests) = Box::pin(reader.without_reviews()).await?;
+        list.items.retain(|it| reader.matches(it) && keep(it));
+        // A result that is still to be told also shows how its request ended.
+        let untold = list.items.iter().filter(|it| it.kind == Kind::Tell);
+        let untold: BTreeSet<u64> = untold.map(|it| it.request).collect();
+        list.items.retain(|it| !(it.is_own_request() && untold.contains(&it.request)));
+
+        let now = staff.source.as_of;
+        let ahead =
+            |items: &[Item]| items.iter().filter(|it| it.rank(now).0 <= Urgency::Review).count();
+        let (mut reads, mut pages) = (0, staff.client.pages(reader.queue_request(wanted)));
+        while reader.needs_reviews(&requests) && ahead(&list.items) < wanted {
+            let Some(page) = pages.next().await? else { break };
+            reads += 1;
+            if reads > MAX_READS {
+                list.incomplete.push(Kind::Reviews);
+                break;
+            }
+            for queued in &page.items {
+                let answer = requests.iter().find(|it| answers(it, queued)).map(|it| it.id);
+                let item = Item::review(staff, queued, answer);
+                list.items.extend(Some(item).filter(|it| reader.matches(it) && keep(it)));
+            }
+        }
+        list.items.sort_by_key(|it| it.rank(now));
+        Ok(list)
+    }
+}
+
+impl Reader<'_> {
+    /// The unfiltered items, and the pending requests among them.
+    async fn without_reviews(&self) -> Result<(List, Vec<v1::Approval>), Error> {
+        let (staff, has_cases) = (self.staff, self.staff.may(CASE_ROLES));
+        let (overview, untold, own, all, disputes) = tokio::try_join!(
+            self.optional(has_cases.then_some(v1::GetOverviewRequest {})),
+            self.optional(
+                (has_cases && self.lists(Kind::Tell)).then_some(v1::ListUntoldRequest {})
+            ),
+            self.optional(self.lists(Kind::Approvals).then_some(v1::ListOwnRequestsRequest {})),
+            self.all_requests(),
+            self.disputes(),
+        )?;
+        let imports = self.imports(&own.decided).await?;
+        let (requests, disputes, more_disputes) =
+            (all.unwrap_or(own.pending), disputes.disputes, !disputes.next_page.is_empty());
+        let counting = disputes.iter().filter(|it| !it.moot);
+        let lapses: BTreeMap<_, _> =
+            counting.filter_map(|it| Some((it.pending_answer, time(it.deadline)?))).collect();
+        let mut items: Vec<_> = disputes.iter().map(|it| Item::dispute(staff, it)).collect();
+        let mut per_borrower = BTreeMap::new();
+        for tag in requests.iter().flat_map(subjects) {
+            *per_borrower.entry(tag).or_insert(0_u32) += 1;
+        }
+        items.extend(requests.iter().map(|request| {
+            let mut item = Item::pending(staff, request, lapses.get(&request.id).copied());
+            // Requests about one borrower depend on each other, as arrears and their repayment do.
+            item.may_be_routine &= subjects(request).all(|tag| per_borrower[tag] == 1);
+            item
+        }));
+        items.extend(own.decided.into_iter().map(|it| Item::decided(staff, it, &imports)));
+        items.extend(overview.wrongful.iter().map(|it| Item::remedy(staff, it)));
+        items.extend(untold.results.iter().map(|it| Item::untold(staff, it)));
+        let more_remedies =
+            overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
+        let incomplete = [
+            more_disputes.then_some(Kind::Disputes),
+            own.more.then_some(Kind::Approvals),
+            more_remedies.then_some(Kind::Remedies),
+            untold.more.then_some(Kind::Tell),
+        ];
+        let incomplete = incomplete.into_iter().flatten().filter(|it| self.lists(*it)).collect();
+        let declined = items.iter().filter(|it| it.is_declined()).count();
+        Ok((List { items, overview, incomplete, declined }, requests))
+    }
+
+    /// An empty response without a request, or while a cluster's leader is too old to know the call.
+    async fn optional<Q: Rpc<Response: Default>>(
+        &self,
+        request: Option<Q>,
+    ) -> Result<Q::Response, Error> {
+        let Some(request) = request else { return Ok(Q::Response::default()) };
+        match self.staff.client.call(&request).await {
+            Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
+                Ok(Q::Response::default())
+            }
+            result => result,
+        }
+    }
+
+    /// The latest imports, if one of these requests was for an import.
+    async fn imports(&self, decided: &[v1::DecidedRequest]) -> Result<Vec<v1::Import>, Error> {
+        let is_needed = self.staff.may(Section::Import.roles())
+            && decided
+                .iter()
+                .filter_map(|it| it.request.as_ref()?.change.as_ref())
+                .any(|it| it.act == "IMPORT");
+        Ok(self.optional(is_needed.then(v1::ListImportsRequest::default)).await?.imports)
+    }
+
+    /// Everybody's pending requests, if the person may read them. The node limits their number.
+    async fn all_requests(&self) -> Result<Option<Vec<v1::Approval>>, Error> {
+        if !self.staff.may(&[Role::Review]) {
+            return Ok(None);
+        }
+        let request = v1::ListApprovalsRequest { limit: LIST_PAGE, ..Default::default() };
+        let (mut all, mut pages) = (Vec::new(), self.staff.client.pages(request));
+        while let Some(page) = pages.next().await? {
+            all.extend(page.approvals);
+        }
+        Ok(Some(all))
+    }
+
+    /// The open disputes as one page. Requests need them too, for their deadlines.
+    async fn disputes(&self) -> Result<v1::ListDisputesResponse, Error> {
+        let mut all = v1::ListDisputesResponse::default();
+        if !self.staff.may(CASE_ROLES)
+            || !(self.lists(Kind::Disputes) || self.lists(Kind::Approvals))
+        {
+            return Ok(all);
+        }
+        let others_only = self.position.whose == Whose::Others;
+        let mut pages = self.staff.client.pages(v1::ListDisputesRequest {
+            own_only: !others_only,
+            others_only,
+            reason: self.reason.map_or(0, wire),
+            limit: LIST_PAGE,
+            ..Default::default()
+        });
+        for _ in 0..MAX_READS {
+            let Some(page) = pages.next().await? else { break };
+            all.disputes.extend(page.disputes);
+            all.next_page = page.next_page;
+        }
+        Ok(all)
+    }
+
+    fn needs_reviews(&self, requests: &[v1::Approval]) -> bool {
+        let may_match = match self.position.state {
+            Stage::All | Stage::Open => true,
+            Stage::Waiting => requests
+                .iter()
+                .filter_map(|it| it.change.as_ref())
+                .any(|it| matches!(it.act.as_str(), "CONFIRMED" | "REFUSED" | "BRAKE_KEPT_BACK")),
+            Stage::Closed => false,
+        };
+        may_match && self.lists(Kind::Reviews) && self.staff.may(&[Role::Review])
+    }
+
+    fn queue_request(&self, wanted: usize) -> v1::ListQueueRequest {
+        v1::ListQueueRequest {
+            limit: u32::try_from(wanted.clamp(PAGE_SIZE, QUEUE_PAGE)).expect("a page is small"),
+            page: String::new(),
+            measure: self.measure.map(wire),
+            customers_only: self.position.whose == Whose::Customers,
+        }
+    }
+
+    /// Whether items of a kind can pass the filters.
+    fn lists(&self, kind: Kind) -> bool {
+        let implied = [
+            self.measure.map(|_| Kind::Reviews),
+            self.reason.map(|_| Kind::Disputes),
+            (self.position.whose == Whose::Others).then_some(Kind::Disputes),
+            (self.position.whose == Whose::Mine).then_some(Kind::Approvals),
+        ];
+        self.position.includes(kind) && implied.into_iter().flatten().all(|it| it == kind)
+    }
+
+    fn matches(&self, item: &Item) -> bool {
+        let is_theirs = match self.position.whose {
+            Whose::All | Whose::Others => true,
+            Whose::Mine => item.is_own_request(),
+            Whose::Customers => item.has_customer,
+        };
+        is_theirs
+            && self.lists(item.kind)
+            && [Stage::All, item.stage()].contains(&self.position.state)
+    }
+}
+
+/// The tags of a request's listed items.
+fn subjects(request: &v1::Approval) -> impl Iterator<Item = &[u8]> {
+    request.change.iter().flat_map(|it| &it.items).map(|it| it.subject.as_slice())
+}
+
+/// Whether a pending request decides a proposed measure.
+fn answers(request: &v1::Approval, queued: &v1::QueueItem) -> bool {
+    request.change.as_ref().is_some_and(|change| match change.act.as_str() {
+        "BRAKE_KEPT_BACK" => queued.braked,
+        "CONFIRMED" | "REFUSED" => change.items.iter().any(|item| {
+            let is_customer =
+                queued.customers.iter().any(|it| item.customers.contains(&it.reference));
+            item.subject == queued.subject || is_customer
+        }),
+        _ => false,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pending_refusal_of_the_brake_answers_only_the_measures_that_it_holds() {
+        let change = v1::PendingChange { act: "BRAKE_KEPT_BACK".to_owned(), ..Default::default() };
+        let request = v1::Approval { change: Some(change), ..Default::default() };
+        for braked in [false, true] {
+            assert_eq!(answers(&request, &v1::QueueItem { braked, ..Default::default() }), braked);
+        }
+    }
+}

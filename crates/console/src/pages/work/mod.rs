@@ -1,0 +1,151 @@
+//! The work list: everything that waits for staff, and "submit and next".
+
+mod brake;
+mod claims;
+mod effect;
+mod item;
+mod list;
+mod position;
+mod restrictions;
+mod table;
+mod together;
+
+use std::sync::Mutex;
+
+use askama::Template;
+use axum::extract::Query;
+use axum::response::{IntoResponse as _, Redirect};
+use axum::routing::{get, post};
+use axum::{Extension, Router};
+use interlock_client::v1::Role;
+use interlock_client::{Measure, Reason};
+use interlock_i18n::msg;
+use serde::Deserialize;
+
+pub(crate) use self::claims::Claims;
+use self::item::Item;
+pub(crate) use self::list::List;
+pub(crate) use self::position::{Kind, Position, Stage, Whose};
+use self::restrictions::Tab;
+pub(crate) use self::table::Table;
+use super::action::Task;
+use crate::filters;
+use crate::layout::{CASE_ROLES, Section};
+use crate::problem::Page;
+use crate::session::lock;
+use crate::staff::Staff;
+
+const PATH: &str = Section::Work.path();
+const PAGE_SIZE: usize = 25;
+/// A session remembers this many skipped items.
+const MAX_SKIPPED: usize = 500;
+
+pub(super) fn routes() -> Router {
+    let list = |kind| get(move |staff, claims, position| show(staff, kind, claims, position));
+    let tab = |tab| get(move |staff, selection| restrictions::show(staff, tab, selection));
+    let pages = Router::new()
+        .route("/", list(Kind::All))
+        .route("/disputes", list(Kind::Disputes))
+        .route("/approvals", list(Kind::Approvals))
+        .route("/manual", tab(Tab::Manual))
+        .route("/restricted", tab(Tab::Restricted))
+        .route("/next", get(next))
+        .route("/decide", post(together::decide))
+        .route("/brake", get(brake::show).post(brake::answer));
+    // Up to 0.3.0 these pages were under `/queues`.
+    Router::new().nest(PATH, pages.clone()).nest("/queues", pages)
+}
+
+/// The items that "next" has passed on the session's request, until it opens the list again.
+#[derive(Default)]
+struct Skipped(Mutex<Vec<Task>>);
+
+#[derive(Deserialize)]
+struct Skip {
+    /// The key of a task.
+    skip: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "work/page.html")]
+struct WorkPage {
+    may_review: bool,
+    position: Position,
+    table: Table,
+    /// The decisions that the page's routine items allow.
+    choices: Vec<&'static str>,
+    braked: u64,
+    is_incomplete: bool,
+    start: Option<String>,
+    first_page: Option<String>,
+    next_page: Option<String>,
+}
+
+async fn show(
+    staff: Staff,
+    kind: Kind,
+    Extension(claims): Extension<Claims>,
+    Query(position): Query<Position>,
+) -> Page {
+    staff.require(Section::Work.roles())?;
+    lock(&staff.session.state::<Skipped>().0).clear();
+    let position = position.or_kind(kind);
+    let path = |page| Position { page, ..position.clone() }.path();
+    let earlier = usize::from(position.page) * PAGE_SIZE;
+    let List { items, overview, incomplete, .. } =
+        List::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
+    if earlier > 0 && items.len() <= earlier {
+        return Ok(Redirect::to(&path(0)).into_response());
+    }
+    let start = position.next_path().filter(|_| items.iter().any(|it| it.open_task().is_some()));
+    let first_page = (earlier > 0).then(|| path(0));
+    let next_page = (items.len() > earlier + PAGE_SIZE).then(|| path(position.page + 1));
+    let items = items.into_iter().skip(earlier).take(PAGE_SIZE).collect();
+    let mut table = Table::new(&staff, &claims, &position, items).await;
+    let choices = [(Kind::Approvals, "YES"), (Kind::Approvals, "NO"), (Kind::Tell, "TOLD")];
+    let choices = choices.into_iter().filter(|(kind, _)| table.has_routine(*kind));
+    let choices: Vec<_> = choices.map(|(_, choice)| choice).collect();
+    table.is_selectable = !choices.is_empty();
+    let page = WorkPage {
+        may_review: staff.may(&[Role::Review]),
+        position,
+        table,
+        choices,
+        braked: overview.braked,
+        is_incomplete: !incomplete.is_empty(),
+        start,
+        first_page,
+        next_page,
+    };
+    Ok(staff.page(Section::Work, &Section::Work.title(), &page))
+}
+
+/// Goes to the most urgent item that the person can decide, has not skipped, and no colleague has open.
+async fn next(
+    staff: Staff,
+    Query(position): Query<Position>,
+    Query(Skip { skip }): Query<Skip>,
+    Extension(claims): Extension<Claims>,
+) -> Page {
+    staff.require(Section::Work.roles())?;
+    let skipped = staff.session.state::<Skipped>();
+    let skip =
+        skip.and_then(|text| text.split_once(':').and_then(|(name, item)| Task::parse(name, item)));
+    let has_room = lock(&skipped.0).len() < MAX_SKIPPED;
+    lock(&skipped.0).extend(skip.filter(|_| has_room));
+    let position = Position { page: 0, ..position.or_kind(Kind::All) };
+    let is_free = |item: &Item| {
+        item.open_task().is_some_and(|task| {
+            !lock(&skipped.0).contains(task) && claims.holder(&staff, task).is_none()
+        })
+    };
+    let list = List::read(&staff, &position, 1, &is_free).await?;
+    let path = list.items.first().and_then(|it| it.path(&staff, &position));
+    Ok(Redirect::to(&path.unwrap_or_else(|| position.path())).into_response())
+}
+
+impl WorkPage {
+    fn is_filtered(&self) -> bool {
+        self.position.query() != Position::start(Kind::All).query()
+    }
+}

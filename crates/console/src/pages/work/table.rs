@@ -1,0 +1,110 @@
+//! Items as the rows of a table, for the work list and for Today.
+
+use askama::Template;
+use futures_util::future::join_all;
+use interlock_client::Time;
+use interlock_i18n::{Message, msg};
+
+use super::effect::ItemEffect;
+use super::item::{Expiry, Item, State};
+use super::{Claims, Kind, Position};
+use crate::filters;
+use crate::pages::action::Task;
+use crate::staff::Staff;
+
+#[derive(Template)]
+#[template(path = "work/table.html")]
+pub(crate) struct Table {
+    rows: Vec<Row>,
+    /// Whether routine items have check boxes.
+    pub(super) is_selectable: bool,
+}
+
+struct Row {
+    item: Item,
+    path: Option<String>,
+    effect: ItemEffect,
+    /// The colleague who has it open.
+    holder: Option<String>,
+    now: Time,
+}
+
+impl Table {
+    /// Has the node preview each item.
+    pub(crate) async fn new(
+        staff: &Staff,
+        claims: &Claims,
+        position: &Position,
+        items: Vec<Item>,
+    ) -> Self {
+        let previews: Vec<_> = items.iter().map(|it| ItemEffect::of(staff, it)).collect();
+        let effects = join_all(previews).await;
+        let rows = items.into_iter().zip(effects).map(|(item, effect)| Row {
+            path: item.path(staff, position),
+            holder: item.open_task().and_then(|task| claims.holder(staff, task)),
+            now: staff.source.as_of,
+            effect,
+            item,
+        });
+        Self { rows: rows.collect(), is_selectable: false }
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.rows.is_empty()
+    }
+
+    pub(super) fn has_routine(&self, kind: Kind) -> bool {
+        self.rows.iter().any(|row| row.item.kind == kind && row.effect.routine.is_some())
+    }
+}
+
+impl Row {
+    fn field(&self) -> String {
+        self.item.task.as_ref().map(Task::key).unwrap_or_default()
+    }
+
+    fn details(&self) -> Option<Message> {
+        Message::list(self.item.details.clone(), Message::verbatim(" · "))
+    }
+
+    /// The state, and the class of its badge.
+    fn state(&self) -> (Message, &'static str) {
+        let (state, class) = match &self.item.state {
+            State::Open => ("OPEN", "open"),
+            State::ToImport => ("TO_IMPORT", "open"),
+            State::Braked => ("BRAKED", "warning"),
+            State::Moot => ("MOOT", ""),
+            State::Requested => ("REQUESTED", "warning"),
+            State::Answered => ("ANSWERED", "warning"),
+            State::Elsewhere => ("ELSEWHERE", ""),
+            State::Decided(act) => {
+                return (
+                    msg!(report_act, act),
+                    if self.item.is_declined() { "error" } else { "done" },
+                );
+            }
+        };
+        (msg!(ui_work_state, state), class)
+    }
+
+    /// The deadline, the time left, and what happens then.
+    fn deadline(&self) -> Option<(Time, Message, Message)> {
+        let (at, expiry) = self.item.deadline?;
+        let seconds = (at.micros() - self.now.micros()).max(0) / 1_000_000;
+        let period = match seconds {
+            ..3_600 => msg!(minutes, count = seconds / 60),
+            3_600..86_400 => msg!(hours, count = seconds / 3_600),
+            _ => msg!(days, count = seconds / 86_400),
+        };
+        let expiry = match expiry {
+            Expiry::RecordLapses => "LAPSES",
+            Expiry::TakesEffect => "TAKES_EFFECT",
+            Expiry::RequestExpires => "EXPIRES",
+        };
+        Some((at, msg!(ui_dispute_left, period), msg!(ui_work_expiry, expiry)))
+    }
+
+    fn is_due_soon(&self) -> bool {
+        self.item.is_due_soon(self.now)
+    }
+}

@@ -1,4 +1,4 @@
-//! The engine against a second reading of its rules, on random policies and evidence.
+//! The engine against a second reading of `docs/reference/decision-rules.md`, on random policies and evidence.
 //!
 //! `READING_CASES=100000` tries as many cases, and `READING_SEED=17` begins with that seed.
 

@@ -70,7 +70,7 @@ proptest! {
     fn a_threshold_is_the_least_number_that_meets_the_rule(permille in 1_u64..=1_000, peers in 0_u32..300) {
         let policy = policy("peer_receipts = \"count\"", &format!("peer_permille = {permille}"));
         let needed = Thresholds::of_receipts(&policy, peers).of_peers(peers);
-        // As SPEC has it: floor(1000 × acting / peers) >= permille.
+        // As in docs/reference/decision-rules.md: floor(1000 × acting / peers) >= permille.
         let met = |acting: u64| 1_000 * acting / u64::from(peers.max(1)) >= permille;
         let least = (0..=u64::from(peers)).find(|acting| peers > 0 && met(*acting));
         prop_assert_eq!(least, (needed != NEVER).then(|| u64::from(needed)));

@@ -1,6 +1,5 @@
 //! A consortium of nodes on this machine, made with the program itself as its members would.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -11,7 +10,7 @@ use interlock_test_support::process;
 use interlock_test_support::program::{distribute, found};
 use tempfile::TempDir;
 
-use crate::eventually;
+use crate::governed::alike;
 use crate::node::{Node, PROGRAM, program};
 use crate::process::reserve_address;
 
@@ -76,18 +75,9 @@ impl Consortium {
         more: impl Fn(&Path, &str) -> String,
     ) -> Self {
         let dir = tempfile::tempdir().expect("a directory of our own");
-        let node = |member: &&str| Node::new(member, dir.path().join(member), reserve_address());
-        let nodes: Vec<Node> = members.iter().map(node).collect();
-        let members = nodes
-            .iter()
-            .map(|it| format!("{}={}{}", it.name, it.address, more(dir.path(), &it.name)));
+        let members = members.iter().map(|name| (*name, more(dir.path(), name)));
         let options = ["--name", "test", "--max-clock-skew", "50ms"];
-        found(Path::new(PROGRAM), dir.path(), policy, &options, members)
-            .expect("the charter is valid");
-        for node in &nodes {
-            distribute(dir.path(), &node.name).expect("the directory is writable");
-            node.configure(&node.name, config);
-        }
+        let nodes = found_nodes(Path::new(PROGRAM), dir.path(), policy, &options, members, config);
         let text =
             std::fs::read_to_string(dir.path().join("charter.toml")).expect("it was written");
         let charter =
@@ -140,42 +130,52 @@ impl Consortium {
 
     /// Waits until the first `running` nodes reach each other, both ways, sign, and have caught up.
     pub(crate) async fn connected(&self, running: usize) {
-        for node in &self.nodes[..running] {
-            node.answers().await;
-        }
-        for node in &self.nodes[..running] {
-            eventually(&format!("{} and the others reach each other", node.name), async || {
-                let peers = node.peers().await.peers;
-                let up = |peer: &&interlock_wire::v1::Peer| {
-                    let runs = self.nodes[..running].iter().any(|node| node.name == peer.member);
-                    runs && !(peer.dialled && peer.heard)
-                };
-                peers.iter().find(up).map_or(Ok(()), |peer| Err(format!("{peer:?}")))
-            })
-            .await;
-            node.signs().await;
-            node.caught_up().await;
-        }
+        all_connected(&self.nodes[..running]).await;
     }
 
     /// Waits until all nodes know the same records.
     pub(crate) async fn agreed(&self) {
-        eventually("all nodes know the same", async || {
-            let mut digests = BTreeSet::new();
-            let mut saw = Vec::new();
-            for node in &self.nodes {
-                let status = node.status().await;
-                saw.push((status.member, status.records));
-                digests.insert(status.frontier_digest);
-            }
-            if digests.len() == 1 { Ok(()) } else { Err(format!("{saw:?}")) }
-        })
-        .await;
+        alike(&self.nodes.iter().collect::<Vec<_>>()).await;
     }
 
     /// A file of the consortium's own.
     pub(crate) fn path(&self, name: &str) -> std::path::PathBuf {
         self.dir.path().join(name)
+    }
+}
+
+/// Founds a consortium with any version of the program, and configures its nodes. A member is a name and its
+/// terms in the charter, such as `,governance`.
+pub(crate) fn found_nodes<'a>(
+    program: &Path,
+    dir: &Path,
+    policy: &str,
+    options: &[&str],
+    members: impl IntoIterator<Item = (&'a str, impl std::fmt::Display)>,
+    config: &str,
+) -> Vec<Node> {
+    let (mut nodes, mut entries) = (Vec::new(), Vec::new());
+    for (name, terms) in members {
+        let address = reserve_address();
+        entries.push(format!("{name}={address}{terms}"));
+        nodes.push(Node::new(name, dir.join(name), address));
+    }
+    found(program, dir, policy, options, entries).expect("the charter is valid");
+    for node in &nodes {
+        distribute(dir, &node.name).expect("the directory is writable");
+        node.configure(&node.name, config);
+    }
+    nodes
+}
+
+/// Waits until these nodes reach each other, sign, and have caught up.
+pub(crate) async fn all_connected(nodes: &[Node]) {
+    for node in nodes {
+        node.answers().await;
+    }
+    for node in nodes {
+        node.connected_to(|member| nodes.iter().any(|it| it.name == member)).await;
+        node.caught_up().await;
     }
 }
 

@@ -30,8 +30,7 @@ async fn sequence(node: &Node) -> u64 {
 }
 
 fn write_secret(node: &Node, name: &str, text: &str) {
-    std::fs::write(node.path(name), text).expect("it is ours");
-    node.set_mode(name, 0o600);
+    interlock_test_support::program::write_secret(&node.path(name), text);
 }
 
 /// Puts a node's key under a passphrase.

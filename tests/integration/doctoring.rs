@@ -205,7 +205,7 @@ async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
     let acme = &consortium.nodes[0];
     acme.answers().await;
     let make = ["token", "create", "--name", "loans", "--role", "lookup,flag", "--expires", "1s"];
-    run(&[&make[..], &["--node", &acme.url()]].concat());
+    run(&[&make[..], &["--node", &acme.api()]].concat());
     let ended = eventually("the token ends", async || {
         let (code, findings) = doctor(acme);
         let ended = findings.iter().find(|finding| {
@@ -223,7 +223,7 @@ async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
 async fn a_lost_pepper_comes_back_with_the_command_that_is_named() {
     let mut consortium = Consortium::start(&["acme", "bolt"], 2).await;
     let chain = consortium.path("chain.json").display().to_string();
-    run(&["charter", "export", "--out", &chain, "--node", &consortium.nodes[1].url()]);
+    run(&["charter", "export", "--out", &chain, "--node", &consortium.nodes[1].api()]);
     consortium.nodes[0].terminate().await;
     let acme = &consortium.nodes[0];
     std::fs::copy(&chain, acme.path("charter.toml")).expect("both are ours");

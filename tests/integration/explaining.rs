@@ -83,8 +83,8 @@ async fn read(client: Client, language: Language, zone: &str, readers: Arc<Barri
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn one_lock_is_explained_in_two_languages_and_time_zones_concurrently() {
     let consortium = Consortium::start(&["acme", "bolt"], 2).await;
-    let client = report_overdue(&consortium.nodes[0].url()).await;
-    report_overdue(&consortium.nodes[1].url()).await;
+    let client = report_overdue(&consortium.nodes[0].api()).await;
+    report_overdue(&consortium.nodes[1].api()).await;
     eventually("the lock is in force", async || {
         let decision = client.explain(borrower(), None).await.expect("the node answers").decision;
         if decision.apply == Measure::Lock { Ok(()) } else { Err(format!("{decision:?}")) }

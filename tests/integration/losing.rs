@@ -87,7 +87,7 @@ async fn a_damaged_log_is_refused_and_after_the_repair_nothing_is_written_twice(
     let new = raise(acme, keyed(40)).await;
     assert!(!new.repeated_request);
 
-    let words = ["acknowledge", "--reason", "looked at it", "--node", &acme.url()];
+    let words = ["acknowledge", "--reason", "looked at it", "--node", &acme.api()];
     let acknowledged = program().arg("store").args(words).output().expect("the program starts");
     assert!(acknowledged.status.success(), "{acknowledged:?}");
     assert_eq!(acme.status().await.loss, None);

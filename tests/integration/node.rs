@@ -4,6 +4,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 
+use interlock_test_support::program::node_config;
 use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::governance_client::GovernanceClient;
@@ -73,10 +74,8 @@ impl Node {
 
     /// Writes its configuration, with these lines beside the usual ones.
     pub(crate) fn configure(&self, member: &str, more: &str) {
-        let config = format!(
-            "charter = \"charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\npepper = \"pepper.key\"\ndata = \"data\"\n{more}[api]\nsocket = \"interlock.sock\"\n"
-        );
-        std::fs::write(self.path("node.toml"), config).expect("it is ours");
+        std::fs::write(self.path("node.toml"), node_config(member, "data", more))
+            .expect("it is ours");
     }
 
     /// Replaces a part of one of its files.
@@ -247,11 +246,6 @@ impl Node {
         ReviewClient::new(self.channel().await.unwrap_or_else(|_| panic!("{}", self.log())))
     }
 
-    /// The node as the program's `--node` names it.
-    pub(crate) fn url(&self) -> String {
-        format!("unix:{}", self.path("interlock.sock").display())
-    }
-
     /// Its log, for panics.
     pub(crate) fn log(&self) -> String {
         let log = std::fs::read_to_string(self.path("node.log")).unwrap_or_default();
@@ -261,6 +255,17 @@ impl Node {
     /// Waits until all its listeners are open.
     pub(crate) async fn answers(&self) {
         self.process().node_ready().await;
+    }
+
+    /// Waits until it is connected in both directions to the members that `is_running` selects, and signs.
+    pub(crate) async fn connected_to(&self, is_running: impl Fn(&str) -> bool) {
+        eventually(&format!("{} and the others reach each other", self.name), async || {
+            let mut peers = self.peers().await.peers;
+            peers.retain(|peer| is_running(&peer.member) && !(peer.dialled && peer.heard));
+            if peers.is_empty() { Ok(()) } else { Err(format!("{peers:?}")) }
+        })
+        .await;
+        self.signs().await;
     }
 
     /// Waits until it signs.

@@ -20,7 +20,7 @@ pub(crate) const REVIEWED: &str = include_str!("../../node-config/policy-reviewe
 /// Runs the program against a node, as an operator would: exit code and stdout.
 async fn operate(node: &Node, words: &[&str]) -> (Option<i32>, String) {
     let words: Vec<String> = words.iter().map(ToString::to_string).collect();
-    let url = node.url();
+    let url = node.api();
     let ended = tokio::task::spawn_blocking(move || {
         program().args(words).args(["--node", &url]).output().expect("the program starts")
     });

@@ -145,7 +145,7 @@ async fn the_journal_command_shows_what_happened_since_then() {
     let acme = &consortium.nodes[0];
     let status = acme.status().await;
     let journal = |words: &[&str]| {
-        let url = acme.url();
+        let url = acme.api();
         let words = [&["journal", "--node", &url, "-o", "json"][..], words].concat();
         let lines = run(&words);
         let read = |line: &str| serde_json::from_str::<serde_json::Value>(line).expect("JSON");

@@ -1,6 +1,7 @@
 //! Runs any version of the `interlock` program.
 
 use std::io;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -52,4 +53,22 @@ pub fn distribute(dir: &Path, member: &str) -> io::Result<()> {
         std::fs::copy(dir.join(file), dir.join(member).join(file))?;
     }
     Ok(())
+}
+
+/// A configuration for the files of [`found`] and [`distribute`], with `more` lines at the top level. It ends
+/// within the table `[api]`.
+pub fn node_config(member: &str, data: &str, more: &str) -> String {
+    format!(
+        "charter = \"charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\n\
+         pepper = \"pepper.key\"\ndata = \"{data}\"\n{more}[api]\nsocket = \"interlock.sock\"\n"
+    )
+}
+
+/// Writes a file that only its owner can read, as the program requires of secrets.
+///
+/// # Panics
+/// When it cannot be written.
+pub fn write_secret(path: &Path, text: &str) {
+    std::fs::write(path, text).expect("the directory is writable");
+    std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600)).expect("it exists");
 }

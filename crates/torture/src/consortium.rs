@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_test_support::ports;
-use interlock_test_support::program::{distribute, found};
+use interlock_test_support::program::{distribute, found, node_config};
 use interlock_test_support::wait::retry;
 
 use crate::clock::{ClockLibrary, WrongClock};
@@ -160,11 +160,8 @@ pub async fn settled<T>(
 
 /// A node's configuration. It ends within the table `[api]`.
 pub(crate) fn configuration(member: &str) -> String {
-    format!(
-        "charter = \"charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\n\
-         pepper = \"pepper.key\"\ndata = \"disk/data\"\nlast_signed = \"disk/last-signed\"\n\
-         content_keys = \"disk/content-keys\"\n[api]\nsocket = \"interlock.sock\"\n"
-    )
+    let files = "last_signed = \"disk/last-signed\"\ncontent_keys = \"disk/content-keys\"\n";
+    node_config(member, "disk/data", files)
 }
 
 /// A directory as a path that stays right wherever a process stands.

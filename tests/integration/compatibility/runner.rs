@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::os::unix::fs::PermissionsExt as _;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 
 use interlock_record::hex;
-use interlock_test_support::program::{distribute, found};
+use interlock_test_support::program::write_secret;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
@@ -18,6 +17,7 @@ use tempfile::TempDir;
 use super::api_types::Api;
 use super::normalise::id_in_hex;
 use super::script::{self, Script, Step, split_word, substitute};
+use crate::consortium::{all_connected, found_nodes};
 use crate::node::{Node, program_at};
 use crate::process::reserve_address;
 use crate::{DEADLINE, eventually};
@@ -87,36 +87,15 @@ impl<'a> Runner<'a> {
         let dir = tempfile::tempdir().expect("a temporary directory");
         // The same pepper gives both programs the same tags.
         let pepper = dir.path().join("pepper.key");
-        std::fs::write(&pepper, hex(&Sha256::digest(script.seed.to_le_bytes())))
-            .and_then(|()| {
-                std::fs::set_permissions(&pepper, std::fs::Permissions::from_mode(0o600))
-            })
-            .expect("the directory is writable");
-        let (mut nodes, mut members) = (Vec::new(), Vec::new());
-        for member in &script.members {
-            let (name, terms) = member.split_at(member.find(',').unwrap_or(member.len()));
-            let node = Node::new(name, dir.path().join(name), reserve_address());
-            members.push(format!("{name}={}{terms}", node.address));
-            nodes.push(node);
-        }
-        found(
-            programs.node,
-            dir.path(),
-            &script::read("policy.toml"),
-            &["--name", "test"],
-            members,
-        )
-        .expect("the charter is valid");
-
+        write_secret(&pepper, &hex(&Sha256::digest(script.seed.to_le_bytes())));
         let metrics_address = reserve_address();
         let common = format!(
             "clock.stands_at = '{}'\ntime_zone = 'UTC'\nseen_every = '36500d'\nretention_every = '36500d'\n",
             script.start
         );
-        for node in &nodes {
-            distribute(dir.path(), &node.name).expect("the directory is writable");
-            node.configure(&node.name, &common);
-        }
+        let members = script.members.iter().map(|it| it.split_at(it.find(',').unwrap_or(it.len())));
+        let (policy, options) = (script::read("policy.toml"), ["--name", "test"]);
+        let mut nodes = found_nodes(programs.node, dir.path(), &policy, &options, members, &common);
         let own =
             format!("{}\nmetrics.listen = '{metrics_address}'\napi.", script.config.join("\n"));
         nodes[0].edit("node.toml", "[api]\n", &own);
@@ -124,19 +103,7 @@ impl<'a> Runner<'a> {
             node.start_program(programs.node);
             node.answers().await;
         }
-        for node in &nodes {
-            eventually("the nodes reach each other", async || {
-                let peers = node.peers().await.peers;
-                peers
-                    .iter()
-                    .all(|it| it.dialled && it.heard)
-                    .then_some(())
-                    .ok_or(format!("{peers:?}"))
-            })
-            .await;
-            node.signs().await;
-            node.caught_up().await;
-        }
+        all_connected(&nodes).await;
         Self {
             commands: programs.commands,
             api,

@@ -16,7 +16,6 @@ mod ring_evidence;
 mod rings;
 mod torture;
 
-use std::os::unix::fs::PermissionsExt as _;
 use std::sync::Arc;
 
 use interlock_cluster::{Database, Settings};
@@ -113,9 +112,7 @@ fn found(members: usize) -> Consortium {
 }
 
 fn write_secret(path: &std::path::Path, secret: &[u8]) {
-    std::fs::write(path, hex(secret)).expect("the directory is writable");
-    std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600))
-        .expect("the file exists");
+    interlock_test_support::program::write_secret(path, &hex(secret));
 }
 
 impl Rig {

@@ -7,9 +7,8 @@ mod siblings;
 mod target;
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::PermissionsExt as _;
 
-use interlock_test_support::program::found;
+use interlock_test_support::program::{found, write_secret};
 use interlock_wire::v1;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
@@ -28,7 +27,7 @@ use super::history::{Machine, Op};
 use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
 use crate::node::{Node, program_at};
 use crate::process::reserve_address;
-use crate::{eventually, soon};
+use crate::soon;
 
 /// 2100-01-01. The command line compares times with the system clock, so histories lie in the future.
 pub(super) const START: i64 = 4_102_444_800;
@@ -128,9 +127,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn write_secret(&self, file: &str, secret: &[u8]) {
-        self.write(file, interlock_record::hex(secret));
-        let private = std::fs::Permissions::from_mode(0o600);
-        std::fs::set_permissions(self.dir.path().join(file), private).expect("the file exists");
+        write_secret(&self.dir.path().join(file), &interlock_record::hex(secret));
     }
 
     pub(super) fn write(&self, file: &str, text: String) {
@@ -334,13 +331,7 @@ impl<'a> Cluster<'a> {
     pub(super) async fn connected(&self) {
         self.elected().await;
         for node in &self.nodes {
-            eventually("the nodes are connected", async || {
-                let peers = node.peers().await.peers;
-                let connected = peers.iter().all(|peer| peer.dialled && peer.heard);
-                connected.then_some(()).ok_or_else(|| format!("{peers:?}"))
-            })
-            .await;
-            node.signs().await;
+            node.connected_to(|_| true).await;
         }
     }
 

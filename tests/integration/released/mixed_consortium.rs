@@ -2,17 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use interlock_test_support::program::found;
 use serde_json::Value;
 use tempfile::TempDir;
 
 use super::differences;
 use super::versioned_node::{VersionedNode, run};
-use crate::consortium::POLICY;
+use crate::consortium::{POLICY, found_nodes};
 use crate::eventually;
 use crate::governed::word;
-use crate::node::Node;
-use crate::process::reserve_address;
 
 /// Which node runs the released program to the end. The others may answer more than it does, not less.
 const REFERENCE: usize = 1;
@@ -31,27 +28,13 @@ impl MixedConsortium {
 
     pub(super) async fn start_with(released: &Path, today: &Path, policy: &str) -> Self {
         let dir = tempfile::tempdir().expect("a directory of our own");
-        let mut nodes = [("acme", released), ("bolt", released), ("coil", today), ("dune", today)]
-            .map(|(member, program)| {
-                VersionedNode::new(
-                    Node::new(member, dir.path().join(member), reserve_address()),
-                    program,
-                )
-            });
-        let members =
-            nodes.iter().map(|it| format!("{}={},governance", it.node.name, it.node.address));
+        let members = ["acme", "bolt", "coil", "dune"].map(|name| (name, ",governance"));
         let options = ["--name", "mixed", "--max-clock-skew", "50ms"];
-        found(released, dir.path(), policy, &options, members).expect("the charter is valid");
-        for node in &mut nodes {
-            let config = format!(
-                "charter = \"../charter.toml\"\nmember = \"{}\"\nfeed_key = \"feed.key\"\n\
-                 pepper = \"../pepper.key\"\ndata = \"data\"\nseen_every = \"36500d\"\n\
-                 [api]\nsocket = \"interlock.sock\"\n",
-                node.node.name
-            );
-            std::fs::write(node.node.path("node.toml"), config).expect("it is ours");
-            node.start();
-        }
+        let config = "seen_every = \"36500d\"\n";
+        let mut founded = found_nodes(released, dir.path(), policy, &options, members, config);
+        let mut nodes = [released, released, today, today]
+            .map(|program| VersionedNode::new(founded.remove(0), program));
+        nodes.iter_mut().for_each(VersionedNode::start);
         let this = Self { nodes, dir };
         this.connected().await;
         this

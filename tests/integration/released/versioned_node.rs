@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::eventually;
 use crate::node::{Node, program_at};
 
 /// A node, and the program that runs it and asks it.
@@ -67,13 +66,6 @@ impl VersionedNode {
     /// Waits until it reaches all others, they reach it, and it signs.
     pub(super) async fn connected(&self) {
         self.node.answers().await;
-        eventually(&format!("{} is connected and signs", self.node.name), async || {
-            let (status, peers) = (self.run(&["status"]), self.run(&["peers"]));
-            let up = |peer: &Value| peer["dialled"] == true && peer["heard"] == true;
-            let all_up = peers["peers"].as_array().is_some_and(|peers| peers.iter().all(up));
-            let ready = all_up && status["not_signing"].is_null();
-            if ready { Ok(()) } else { Err(format!("{status} {peers}")) }
-        })
-        .await;
+        self.node.connected_to(|_| true).await;
     }
 }

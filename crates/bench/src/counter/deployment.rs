@@ -1,6 +1,5 @@
 //! One node and one counter process, with a database of their own.
 
-use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
 use interlock_node::CounterKey;
@@ -37,8 +36,7 @@ impl<'a> Deployment<'a> {
         let consortium = found(&site.interlock, &site.directory.join(name), 1, Notice::Default)?;
         let (home, address) = (consortium.nodes[0].home.clone(), reserve_address()?);
         for (file, secret) in [("counter.key", COUNTER_KEY), ("signing.key", SIGNING_SEED)] {
-            std::fs::write(home.join(file), hex(&secret))?;
-            std::fs::set_permissions(home.join(file), std::fs::Permissions::from_mode(0o600))?;
+            program::write_secret(&home.join(file), &hex(&secret));
         }
         // The program may be 0.3.0, which does not know the setting.
         let help = process::run(program::command(&site.interlock).args(["counter", "init", "-h"]))?;

@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::time::Duration;
 
+use interlock_test_support::program::write_secret;
 use interlock_test_support::wait::retry;
 
 /// Each customer's measure, by reference.
@@ -51,10 +52,4 @@ async fn shows(destination: impl Fn() -> Measures, reference: &str, expected: Op
 
 fn reserve_address() -> std::net::SocketAddr {
     interlock_test_support::ports::reserve().expect("a port is available")
-}
-
-fn write_secret(path: &std::path::Path, text: &str) {
-    use std::os::unix::fs::PermissionsExt as _;
-    std::fs::write(path, text).expect("the directory is writable");
-    std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600)).expect("it exists");
 }

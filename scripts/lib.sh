@@ -163,6 +163,14 @@ need_deny() {
     rm -rf "$tools/build"
 }
 
+# Installs conda-forge's actionlint beside what is built, where it is missing.
+need_actionlint() {
+    local prefix=$CARGO_TARGET_DIR/tools/actionlint
+    export PATH=$PATH:$prefix/bin
+    command -v actionlint >/dev/null && return
+    command -v micromamba >/dev/null && conda_install "$prefix" --no-deps actionlint=1.7.12
+}
+
 # unpack_package PACKAGE: unpacks a package of Debian into tools/PACKAGE beside what is built, without running its scripts.
 unpack_package() {
     local tools=$CARGO_TARGET_DIR/tools dir

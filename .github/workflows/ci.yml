@@ -1,0 +1,59 @@
+# Checked with actionlint (`scripts/test ci workflow`), but not yet run on GitHub.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  readme:
+    name: The README's commands, without root, on the oldest supported Rust
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      RUSTUP_TOOLCHAIN: "1.88"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: sudo apt-get update && sudo apt-get install -y g++ libclang-dev curl
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: scripts/demo
+      - run: scripts/test
+
+  ci:
+    name: Linters, servers, clients, browser and packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # As root on Debian, the scripts install the servers that they need.
+    container:
+      # A fixed version, because each new Clippy adds warnings.
+      image: rust:1.95-bookworm
+      # The tests of the container image create namespaces and mounts.
+      options: --init --privileged --shm-size=1g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          fetch-depth: 0
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: apt-get update && apt-get install -y python3-venv
+      - run: rustup component add clippy rustfmt
+      - run: scripts/test install
+      - run: scripts/test ci

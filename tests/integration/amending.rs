@@ -112,7 +112,7 @@ async fn what_may_not_follow_is_refused_before_anybody_signs_it() {
     refused(&["--retire", "acme/9"], "does not name feed acme/9");
     let (_, key) = consortium.enrol("nobody");
     refused(&["--trustee", &format!("acme/2=bolt:{key}")], "trustee");
-    refused(&["--resolves"], "no rivals");
+    refused(&["--resolves"], "no conflicting versions");
     consortium.amend(acme, &["--effective-from", "+10m"], &["acme", "bolt", "cato"]);
     refused(&["--effective-from", "+1m"], "effective_from");
     refused(&["--effective-from", "2026-01-01T00:00:00Z"], "has passed");

@@ -198,7 +198,7 @@ async fn a_node_that_lost_its_content_keys_decides_without_the_contents() {
     let done = restore(&node.path("cut.backup"), node, &["--without-contents"]);
     refused("a cut file", &done, "cut off");
     let done = restore(&node.path("node.toml"), node, &["--without-contents"]);
-    refused("another file", &done, "no backup");
+    refused("another file", &done, "not a backup");
     let done = restore(&node.path("none.backup"), node, &["--without-contents"]);
     refused("no file", &done, "cannot read");
     assert!(!node.path("data").exists(), "nothing half done");

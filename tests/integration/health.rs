@@ -117,7 +117,10 @@ async fn a_signer_with_another_key_is_refused_before_and_after_the_start() {
     let raised = acme.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await;
     assert_eq!(raised.expect_err("it cannot sign").code(), tonic::Code::Unavailable);
     assert!(consortium.nodes[0].terminate().await.success());
-    assert!(!consortium.nodes[0].log().contains("broken off"), "no task waits for the signer");
+    assert!(
+        !consortium.nodes[0].log().contains("aborted at shutdown"),
+        "no task waits for the signer"
+    );
 }
 
 #[test]

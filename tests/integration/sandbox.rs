@@ -227,7 +227,7 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
     for (words, expected) in [
         (
             ["dev", "--dir", parent.path().to_str().expect("text")],
-            "has files, and no whole sandbox",
+            "is neither empty nor a complete sandbox",
         ),
         (["dev", "--listen", "0.0.0.0:7200"], "expected a loopback address"),
         (["dev", "--counter", &format!("--dir={home}")], "cannot be used with"),

@@ -85,7 +85,7 @@ impl Cli {
         let matches = program.try_get_matches_from_mut(words)?;
         let cli = Self::from_arg_matches(&matches).map_err(|error| error.format(&mut program))?;
         if cli.node.is_some() && !asks_a_node(&program, &matches) {
-            let message = "unexpected argument '--node': this command asks no node";
+            let message = "unexpected argument '--node': this command does not connect to a node";
             return Err(program.error(ErrorKind::UnknownArgument, message));
         }
         Ok(cli)

@@ -183,9 +183,8 @@ pub(crate) fn read_secret(path: &Path) -> anyhow::Result<Secret> {
 /// # Errors
 /// [`Failure`] when the system has none.
 pub(crate) fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
-    getrandom::fill(bytes).map_err(|error| {
-        Failure::new(Exit::Failed, format!("the system gives no randomness: {error}"))
-    })
+    getrandom::fill(bytes)
+        .map_err(|error| Failure::new(Exit::Failed, format!("cannot get random bytes: {error}")))
 }
 
 #[cfg(test)]

@@ -73,8 +73,10 @@ impl Moment {
         let (now, time) = (now(), self.time());
         // The node's clock may be a little ahead of this one.
         if time > now.plus(LEEWAY) {
-            let message =
-                format!("{option}: expected a time that has come, got {}", LocalTime(time));
+            let message = format!(
+                "{option}: expected a time that is not in the future, got {}",
+                LocalTime(time)
+            );
             return Err(Failure::usage(message));
         }
         Ok(time)

@@ -29,7 +29,7 @@ pub enum Error {
     #[error("cannot set up TLS: {0}")]
     Tls(String),
     /// No idempotency key could be generated. Nothing was sent.
-    #[error("the system gives no randomness: {0}")]
+    #[error("cannot get random bytes: {0}")]
     Random(getrandom::Error),
     /// The first connection failed. Nothing was sent.
     #[error("no node at {address} ({cause})")]
@@ -80,7 +80,7 @@ pub enum Error {
         cause: Box<Self>,
     },
     /// A preview ended before its summary, with this status if any. Nothing changed.
-    #[error("the preview broke off{}", .0.as_ref().map(|status| format!(": {status}")).unwrap_or_default())]
+    #[error("the preview was interrupted{}", .0.as_ref().map(|status| format!(": {status}")).unwrap_or_default())]
     IncompletePreview(Option<Box<Status>>),
     /// The node is too old for the request. Nothing changed.
     #[error("the node at {address} does not support {feature}: upgrade it")]

@@ -41,7 +41,7 @@ pub enum ChainError {
     #[error("the record does not follow the last record of the feed")]
     WrongPrevious,
     /// The record commits to another past than the one here.
-    #[error("the record commits to another past of the feed")]
+    #[error("the record's Merkle root does not match the feed's earlier records")]
     WrongFeedRoot,
     /// The record's time is not later than the last one's.
     #[error("the record's time is not later than the last record's")]

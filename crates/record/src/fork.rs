@@ -34,7 +34,7 @@ pub enum BadFork {
     #[error("one of the headers is refused: {0}")]
     Header(#[from] RecordError),
     /// The headers are of different feeds or sequences, or the same record.
-    #[error("the headers are not two records in one place")]
+    #[error("the headers are not different records with the same feed and sequence number")]
     NoConflict,
 }
 

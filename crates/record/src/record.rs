@@ -53,7 +53,7 @@ pub enum RecordError {
         version: u32,
     },
     /// The header's encoding is not canonical.
-    #[error("the header is not in its one spelling")]
+    #[error("the header is not canonically encoded")]
     NotCanonical,
     /// A field of the header has a value it may not have.
     #[error("the header's {field} is out of range")]
@@ -65,7 +65,7 @@ pub enum RecordError {
     #[error("the record belongs to another consortium")]
     WrongConsortium,
     /// The signature is not the feed's over this header.
-    #[error("the signature is not the feed's over this header")]
+    #[error("the header's signature does not verify with the feed's key")]
     BadSignature,
     /// The body has another number of entries than the header.
     #[error("the header says {expected} statements, the body has {got}")]

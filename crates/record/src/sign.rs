@@ -120,7 +120,7 @@ impl BadKey {
 
 /// A signature that is not the key's over this message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("the signature is not the key's over this message")]
+#[error("the message's signature does not verify with this key")]
 pub struct BadSignature;
 
 impl BadSignature {

@@ -54,7 +54,7 @@ pub enum SigningFailed {
     #[error("the signer refused: {0}")]
     Refused(String),
     /// The response is no signature of the expected key.
-    #[error("the signer gave a signature that is not of key {expected}")]
+    #[error("the signer returned a signature that does not verify with key {expected}")]
     WrongSignature {
         /// The expected key.
         expected: Box<PublicKey>,

@@ -114,7 +114,7 @@ pub enum StoreError {
     },
     /// The store belongs to another consortium. Nothing has changed.
     #[error(
-        "the store is of consortium {found}, the charter is of {expected}: each needs a data directory of its own"
+        "the store belongs to consortium {found}, but the charter to {expected}: each needs a data directory of its own"
     )]
     OtherConsortium {
         /// The consortium that it belongs to.
@@ -144,7 +144,7 @@ pub enum StoreError {
         mode: u32,
     },
     /// Rows that were overwritten are still on the disk, in this many files.
-    #[error("what was overwritten is still in {files} files of the store: it is to be tried again")]
+    #[error("overwritten data remains in {files} files of the store: the purge must be repeated")]
     NotDestroyed {
         /// How many files.
         files: usize,

@@ -148,7 +148,7 @@ impl Store {
             }
             (Some(format), Some(id)) => {
                 let format = format.try_into().map(u32::from_be_bytes);
-                let found = format.map_err(|_| damaged("its format is no number"))?;
+                let found = format.map_err(|_| damaged("its format version is malformed"))?;
                 known_format(path, found)?;
                 self.id = id.try_into().map_err(|_| damaged("its name has the wrong length"))?;
                 Ok(())

@@ -22,6 +22,11 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*expected 18 digits (the last may be X) or the old 15 for China*",
         extent: Extent::Value,
     },
+    reworded("*CLOSE is only ever confirmed*", "*CLOSE can only be confirmed*"),
+    reworded("*does not wait for a person here*", "*is not awaiting confirmation*"),
+    reworded("*expected a time that has come*", "*expected a time that is not in the future*"),
+    reworded("*the brake makes nobody wait*", "*no measure is waiting at the brake*"),
+    reworded("*this token does not hold*", "*this token is not valid*"),
     Permitted {
         corrects: "An import did not warn that it had guessed what its columns mean.",
         run: "imports.*",
@@ -328,6 +333,19 @@ pub(super) struct Permitted {
     /// Today's value, as JSON.
     pub(super) today: &'static str,
     pub(super) extent: Extent,
+}
+
+/// An error with new wording. Its code, reason and exit code must still be equal.
+const fn reworded(released: &'static str, today: &'static str) -> Permitted {
+    Permitted {
+        corrects: "An error message was hard to understand.",
+        run: "*",
+        call: "*",
+        path: "/*",
+        released,
+        today,
+        extent: Extent::Value,
+    }
 }
 
 /// How much may differ once an entry matches.

@@ -316,7 +316,7 @@ impl Service {
         let next = match cursor.parse() {
             Ok(number) => number,
             Err(_) if cursor.is_empty() => self.shared.memory().events.len(),
-            Err(_) => return Err(Status::out_of_range("the cursor is of another store")),
+            Err(_) => return Err(Status::out_of_range("the cursor belongs to another store")),
         };
         self.shared.memory().watches += 1;
         let (sender, receiver) = mpsc::channel(16);

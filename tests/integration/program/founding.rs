@@ -64,7 +64,7 @@ fn who_joins_is_checked_against_the_charter() {
     let join = |member: &'static str| {
         ["join", "acme/charter.json", "--member", member, "--address", "127.0.0.31:7112"]
     };
-    run_in(at, &join("acme")).failed(2, "acme/node.toml is there already");
+    run_in(at, &join("acme")).failed(2, "acme/node.toml already exists");
     fs::rename(at.join("acme"), at.join("elsewhere")).expect("ours");
     let taken = run_in(at, &with_charter(&join("acme")));
     taken.failed(3, "the charter has a member acme already");

@@ -80,7 +80,7 @@ async fn a_refusal_names_the_fields() {
         5,
         "refused: the request is wrong; flags[0].rule_version: expected another [BAD_FIELD]",
     );
-    ask(&node, &["watch", "--cursor", "x"]).await.failed(5, "the cursor is of another store");
+    ask(&node, &["watch", "--cursor", "x"]).await.failed(5, "the cursor belongs to another store");
     let absent = "ab".repeat(32);
     ask(&node, &["flag", "withdraw", &absent, "--cause", "ERROR"]).await.failed(5, "no such flag");
 }

@@ -228,7 +228,7 @@ async fn a_journal_without_entries_says_so_to_people_and_wrong_questions_are_ref
     for command in ["journal", "lookup-log"] {
         let option = if command == "journal" { to_come } else { ["--from", "+30d"] };
         let words = [&[command][..], &option].concat();
-        ask(&node, &words).await.failed(2, "expected a time that has come");
+        ask(&node, &words).await.failed(2, "expected a time that is not in the future");
     }
 }
 

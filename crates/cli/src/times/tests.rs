@@ -162,5 +162,8 @@ fn what_is_shown_begins_at_a_time_that_has_come() {
     let come = |text: &str| since(text).expect(text).come("--since");
     assert!(come("2h").is_ok() && come("+1s").is_ok());
     let error = come("+30d").expect_err("it has not come").to_string();
-    assert!(error.starts_with("--since: expected a time that has come, got 2"), "{error}");
+    assert!(
+        error.starts_with("--since: expected a time that is not in the future, got 2"),
+        "{error}"
+    );
 }

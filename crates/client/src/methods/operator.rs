@@ -130,13 +130,13 @@ impl Client {
     pub async fn charters(&self) -> Result<Vec<SignedCharter>, Error> {
         let stalled = |error| match error {
             Error::TimedOut { .. } => {
-                self.error(&Status::deadline_exceeded("it stopped in the middle of its charters"))
+                self.error(&Status::deadline_exceeded("it stopped sending its charter versions"))
             }
             error => error,
         };
         let invalid = |what| {
             let address = self.address();
-            Error::InvalidResponse(format!("the node at {address} sent what is no charter: {what}"))
+            Error::InvalidResponse(format!("the node at {address} sent an invalid charter: {what}"))
         };
         let mut stream = self.stream(&v1::ListChartersRequest::default()).await?;
         let mut signed = Vec::new();

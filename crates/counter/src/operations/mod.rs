@@ -205,7 +205,10 @@ impl Call {
         if feed.trustee.is_some()
             && matches!(self.operation, Operation::Check(_) | Operation::Dispute(_))
         {
-            return Err(refusal(ErrorReason::NotEntitled, "a trustee only closes and resolves"));
+            return Err(refusal(
+                ErrorReason::NotEntitled,
+                "a trustee can only close activity and resolve disputes",
+            ));
         }
         Ok(())
     }

@@ -126,7 +126,7 @@ fn times(table: &mut Table<'_>, version: u32) -> Read<(Option<Time>, Option<Time
         && from < issued
     {
         return Err(table.error(format!(
-            "effective_from: expected a time not before issued_at, {issued}: a policy does not decide the past again"
+            "effective_from: expected a time not before issued_at, {issued}: a policy cannot apply retroactively"
         )));
     }
     Ok((issued, from))
@@ -228,7 +228,7 @@ fn member(
     let id_item = table.require("id")?;
     let id: MemberId = id_item.parse()?;
     if id.as_str() == "default" {
-        return Err(id_item.error("expected another id: [trust] means everybody by \"default\""));
+        return Err(id_item.error("expected another id: \"default\" is reserved in [trust]"));
     }
     let mut text = |key| table.take(key).map(|item| short_text(&item)).transpose();
     let name = text("name")?.unwrap_or_else(|| id.to_string());

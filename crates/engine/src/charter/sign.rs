@@ -140,7 +140,7 @@ pub enum BadCharter {
     #[error(transparent)]
     Unreadable(#[from] UnreadableCharter),
     /// The version before it is not known here.
-    #[error("the version before it, {0}, is not known here: versions come without a gap")]
+    #[error("the version before it, {0}, is not known here: versions must be consecutive")]
     UnknownPrevious(Digest),
     /// It may not follow the version that it names.
     #[error(transparent)]

@@ -8,7 +8,7 @@ use super::{Charter, SUPERSEDE_RULES, Status};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotASuccessor {
     /// The version number is not the next one.
-    #[error("expected version {expected}, got {got}: versions come without a gap")]
+    #[error("expected version {expected}, got {got}: versions must be consecutive")]
     Version {
         /// What comes next.
         expected: u32,
@@ -52,28 +52,30 @@ pub enum NotASuccessor {
         got: u32,
     },
     /// The pepper changed without a new epoch, or the epoch without a new pepper.
-    #[error("pepper_check: expected another pepper with another pepper_epoch, and only then")]
+    #[error("pepper_check: the pepper and pepper_epoch must change together")]
     Pepper,
     /// It removes the counter or moves its start, after that start.
     #[error("the counter has started, so it can be neither cancelled nor moved")]
     CounterStarted,
     /// A member is no longer named. Ids are never used again, so those that are gone stay named.
-    #[error("member {0} is missing: whoever leaves stays named, with status = \"removed\"")]
+    #[error(
+        "member {0} is missing: a former member must stay in the charter, with status = \"removed\""
+    )]
     MemberMissing(MemberId),
     /// A member that was removed is back.
     #[error("member {0} was removed, and an id is never used again")]
     MemberBack(MemberId),
     /// A feed is no longer named.
-    #[error("feed {0} is missing: a feed that has ended stays named, with its last head")]
+    #[error("feed {0} is missing: an ended feed must stay in the charter, with its last head")]
     FeedMissing(FeedId),
     /// A feed has another key.
     #[error("feed {0} has another key: a new key is a new feed, and the old one ends with `last`")]
     FeedKey(FeedId),
     /// The end of a feed was moved or taken back.
-    #[error("feed {0} has ended: its last head stays what it is")]
+    #[error("feed {0} has ended: its last head cannot change")]
     FeedReopened(FeedId),
     /// A feed became a trustee's, or ceased to be one.
-    #[error("feed {0}: who signs in it for the member cannot change")]
+    #[error("feed {0}: its trustee cannot change")]
     FeedTrustee(FeedId),
 }
 

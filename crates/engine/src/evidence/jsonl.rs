@@ -108,7 +108,7 @@ impl EvidenceFile {
             {
                 return Err(at(
                     number,
-                    format!("\"id\": expected an id of its own, {id:?} occurs twice"),
+                    format!("\"id\": expected a unique id, but {id:?} occurs twice"),
                 ));
             }
             lines.push(line);

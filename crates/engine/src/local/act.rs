@@ -138,7 +138,7 @@ pub struct ActionOutcome {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ActionError {
     /// The measure does not wait for a person.
-    #[error("{measure} does not wait for a person here: {announced} is announced")]
+    #[error("{measure} is not awaiting confirmation: {announced} is announced")]
     NotProposed {
         /// The measure that was to be answered.
         measure: Measure,
@@ -173,10 +173,13 @@ pub enum ActionError {
         now: Time,
     },
     /// An override to `CLOSE`.
-    #[error("an override goes up to {}: CLOSE is only ever confirmed", super::MAX_OVERRIDE)]
+    #[error(
+        "an override goes up to {}: CLOSE can only be confirmed from the review queue",
+        super::MAX_OVERRIDE
+    )]
     OverrideTooGrave,
     /// No measure waits because of the brake.
-    #[error("the brake makes nobody wait")]
+    #[error("no measure is waiting at the brake")]
     NotBraked,
     /// The key was used for another request.
     #[error("the idempotency key was used for another request")]

@@ -122,7 +122,7 @@ fn measures(table: &mut Table<'_>, overlay: &mut Overlay) -> Read<()> {
                 // A member may require a confirmation where the consortium does not, but not drop
                 // one.
                 if item.text()? != "manual" {
-                    return Err(item.error("expected \"manual\": an overlay spares no person"));
+                    return Err(item.error("expected \"manual\": an overlay can require a confirmation, but cannot remove one"));
                 }
                 overlay.manual.insert(measure);
             }

@@ -41,7 +41,7 @@ pub enum InvalidActor {
     Control,
     /// It contains a borrower's identifier.
     #[error(
-        "expected no identifier of a borrower, but its digits are a valid {0}: it would be kept for good, so name the case instead"
+        "expected no identifier of a borrower, but its digits are a valid {0}: it would be stored permanently, so name the case instead"
     )]
     Identifier(IdType),
 }

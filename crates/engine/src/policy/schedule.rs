@@ -18,7 +18,7 @@ pub struct Schedule {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BadSchedule {
     /// A policy does not begin after the one before it.
-    #[error("expected each policy to hold from later than the one before it, {0} is not")]
+    #[error("expected each policy to start after the previous one, but {0} does not")]
     NotLater(Time),
     /// There are too many.
     #[error("expected at most {MAX_POLICIES} policies")]

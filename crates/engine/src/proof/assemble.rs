@@ -51,7 +51,7 @@ pub enum ExportError {
     },
     /// The entry is about this member's own decision.
     #[error(
-        "journal entry {entry} tells of this member's own decision; a bundle proves the consortium's"
+        "journal entry {entry} records this member's own decision, but a bundle can prove only the consortium's"
     )]
     OwnDecision {
         /// The entry.
@@ -60,15 +60,16 @@ pub enum ExportError {
     /// An earlier version of the program wrote the entry, without the number of records that had
     /// arrived.
     #[error(
-        "journal entry {entry} was written before entries noted up to which record they were taken: \
-         what was known then cannot be told; export the decision as it is now"
+        "journal entry {entry} is in an old format that does not say which records the node had: export the current decision instead"
     )]
     NotNoted {
         /// The entry.
         entry: u64,
     },
     /// The journal no longer has the entry, or those before it.
-    #[error("the journal begins at entry {first}: what held at entry {entry} cannot be told")]
+    #[error(
+        "the journal begins at entry {first}, so the decision at entry {entry} cannot be reconstructed"
+    )]
     JournalCut {
         /// The entry.
         entry: u64,
@@ -77,8 +78,7 @@ pub enum ExportError {
     },
     /// This node has switched a forked feed to another branch since.
     #[error(
-        "the line of a forked feed was exchanged since journal entry {entry}: what was known then is \
-         no longer there in its order"
+        "the node has switched to another branch of a forked feed since journal entry {entry}, so it cannot reconstruct that decision: export the current one instead"
     )]
     LineExchanged {
         /// The entry.
@@ -86,7 +86,7 @@ pub enum ExportError {
     },
     /// The ledger does not prove the decision: content was erased since, or a step is being
     /// written.
-    #[error("what is known here does not prove the decision: {0}")]
+    #[error("this node's records do not prove the decision: {0}")]
     Unprovable(#[from] VerifyError),
 }
 
@@ -182,8 +182,7 @@ fn check_against_stored(
     if bundle.claim.as_ref() == at.map(|at| claim_of(&stored, at)).as_ref() {
         return Ok(());
     }
-    let why =
-        "the decision kept here is another: it is being decided anew, or the store is damaged";
+    let why = "the stored decision differs from the one that the evidence gives: try again, in case an update is in progress. If the error persists, run `interlock audit recompute`";
     Err(VerifyError::at("claim", why).into())
 }
 

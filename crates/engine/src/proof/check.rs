@@ -58,7 +58,7 @@ pub(super) fn check(
     for feed in &bundle.feeds {
         let line = feeds::check_feed(feed, &found, &charters, &mut signatures)?;
         if lines.last_key_value().is_some_and(|(last, _)| *last >= line.feed) {
-            return Err(VerifyError::at(line.feed, "feeds are not in their order"));
+            return Err(VerifyError::at(line.feed, "feeds are out of order"));
         }
         within(&line, &heads)?;
         lines.insert(line.feed, line);
@@ -109,7 +109,7 @@ fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, Ve
     let first = versions.next().ok_or_else(|| VerifyError::at("charters", "there is none"))?;
     let at = |version: usize| format!("charter version {version}");
     if !first.signatures.is_empty() {
-        return Err(VerifyError::at(at(1), "nobody signs the first: its hash is the consortium"));
+        return Err(VerifyError::at(at(1), "the first version must have no signatures"));
     }
     let charter = Charter::parse("charter", &first.document)
         .map_err(|error| VerifyError::at(at(1), error))?;
@@ -119,12 +119,12 @@ fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, Ve
     let mut charters = Charters::first(charter);
     for (version, signed) in (2..).zip(versions) {
         let signed = signed_charter(signed)
-            .ok_or_else(|| VerifyError::at(at(version), "a signature that cannot be"))?;
+            .ok_or_else(|| VerifyError::at(at(version), "a signature is malformed"))?;
         *signatures += u32::try_from(signed.signatures.len()).unwrap_or(u32::MAX);
         charters = charters
             .with("charter", &signed)
             .map_err(|error| VerifyError::at(at(version), error))?
-            .ok_or_else(|| VerifyError::at(at(version), "it is here twice"))?;
+            .ok_or_else(|| VerifyError::at(at(version), "it occurs twice"))?;
         if charters.chain().len() != version || charters.rivals().is_some() {
             return Err(VerifyError::at(at(version), "it does not follow the one before it"));
         }
@@ -165,19 +165,19 @@ fn moment(
         let id =
             id.filter(|_| head.sequence > 0).ok_or_else(|| wrong("a head without a record"))?;
         if heads.last_key_value().is_some_and(|(last, _)| *last >= feed) {
-            return Err(wrong("heads are not in their order"));
+            return Err(wrong("heads are out of order"));
         }
         heads.insert(feed, (head.sequence, id));
     }
     let frontier =
         frontier_digest(heads.iter().map(|(feed, (sequence, id))| (*feed, *sequence, Some(*id))));
     if Digest::from_slice(&moment.frontier) != Some(frontier) {
-        return Err(wrong("its digest of the frontier is not that of its heads"));
+        return Err(wrong("the frontier's digest does not match the heads"));
     }
     let at = Time::from_micros(moment.at).ok_or_else(|| wrong("a time out of range"))?;
     let known: u64 = heads.values().map(|(sequence, _)| *sequence).fold(0, u64::saturating_add);
     if known > moment.arrivals {
-        return Err(wrong("more records in its feeds than had come"));
+        return Err(wrong("the heads cover more records than the node had received"));
     }
     let entry = deciding_entry(moment)?;
     Ok((DecisionMoment { at, arrivals: moment.arrivals, frontier, entry }, heads))
@@ -190,16 +190,16 @@ fn deciding_entry(moment: &proto::Moment) -> Result<Option<DecidingEntry>, Verif
         return if none {
             Ok(None)
         } else {
-            Err(wrong("it tells of an entry that it does not name"))
+            Err(wrong("it describes a journal entry without its number"))
         };
     }
     let kind = KINDS.iter().find(|(number, _)| *number == moment.kind);
-    let (_, kind) = kind.ok_or_else(|| wrong("an entry that tells of no decision"))?;
+    let (_, kind) = kind.ok_or_else(|| wrong("the journal entry is not a decision"))?;
     let term = |number| interlock_record::Measure::from_number(number);
     let (Some(from), Some(to), Some(changed_at)) =
         (term(moment.from), term(moment.to), Time::from_micros(moment.changed_at))
     else {
-        return Err(wrong("an entry with a measure or time that cannot be"));
+        return Err(wrong("the journal entry has an invalid measure or time"));
     };
     Ok(Some(DecidingEntry { entry: moment.entry, kind, from, to, changed_at }))
 }
@@ -213,7 +213,7 @@ fn within(line: &FeedRecords<'_>, heads: &Heads) -> Result<(), VerifyError> {
         });
         if !known {
             let place = format!("{} #{sequence}", line.feed);
-            return Err(VerifyError::at(place, "it had not come by the moment of the decision"));
+            return Err(VerifyError::at(place, "it had not arrived at the time of the decision"));
         }
     }
     Ok(())
@@ -230,7 +230,7 @@ fn forks(
         let wrong = |why: &dyn std::fmt::Display| VerifyError::at("forks", why);
         let proof = ForkProof::decode(bytes).map_err(|error| wrong(&error))?;
         if proof.encode() != *bytes {
-            return Err(wrong(&"a proof that is not in its one spelling"));
+            return Err(wrong(&"a proof is not canonically encoded"));
         }
         let feed = proof.feed().map_err(|error| wrong(&error))?;
         let named = charters.feed(feed).ok_or_else(|| wrong(&"the charter names no such feed"))?;
@@ -239,7 +239,7 @@ fn forks(
         *signatures += 2;
         let place = (feed, proof.sequence());
         if last.is_some_and(|last| last >= place) {
-            return Err(wrong(&"proofs are not in their order"));
+            return Err(wrong(&"proofs are out of order"));
         }
         last = Some(place);
         let point = ForkPoint::proven_by(proof.proof());
@@ -288,7 +288,7 @@ fn statements(
                     Statement::Cure(cure) => Some(cure.subject),
                     Statement::Receipt(receipt) => Some(receipt.subject),
                     Statement::Erase(_) => {
-                        return Err(VerifyError::at(place, "an Erase has no place here"));
+                        return Err(VerifyError::at(place, "a bundle cannot contain an erasure"));
                     }
                     _ => None,
                 };
@@ -330,7 +330,7 @@ fn statements(
                 let place = format!("{} #{sequence}", line.feed);
                 return Err(VerifyError::at(
                     place,
-                    "a standing of a record that says nothing here",
+                    "the bundle gives this record's status, but none of its statements",
                 ));
             }
         }
@@ -355,6 +355,6 @@ impl CheckedBundle {
             return Ok(());
         }
         let place = format!("journal entry {}", entry.entry);
-        Err(VerifyError::at(place, "the statements do not make the decision that it tells of"))
+        Err(VerifyError::at(place, "the statements do not lead to this entry's decision"))
     }
 }

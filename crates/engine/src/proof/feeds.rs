@@ -50,7 +50,7 @@ pub(super) fn check_feed<'a>(
     signatures: &mut u32,
 ) -> Result<FeedRecords<'a>, VerifyError> {
     let id = feed_id(&feed.member, feed.feed)
-        .ok_or_else(|| VerifyError::at("feeds", "a feed of a member that cannot be"))?;
+        .ok_or_else(|| VerifyError::at("feeds", "a feed has an invalid id"))?;
     let Some(named) = charters.feed(id) else {
         return Err(VerifyError::at(id, "the charter names no such feed"));
     };
@@ -61,11 +61,11 @@ pub(super) fn check_feed<'a>(
         let sequence = checked_record.header.sequence;
         let place = format!("{id} #{sequence}");
         if checked_record.header.charter_version > charters.newest().version {
-            return Err(VerifyError::at(place, "it names a charter version that is not here"));
+            return Err(VerifyError::at(place, "the bundle lacks this record's charter version"));
         }
         if let Some((last, before)) = records.last_key_value() {
             if *last >= sequence {
-                return Err(VerifyError::at(place, "records are not in their order"));
+                return Err(VerifyError::at(place, "records are out of order"));
             }
             if before.header.time >= checked_record.header.time {
                 return Err(VerifyError::at(place, "it is not later than a record before it"));
@@ -113,7 +113,7 @@ fn included(checked_record: &CheckedRecord<'_>) -> Result<(), VerifyError> {
     for statement in &record.statements {
         let place = format!("{} #{}[{}]", header.feed, header.sequence, statement.index);
         if statement.index < next {
-            return Err(VerifyError::at(place, "statements are not in their order"));
+            return Err(VerifyError::at(place, "statements are out of order"));
         }
         next = statement.index.saturating_add(1);
         let salt = statement.salt.as_slice().try_into();
@@ -136,7 +136,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
         return Err(VerifyError::at(feed, "a feed without records"));
     };
     if !anchor.signed || !anchor.record.feed_path.is_empty() {
-        return Err(VerifyError::at(feed, "its last record here is not signed, or has a path"));
+        return Err(VerifyError::at(feed, "its last record must be signed, without a Merkle path"));
     }
     let (last, root) = (*last, anchor.header.feed_root);
     let mut next: Option<(u64, Option<RecordId>, bool)> = None;
@@ -145,7 +145,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
         let mut linked = *sequence == last;
         if let Some((_, previous, next_linked)) = next.filter(|(next, ..)| *next - 1 == *sequence) {
             if previous != Some(checked_record.id) {
-                return Err(VerifyError::at(place, "the record after it follows another"));
+                return Err(VerifyError::at(place, "the next record has a different predecessor"));
             }
             linked |= next_linked;
         }
@@ -155,7 +155,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             let shown = path
                 .is_some_and(|path| verify_inclusion(&root, &leaf, sequence - 1, last - 1, &path));
             if !shown {
-                return Err(VerifyError::at(place, "it is not where its path leads"));
+                return Err(VerifyError::at(place, "its Merkle path does not verify"));
             }
             linked = true;
         }

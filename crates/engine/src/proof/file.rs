@@ -34,7 +34,7 @@ pub(super) fn open(bytes: &[u8]) -> Result<Bundle, VerifyError> {
         return Err(unreadable("a file that is larger than any bundle"));
     }
     let Some(rest) = bytes.strip_prefix(MAGIC.as_slice()) else {
-        return Err(unreadable("a file that does not begin as a bundle does"));
+        return Err(unreadable("a file without a bundle's header"));
     };
     let Some((message, digest)) = rest.split_last_chunk::<DIGEST_BYTES>() else {
         return Err(unreadable("a file that ends too early"));
@@ -43,7 +43,7 @@ pub(super) fn open(bytes: &[u8]) -> Result<Bundle, VerifyError> {
     if Sha256::digest(signed).as_slice() != digest {
         return Err(VerifyError::Damaged);
     }
-    let bundle = Bundle::decode(message).map_err(|_| unreadable("bytes that are no bundle"))?;
+    let bundle = Bundle::decode(message).map_err(|_| unreadable("malformed data"))?;
     if bundle.version != BUNDLE_VERSION {
         return Err(unreadable("a bundle of another version"));
     }

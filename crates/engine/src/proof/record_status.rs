@@ -67,7 +67,7 @@ pub(super) fn check_hold_and_day(
     };
     match held {
         Some(held) if held != record.held => {
-            return Err(VerifyError::at(place, "whether the breaker held it is not as claimed"));
+            return Err(VerifyError::at(place, "the bundle misstates whether the breaker held it"));
         }
         Some(_) => {}
         None => on_its_word.push(format!(
@@ -77,10 +77,7 @@ pub(super) fn check_hold_and_day(
     }
     let most = charters.limits_at(header.time).statements_a_day;
     if record.day_before > at_most(sequence - 1) || (day_whole && record.day_before != day) {
-        return Err(VerifyError::at(
-            place,
-            "how many statements stood before it that day is wrong",
-        ));
+        return Err(VerifyError::at(place, "the count of earlier statements on its day is wrong"));
     }
     if !day_whole && at_most(sequence) > most {
         on_its_word.push(format!(
@@ -207,10 +204,10 @@ impl<'a> FinalityCheck<'a> {
         let places = self.forks.get(&feed).unwrap_or(&none);
         if let Some(from) = line.void_from {
             if ended.is_none() && places.lowest_above(from - 1) != Some(from) {
-                return Err(VerifyError::at(feed, "it is said to be void, and no fork is shown"));
+                return Err(VerifyError::at(feed, "it is marked void without proof of a fork"));
             }
             if ended.is_none() && self.is_final(feed, from) {
-                return Err(VerifyError::at(feed, "it is said to be void where it is final"));
+                return Err(VerifyError::at(feed, "a final record is marked void"));
             }
             let both = ended.is_none() && self.are_enough(feed, self.groups_at(feed, from));
             on_its_word.push(if both {
@@ -228,7 +225,7 @@ impl<'a> FinalityCheck<'a> {
             let at_end = line.records.get(&last.sequence).filter(|record| record.linked);
             match at_end {
                 Some(record) if line.void_from.is_none() && Some(record.id) != last.id => {
-                    return Err(VerifyError::at(feed, "it ended with another record"));
+                    return Err(VerifyError::at(feed, "the charter names a different last record"));
                 }
                 None if line.void_from.is_none() && counts => on_its_word.push(format!(
                     "{feed}: its records here lead to #{}, the last that counts",

@@ -367,7 +367,7 @@ fn a_proof_of_two_records_in_one_place_takes_the_branch_away_unless_it_is_final(
         feed_b(bundle).void_from = 2;
     });
     let void = void.expect_err("it is final").to_string();
-    assert!(void.contains("said to be void where it is final"), "{void}");
+    assert!(void.contains("a final record is marked void"), "{void}");
     let unseen = tampered(&named, |bundle| {
         with_proof(bundle);
         for feed in &mut bundle.feeds[1..] {

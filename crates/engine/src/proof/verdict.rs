@@ -28,13 +28,13 @@ pub enum VerifyError {
         what: &'static str,
     },
     /// Its digest does not match its bytes.
-    #[error("the file is not as it was made: its digest does not fit")]
+    #[error("the file is damaged or was changed: its digest does not match")]
     Damaged,
     /// Its encoding is not canonical.
-    #[error("the bundle is not in its one spelling: something in it is not known or written twice")]
+    #[error("the bundle is not canonically encoded: it has an unknown or repeated field")]
     NotCanonical,
     /// It belongs to another consortium.
-    #[error("the bundle is of consortium {found}, not of {expected}")]
+    #[error("the bundle belongs to consortium {found}, not to {expected}")]
     OtherConsortium {
         /// The one in the file.
         found: ConsortiumId,
@@ -181,10 +181,7 @@ pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, V
         return Err(VerifyError::at("claim", "it is missing"));
     };
     if *claim != claim_of(decided, checked.taken.at) {
-        return Err(VerifyError::at(
-            "claim",
-            "what was decided is not what the engine makes of the statements",
-        ));
+        return Err(VerifyError::at("claim", "the statements do not lead to the claimed decision"));
     }
     checked.check_entry()?;
     let newest = checked.charters.newest();

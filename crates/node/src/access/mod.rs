@@ -184,13 +184,14 @@ impl Access {
         {
             take_call(&token)?;
         } else if token.shown.streams > 0 {
-            let why = "a token with limited streams opens no optional one: make separate calls";
+            let why =
+                "a token with a stream limit cannot open an optional stream: make separate calls";
             return Err(refusal(ErrorReason::TooManyStreams, why));
         }
         let stream = method.is_some_and(Method::is_stream).then(|| token.open_stream().ok_or(()));
         let stream = stream.transpose().map_err(|()| {
             let why =
-                format!("the token {:?} has as many streams open as it may", token.shown.name);
+                format!("the token {:?} has reached its limit of open streams", token.shown.name);
             refusal_for_now(ErrorReason::TooManyStreams, why, STREAM_RETRY)
         })?;
         Ok((Caller::Token(token), stream))
@@ -210,7 +211,7 @@ fn bearer(header: &HeaderValue) -> Option<&str> {
 }
 
 fn bad_token() -> Status {
-    let why = "this token does not hold: it is unknown, revoked or expired";
+    let why = "this token is not valid: it is unknown, revoked or expired";
     refusal(ErrorReason::BadToken, why)
 }
 
@@ -220,7 +221,8 @@ fn bad_token() -> Status {
 /// The status for the caller, with the time after which there is one.
 pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
     token.rate().take().map_err(|wait| {
-        let why = format!("the token {:?} has used up its calls a second", token.shown.name);
+        let why =
+            format!("the token {:?} has exceeded its limit of calls per second", token.shown.name);
         refusal_for_now(ErrorReason::TooManyCalls, why, wait)
     })
 }

@@ -140,7 +140,7 @@ pub(crate) enum TokenError {
     Unknown(String),
     #[error("{0:#}")]
     File(anyhow::Error),
-    #[error("the token has ended, but may hold again after a restart: {0:#}")]
+    #[error("the token is revoked, but may become valid again after a restart: {0:#}")]
     MayReturn(anyhow::Error),
 }
 

@@ -207,7 +207,7 @@ fn open(
     let applied = Applied::read(&store)?.context("the store is an incomplete copy")?;
     ensure!(
         applied.position.cluster == keys.cluster(),
-        "cluster.keys is of another cluster than the store: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
+        "cluster.keys and the store belong to different clusters: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
     );
     database.note_position(applied.position);
     let cluster = Cluster::new(node, keys, database, siblings, applied.position.step)?;

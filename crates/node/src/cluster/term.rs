@@ -235,7 +235,7 @@ impl<N: Network> Candidate<N> {
             None => writer_ended.await,
         };
         let Err(error) = ended.context("the writer panicked")? else {
-            return end.context("the writer has ended by itself");
+            return end.context("the writer stopped unexpectedly");
         };
         match error.downcast::<interlock_cluster::Error>() {
             // The first error names the cause.

@@ -52,7 +52,7 @@ impl Sandbox {
             tokio::time::sleep(SLOW_LOOKUP).await;
         }
         if subjects.iter().any(|tag| self.unavailable.contains(tag)) {
-            let why = "this identifier of the sandbox always brings this error";
+            let why = "the sandbox always returns this error for this identifier";
             return Err(refusal(ErrorReason::ShuttingDown, why));
         }
         Ok(())

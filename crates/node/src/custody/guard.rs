@@ -69,7 +69,7 @@ impl Guard {
     fn sign(&mut self, domain: Domain, payload: &[u8], head: Option<SignedHead>) -> SignerResponse {
         if let Some(head) = head.filter(|head| self.last.head() != Some(*head)) {
             if let Err(error) = self.last.remember(head) {
-                tracing::error!(%error, "cannot remember what is signed, so it is not signed");
+                tracing::error!(%error, "refusing to sign, because the signature cannot be recorded on disk");
                 return SignerResponse::Failed {
                     code: "DISK_FAILED".into(),
                     text: error.to_string(),

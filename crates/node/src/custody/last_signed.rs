@@ -36,7 +36,7 @@ pub enum LastSignedError {
     },
     /// It is not what this program wrote.
     #[error(
-        "{}: neither of its two places can be read: if the store is surely no old copy, move the \
+        "{}: both of its slots are damaged: if you are sure that the store is up to date, move the \
          file away, and a new one is made from the store",
         path.display()
     )]
@@ -48,7 +48,7 @@ pub enum LastSignedError {
     #[error(transparent)]
     Lock(#[from] LockError),
     /// It is about another feed.
-    #[error("{}: expected the last signed record of feed {expected}, it is of {found}", path.display())]
+    #[error("{}: expected the last signed record of feed {expected}, but it belongs to {found}", path.display())]
     OtherFeed {
         /// The file.
         path: PathBuf,

@@ -223,7 +223,7 @@ impl ApiListener {
     fn refused(&self) -> Status {
         let Self { name, most, .. } = self;
         let detail = format!(
-            "the {name} has {most} connections open, as many as it may, and none is idle: use fewer, or raise api.max_connections"
+            "the {name} has {most} connections open, which is its limit, and none is idle: use fewer, or raise api.max_connections"
         );
         refusal(ErrorReason::TooManyConnections, detail)
     }

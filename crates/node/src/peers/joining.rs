@@ -137,5 +137,5 @@ async fn welcome(
 }
 
 fn bad_answer(error: impl std::fmt::Display) -> tonic::Status {
-    tonic::Status::data_loss(format!("an answer that is none: {error}"))
+    tonic::Status::data_loss(format!("a malformed response: {error}"))
 }

@@ -89,7 +89,8 @@ impl PeerService {
         let check =
             move || (charters.with("charter", &charter).map(|more| more.is_some()), charter);
         let checked = run_blocking(check).await;
-        let (is_new, charter) = checked.map_err(|_| Status::internal("the check broke off"))?;
+        let (is_new, charter) =
+            checked.map_err(|_| Status::internal("the check was interrupted"))?;
         let commit = async |charter| {
             let charters = vec![charter];
             let committed = self.context.writer.commit(Input::Charters { from, charters });

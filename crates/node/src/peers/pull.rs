@@ -122,7 +122,7 @@ async fn pull(
                 confirmed.extend(named.map(|it| (it.range.feed, it.range.last)));
             }
             Err(error) => {
-                tracing::warn!(peer = %from, %error, "a pull broke off");
+                tracing::warn!(peer = %from, %error, "a pull was interrupted");
                 ended = PullEnd::Failed;
             }
         }

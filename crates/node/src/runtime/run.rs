@@ -143,7 +143,7 @@ impl Tasks {
 pub(crate) async fn close(mut tasks: JoinSet<()>, what: &str) {
     let all = async { while tasks.join_next().await.is_some() {} };
     if tokio::time::timeout(SHUTDOWN_GRACE, all).await.is_err() {
-        tracing::warn!(what, "broken off at the end");
+        tracing::warn!(what, "aborted at shutdown");
         tasks.shutdown().await;
     }
 }

@@ -460,7 +460,7 @@ fn open_store(
         );
     }
     if let Err(error) = interlock_store::protect(&config.data) {
-        tracing::warn!(%error, "others than the node's user can look into the store");
+        tracing::warn!(%error, "other system users can read the store");
     }
     Ok((store, last_commit))
 }

@@ -113,7 +113,7 @@ impl AccessApi for AccessService {
             Some(at) => {
                 let at = time(at).map_err(|error| error.to_string());
                 let at = at.and_then(|at| {
-                    if at > now { Ok(at) } else { Err("expected a time to come".to_owned()) }
+                    if at > now { Ok(at) } else { Err("expected a time in the future".to_owned()) }
                 });
                 violations.check("expires_at", at).map(Some)
             }

@@ -123,7 +123,7 @@ fn need_rules(rules: u32) -> Result<(), Status> {
         return Ok(());
     }
     let message = format!(
-        "applications and loans mean nothing under the consortium's charter, which has rules = {rules}: expected rules = {needed}"
+        "applications and loans are not supported by the consortium's charter, which has rules = {rules}: expected rules = {needed}"
     );
     Err(refusal(ErrorReason::NeedsRules, message))
 }

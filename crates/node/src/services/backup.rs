@@ -108,6 +108,6 @@ impl Write for Pieces<'_> {
         let piece = std::mem::take(&mut self.piece);
         let message = v1::MakeBackupResponse { kind: Some(Kind::Piece(piece)) };
         let sent = self.runtime.block_on(self.sender.send_timeout(Ok(message), MAX_STALL));
-        sent.map_err(|_| io::Error::other("the client does not take it"))
+        sent.map_err(|_| io::Error::other("the client is not reading the backup"))
     }
 }

@@ -124,7 +124,7 @@ impl Customers for CustomersService {
             let message = format!("expected at most {MAX_CUSTOMERS} references");
             violations.add("references", message);
         }
-        let after = unhex(&request.page_token).ok_or("expected a token as the node gave it");
+        let after = unhex(&request.page_token).ok_or("expected a token from the previous page");
         let after = violations.check("page_token", after);
         let after = violations.finish(after)?;
         let this = self.clone();

@@ -113,7 +113,8 @@ impl Governance for GovernanceService {
             member => violations.check("member", member.parse::<MemberId>()).map(Some),
         };
         let limit = requests::page_limit(request.limit, HELD_LISTED, &mut violations);
-        let after = held_place(&request.page_token).ok_or("expected a token as the node gave it");
+        let after =
+            held_place(&request.page_token).ok_or("expected a token from the previous page");
         let after = violations.check("page_token", after);
         let (member, after) = violations.finish(member.zip(after))?;
         let this = self.clone();

@@ -62,7 +62,7 @@ impl Imports for ImportsService {
             call.into_parts();
         let ImportRow { file, needs_proofs, .. } = self.permitted(id).await?;
         let batch = batch.filter(|it| i32::from(it.kind()) == file.kind);
-        let batch = batch.ok_or_else(|| self.refusal(id, "is of another kind than this batch"))?;
+        let batch = batch.ok_or_else(|| self.refusal(id, "does not take batches of this kind"))?;
         if needs_proofs
             && !proven_root(&batch, &proofs, file.items)
                 .is_some_and(|root| self.0.keyed(&root).contains(&file.items_digest))

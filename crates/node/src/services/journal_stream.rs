@@ -294,14 +294,16 @@ pub(crate) struct Cursor {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BadCursor {
     /// It is not a cursor.
-    #[error("expected a cursor as the node gave it")]
+    #[error("expected a cursor that the node has returned")]
     Malformed,
     /// It is of another store's journal, for example from before the data directory was replaced.
-    #[error("the cursor is of another store: begin again without a cursor, with the state first")]
+    #[error(
+        "the cursor belongs to another store: start again without a cursor, and request the current state first"
+    )]
     OtherStore,
     /// Its entry does not exist yet, for example because the data directory is an older copy.
     #[error(
-        "the cursor is of entry {number}, the journal ends at {end}: begin again without a cursor, with the state first"
+        "the cursor points to entry {number}, but the journal ends at {end}: start again without a cursor, and request the current state first"
     )]
     InFuture {
         /// The cursor's entry.
@@ -311,7 +313,7 @@ pub enum BadCursor {
     },
     /// Retention has removed entries that follow it.
     #[error(
-        "the cursor is of entry {number}, and retention.journal has removed the entries before {first}: begin again without a cursor, with the state first"
+        "the cursor points to entry {number}, and retention.journal has removed the entries before {first}: start again without a cursor, and request the current state first"
     )]
     Trimmed {
         /// The cursor's entry.

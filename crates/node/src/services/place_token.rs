@@ -27,7 +27,9 @@ pub(super) fn place(token: &str, violations: &mut Violations) -> Option<Option<P
             member: parts.next()?.parse().ok()?,
         })
     };
-    violations.check("page_token", read().ok_or("expected a token as the node gave it")).map(Some)
+    violations
+        .check("page_token", read().ok_or("expected a token from the previous page"))
+        .map(Some)
 }
 
 #[cfg(test)]

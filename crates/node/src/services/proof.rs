@@ -88,7 +88,7 @@ impl Proof for ProofService {
         });
         let (names_lenders, file) = made.await?.map_err(|error| refused(&error))?;
         if names_lenders && !request.names_lenders {
-            let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if whoever gets it may know";
+            let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if its recipient may see them";
             return Err(refusal(ErrorReason::NamesLenders, why));
         }
         let detail = if names_lenders { "proof that names lenders" } else { "proof" };

@@ -31,7 +31,7 @@ impl AcceptFailures {
             tracing::error!(
                 listener,
                 %error,
-                "cannot accept connections: those that are open go on, and it tries again"
+                "cannot accept connections: retrying, and open connections are unaffected"
             );
         }
         ACCEPT_PAUSE

@@ -20,7 +20,7 @@ use super::certificate::{self, Label};
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
     /// The binding ends before it begins.
-    #[error("a binding from {} until {} never holds", .0.not_before, .0.not_after)]
+    #[error("the binding's validity period, from {} until {}, is empty", .0.not_before, .0.not_after)]
     NeverValid(Binding),
     /// The feed's key did not sign it.
     #[error("the transport key could not be signed: {0}")]

@@ -24,7 +24,7 @@ const SHORT_STEP_PARTS: u64 = 64;
 /// The writer has too much to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the node has more to write than it can in {} s: nothing of this request was written, try again in {:.1} s",
+    "the node's backlog of writes exceeds {} s: nothing of this request was written, try again in {:.1} s",
     MAX_WAIT.as_secs(),
     retry_after.as_secs_f64()
 )]

@@ -26,7 +26,7 @@ const TRY_EVERY: Duration = Duration::from_millis(500);
 
 /// The thread that commits has ended; [`CommitThreadResult`] has the reason.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("nothing is written any more")]
+#[error("the node has stopped writing")]
 pub struct WriterStopped;
 
 /// Where steps are committed. `T` is what follows from a step.

@@ -51,7 +51,7 @@ pub enum IdentifierError {
     },
     /// The consortium does not know this kind of identifier yet.
     #[error(
-        "{id_type}: this takes a consortium whose charter has rules = {}, and this one's has rules = {rules}",
+        "{id_type}: this needs a consortium whose charter has rules = {}, and this one's has rules = {rules}",
         id_type.since_rules()
     )]
     Rules {
@@ -62,7 +62,7 @@ pub enum IdentifierError {
     },
     /// Many people have it, or it stands for no value.
     #[error(
-        "{id_type}: this is a placeholder that many people have, so it is nobody: leave it out where there is none"
+        "{id_type}: this is a placeholder that many people have, so it identifies nobody: omit the identifier if it is unknown"
     )]
     Placeholder {
         /// The kind of identifier expected.

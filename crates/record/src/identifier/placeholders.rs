@@ -27,7 +27,7 @@ pub enum BadPlaceholder {
     #[error(transparent)]
     IdType(UnknownTerm),
     /// The value is refused anyway.
-    #[error("this is refused without being listed: {0}")]
+    #[error("this value need not be listed, because it is always refused: {0}")]
     Identifier(IdentifierError),
 }
 
@@ -181,7 +181,7 @@ mod tests {
         for (list, line, expected) in [
             ("DEVICE a\nDEVICE", 2, "expected a kind of identifier and a value"),
             ("GADGET a", 1, "expected one of"),
-            ("PHONE 123", 1, "this is refused without being listed"),
+            ("PHONE 123", 1, "this value need not be listed, because it is always refused"),
         ] {
             let (found, error) = known.add(list, Country::CHINA).expect_err(list);
             assert_eq!(found, line, "{list}");

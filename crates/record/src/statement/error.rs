@@ -53,7 +53,7 @@ pub enum Inert {
     #[error("the rules do not know this kind of statement")]
     UnknownKind,
     /// The encoding is not canonical.
-    #[error("the statement is not in its one spelling")]
+    #[error("the statement is not canonically encoded")]
     NotCanonical,
     /// A field has a value it may not have.
     #[error("{field} is out of range")]

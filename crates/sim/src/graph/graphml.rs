@@ -131,7 +131,7 @@ impl Walk {
     fn node(&mut self, element: &BytesStart<'_>) -> Result<Place, String> {
         let id = required(element, "id")?;
         if self.draft.known(&id).is_some() {
-            return Err(format!("expected an id of its own, {id:?} occurs twice"));
+            return Err(format!("expected a unique id, but {id:?} occurs twice"));
         }
         self.draft.node(&id).map_err(|error| error.to_string())?;
         Ok(Place::Node)

@@ -57,7 +57,7 @@ pub enum GraphError {
         nodes: u32,
     },
     /// An edge begins and ends at one node.
-    #[error("expected two ends of each edge, got {0} twice")]
+    #[error("expected an edge between two different nodes, got {0} twice")]
     Loop(u32),
     /// A newcomer cannot have so many links.
     #[error("expected from 1 to {} links for each newcomer among {nodes} nodes, got {links}", nodes.saturating_sub(1))]

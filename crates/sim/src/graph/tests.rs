@@ -201,7 +201,7 @@ fn mistakes_in_graphml_are_told_with_their_line() {
     let two = "<node id=\"a\"/><node id=\"b\"/>";
     for (inner, expected) in [
         ("<node/>".to_owned(), "4: expected the attribute \"id\" of <node>"),
-        (format!("{two}\n<node id=\"a\"/>"), "5: expected an id of its own, \"a\" occurs twice"),
+        (format!("{two}\n<node id=\"a\"/>"), "5: expected a unique id, but \"a\" occurs twice"),
         (
             format!("{two}\n\n<edge source=\"a\" target=\"c\"/>"),
             "6: expected edges between nodes of the graph, got \"c\"",

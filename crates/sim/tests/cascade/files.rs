@@ -82,7 +82,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "[borrowers]",
         "[[delays.of]]\ncount = 3\n[[delays.of]]\ncount = 1\n[borrowers]",
-        "small.toml:12: delays.of[1].count: expected fewer platforms, all are in groups before",
+        "small.toml:12: delays.of[1].count: expected fewer platforms: earlier groups have taken",
     ),
     (
         "[borrowers]",

@@ -45,7 +45,7 @@ pub enum FrameError {
     #[error("cannot read the backup: {0}")]
     Read(#[source] io::Error),
     /// It is no backup.
-    #[error("this is no backup: expected a file that `interlock store backup` wrote")]
+    #[error("this is not a backup: expected a file that `interlock store backup` wrote")]
     Foreign,
     /// A newer program wrote it.
     #[error(
@@ -179,7 +179,7 @@ impl<'a> FrameReader<'a> {
         let Some(head) = self.take::<HEAD_BYTES>()? else { return Err(cut_off) };
         let [number, length @ ..] = head;
         let kind = FrameKind::ALL.into_iter().find(|kind| kind.number() == number);
-        let kind = kind.ok_or_else(|| self.damaged("a frame of a kind that there is not"))?;
+        let kind = kind.ok_or_else(|| self.damaged("a frame of an unknown kind"))?;
         let length = u32::from_be_bytes(length) as usize;
         if length > MAX_FRAME_BYTES {
             return Err(self.damaged("a frame that is too long"));
@@ -192,7 +192,7 @@ impl<'a> FrameReader<'a> {
         if found == expected {
             Ok((kind, payload))
         } else {
-            Err(self.damaged("a check does not fit"))
+            Err(self.damaged("a checksum does not match"))
         }
     }
 
@@ -201,7 +201,7 @@ impl<'a> FrameReader<'a> {
         let digest = self.hash.clone().finalize().into();
         match self.take::<1>()? {
             None => Ok(digest),
-            Some(_) => Err(self.damaged("there is more behind its end")),
+            Some(_) => Err(self.damaged("there is data after its end")),
         }
     }
 }

@@ -153,7 +153,7 @@ impl Restore<'_> {
         let (kind, payload) = frames.frame()?;
         let begin = Begin::decode(payload.as_slice()).map_err(|_| unreadable(&frames))?;
         if kind != FrameKind::Begin {
-            return Err(frames.damaged("it does not begin as a backup does").into());
+            return Err(frames.damaged("its header is missing").into());
         }
         self.check(&begin)?;
         let end = loop {
@@ -184,7 +184,7 @@ impl Restore<'_> {
             ..self.end
         };
         if end != taken {
-            return Err(frames.damaged("it has not as much as its end says").into());
+            return Err(frames.damaged("its contents do not match the totals at its end").into());
         }
         let digest = Digest(frames.finish()?);
         self.close(&begin, digest, lost)?;
@@ -228,7 +228,7 @@ impl Restore<'_> {
         let handle = self.store.handle(column);
         for mut row in message.rows {
             if column == Column::Meta && !travels(&row.key) {
-                return Err(frames.damaged("a row of another copy's own").into());
+                return Err(frames.damaged("a row that is local to the original store").into());
             }
             self.end.rows += 1;
             if let Some(id) = sealed_loan(column, &row) {

@@ -44,7 +44,7 @@ pub struct BackupMade {
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
     /// The output failed, or a row is too large.
-    #[error("the backup was broken off: {0}")]
+    #[error("the backup was interrupted: {0}")]
     Write(#[from] io::Error),
     /// The store cannot be read.
     #[error(transparent)]

@@ -155,9 +155,9 @@ fn another_record_in_the_place_of_the_last_signed_one_silences_for_good() {
     lone.take(at(5), &[&record]);
     let said =
         lone.replica.not_signing(at(1_000_000_000)).map(|why| why.to_string()).unwrap_or_default();
-    assert!(said.contains("another record stands in that place"), "{said}");
+    assert!(said.contains("a different record with that number"), "{said}");
     lone.reopen_unasked(careful(Some(SignedHead { sequence: 1, id: RecordId([7; 32]) })));
-    assert!(why(&lone).contains("another record stands in that place"), "{}", why(&lone));
+    assert!(why(&lone).contains("a different record with that number"), "{}", why(&lone));
 }
 
 #[test]

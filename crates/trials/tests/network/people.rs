@@ -314,14 +314,14 @@ fn what_cannot_be_done_is_refused_and_leaves_nothing() {
     let before = lone.ledger.clone();
     let seen = Some(at(1));
     for (wanted, expected) in [
-        (confirm(Measure::Freeze), "FREEZE does not wait for a person here: LOCK is announced"),
-        (confirm(Measure::Close), "CLOSE does not wait for a person here"),
-        (confirm(Measure::None), "NONE does not wait"),
+        (confirm(Measure::Freeze), "FREEZE is not awaiting confirmation: LOCK is announced"),
+        (confirm(Measure::Close), "CLOSE is not awaiting confirmation"),
+        (confirm(Measure::None), "NONE is not awaiting"),
         (ManualAction::Confirm { measure: Measure::Lock, seen_since: seen }, "look at it again"),
         (ManualAction::Refuse { measure: Measure::Lock, seen_since: seen }, "look at it again"),
         (
             ManualAction::Override { measure: Measure::Close, until: at(9_000) },
-            "CLOSE is only ever confirmed",
+            "CLOSE can only be confirmed from the review queue",
         ),
         (
             ManualAction::Override { measure: Measure::Lock, until: at(3_000) },

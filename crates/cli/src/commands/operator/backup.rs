@@ -102,7 +102,7 @@ impl Backup {
                 Some(Kind::Summary(summary)) => {
                     let came: [u8; 32] = hash.finalize().into();
                     if summary.sha256 != came || summary.bytes != bytes {
-                        let message = "what came is not the backup that the node made: try again";
+                        let message = "the received backup differs from the one that the node sent: try again";
                         return Err(Failure::new(Exit::Failed, message).into());
                     }
                     // Wait for the end of the stream, or the node would count the backup as cancelled.
@@ -110,7 +110,7 @@ impl Backup {
                     return Ok(summary);
                 }
                 None => {
-                    let message = "the backup was broken off: the node's log says why";
+                    let message = "the backup was interrupted: the node's log says why";
                     return Err(Failure::new(Exit::Failed, message).into());
                 }
             }

@@ -27,7 +27,8 @@ impl Completions {
         program.build();
         let mut script = Vec::new();
         self.shell.try_generate(&program, &mut script).context("cannot write the script")?;
-        output.line(String::from_utf8(script).context("the script is no text")?.trim_end())?;
+        output
+            .line(String::from_utf8(script).context("the script is not valid UTF-8")?.trim_end())?;
         Ok(Exit::Done)
     }
 }

@@ -150,7 +150,7 @@ fn what_may_not_follow_is_told_apart() {
     let id = hex(&[6; 32]);
     let key = signer(1).public().to_string();
     let wrong: &[(&str, &dyn Fn(String) -> String)] = &[
-        ("versions come without a gap", &|t: String| t.replace("version = 2", "version = 3")),
+        ("versions must be consecutive", &|t: String| t.replace("version = 2", "version = 3")),
         ("pepper_epoch", &|t: String| t.replace("pepper_check = \"05", "pepper_check = \"06")),
         ("has another key", &|t: String| t.replace(&key, &signer(OTHER).public().to_string())),
         ("member d is missing", &|t: String| {
@@ -221,7 +221,7 @@ fn who_is_removed_stays_named_with_its_last_head_and_never_comes_back() {
     assert!(error.contains("never used again"), "{error}");
     let moved = next(&after, 20, |t| t.replace("sequence = 7", "sequence = 8"));
     let error = refused(&after, &sign(moved, "abc")).to_string();
-    assert!(error.contains("its last head stays"), "{error}");
+    assert!(error.contains("its last head cannot change"), "{error}");
 }
 
 #[test]

@@ -81,7 +81,7 @@ impl Fields {
             Some((name, _)) => {
                 let article = if kind.starts_with('a') { "an" } else { "a" };
                 let name = quoted(name);
-                Err(format!("{name}: unknown field of {article} {kind}, expected only its own"))
+                Err(format!("{name}: unknown field of {article} {kind}"))
             }
         }
     }

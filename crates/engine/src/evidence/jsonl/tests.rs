@@ -53,7 +53,7 @@ fn mistakes_in_a_flag_are_told_with_their_line() {
         (flag("01-01T", "02-30T"), "\"time\": expected a time like"),
         (flag("\"flag\"", "\"flags\""), "\"kind\": expected one of flag, withdraw, recall"),
         (flag("\"kind\":\"flag\",", ""), "\"kind\": required, but not given"),
-        (flag("\"f2\"", "\"f1\""), "\"id\": expected an id of its own, \"f1\" occurs twice"),
+        (flag("\"f2\"", "\"f1\""), "\"id\": expected a unique id, but \"f1\" occurs twice"),
         (add("\"weight\":1"), "\"weight\": unknown field of a flag"),
         (add("\"confidence\":90"), "field \"confidence\" occurs twice"),
         (

@@ -156,8 +156,8 @@ fn a_place_in_its_feed_is_proven_in_feeds_as_long_as_max_proven_feed() {
 #[test]
 fn a_file_is_at_most_max_bundle_bytes_long() {
     for (bytes, what) in [
-        (MAX_BUNDLE_BYTES - 1, "does not begin as a bundle does"),
-        (MAX_BUNDLE_BYTES, "does not begin as a bundle does"),
+        (MAX_BUNDLE_BYTES - 1, "without a bundle's header"),
+        (MAX_BUNDLE_BYTES, "without a bundle's header"),
         (MAX_BUNDLE_BYTES + 1, "larger than any bundle"),
     ] {
         let refused = verify(&vec![0; bytes], None).expect_err("refused");

@@ -214,7 +214,9 @@ fn check_dispute(
         let dispute = dispute_of(feeds.charters.policies(), &known.evidence.activities[place]);
         let why = match (statement, dispute) {
             (Statement::Dispute(_), None) => return Ok(Ok(())),
-            (Statement::Dispute(_), Some(_)) => "it was disputed before, which settles it for good",
+            (Statement::Dispute(_), Some(_)) => {
+                "it was disputed before, and cannot be disputed again"
+            }
             (_, Some(dispute)) if dispute.answer.is_none() && work.now < dispute.deadline => {
                 return Ok(Ok(()));
             }

@@ -87,7 +87,7 @@ impl Replica {
             let header = record.header();
             let arrival = number_of_key(key).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Log.name(),
-                what: "a key that is no arrival number".to_owned(),
+                what: "a key is not a valid arrival number".to_owned(),
             })?;
             let index = work.draft.row::<IndexRow>(&index_key(header.feed, header.sequence))?;
             // Skips records of other branches, and older copies of a record that is in the log

@@ -29,7 +29,8 @@ impl Heads {
         let corrupt = |what: String| LedgerError::Corrupt { column: Column::Heads.name(), what };
         let (mut feeds, mut voids) = (BTreeMap::new(), Voids::new());
         for (key, value) in ledger.all(Column::Heads)? {
-            let feed = feed_of_key(&key).ok_or_else(|| corrupt("a key that is no feed".into()))?;
+            let feed =
+                feed_of_key(&key).ok_or_else(|| corrupt("a key is not a valid feed id".into()))?;
             let row = HeadRow::decode(&value)?;
             let head =
                 FeedHead::from_bytes(&row.head).map_err(|error| corrupt(error.to_string()))?;

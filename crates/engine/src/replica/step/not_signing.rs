@@ -23,8 +23,7 @@ pub enum NotSigning {
     },
     /// This node's feed has forked, and neither branch is final.
     #[error(
-        "feed {feed} has two records {sequence} and neither is final: what it says means nothing, \
-         it needs a new feed"
+        "feed {feed} has two records {sequence} and neither is final: its statements no longer count from there on, so the member needs a new feed"
     )]
     FeedForked {
         /// This node's feed.
@@ -41,9 +40,7 @@ pub enum NotSigning {
     KeyInUse(SignedHead),
     /// This node signed this record, but the ledger has a different one in its place.
     #[error(
-        "this node signed record {} of its feed as {:.12}, but another record stands in that place: \
-         its key is in use elsewhere, or its store is another's; it does not sign until its \
-         operator has looked into that",
+        "this node signed record {} of its feed as {:.12}, but its store has a different record with that number: its key is in use elsewhere, or the store belongs to another node. It does not sign until an operator has resolved this",
         .0.sequence, .0.id
     )]
     OwnRecordReplaced(SignedHead),
@@ -97,7 +94,7 @@ pub enum NotSigning {
     Clock(ClockProblem),
     /// The last record was signed while the clock was ahead.
     #[error(
-        "this node's clock says {now}, but its last record is of {until}, when the clock was ahead: \
+        "this node's clock says {now}, but its last record is dated {until}, because the clock was ahead: \
          it signs again from then on"
     )]
     LastRecordInFuture {

@@ -64,7 +64,7 @@ impl HttpError {
 
 /// The client's own deadline has passed.
 pub(super) fn timed_out() -> Status {
-    Status::deadline_exceeded("the time that the client gave is over")
+    Status::deadline_exceeded("the client's deadline has passed")
 }
 
 /// The last line of a stream that fails. No message of a stream has a field of this name.

@@ -73,7 +73,7 @@ impl Asked {
         check_content(&head.headers)?;
         if method.is_client_streaming() {
             let why = format!(
-                "{} takes a stream of requests, which JSON over HTTP has not: call it with gRPC",
+                "{} takes a stream of requests, which the JSON API does not support: call it with gRPC",
                 method.name()
             );
             return Err(Status::unimplemented(why).into());

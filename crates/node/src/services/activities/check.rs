@@ -54,7 +54,8 @@ impl Application {
             && let Some(problem) =
                 applicant.entries.first().and_then(|entry| entry.problem.as_ref())
         {
-            violations.add("applicant.identifiers", format!("expected somebody's: {problem}"));
+            violations
+                .add("applicant.identifiers", format!("expected a real identifier: {problem}"));
         }
         let recorded = recorded_under(&applicant, request.id_type(), &mut violations);
         let observed_at = observed_at(

@@ -128,7 +128,7 @@ pub(super) fn observed_at(
 ) -> Option<Time> {
     let time = observation_time(resolver, field.clone(), given, violations)?;
     if time.is_some_and(|time| time > latest) {
-        violations.add(field, "expected a time that has come");
+        violations.add(field, "expected a time that is not in the future");
     }
     Some(time.unwrap_or(OBSERVED_WHEN_SIGNED))
 }

@@ -271,7 +271,7 @@ impl Resolver {
             }
         }
         if read.is_empty() {
-            let why = "expected an identifier that is somebody's, got placeholders only";
+            let why = "expected a real identifier, got placeholders only";
             violations.add(format!("{field}.identifiers"), why);
             return None;
         }

@@ -23,7 +23,8 @@ impl CaseworkService {
         }
         let after = if page.is_empty() { Some(customer_key("")) } else { unhex(&page) };
         let after = after.filter(|key| reference_of_key(key).is_some());
-        let after = violations.check("page", after.ok_or("expected a page as the node gave it"));
+        let after =
+            violations.check("page", after.ok_or("expected a token from the previous page"));
         let from = [violations.finish(after)?, vec![0]].concat();
         let texts = (purpose, String::new());
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;

@@ -133,7 +133,10 @@ fn flag(
             .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
     if draft.observed_at.is_some() && observed_at.is_some_and(|observed_at| observed_at > latest) {
         let now = resolver.now;
-        violations.add(at("observed_at"), format!("expected a time that has come: it is {now}"));
+        violations.add(
+            at("observed_at"),
+            format!("expected a time that is not in the future: it is {now}"),
+        );
     }
     let expires_at = optional_time(at("expires_at"), draft.expires_at.as_ref(), violations);
     let evidence_digest = match draft.evidence_digest.as_slice() {

@@ -30,7 +30,7 @@ pub(super) fn page(limit: u32, page: &str, size: PageSize) -> Result<(usize, Vec
                 key.push(0);
                 key
             })
-            .ok_or("expected a page as the node gave it"),
+            .ok_or("expected a token from the previous page"),
     };
     let from = violations.check("page", from);
     violations.finish(from.map(|from| (limit, from)))

@@ -198,7 +198,7 @@ impl LookupLog {
                 log.miss(answers.len());
                 return Ok(PendingLookup(None));
             }
-            let why = "the log of look-ups cannot be written fast enough, and nobody is looked up without it";
+            let why = "the log of look-ups cannot be written fast enough, so look-ups are refused until it catches up";
             return Err(refusal_for_now(ErrorReason::LookupLogFull, why, RETRY_AFTER));
         };
         let name = caller.name().unwrap_or_default();

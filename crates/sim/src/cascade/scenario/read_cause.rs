@@ -136,7 +136,7 @@ fn stages(item: &Item<'_>) -> Read<Vec<Stage>> {
         }
         if first && stage.goes_on_ppm != PPM {
             return Err(entry.error(
-                "expected the first stage without goes_on_ppm: share_ppm says whom it befalls",
+                "expected the first stage without goes_on_ppm: share_ppm sets how many borrowers reach it",
             ));
         }
         stages.push(stage);

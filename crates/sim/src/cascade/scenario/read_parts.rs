@@ -177,7 +177,7 @@ pub(super) fn members(
             let left = u64::from(platforms) - taken.len() as u64;
             if left == 0 {
                 return Err(
-                    item.error("expected fewer platforms, all are in groups before this one")
+                    item.error("expected fewer platforms: earlier groups have taken the rest")
                 );
             }
             let wanted = usize::try_from(item.whole(1..=left)?).unwrap_or(usize::MAX);

@@ -135,7 +135,7 @@ impl NewerRules {
             let why = self.not_asked.as_deref();
             let why = why.unwrap_or("the node has not heard them since its start");
             parts.push(format!(
-                "nobody knows whether these members can follow: {} ({why})",
+                "cannot tell whether these members support the new rules: {} ({why})",
                 members.join(", ")
             ));
         }
@@ -213,7 +213,7 @@ mod tests {
         let refused = raised.check(STRICT).expect_err("two may not follow").to_string();
         for part in [
             "do not know them: b (up to 1);",
-            "can follow: c (the node has not heard them since its start).",
+            "new rules: c (the node has not heard them since its start).",
             "--allow-outdated",
         ] {
             assert!(refused.contains(part), "{part} in {refused}");
@@ -236,7 +236,8 @@ mod tests {
     async fn without_a_node_nothing_is_known_of_anybody() {
         let raised = raised(Err("no node there")).await;
         let refused = raised.check(STRICT).expect_err("nobody knows").to_string();
-        let expected = "nobody knows whether these members can follow: a, b, c (no node there)";
+        let expected =
+            "cannot tell whether these members support the new rules: a, b, c (no node there)";
         assert!(refused.contains(expected), "{refused}");
     }
 

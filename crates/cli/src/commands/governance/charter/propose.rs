@@ -380,7 +380,7 @@ fn rivals(known: &CharterFile) -> Result<Item, Failure> {
         CharterFile::Document(_) => None,
     };
     let rivals = rivals.filter(|ids| !ids.is_empty()).ok_or_else(|| {
-        Failure::bad_input("--resolves: no rivals are known there: nothing is to be resolved")
+        Failure::bad_input("--resolves: there are no conflicting versions to resolve")
     })?;
     Ok(value(rivals.iter().map(ToString::to_string).collect::<Array>()))
 }

@@ -41,7 +41,7 @@ pub(super) fn choose(
     };
     if asked < issued_at {
         return Err(Failure::bad_input(format!(
-            "--effective-from: {} has passed: a policy does not decide the past again. Expected a time to come, or +DURATION",
+            "--effective-from: {} has passed: a policy cannot apply retroactively. Expected a future time, or +DURATION",
             LocalTime(asked)
         )));
     }

@@ -89,7 +89,7 @@ impl Sign {
         })?;
         if charter.version == 1 {
             return Err(Failure::bad_input(
-                "the first version is signed by nobody: its hash is the consortium's id",
+                "the first version needs no signatures: its hash is the consortium's id",
             )
             .into());
         }

@@ -59,7 +59,9 @@ impl Seen {
             issuers.extend(message.issuers);
             flags += message.flags.len() as u64;
             if flags > MAX_FLAGS {
-                let message = format!("the node knows more flags than the {MAX_FLAGS} that fit");
+                let message = format!(
+                    "the node has more flags than the {MAX_FLAGS} that this command can analyse"
+                );
                 return Err(Failure::new(Exit::Failed, message));
             }
             message.flags.iter().for_each(|flag| seen.add(flag));

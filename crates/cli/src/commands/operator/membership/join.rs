@@ -99,7 +99,7 @@ impl Join {
             return Ok(files);
         };
         Err(Failure::usage(format!(
-            "{} is there already and has the charter: leave {} out to go on",
+            "{} already exists and has the charter: omit {} to continue",
             files.config().display(),
             charter.display()
         )))

@@ -23,7 +23,7 @@ pub(super) fn address(text: &str) -> Result<String, String> {
     };
     if ip.is_some_and(|ip| ip.is_unspecified()) {
         return Err(format!(
-            "expected an address to which other machines can connect, got {text:?}: `listen` in node.toml is for such a one"
+            "expected an address to which other machines can connect, got {text:?}: to bind to this address, set `listen` in node.toml"
         ));
     }
     let is_name = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
@@ -60,7 +60,7 @@ pub(super) fn new_id(text: &str, charter: Option<&Charter>) -> Result<MemberId, 
     }
     if charter.is_some_and(|charter| charter.members.contains_key(&id)) {
         return Err(format!(
-            "the charter has a member {id} already, and ids are never used again: choose another one. A member's new key or second node is no new member: see {}",
+            "the charter has a member {id} already, and ids are never used again: choose another one. To give an existing member a new key or a second node, see {}",
             manual::COMMON_CHANGES
         ));
     }

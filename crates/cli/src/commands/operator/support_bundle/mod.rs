@@ -255,7 +255,7 @@ fn metrics_at(listen: SocketAddr) -> anyhow::Result<String> {
     write!(stream, "GET /metrics HTTP/1.0\r\nHost: {listen}\r\n\r\n")?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
-    let (_, metrics) = answer.split_once("\r\n\r\n").context("no answer in HTTP")?;
+    let (_, metrics) = answer.split_once("\r\n\r\n").context("the response is not HTTP")?;
     Ok(metrics.to_owned())
 }
 

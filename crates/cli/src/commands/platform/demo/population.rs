@@ -48,7 +48,7 @@ pub(super) async fn play(
     let words = ["replay", &events, "--id-type", "ID_NUMBER", "--map", &map, "-o", "json"];
     let replayed = interlock(&words).await?;
     let Replayed { events, sending_ms, locks, alike } =
-        serde_json::from_str(&replayed).context("cannot read what the replay says")?;
+        serde_json::from_str(&replayed).context("cannot parse the replay's result")?;
     let seconds = sending_ms.div_ceil(1_000).max(1);
     let reports = msg!(demo_reports, count = events);
     let result = if alike {

@@ -93,7 +93,7 @@ impl Home {
         }
         if std::fs::read_dir(&home.directory).with_context(unusable)?.next().is_some() {
             let message = format!(
-                "{} has files, and no whole sandbox: name a new directory, or remove this one",
+                "{} is neither empty nor a complete sandbox: name a new directory, or remove this one",
                 home.directory.display()
             );
             return Err(Failure::bad_input(message).into());

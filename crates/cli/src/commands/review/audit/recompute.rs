@@ -65,7 +65,7 @@ impl AuditReplay {
             let (_waiting, cancel) = Shutdown::channel();
             let replayed =
                 tokio::task::spawn_blocking(move || audit::replay(&data, first, &cancel));
-            let replayed = replayed.await.context("the replay broke off")?;
+            let replayed = replayed.await.context("the replay was interrupted")?;
             let replayed = replayed.map_err(|error| match error.downcast_ref() {
                 Some(ReplayError::DiskFull(_) | ReplayError::Scratch(_)) => error,
                 _ => Failure::bad_input(format!("{error:#}")).into(),

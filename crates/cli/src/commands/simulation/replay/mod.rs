@@ -160,7 +160,7 @@ impl Replay {
             observers.windows(2).find(|pair| pair[0].consortium != pair[1].consortium)
         {
             let message = format!(
-                "expected nodes of one consortium: those at {} and {} are of two",
+                "expected nodes of one consortium: those at {} and {} belong to different ones",
                 pair[0].node.address(),
                 pair[1].node.address()
             );

@@ -63,7 +63,7 @@ impl Observer {
         };
         tokio::time::timeout(STATE_LIMIT, caught_up).await.map_err(|_| {
             let message =
-                format!("the node at {address} did not tell its state within {STATE_LIMIT:?}");
+                format!("the node at {address} did not report its state within {STATE_LIMIT:?}");
             Failure::new(Exit::Unreachable, message)
         })??;
         let now = Instant::now();

@@ -111,7 +111,7 @@ impl Player {
             done.map_err(|error| {
                 let file = &self.settings.file;
                 anyhow::Error::from(error).context(format!(
-                    "{file}:{line}: not taken, nor what comes with it and after it"
+                    "{file}:{line}: this batch failed, and the issuer's later events were not sent"
                 ))
             })?;
             self.settings.progress.inc(batch.len() as u64);
@@ -126,7 +126,7 @@ impl Player {
         let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
         let response = send(&self.node, &request).await?;
         if response.statements.len() != batch.len() {
-            return Err(self.internal("it acknowledged another number of flags than were sent"));
+            return Err(self.internal("the numbers of acknowledged and sent flags differ"));
         }
         for outcome in &response.outcomes {
             match outcome.effect() {

@@ -50,7 +50,8 @@ impl Rows {
         if manifest.exists() {
             let text = interlock_files::read_to_string(&manifest)?;
             let other = || {
-                let expected = "expected trials of the same shape and first seed, to go on with";
+                let expected =
+                    "expected trials of the same shape and first seed, in order to resume";
                 Failure::bad_input(format!("{}: {expected}", out.display()))
             };
             let earlier: Make = serde_json::from_str(&text).map_err(|_| other())?;

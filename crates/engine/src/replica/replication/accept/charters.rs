@@ -303,7 +303,7 @@ impl CharterRow {
     pub fn signed(self) -> Result<SignedCharter, LedgerError> {
         let signatures: Option<Vec<_>> =
             self.signatures.iter().map(CharterSignatureRow::parse).collect();
-        let signatures = signatures.ok_or_else(|| corrupt_charter(&"a signature that is none"))?;
+        let signatures = signatures.ok_or_else(|| corrupt_charter(&"a malformed signature"))?;
         Ok(SignedCharter { document: self.document, signatures })
     }
 }

@@ -82,7 +82,7 @@ impl ClockStatus {
 pub enum ClockProblem {
     /// See [`ClockState::Uncertain`].
     #[error(
-        "this node's clock is {} the only ones that it could be compared with, too few to say which is wrong",
+        "this node's clock is {} those of the reachable members, which are too few to tell which clock is wrong",
         Offset(*.0)
     )]
     Uncertain(i64),
@@ -100,7 +100,7 @@ pub enum ClockProblem {
     BehindRecords(i64),
     /// See [`ClockState::Unconfirmed`].
     #[error(
-        "this node's clock is {} the time by which it went before, and no other member's clock confirms it yet",
+        "this node's clock is {} the time that it was using before, and no other member's clock confirms it yet",
         Offset(*.0)
     )]
     Unconfirmed(i64),

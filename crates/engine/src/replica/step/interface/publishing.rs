@@ -240,7 +240,7 @@ pub enum PublishRefused {
     },
     /// The charter's rules do not know such a statement: it would be inert.
     #[error(
-        "statement {index}: it means nothing under the consortium's charter, which has rules = {has}: expected rules = {needs}"
+        "statement {index}: it is not supported by the consortium's charter, which has rules = {has}: expected rules = {needs}"
     )]
     NeedsRules {
         /// Which of the request, from 0.

@@ -64,7 +64,10 @@ impl Sharing for CounterSharing<'_> {
         let (Self { node, counter }, store, import) =
             (self, self.node.store.clone(), origin.account().import);
         if node.charters.now().is_trustee_feed(node.feed) {
-            return Err(refusal(ErrorReason::NotEntitled, "a trustee only closes and resolves"));
+            return Err(refusal(
+                ErrorReason::NotEntitled,
+                "a trustee can only close activity and resolve disputes",
+            ));
         }
         let import =
             read_store(move || import.map_or(Ok(None), |id| ImportRow::find(&store, id))).await?;

@@ -37,7 +37,10 @@ impl WriteContext {
         let from = violations.check("page_token", from);
         let from = violations.finish(from)?;
         if self.charters.now().is_trustee_feed(self.feed) {
-            return Err(refusal(ErrorReason::NotEntitled, "a trustee only closes and resolves"));
+            return Err(refusal(
+                ErrorReason::NotEntitled,
+                "a trustee can only close activity and resolve disputes",
+            ));
         }
         let counter = self
             .counter()?

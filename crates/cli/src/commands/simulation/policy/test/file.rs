@@ -153,7 +153,7 @@ fn case(
         return Err(vec![(line, "\"case\": expected a name".to_owned())]);
     }
     if let Some(other) = names.insert(name.clone(), line) {
-        let message = format!("expected a name of its own, line {other} has it too");
+        let message = format!("expected a unique name, but line {other} has the same one");
         return Err(vec![of_case((line, message))]);
     }
     let entries = Entries::read(source, line, &written.evidence);

@@ -70,7 +70,7 @@ fn mistakes_are_told_with_line_and_case() {
             expect(&format!("{{{at},\"at_most\":\"LOCK\",\"subject\":\"q\"}}")),
             "11: case \"late\": \"subject\": expected one that the evidence names (p), got \"q\"",
         ),
-        (good.clone(), "7: case \"good\": expected a name of its own, line 1 has it too"),
+        (good.clone(), "7: case \"good\": expected a unique name, but line 1 has the same one"),
         (case(" ", FLAG, EXPECT), "7: \"case\": expected a name"),
         (FLAG.to_owned(), "7: unknown field `kind`, expected one of `case`"),
         ("{\"case\": \"late\"}".to_owned(), "7: missing field `evidence`"),

@@ -135,7 +135,7 @@ impl SimPlay {
         }
         let by_graph = matches!(scenario.platforms.follows, Follows::Graph(_));
         if by_graph && scenario.later_policies().next().is_some() {
-            let message = "later_policy: expected one policy where platforms follow their neighbours in a graph: a node's own settings say whom it follows, and hold all the time";
+            let message = "later_policy: expected one policy where platforms follow their neighbours in a graph: neighbours are set in each node's configuration, which cannot change during a play";
             return Err(Failure::bad_input(message).into());
         }
         Ok(scenario)

@@ -48,7 +48,10 @@ impl Governors {
             next.set_policy(policy)?;
             let document = next.text();
             let charter = Charter::parse(file, &document).map_err(|error| {
-                Failure::bad_input(format!("{file}: not for a charter: {}", error.message))
+                Failure::bad_input(format!(
+                    "{file}: a charter cannot use this policy: {}",
+                    error.message
+                ))
             })?;
             charter.may_follow(&newest)?;
             let sign = |(member, key): &(MemberId, SigningKey)| {

@@ -143,7 +143,9 @@ impl<'a> Stage<'a> {
         if at != Some(LocalTime(line.at)) {
             let at = crate::view::or_dash(at.as_ref());
             let planned = LocalTime(line.at);
-            let message = format!("expected {member} to say it at {planned}, it did at {at}");
+            let message = format!(
+                "expected {member} to sign the statement at {planned}, but it did so at {at}"
+            );
             return Err(Failure::new(Exit::Failed, message));
         }
         let sequence = published.sequence;

@@ -45,7 +45,7 @@ impl SweepFiles {
         let open = |name: &str, columns: &[&Column]| {
             let path = out.join(name);
             RowFile::open(&path, columns, keys)
-                .with_context(|| format!("{}: cannot go on", path.display()))
+                .with_context(|| format!("{}: cannot resume", path.display()))
         };
         let all: Vec<_> = all_columns(scenario.topic()).collect();
         let [sharing, sharing_events, alone, alone_events] = COMPARED.map(|name| open(name, &all));
@@ -116,7 +116,7 @@ fn prepare(out: &Path, manifest: &Manifest) -> anyhow::Result<()> {
     };
     if earlier.make != manifest.make {
         return Err(Failure::bad_input(format!(
-            "{}: expected results of the same scenario, settings, seed and runs, to go on with; \
+            "{}: expected results of the same scenario, settings, seed and runs, in order to resume; \
              for another policy or other inputs, use a new --out",
             out.display()
         ))

@@ -15,5 +15,6 @@ fn the_demo_tells_how_a_lock_comes_and_goes() {
     let end = at("lender-2 withdraws its report as a mistake", "REVIEW at all 5, lifted after ");
     assert!(suspicion < lock && lock < end, "{told}");
     assert!(told.contains("125 from two lenders trigger a lock"), "{told}");
+    assert!(told.contains("This is not a benchmark"), "{told}");
     assert!(told.trim_end().ends_with("all five lenders agreed on every decision"), "{told}");
 }

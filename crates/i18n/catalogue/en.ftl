@@ -1376,10 +1376,13 @@ demo_withdrawal = lender-2 withdraws its report as a mistake
 demo_withdrawal_timing = lifted after { $ms } ms
 demo_replay =
     { $borrowers ->
-        [one] Replaying six months of { $borrowers } synthetic borrower at full speed:
-       *[other] Replaying six months of { $borrowers } synthetic borrowers at full speed:
+        [one] Replaying six months of { $borrowers } synthetic borrower.
+       *[other] Replaying six months of { $borrowers } synthetic borrowers.
     }
-demo_replay_agreed = { $reports } in { $seconds } s, { $rate } per second; { $locks }; all five lenders agreed on every decision
+demo_replay_pace =
+    This is not a benchmark: each lender sends a few reports at a time and waits until they are
+    on disk, and all five nodes verify and store every report on this one machine.
+demo_replay_agreed = { $reports } in { $seconds } s; { $locks }; all five lenders agreed on every decision
 demo_replay_disagreed = { $reports }, and the lenders did NOT agree on every decision
 demo_reports =
     { $count ->

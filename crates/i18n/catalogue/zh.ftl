@@ -1339,8 +1339,11 @@ demo_overdue_timing = 生效时间相差不超过 { $ms } 毫秒
 demo_points = 原因：可疑申请 { $fraud } 风险分，逾期贷款 { $overdue } 分；两家机构合计 { $sum } 分，即锁定
 demo_withdrawal = lender-2 发现报错了，撤回报告
 demo_withdrawal_timing = { $ms } 毫秒后解除锁定
-demo_replay = 接下来以最快速度回放 { $borrowers } 名虚构借款人半年的情况：
-demo_replay_agreed = { $seconds } 秒内处理 { $reports }，每秒 { $rate } 条；共{ $locks }；五家机构每次的决定都一致
+demo_replay = 接下来回放 { $borrowers } 名虚构借款人半年的情况。
+demo_replay_pace =
+    这不是性能测试：各机构每次只发送几条报告，等写入磁盘后再继续；
+    五个节点共用这一台机器，各自验证并保存每条报告。
+demo_replay_agreed = { $seconds } 秒内处理 { $reports }；共{ $locks }；五家机构每次的决定都一致
 demo_replay_disagreed = 处理 { $reports }，但各机构的决定不一致
 demo_reports = { $count } 条报告
 demo_locks = 锁定 { $count } 次

@@ -24,7 +24,7 @@ use crate::output::Output;
 /// Show how five lenders jointly lock a borrower, then lift the lock.
 ///
 /// Takes half a minute. Five real nodes run in this process, on this machine only. They then
-/// process six months of synthetic borrower events at full speed. No files are left behind.
+/// replay six months of synthetic borrower events. No files are left behind.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -1,4 +1,4 @@
-//! Half a year of made-up borrowers, as fast as the nodes can.
+//! Replays six months of synthetic borrowers, to show that the nodes agree.
 
 use std::fmt::Write as _;
 
@@ -24,7 +24,7 @@ struct Locks {
     count: u64,
 }
 
-/// Has the borrowers of this count and seed lend, pay and default, and says what came of it.
+/// Generates the borrowers' events from the seed, replays them, and prints the result.
 pub(super) async fn play(
     members: &Members,
     (borrowers, seed): (u32, u64),
@@ -32,6 +32,7 @@ pub(super) async fn play(
     output: &mut Output,
 ) -> anyhow::Result<()> {
     output.line(format!("\n{}", msg!(demo_replay, borrowers).text(language)))?;
+    output.line(msg!(demo_replay_pace).text(language))?;
     output.flush()?;
     let path = |name: &str| members.path(name).display().to_string();
     let (events, map) = (path("events.csv"), path("nodes.toml"));
@@ -53,7 +54,7 @@ pub(super) async fn play(
     let reports = msg!(demo_reports, count = events);
     let result = if alike {
         let locks = msg!(demo_locks, count = locks.count);
-        msg!(demo_replay_agreed, reports, seconds, rate = events / seconds, locks)
+        msg!(demo_replay_agreed, reports, seconds, locks)
     } else {
         msg!(demo_replay_disagreed, reports)
     };

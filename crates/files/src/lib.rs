@@ -1,9 +1,10 @@
 //! Replaces a file so that, after a crash or a power cut, it has either its old or its new contents. The new contents
 //! are written to a draft beside it. Two writers must not replace the same file at once.
 //!
-//! [`SecretAccess`] decides which modes a secret file may have.
+//! [`SecretAccess`] decides which modes a secret file may have, and [`read_file`] reads up to a limit.
 
 mod permissions;
+mod read;
 
 use std::fs::{self, File};
 use std::io;
@@ -11,6 +12,9 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 pub use permissions::SecretAccess;
+pub use read::{
+    MAX_FILE_BYTES, read, read_file, read_stream, read_to_string, read_to_string_within,
+};
 
 /// Creates or replaces a file with what `write` writes, and returns it, still open. `mode` is subject to the umask.
 ///
@@ -66,11 +70,6 @@ pub fn sync_parent(path: &Path) -> io::Result<()> {
 pub fn directory_of(path: &Path) -> &Path {
     path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
-
-mod read;
-pub use read::{
-    MAX_FILE_BYTES, read, read_file, read_stream, read_to_string, read_to_string_within,
-};
 
 #[cfg(test)]
 mod tests {

@@ -5,8 +5,8 @@ import { test } from "node:test";
 
 import { ALL_ROLES, checkAllWidths, eventually, follow, idNumber, search, signIn, startConsortium, subject, submitAction } from "./harness/index.mjs";
 
-const members = [{ id: "acme", config: "[local]\nstrict_four_eyes = true" }, { id: "bolt" }];
-const [acme, bolt] = await startConsortium({ members, policy: "reviewed" });
+const members = [{ id: "acme", config: '[local]\nstrict_four_eyes = true\n[brake]\ncustomers = 1\nwithin = "1h"' }, { id: "bolt" }];
+const [acme, bolt] = await startConsortium({ members });
 const site = await acme.startConsole();
 const person = (name, roles) => acme.createToken(name, roles, ["--person", name]);
 const li = await person("li", ["lookup", "dispute"]);
@@ -95,8 +95,12 @@ test("a withdrawal that waits cannot be requested again", async (t) => {
 });
 
 test("a measure cannot be confirmed while its refusal waits", async (t) => {
-  await acme.call("Customers/AddCustomers", { customers: [{ reference: "C-6", identifiers: [subject(idNumber(6))] }] });
-  await Promise.all([acme, bolt].map((it) => it.flag(idNumber(6), { severity: "CRITICAL" })));
+  // The brake lets the first lock through, and holds the second.
+  await acme.call("Customers/AddCustomers", { customers: [6, 7].map((n) => ({ reference: `C-${n}`, identifiers: [subject(idNumber(n))] })) });
+  const lock = (n) => Promise.all([acme, bolt].map((it) => it.flag(idNumber(n), { severity: "CRITICAL" })));
+  await lock(7);
+  await acme.waitForMeasure(idNumber(7), "LOCK");
+  await lock(6);
   await eventually("the lock is queued", async () => (await getCase(6)).queued.length > 0);
   const page = await signIn(t, site, wang);
   await search(page, idNumber(6));
@@ -106,6 +110,12 @@ test("a measure cannot be confirmed while its refusal waits", async (t) => {
   assert.equal(await link(page, "review").count(), 0);
   await page.goto(form);
   assert.match(await text(page, "#closed"), /already awaits a second person/);
+
+  await reject((await getCase(6)).approvals[0]);
+  await assert.rejects(acme.call("Review/AnswerBrake", { letThrough: false, why: "A bad batch" }, wang), /APPROVAL_PENDING/);
+  await page.reload();
+  assert.match(await text(page, "#closed"), /already awaits a second person/);
+  assert.deepEqual((await getCase(7)).approvals, []);
 });
 
 test("an old loan, a flag without points and past arrears can be disputed", async (t) => {

@@ -6,7 +6,7 @@ use std::iter::once;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ManualAction, Profile, TagRows};
 use interlock_i18n::Language;
-use interlock_record::{Span, SubjectTag, Time};
+use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::Role;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
@@ -28,8 +28,6 @@ const MAX_LISTED: usize = 500;
 const MAX_SHARING: usize = 16;
 /// The audit entries that end a request without its approval.
 const UNAPPROVED: [&str; 3] = ["APPROVAL_REJECTED", "APPROVAL_EXPIRED", "APPROVAL_DROPPED"];
-/// How long a case shows them to the requester.
-const UNAPPROVED_SHOWN_FOR: Span = Span::from_days(14);
 
 impl CaseworkService {
     /// `reference` is whatever staff typed, so it may be an identifier.
@@ -231,23 +229,16 @@ impl CaseworkService {
         at: Time,
     ) -> Result<Vec<v1::AuditEntry>, Status> {
         let (this, caller) = (self.clone(), Caller::require()?);
-        if caller.person().is_none() {
-            return Ok(Vec::new());
-        }
         let (index, _) = self.summaries.audit.read(self).await?;
-        let numbers: Vec<u64> = index.candidates(tags).take(MAX_LISTED).collect();
+        let numbers = index.decisions.of(&caller, at);
         drop(index);
-        let (tags, start) = (tags.clone(), at.minus(UNAPPROVED_SHOWN_FOR));
+        let tags = tags.clone();
         read_store(move || {
             let mut found = Vec::new();
             for number in numbers {
                 let entry = this.audit_entry(number)?;
-                if entry.at.and_then(|at| interlock_wire::time(&at).ok()) < Some(start) {
-                    break;
-                }
                 if UNAPPROVED.contains(&entry.act.as_str())
                     && SubjectTag::from_slice(&entry.subject).is_some_and(|it| tags.contains(&it))
-                    && this.is_requester(&caller, &entry)?
                 {
                     found.push(entry);
                 }

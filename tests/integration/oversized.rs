@@ -45,7 +45,7 @@ async fn oversized_requests_are_refused_under_a_memory_cap() {
     for shape in [r#"{"loans":[*]}"#, r#"{"loans":[{"borrower":{"identifiers":[*]}}]}"#] {
         let answer = send(shape.replace('*', &entries).as_bytes(), &["-H", JSON]);
         assert_eq!(answer.status, 400);
-        assert!(answer.body.contains("body: expected at most 50000 list entries"), "{answer:?}");
+        assert!(answer.body.contains("body: expected at most 70000 list entries"), "{answer:?}");
     }
 
     let mut frame = vec![0_u8];
@@ -53,7 +53,7 @@ async fn oversized_requests_are_refused_under_a_memory_cap() {
     frame.extend([0x0a_u8, 0].repeat(2_000_000));
     let answer = send(&frame, &["--http2-prior-knowledge", "-H", "content-type: application/grpc"]);
     let message = answer.headers["grpc-message"].replace("%20", " ");
-    assert!(message.starts_with("loans: expected at most 50000 list entries"), "{answer:?}");
+    assert!(message.starts_with("loans: expected at most 70000 list entries"), "{answer:?}");
 
     // Unlike curl, most clients read the response only after they have sent everything.
     let body = vec![b' '; 40 << 20];

@@ -6,9 +6,10 @@ use tonic::Status;
 
 use crate::Violations;
 
-/// The most entries in all lists of an API request together, including nested ones. A full batch has
-/// 17,000: 1,000 loans, each with 16 identifiers.
-pub const MAX_LIST_ENTRIES: usize = 50_000;
+/// The most entries in all lists of an API request together, including nested ones. A valid batch has
+/// up to 18,000. An import may send 66,000, and expects a verdict on each item: 1,000 customers, each with
+/// a proof and 64 identifiers.
+pub const MAX_LIST_ENTRIES: usize = 70_000;
 /// The same for requests to peers, siblings and the counter, whose loans come with their histories.
 pub(crate) const MAX_INTERNAL_LIST_ENTRIES: usize = 500_000;
 
@@ -98,11 +99,11 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_valid_batch_fits_and_nested_entries_count() {
-        let (bytes, fields) = (loans(1_000, 16), ReportLoansRequest::FIELDS);
+    fn the_largest_batch_of_an_import_fits_and_nested_entries_count() {
+        let (bytes, fields) = (loans(1_000, 65), ReportLoansRequest::FIELDS);
         assert!(check(&bytes, fields, ReportLoansRequest::LIMIT).is_ok());
-        assert_eq!(count_down(&bytes, fields, 17_000), Ok(0));
-        assert_eq!(count_down(&bytes, fields, 16_999), Err(Fault::TooMany("loans")));
+        assert_eq!(count_down(&bytes, fields, 66_000), Ok(0));
+        assert_eq!(count_down(&bytes, fields, 65_999), Err(Fault::TooMany("loans")));
         let cut = check(&bytes[..bytes.len() - 1], fields, ReportLoansRequest::LIMIT);
         assert_eq!(cut.map_err(|it| it.code()), Err(tonic::Code::Internal));
     }

@@ -60,7 +60,7 @@ test("every response has a strict Content Security Policy, and is not stored", a
 test("an oversized certificate is refused", async () => {
   const file = join(temporaryDirectory(), "huge.crt");
   writeFileSync(file, "");
-  truncateSync(file, 2 ** 30);
+  truncateSync(file, 2 ** 32);
   const { stderr } = await tryInterlock(["console", "--node", acme.address, "--tls-certificate", file, "--tls-key", file]);
   assert.match(stderr, /huge\.crt: .*bytes/);
 });

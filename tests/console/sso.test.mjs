@@ -184,11 +184,17 @@ test("only an answer that may change counts as an outage", async (t) => {
   }
 });
 
-test("a renewal without an ID token keeps the session and the rotated refresh token", async (t) => {
+test("a session and its rotated refresh token outlast a renewal without an ID token, and an error page", async (t) => {
   let renewals = 0;
   const onRenewal = (context) => ++renewals === 1 && delete context.body.id_token;
   const page = await signInAs(t, "gao", { groups: ["desk"], lifetime: SHORT_LIFETIME, onRenewal });
   await eventually("the next renewal succeeds", () => renewals > 1);
+  const before = site.log.length;
+  t.after(() => (provider.failure = undefined));
+  provider.failure = [403, "maintenance"];
+  await eventually("a renewal fails", () => site.log.includes("token endpoint's answer", before));
+  assert.match(site.log.slice(before), /keeping the previous ID token.*token endpoint's answer/);
+  provider.failure = undefined;
   assert.equal(await status(page, "/"), 200);
 });
 

@@ -70,6 +70,8 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> End {
         let adopted = match grant.renew().await {
             Ok(Some(token)) => adopt(&client, token).await.map_err(|error| error.to_string()),
             Ok(None) => Err("the provider issued no new ID token".to_owned()),
+            // Such as a maintenance page, which says nothing about the account.
+            Err(Error::Unusable(why)) => Err(why),
             Err(error @ Error::Unavailable(_)) => {
                 if !std::mem::replace(&mut is_failing, true) {
                     tracing::warn!(%error, "cannot renew an ID token; retrying");

@@ -17,7 +17,7 @@ use oauth2::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::id_token::{Claims, is_withheld};
+use crate::id_token::Claims;
 use crate::provider::Metadata;
 use crate::{Error, IdToken, Provider, secure_url};
 
@@ -239,18 +239,11 @@ impl Grant {
         )
     }
 
-    /// Whether the provider says that it left the person's groups out of that token.
-    pub fn withholds_groups(&self) -> bool {
-        let claims = IdToken::parse(&self.id_token)
-            .and_then(|token| token.unverified_claims::<serde_json::Value>());
-        claims.is_ok_and(|claims| is_withheld(&claims, "groups"))
-    }
-
     /// Uses the refresh token, and returns the new ID token if the provider issued one. Do not cancel
     /// it: a refresh token may be valid only once.
     ///
     /// # Errors
-    /// After [`Error::Unavailable`], try again. After any other, the grant is useless.
+    /// After [`Error::Refused`] or [`Error::InvalidToken`], the grant is useless.
     pub async fn renew(&mut self) -> Result<Option<&str>, Error> {
         let request = self.client.exchange_refresh_token(&self.refresh_token);
         let tokens = request.request_async(&self.provider).await.map_err(failure)?;
@@ -290,8 +283,8 @@ fn id_token(tokens: &Tokens) -> Result<Option<(String, Claims)>, Error> {
     Ok(Some((text.clone(), IdToken::parse(text)?.unverified_claims()?)))
 }
 
-/// [`Provider`] reports transport errors and the HTTP statuses of an outage. Every other answer is
-/// final unless it says otherwise, because providers disagree on the code for a revoked token.
+/// [`Provider`] reports transport errors and the HTTP statuses of an outage. Every other error code is
+/// a refusal unless it says otherwise, because providers disagree on the code for a revoked token.
 fn failure(error: RequestTokenError<Error, BasicErrorResponse>) -> Error {
     let unusable = |why: String| Error::Unusable(format!("the token endpoint's answer: {why}"));
     match error {

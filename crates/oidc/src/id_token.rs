@@ -24,6 +24,9 @@ const ENTRA_HOSTS: [&str; 6] = [
 ];
 const ENTRA_BACKDATING_SECS: u32 = 5 * 60;
 
+/// How the node's refusal tells the console that the groups were [withheld](Identity::is_withheld).
+pub const TOO_MANY_GROUPS: &str = "has too many groups";
+
 /// How far this issuer is known to date its tokens back.
 pub fn known_backdating_secs(issuer: &str) -> u32 {
     let is_entra = secure_url(issuer)
@@ -154,7 +157,7 @@ impl Identity {
 
     /// Whether the provider says that it left this claim out, as Entra does with over 200 groups.
     pub fn is_withheld(&self, claim: &str) -> bool {
-        is_withheld(&self.claims, claim)
+        self.claims["_claim_names"].get(claim).is_some()
     }
 }
 
@@ -169,10 +172,6 @@ impl Claims {
         audiences.contains(&client_id)
             && self.azp.as_ref().map_or(audiences.len() == 1, |party| party == client_id)
     }
-}
-
-pub(crate) fn is_withheld(claims: &Value, claim: &str) -> bool {
-    claims["_claim_names"].get(claim).is_some()
 }
 
 /// Follows a path of names that are separated by dots. A name may contain dots itself, as a URL does,

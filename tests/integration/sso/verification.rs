@@ -60,6 +60,7 @@ fn a_path_leads_into_nested_claims_whose_names_may_have_dots() {
         "realm_access": {"roles": ["risk", "desk"]},
         "https://a.example/apps": {"risk.console": {"name": "li"}},
         "a.b": "literal",
+        "_claim_names": {"teams": "src1"},
         "a": {"b": "nested"},
     }));
     let identity =
@@ -68,6 +69,7 @@ fn a_path_leads_into_nested_claims_whose_names_may_have_dots() {
     assert_eq!(identity.texts("realm_access.roles"), ["risk", "desk"]);
     assert_eq!(identity.text("https://a.example/apps.risk.console.name"), Some("li"));
     assert_eq!(identity.text("a.b"), Some("literal"));
+    assert!(identity.is_withheld("teams") && !identity.is_withheld("roles"));
     for path in ["realm_access", "realm_access.", "realm_access.roles.0", "roles", "."] {
         assert!(identity.texts(path).is_empty(), "{path}");
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use interlock_engine::local::Actor;
-use interlock_oidc::{IdToken, Identity};
+use interlock_oidc::{IdToken, Identity, TOO_MANY_GROUPS};
 use interlock_record::Time;
 use interlock_wire::{ErrorReason, refusal, v1};
 use tonic::Status;
@@ -76,7 +76,7 @@ impl Sso {
         if roles.is_empty() {
             let why = if identity.is_withheld(groups_claim) {
                 format!(
-                    "{name} has too many groups: the provider left the claim {groups_claim:?} out"
+                    "{name} {TOO_MANY_GROUPS}: the provider left the claim {groups_claim:?} out"
                 )
             } else {
                 format!("{name} has no role: the claim {groups_claim:?} names none of sso.groups")

@@ -57,6 +57,24 @@ async fn only_the_loan_that_was_reported_as_repaid_is_called_repaid() {
 }
 
 #[tokio::test]
+async fn a_later_report_hides_neither_worse_arrears_nor_another_loan() {
+    let acme = Lender::start(3).await;
+    acme.flag("OVERDUE", "CRITICAL", "L-1");
+    let sold = acme.flag("OVERDUE", "LOW", "L-2");
+    acme.on("01-02").await;
+    acme.run(&format!("flag withdraw {sold} --cause EXPIRED_EARLY"));
+    acme.flag("OVERDUE", "MEDIUM", "L-1");
+    acme.on("01-03").await;
+    let says = [
+        "On 2090-01-02, a loan from acme was 30 to 59 days overdue",
+        "for 2090-01-01, classed it as at least 90 days",
+        "此前曾按逾期 90 天及以上报送",
+        "1 to 29 days overdue. This is a past record",
+    ];
+    acme.notice(&says, &[]);
+}
+
+#[tokio::test]
 async fn a_possible_victim_is_not_advised_to_repay() {
     let acme = Lender::start(3).await;
     let flag = acme.flag("OVERDUE", "CRITICAL", "L-1");

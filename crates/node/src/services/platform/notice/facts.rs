@@ -1,15 +1,11 @@
 //! Reads the facts of a notice: the explanation, each loan's arrears, and the disputes that wait to be sent.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
-use std::iter::repeat_n;
+use std::collections::BTreeSet;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::PendingChangeRow;
-use interlock_engine::replica::SubjectEvidence;
-use interlock_engine::timeline::FlagStatus;
 use interlock_i18n::{Language, msg};
-use interlock_record::{CureKind, MemberId, Reason, Statement, Time, WithdrawCause};
+use interlock_record::{Statement, Time};
 use interlock_wire::{timestamp, v1};
 
 use super::text;
@@ -17,33 +13,7 @@ use crate::services::ReadContext;
 use crate::services::activities::CountedPerson;
 use crate::services::approvals::pending_statements;
 use crate::services::borrower::{Borrower, PersonEvidence};
-use crate::services::disputable::flags_on_file;
 use crate::services::disputes::ground_number;
-
-const MAX_ARREARS: usize = 32;
-
-/// A lender's latest report of one loan. Its copies under several documents are equal.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Arrears {
-    is_current: bool,
-    observed_at: Time,
-    days: (u32, Option<u32>),
-    lender: Reverse<MemberId>,
-    repaid_at: Option<Time>,
-}
-
-impl Arrears {
-    /// Whether this ended without a repayment, and `later` may be the same loan. Case numbers cannot be
-    /// compared after a pepper rotation or a back-fill.
-    fn is_continued_by(&self, later: &Self) -> bool {
-        !self.is_current
-            && self.repaid_at.is_none()
-            && self != later
-            && self.lender == later.lender
-            && self.observed_at <= later.observed_at
-            && self.days.0 <= later.days.0
-    }
-}
 
 impl ReadContext {
     /// What the borrower may be told at `at`.
@@ -102,51 +72,6 @@ impl ReadContext {
         Ok(())
     }
 
-    fn reported_arrears(&self, all: &PersonEvidence, at: Time) -> Vec<v1::ReportedArrears> {
-        let charters = self.charters.now();
-        let setting = self.evidence_reader(&charters).setting();
-        // Equal reports are different loans under one tag, but copies under several.
-        let mut loans: BTreeMap<Arrears, usize> = BTreeMap::new();
-        for known in all.values() {
-            let mut of_tag: BTreeMap<Arrears, usize> = BTreeMap::new();
-            let scores = self.flag_accounts(known, at).1.flags;
-            let counts = |index: usize| scores[index].standing == FlagStatus::Counts;
-            for index in flags_on_file(&setting, &known.evidence, at, counts) {
-                let flag = &known.evidence.flags[index];
-                // A loan under a phone, card or device may be another person's.
-                if flag.reason == Reason::Overdue && flag.id_type.is_document() {
-                    let repaid_at = repayment(known, index, at);
-                    let arrears = Arrears {
-                        is_current: counts(index) && repaid_at.is_none(),
-                        observed_at: flag.observed_at,
-                        days: charters.policy_at(flag.position.time).overdue_range(flag.severity),
-                        lender: Reverse(flag.position.member),
-                        repaid_at,
-                    };
-                    *of_tag.entry(arrears).or_default() += 1;
-                }
-            }
-            for (arrears, count) in of_tag {
-                let most = loans.entry(arrears).or_default();
-                *most = count.max(*most);
-            }
-        }
-        let listed = loans
-            .iter()
-            .rev()
-            .filter(|(it, _)| !loans.keys().any(|later| it.is_continued_by(later)))
-            .flat_map(|(it, count)| repeat_n(it, *count));
-        let listed = listed.take(MAX_ARREARS).map(|it| v1::ReportedArrears {
-            reporter: Some(self.reporter(it.lender.0)),
-            observed_at: Some(timestamp(it.observed_at)),
-            min_days: it.days.0,
-            max_days: it.days.1,
-            repaid_at: it.repaid_at.map(timestamp),
-            current: it.is_current,
-        });
-        listed.collect()
-    }
-
     /// Lists the disputes that wait for a second person, and no longer invites them. Other requests stay
     /// out of a notice: no borrower has asked for them, and a fraud suspect must not be warned.
     fn add_pending_disputes(
@@ -186,25 +111,6 @@ impl ReadContext {
         }
         Ok(())
     }
-}
-
-/// When a flag's issuer reported its repayment, whatever the policy makes of that.
-fn repayment(known: &SubjectEvidence, index: usize, at: Time) -> Option<Time> {
-    let flag = &known.evidence.flags[index];
-    let cures = known.evidence.cures.iter().filter(|cure| {
-        cure.kind == CureKind::Repaid
-            && (cure.case.is_none() || cure.case == flag.case)
-            && cure.withdrawn_at.is_none_or(|end| at < end)
-    });
-    let withdrawals = known.statements.iter().filter(|placed| {
-        matches!(&placed.statement, Statement::Withdraw(it)
-            if it.cause == WithdrawCause::Repaid && it.statement == known.ids.flags[index])
-    });
-    let reports = cures.map(|it| it.position).chain(withdrawals.map(|it| it.position));
-    reports
-        .filter(|it| it.member == flag.position.member && *it > flag.position && it.time <= at)
-        .map(|it| it.time)
-        .min()
 }
 
 /// Whether the debts may be an impostor's. Disputes of applications and loans are listed without their ground.

@@ -1,6 +1,7 @@
 //! `GetNotice`: a `BorrowerPart` as a letter. It says what applies, why, what comes next and what the
 //! borrower can do. It never shows points.
 
+mod arrears;
 mod facts;
 
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
@@ -120,14 +121,16 @@ impl Notice<'_> {
             None if arrears.current => msg!(notice_arrears_unpaid),
             None => msg!(notice_arrears_past),
         };
-        msg!(
+        let item = msg!(
             notice_arrears_item,
             lender = arrears.reporter.clone().unwrap_or_default().name,
             date = self.day(&arrears.observed_at.unwrap_or_default()),
             from = arrears.min_days,
             to = arrears.max_days,
             repayment,
-        )
+        );
+        let Some(at) = arrears.peak_at else { return item };
+        msg!(notice_arrears_peak, item, date = self.day(&at), from = arrears.peak_min_days)
     }
 
     /// Counted applications or loans: at how many lenders, but not at which.

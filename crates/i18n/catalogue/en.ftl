@@ -188,6 +188,7 @@ notice_dispute_result =
     { $outcome ->
         [UPHELD] was upheld on { $date }: the disputed information no longer counts
         [REJECTED] was rejected on { $date }: the lender confirmed the information
+        [RETRACTED] was rejected on { $date }, but the lender has withdrawn that report, and it no longer counts
         [CORRECTED] was closed on { $date }: the lender says that it has corrected the information
        *[LAPSED] was not answered by { $date }: the disputed information no longer counts
     }

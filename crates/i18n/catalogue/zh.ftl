@@ -191,6 +191,7 @@ notice_dispute_result =
     { $outcome ->
         [UPHELD] 异议成立，相关记录已于 { $date } 撤销
         [REJECTED] 报送机构于 { $date } 答复，经核查记录无误
+        [RETRACTED] 报送机构于 { $date } 答复异议不成立，但该记录已撤回，不再计入
         [CORRECTED] 报送机构于 { $date } 答复，已更正相关记录
        *[LAPSED] 报送机构未在 { $date } 前答复，相关记录已失效
     }

@@ -75,6 +75,17 @@ async fn a_later_report_hides_neither_worse_arrears_nor_another_loan() {
 }
 
 #[tokio::test]
+async fn a_report_that_was_withdrawn_as_an_error_is_not_called_confirmed() {
+    let acme = Lender::start(3).await;
+    let flag = acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.run(&format!("dispute open {flag}"));
+    acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
+    acme.run(&format!("flag withdraw {flag} --cause ERROR"));
+    acme.on("01-02").await;
+    acme.notice(&["has withdrawn that report", "该记录已撤回"], &["confirmed the", "记录无误"]);
+}
+
+#[tokio::test]
 async fn a_possible_victim_is_not_advised_to_repay() {
     let acme = Lender::start(3).await;
     let flag = acme.flag("OVERDUE", "CRITICAL", "L-1");

@@ -128,7 +128,14 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
             && path.ends_with("/since")
             && time(&answers).is_some_and(|since| Some(since) < time(&expected))
     };
-    let found = differences(&expected, &answers, &|path| may_differ(path) || is_corrected(path));
+    // Released programs left out the older activities, although their disputes covered them.
+    let was_too_low = |path: &str| {
+        let count = |all: &Value| all.pointer(path)?.as_u64();
+        path.ends_with("/disputable_activities") && count(&answers) > count(&expected)
+    };
+    let found = differences(&expected, &answers, &|path| {
+        may_differ(path) || is_corrected(path) || was_too_low(path)
+    });
     let first = found.iter().take(20).map(String::as_str).collect::<Vec<_>>().join("\n");
     assert!(found.is_empty(), "{} answers differ, such as\n{first}", found.len());
 }

@@ -222,7 +222,10 @@ impl ReadContext {
                 if is_old || role.is_copy {
                     continue;
                 }
+                let flags = [dispute.opened_by.flag, dispute.latest_flag(tag.evidence, at)];
+                let ends = flags.map(|index| tag.evidence.flags[index].retracted_at);
                 let state = v1::BorrowerDispute {
+                    retracted: ends.iter().all(|end| end.is_some_and(|end| end <= at)),
                     rests_until: rests_until.map(timestamp),
                     moot: role.is_moot,
                     ground: ground_number(dispute.statements().find_map(|it| it.ground)),

@@ -275,7 +275,10 @@ impl Notice<'_> {
                 None => msg!(notice_dispute_open, about, since, deadline),
             };
         };
-        let outcome = dispute.outcome().as_str_name().trim_start_matches("OUTCOME_");
+        let outcome = match dispute.outcome() {
+            v1::Outcome::Rejected if dispute.retracted => "RETRACTED",
+            outcome => outcome.as_str_name().trim_start_matches("OUTCOME_"),
+        };
         let again = dispute.rests_until.map(|until| self.day(&until));
         let result = msg!(notice_dispute_result, outcome, date);
         match shared {

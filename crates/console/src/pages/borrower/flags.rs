@@ -42,7 +42,12 @@ impl<'a> Flags<'a> {
     /// The arrears that have ended but can be disputed, because they count as history.
     pub(super) fn past(staff: &Staff, case: &'a Case, page: &str) -> Option<Self> {
         let disputable = case.disputable_flags.iter().filter_map(|id| case.flag(id));
-        let flags: Vec<_> = disputable.filter(|it| has_ended(it)).collect();
+        // The dispute of a loan's current flag covers its history too.
+        let loan = |it: &FlagHistory| Some((it.flag.reason, own_case(staff, &it.flag)?));
+        let current: Vec<_> = case.open_flags().into_iter().filter_map(loan).collect();
+        let flags: Vec<_> = disputable
+            .filter(|it| has_ended(it) && loan(it).is_none_or(|loan| !current.contains(&loan)))
+            .collect();
         (!flags.is_empty()).then(|| Self::of(staff, case, flags, Some(page)))
     }
 

@@ -46,9 +46,5 @@ pub(crate) fn size(bytes: u64) -> String {
     format!("{} {unit}", bytes >> shift)
 }
 
-pub(crate) fn too_many_rows(limit: u64) -> String {
-    format!("expected at most {limit} rows: split the file")
-}
-
 /// How many rows are searched for the header.
 pub(crate) const MAX_HEAD_ROWS: usize = 50;

@@ -8,7 +8,6 @@ use crate::cell::{clean, is_blank};
 use crate::classify::{Outcome, Skip, classify, is_other_header};
 use crate::header::{Column, Header, Place};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
-use crate::limits::too_many_rows;
 use crate::matcher::Matcher;
 use crate::mistakes::error;
 use crate::open::{Opener, Part, Role, Rows, Shape};
@@ -295,7 +294,7 @@ impl<'a> Table<'a> {
             };
             let most = self.matcher.options.limits.rows;
             if has_row && self.counts.all() == most {
-                return Err(too_many_rows(most));
+                return Err(format!("expected at most {most} rows: split the file"));
             }
             if has_row {
                 return Ok(true);

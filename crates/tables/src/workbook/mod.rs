@@ -15,7 +15,7 @@ use calamine::{Data, Dimensions};
 pub(crate) use self::xls::read as read_xls;
 pub(crate) use self::xlsx::read as read_xlsx;
 use crate::cell::{column_letters, is_blank};
-use crate::limits::{Limits, MAX_COLUMNS, size, too_many_rows};
+use crate::limits::{Limits, MAX_COLUMNS, size};
 use crate::source::Record;
 
 /// A worksheet.
@@ -60,8 +60,6 @@ struct Grid {
     rows: BTreeMap<u32, Vec<String>>,
     stray: Option<(u64, String)>,
     fractions: Vec<Position>,
-    /// The non-empty rows of all sheets so far.
-    row_count: u64,
     /// The cells of all sheets so far.
     cells: usize,
     /// Shared strings and merged cells repeat text, so a small file can hold a great deal.
@@ -94,10 +92,6 @@ impl Grid {
             return Ok(());
         }
         let cells = self.rows.entry(row).or_default();
-        self.row_count += u64::from(cells.is_empty());
-        if self.row_count > self.limits.rows {
-            return Err(too_many_rows(self.limits.rows));
-        }
         self.cells += (column + 1).saturating_sub(cells.len());
         self.bytes += text.len() as u64;
         if self.cells > self.limits.workbook_cells || self.bytes > self.limits.unpacked_bytes {

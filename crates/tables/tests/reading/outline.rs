@@ -62,10 +62,8 @@ fn opening_error(workbook: Vec<u8>, limits: Limits) -> Option<String> {
 }
 
 #[test]
-fn the_rows_of_a_workbook_are_counted_while_it_is_opened() {
-    let error = |rows| opening_error(six_rows(), Limits { rows, ..Limits::default() });
-    assert_eq!(error(6), None);
-    assert!(error(5).is_some_and(|it| it.contains("at most 5 rows")));
+fn the_row_limit_ignores_sheets_that_are_not_read() {
+    assert_eq!(opening_error(six_rows(), Limits { rows: 5, ..Limits::default() }), None);
 }
 
 #[test]

@@ -1,13 +1,16 @@
 //! An erased entry does not return through a report, the switch, an upgrade or a restored node.
 
+use interlock_engine::ledger::rows::CopyKey;
+use interlock_engine::ledger::{Column, Ledger as _, Row};
 use interlock_node::system::clock::now;
 use interlock_record::{Span, Time, hex};
+use interlock_store::Store;
 use interlock_wire::v1;
 
 use super::loan_checks::restore;
 use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, check, counts, document, found, report};
-use crate::backing_up::back_up;
+use crate::backing_up::{back_up, restored};
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::node::Node;
@@ -34,9 +37,16 @@ fn warns(answer: &serde_json::Value) -> bool {
     answer.to_string().contains("erased at the counter, for withdrawn consent")
 }
 
+/// The index of erasures in a stopped node's store.
+fn erasure_index(node: &Node) -> Vec<Row> {
+    let store = Store::open(&node.path("data"), [0; 8]).expect("the store opens");
+    let (from, to) = (CopyKey::Erasure.prefix(), CopyKey::Erasure.of(&[0xff; 33]));
+    store.range(Column::Retention, from, &to, 100).expect("the store is readable")
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_erased_loan_stays_unshared_until_a_later_correction() {
-    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     report(acme, 1, "CURRENT");
     let earlier = format!("--as-of {} --record-activity --granted-at {}", now(), day(5));
@@ -73,13 +83,33 @@ async fn an_erased_loan_stays_unshared_until_a_later_correction() {
         assert_eq!(counts(acme, who).await.1, 1);
     }
 
-    // A close covers a report from a clock that is ahead, until a correction ends its effect.
+    // The restored node is not started, because it could rebuild the index from its audit log.
+    let backup = back_up(acme, "backup");
+    let acme = &mut rig.consortium.nodes[0];
+    acme.terminate().await;
+    let index = erasure_index(acme);
+    assert_ne!(index.len(), 0);
+    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+    restored(&backup, acme, &[]);
+    assert_eq!(erasure_index(acme), index);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_close_covers_a_report_from_a_clock_that_is_ahead_and_ends_with_a_correction() {
+    // The notice delay must exceed the clock skew.
+    let consortium = found(1).rewrite_charter(|text| {
+        text.replace("max_clock_skew = \"50ms\"", "max_clock_skew = \"1h\"")
+            .replace("notice_delay = \"1050ms\"", "notice_delay = \"2h\"")
+    });
+    let rig = Rig::new(consortium, Backing::Memory).run().await;
+    let acme = rig.node(0);
     let send = |who: usize, as_of: Time, words: &str| {
         about(acme, who, &format!("loan report L-{who} --as-of {as_of} --status CURRENT {words}"));
     };
     let (shared, at) = (format!("--record-activity --granted-at {}", day(5)), now());
-    for (who, as_of) in [(6, at.plus(Span::from_millis(50))), (7, at.minus(Span::from_secs(3)))] {
+    for (who, as_of) in [(6, at.plus(Span::from_secs(1_800))), (7, at.minus(Span::from_secs(3)))] {
         send(who, as_of, &shared);
+        assert_eq!(counts(acme, who).await.1, 1);
         about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
         assert_eq!(counts(acme, who).await.1, 0);
     }

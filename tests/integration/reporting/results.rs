@@ -1,6 +1,7 @@
 //! A lender's results, for histories whose truth is known.
 
 use interlock_wire::timestamp;
+use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::{self, ReportResultsRequest};
 use prost_types::Timestamp;
@@ -191,8 +192,39 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
     assert_eq!(fields(&kept["checks"], &["apply"]), serde_json::json!([["REVIEW"], ["NONE"]]));
     let lenient = ReportResultsRequest { bad_days: Some(60), ..Default::default() };
     assert_eq!(lines(&results_for(acme, lenient).await)[1], "None/Review: 0 applied, [2, 0, 0, 0]");
-    text(acme, &format!("activity close {} --case-ref A-2 --cause ERROR", who(2)));
+    let closed = text(acme, &format!("activity close {} --case-ref A-2 --cause ERROR", who(2)));
+    assert_eq!(closed.trim_end(), "removed as a mistake");
     assert_eq!(lines(&results(acme).await)[1], "None/Review: 0 applied, [0, 1, 0, 0]");
+}
+
+#[tokio::test]
+async fn the_period_starts_after_a_loan_whose_early_states_were_dropped() {
+    let clock = format!("clock.stands_at = '{}'\n", at("06-01"));
+    let consortium = found(&["acme"]).configure(&clock).run(1).await;
+    let acme = &consortium.nodes[0];
+    for (number, day) in [(1, "01-05"), (2, "05-01")] {
+        report(acme, number, day, &format!("CURRENT --granted-at {}", at(day)));
+    }
+    assert!(!results(acme).await.period_shortened);
+
+    // A loan keeps 400 states, so these displace its first.
+    let raw = v1::RawIdentifier { id_type: v1::IdType::IdNumber.into(), value: person(1) };
+    let subject = v1::Subject { by: Some(v1::subject::By::Identifier(raw)) };
+    let loans = (0..400).map(|hour| v1::LoanReport {
+        loan: "L-1".into(),
+        borrower: Some(interlock_client::Borrower::new([subject.clone()]).into()),
+        as_of: Some(Timestamp { seconds: stamp("05-01").seconds + hour * 3_600, nanos: 0 }),
+        status: v1::LoanStatus::Current.into(),
+        granted_at: Some(stamp("01-05")),
+        ..Default::default()
+    });
+    let request = v1::ReportLoansRequest { loans: loans.collect(), ..Default::default() };
+    let mut client = LoansClient::new(acme.channel().await.expect("the node answers"));
+    client.report_loans(request).await.expect("the reports are valid");
+    let shortened = results(acme).await;
+    assert!(shortened.period_shortened);
+    assert_eq!(shortened.from, Some(Timestamp { nanos: 1_000, ..stamp("01-05") }));
+    assert_eq!(lines(&shortened), ["unmatched [0, 0, 1, 0], 0 undated"]);
 }
 
 #[tokio::test]

@@ -41,7 +41,7 @@ pub(crate) struct Close {
 #[derive(Debug, Serialize)]
 struct Closed {
     closed: u32,
-    /// Whether a mistake was found, if only in the stored checks or in a feed from before the counter.
+    /// Whether a mistake was found, if only in the stored checks.
     #[serde(skip)]
     is_removed: bool,
 }

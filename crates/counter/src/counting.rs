@@ -61,6 +61,7 @@ impl Transaction {
     ) -> UserSearch<'_, impl Fn(&MemberId) -> bool + use<'_>> {
         let policy = self.consortium.charters.policy_at(time(self.now));
         UserSearch {
+            read: &self.ranges,
             links: &self.links,
             applicant: documents(person).map(|it| index::short(it)).collect(),
             is_trusted: move |member: &MemberId| policy.trust_in(*member) > 0,
@@ -76,24 +77,34 @@ impl Transaction {
     /// Adds the counts at all lenders, and at the caller alone if it has seen enough people.
     fn add_shared(&self, answer: &mut Answer, caller: MemberId, person: &[Identifier], index: u32) {
         let (identifier, search) = (&person[index as usize], self.user_search(person));
-        let count = |users: &[User<'_>]| v1::SharedIdentifier {
+        let count = |windows| v1::SharedIdentifier {
             index,
             id_type: identifier.id_type,
-            windows: self.windows(users),
+            windows,
             review: false,
         };
         let ranges = search.ranges(identifier);
-        answer.shared.push(count(&search.users_in(&ranges)));
-        if !ranges.iter().any(|it| self.links.is_cut(it)) {
+        if !ranges.iter().any(|it| self.ranges.is_cut(it)) {
             answer.fully_read.push(index);
         }
-        let UserSearch { links, applicant, .. } = search;
-        let alone = UserSearch { links, applicant, is_trusted: |it: &MemberId| *it == caller };
-        let own = alone.users_in(&ranges);
-        answer.shared_alone.extend((own.len() >= MIN_PEOPLE as usize).then(|| count(&own)));
+        let found = search.by_lender(&ranges);
+        let own: Vec<_> = found.users.iter().filter(|it| it.lender() == caller).collect();
+        if own.len() >= MIN_PEOPLE as usize {
+            answer.shared_alone.push(count(self.windows(&own, |it| *it == caller)));
+        }
+        let all = search.across_lenders(found);
+        let all: Vec<_> = all.iter().collect();
+        answer.shared.push(count(self.windows(&all, &search.is_trusted)));
     }
 
-    fn windows(&self, users: &[User<'_>]) -> Vec<v1::SharedWindow> {
+    /// Only the defaults that trusted members have reported count.
+    fn windows(
+        &self,
+        users: &[&User<'_>],
+        is_trusted: impl Fn(&MemberId) -> bool,
+    ) -> Vec<v1::SharedWindow> {
+        let defaulters: Vec<_> =
+            users.iter().copied().filter(|it| it.defaults.iter().any(&is_trusted)).collect();
         let policy = self.consortium.charters.policy_at(time(self.now));
         let mut last_uses: Vec<(MemberId, i64)> = Vec::new();
         for (member, at) in users.iter().flat_map(|it| it.uses.iter()) {
@@ -105,13 +116,13 @@ impl Transaction {
         let windows = WINDOW_DAYS.map(|days| {
             let since = self.now - Span::from_days(days).micros();
             let is_recent = |(_, at): &&(MemberId, i64)| *at > since;
-            let is_recent_user = |user: &&User<'_>| user.uses.iter().any(|it| is_recent(&it));
+            let is_recent_user = |user: &&&User<'_>| user.uses.iter().any(|it| is_recent(&it));
             let lenders: BTreeSet<_> =
                 last_uses.iter().filter(is_recent).map(|it| policy.group_of(it.0)).collect();
             let [people, lenders, defaulted] = [
                 users.iter().filter(is_recent_user).take(MAX_PEOPLE as usize).count(),
                 lenders.len(),
-                users.iter().filter(|it| it.has_defaulted).filter(is_recent_user).count(),
+                defaulters.iter().filter(is_recent_user).count(),
             ]
             .map(|count| u32::try_from(count).unwrap_or(MAX_PEOPLE));
             let defaulted = defaulted.min(MAX_PEOPLE);

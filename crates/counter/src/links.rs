@@ -36,12 +36,7 @@ impl Link {
 
 /// The links in each range, with the batch's changes. Added links may exceed a range's limit.
 #[derive(Default)]
-pub(crate) struct Links(BTreeMap<Range, LinkPage>);
-
-struct LinkPage {
-    links: Vec<Link>,
-    is_cut: bool,
-}
+pub(crate) struct Links(BTreeMap<Range, Vec<Link>>);
 
 impl Links {
     /// Ignores ranges of other index rows.
@@ -50,26 +45,15 @@ impl Links {
             let mut links = Vec::with_capacity(rows.len() + 1);
             links.extend(rows.iter().filter_map(|(key, value)| Link::decode(key, value)));
             links.sort_unstable_by_key(|it| it.key);
-            self.0.insert(range.clone(), LinkPage { links, is_cut: rows.len() == range.limit });
+            self.0.insert(range.clone(), links);
         }
-    }
-
-    pub(crate) fn has_read(&self, range: &Range) -> bool {
-        self.0.contains_key(range)
-    }
-
-    /// Whether the store may have links beyond the range's limit.
-    pub(crate) fn is_cut(&self, range: &Range) -> bool {
-        self.0.get(range).is_some_and(|it| it.is_cut)
     }
 
     /// Follows a change to any index row. `None` deletes it.
     pub(crate) fn set(&mut self, key: &[u8], value: Option<&[u8]>) {
         let Some((prefix, rest)) = index::split_link(key) else { return };
         let least = Range { prefix: prefix.to_vec(), from: Vec::new(), limit: 0 };
-        for (_, LinkPage { links, .. }) in
-            self.0.range_mut(least..).take_while(|(it, _)| it.prefix == prefix)
-        {
+        for (_, links) in self.0.range_mut(least..).take_while(|(it, _)| it.prefix == prefix) {
             let replaced = match links.binary_search_by(|it| it.key[..].cmp(rest)) {
                 Ok(at) => at..at + 1,
                 Err(at) => at..at,
@@ -82,8 +66,8 @@ impl Links {
     pub(crate) fn within(&self, ranges: &[Range]) -> Vec<&Link> {
         let mut links = Vec::new();
         for page in ranges.iter().filter_map(|it| self.0.get(it)) {
-            let may_overlap = !links.is_empty() && !page.links.is_empty();
-            links.extend(&page.links);
+            let may_overlap = !links.is_empty() && !page.is_empty();
+            links.extend(page);
             if may_overlap {
                 links.sort_by_key(|it: &&Link| it.key);
                 links.dedup_by_key(|it| it.key);

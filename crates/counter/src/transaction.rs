@@ -48,9 +48,24 @@ pub(crate) struct Transaction {
     pub restored: BTreeMap<MemberId, u64>,
     pub stamps: StampClock,
     pub links: Links,
+    pub ranges: ReadRanges,
     changes: BTreeMap<String, Changes>,
     subjects: BTreeMap<Pseudonym, Subject>,
-    ranges: BTreeMap<Range, IndexRows>,
+}
+
+/// The index rows that the store has returned for each range.
+#[derive(Default)]
+pub(crate) struct ReadRanges(pub BTreeMap<Range, IndexRows>);
+
+impl ReadRanges {
+    pub(crate) fn contains(&self, range: &Range) -> bool {
+        self.0.contains_key(range)
+    }
+
+    /// Whether the store may have rows beyond the range's limit.
+    pub(crate) fn is_cut(&self, range: &Range) -> bool {
+        self.0.get(range).is_some_and(|rows| rows.len() == range.limit)
+    }
 }
 
 #[derive(Default)]
@@ -96,7 +111,7 @@ impl Transaction {
         }
         for (range, rows) in query.ranges.into_iter().zip(snapshot.ranges) {
             self.links.load(&range, &rows);
-            self.ranges.insert(range, rows);
+            self.ranges.0.insert(range, rows);
         }
         self.histories.extend(query.histories.into_iter().zip(snapshot.histories));
         Ok(())
@@ -105,7 +120,7 @@ impl Transaction {
     /// Removes from a query what has been read.
     pub(crate) fn skip_loaded(&self, query: &mut Query) {
         query.subjects.retain(|it| !self.subjects.contains_key(it));
-        query.ranges.retain(|it| !self.has_read(it));
+        query.ranges.retain(|it| !self.ranges.contains(it));
         query.histories.retain(|it| !self.histories.contains_key(it));
     }
 
@@ -127,6 +142,7 @@ impl Transaction {
         let changes = &self.commit.index;
         let stored = self
             .ranges
+            .0
             .get(range)
             .into_iter()
             .flatten()
@@ -141,13 +157,9 @@ impl Transaction {
         rows
     }
 
-    pub(crate) fn has_read(&self, range: &Range) -> bool {
-        self.ranges.contains_key(range)
-    }
-
     /// The last key that was read of a range, if the store may have more.
     pub(crate) fn cut_at(&self, range: &Range) -> Option<&[u8]> {
-        let rows = self.ranges.get(range).filter(|rows| rows.len() == range.limit)?;
+        let rows = self.ranges.0.get(range).filter(|_| self.ranges.is_cut(range))?;
         rows.iter().map(|(key, _)| &key[..]).max()
     }
 
@@ -168,6 +180,15 @@ impl Transaction {
         for key in old.into_keys() {
             self.links.set(&key, None);
             self.commit.index.insert(key, None);
+        }
+    }
+
+    /// Changes only the answers in a row. They affect neither its index rows nor its retention, and are in
+    /// no copy, so no owner needs to be told.
+    pub(crate) fn change_answers(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
+        match self.subjects.get_mut(subject) {
+            Some(Subject { row, due_at: Some(_), .. }) => change(row),
+            _ => self.rewrite(subject, change),
         }
     }
 

@@ -7,8 +7,9 @@ use interlock_record::MemberId;
 use interlock_wire::counter::{Identifier, MAX_PEOPLE};
 
 use crate::index;
-use crate::links::Links;
+use crate::links::{Link, Links};
 use crate::store::{Query, Range};
+use crate::transaction::ReadRanges;
 
 /// How many of an identifier's links are read: at first, and if those are of too few people.
 pub(crate) const LINKS_READ: [usize; 2] = [128, 1_024];
@@ -19,21 +20,34 @@ pub(crate) struct User<'a> {
     documents: Cow<'a, [u64]>,
     /// Each lender, with the time of the last use there.
     pub uses: Cow<'a, [(MemberId, i64)]>,
-    pub has_defaulted: bool,
+    /// The members that have reported a default.
+    pub defaults: Cow<'a, [MemberId]>,
 }
 
 impl User<'_> {
+    /// The lender of the first use.
+    pub(crate) fn lender(&self) -> MemberId {
+        self.uses[0].0
+    }
+
     fn has_any(&self, documents: &[u64]) -> bool {
         self.documents.iter().any(|it| documents.contains(it))
     }
 
     fn absorb(&mut self, other: &Self) {
         self.uses.to_mut().extend_from_slice(&other.uses);
-        self.has_defaulted |= other.has_defaulted;
+        self.defaults.to_mut().extend_from_slice(&other.defaults);
     }
 }
 
+/// An identifier's users, each listed once for every lender that has seen them.
+pub(crate) struct UsersByLender<'a> {
+    pub users: Vec<User<'a>>,
+    has_repeats: bool,
+}
+
 pub(crate) struct UserSearch<'a, F> {
+    pub read: &'a ReadRanges,
     pub links: &'a Links,
     /// The documents of the person who is left out.
     pub applicant: Vec<u64>,
@@ -54,39 +68,46 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
         let ranges = newest_links(identifier).map(|range| {
             let longer = extended(&range);
             // Another check in the batch may have read more than this one needs.
-            if self.links.has_read(&longer) && self.is_too_short(&range) { longer } else { range }
+            if self.read.contains(&longer) && self.is_too_short(&range) { longer } else { range }
         });
         ranges.collect()
     }
 
     /// Whether the links beyond a range could raise the number of people.
     fn is_too_short(&self, range: &Range) -> bool {
-        self.links.is_cut(range) && self.users_in(from_ref(range)).len() < MAX_PEOPLE as usize
+        if !self.read.is_cut(range) {
+            return false;
+        }
+        let (links, enough) = (self.links.within(from_ref(range)), MAX_PEOPLE as usize);
+        let repeated = repeated_documents(&links);
+        let is_unique =
+            |it: &u64| repeated.binary_search(it).is_err() && !self.applicant.contains(it);
+        // Each of these links is one person, which usually settles the question.
+        let unrelated = links
+            .iter()
+            .filter(|it| (self.is_trusted)(&it.last_use.0) && it.documents.iter().all(is_unique));
+        unrelated.take(enough).count() < enough
+            && self.across_lenders(self.by_lender(from_ref(range))).len() < enough
     }
 
     /// The users in these ranges. Documents are joined only within the lender that sent
     /// them together, so that one lender cannot merge the people whom others have seen.
-    pub(crate) fn users_in(&self, ranges: &[Range]) -> Vec<User<'a>> {
-        let is_trusted = &self.is_trusted;
-        let mut links = self.links.within(ranges);
-        links.retain(|it| is_trusted(&it.last_use.0));
-        let mut all = Vec::with_capacity(links.len());
-        all.extend(links.iter().flat_map(|it| &it.documents).copied());
-        all.sort_unstable();
-        let repeated: Vec<_> = all.windows(2).filter(|it| it[0] == it[1]).map(|it| it[0]).collect();
+    pub(crate) fn by_lender(&self, ranges: &[Range]) -> UsersByLender<'a> {
+        let links = self.links.within(ranges);
+        let repeated = repeated_documents(&links);
         let mut by_lender: Vec<User<'_>> = Vec::with_capacity(links.len());
         for link in links {
             let member = link.last_use.0;
             let mut user = User {
                 documents: Cow::from(&link.documents),
                 uses: Cow::from(from_ref(&link.last_use)),
-                has_defaulted: link.defaults.iter().any(is_trusted),
+                defaults: Cow::from(&link.defaults),
             };
             let is_repeat = link.documents.iter().any(|it| repeated.binary_search(it).is_ok());
             while is_repeat
                 && let Some(same) = by_lender
                     .iter()
-                    .position(|it| it.has_any(&user.documents) && it.uses[0].0 == member)
+                    .position(|it| it.has_any(&user.documents) && it.lender() == member)
             {
                 let same = by_lender.swap_remove(same);
                 user.documents.to_mut().extend_from_slice(&same.documents);
@@ -95,7 +116,14 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
             by_lender.push(user);
         }
         by_lender.retain(|it| !it.has_any(&self.applicant));
-        if repeated.is_empty() {
+        UsersByLender { users: by_lender, has_repeats: !repeated.is_empty() }
+    }
+
+    /// The users at all trusted lenders, each listed once.
+    pub(crate) fn across_lenders(&self, found: UsersByLender<'a>) -> Vec<User<'a>> {
+        let UsersByLender { users: mut by_lender, has_repeats } = found;
+        by_lender.retain(|it| (self.is_trusted)(&it.lender()));
+        if !has_repeats {
             return by_lender;
         }
         by_lender.sort_by_key(|it| it.documents.len());
@@ -108,6 +136,14 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
         }
         users
     }
+}
+
+/// The documents that several of these links name, in order.
+fn repeated_documents(links: &[&Link]) -> Vec<u64> {
+    let mut all = Vec::with_capacity(links.len());
+    all.extend(links.iter().flat_map(|it| &it.documents).copied());
+    all.sort_unstable();
+    all.windows(2).filter(|it| it[0] == it[1]).map(|it| it[0]).collect()
 }
 
 /// Each pepper's links, and those with defaults, have limits of their own, so that none displace others.
@@ -142,21 +178,30 @@ mod tests {
         (key, [vec![0; 32], row.encode_to_vec()].concat())
     }
 
-    fn count_users(links: &Links, applicant: u64) -> usize {
+    fn count_users(read: &ReadRanges, links: &Links, applicant: u64) -> usize {
         let search =
-            UserSearch { links, applicant: vec![applicant], is_trusted: |_: &MemberId| true };
+            UserSearch { read, links, applicant: vec![applicant], is_trusted: |_: &MemberId| true };
         let device = Identifier { pseudonyms: vec![DEVICE.into()], ..Identifier::default() };
-        search.users_in(&search.ranges(&device)).len()
+        search.across_lenders(search.by_lender(&search.ranges(&device))).len()
     }
 
     #[test]
     fn a_check_ignores_links_that_only_another_check_needs() {
-        let mut rows: Vec<_> = (0..128).map(|age| link(age, age % 30)).collect();
-        let mut links = Links::default();
-        links.load(&index::links(&DEVICE, 128), &rows);
-        rows.extend((128..133).map(|age| link(age, age)));
-        links.load(&index::links(&DEVICE, 1_024), &rows);
-        assert_eq!([0, 99].map(|it| count_users(&links, it)), [34, 30]);
+        // Either all of the first 30 people have several links, or only one more person has.
+        for (is_spread, expected) in [(true, [34, 30]), (false, [30, 31])] {
+            let person = |age: u64| match age {
+                128.. => age,
+                _ if is_spread => age % 30,
+                _ => age.min(30),
+            };
+            let (mut read, mut links) = (ReadRanges::default(), Links::default());
+            for limit in LINKS_READ {
+                let rows: Vec<_> = (0..133).take(limit).map(|age| link(age, person(age))).collect();
+                links.load(&index::links(&DEVICE, limit), &rows);
+                read.0.insert(index::links(&DEVICE, limit), rows);
+            }
+            assert_eq!([0, 99].map(|it| count_users(&read, &links, it)), expected);
+        }
     }
 
     #[test]
@@ -166,7 +211,7 @@ mod tests {
         for (age, person, is_kept, users) in [(4, 3, true, 3), (3, 1, true, 2), (4, 3, false, 1)] {
             let (key, value) = link(age, person);
             links.set(&key, is_kept.then_some(&value));
-            assert_eq!(count_users(&links, 0), users);
+            assert_eq!(count_users(&ReadRanges::default(), &links, 0), users);
         }
     }
 }

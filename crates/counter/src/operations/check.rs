@@ -55,8 +55,7 @@ impl Call {
             ..rows.answer(self.feed.member, person, &check.shared)
         };
         let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
-        // Answers are in no copy, so no owner needs to be told.
-        rows.rewrite(&subject, |row| {
+        rows.change_answers(&subject, |row| {
             let own = row.entries.iter_mut().filter(|it| it.member == self.member());
             let mut answered: Vec<_> =
                 own.filter(|it| it.id == application.id || it.answer.is_some()).collect();

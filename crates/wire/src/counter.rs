@@ -1,5 +1,6 @@
 //! The counter's protocol, with the limits and the states of entries that both ends must agree on.
 
+mod closes;
 mod merge;
 
 use interlock_record::{FeedId, FeedNumber, Span, Time};

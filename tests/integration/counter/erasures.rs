@@ -264,7 +264,7 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     for who in 1..=7 {
         assert_eq!(counts(acme, who).await.1, u32::from(who == 6), "person {who}");
     }
-    for (who, as_of) in [(1, later), (2, second), (3, second), (5, later), (7, first)] {
+    for (who, as_of) in [(1, later), (2, later), (3, later), (5, later), (7, first)] {
         send(acme, who, as_of, [2, 3].contains(&who));
         assert_eq!(counts(acme, who).await.1, 1, "person {who}");
     }

@@ -193,7 +193,7 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
             position: None,
             updates: actions
                 .into_iter()
-                .map(|it| Update { id: id.clone(), action: Some(it) })
+                .map(|it| Update { id: id.clone(), action: Some(it), queued_at: 0 })
                 .collect(),
         })
     };

@@ -1,5 +1,6 @@
 //! The counter's side of a recovery, mostly called without nodes.
 
+mod closes;
 mod rechecks;
 
 use std::sync::Arc;
@@ -62,7 +63,7 @@ fn check(who: u16, case: u16) -> Operation {
 
 fn put(case: u16, action: Action, held: Option<Copies>) -> Operation {
     Operation::Put(Put {
-        updates: vec![Update { id: hash(case), action: Some(action) }],
+        updates: vec![Update { id: hash(case), action: Some(action), queued_at: 0 }],
         held,
         position: None,
     })
@@ -291,7 +292,8 @@ async fn large_copies_and_changes_come_in_pages(backing: Backing) {
     acme.call(erase(1_000..6_000)).await;
     for cases in [0..150, 150..300] {
         let actions = cases.map(|it| Action::Record(draft(it, it, ActivityKind::Granted)));
-        let updates = actions.map(|it| Update { id: Vec::new(), action: Some(it) }).collect();
+        let updates =
+            actions.map(|it| Update { id: Vec::new(), action: Some(it), queued_at: 0 }).collect();
         acme.call(Operation::Put(Put { updates, ..Put::default() })).await;
     }
     assert!(acme.try_call(erase(6_000..6_001)).await.is_err(), "tombstones are charged");

@@ -52,14 +52,7 @@ impl Call {
         }
         match &update.action {
             Some(Action::Close(cause)) => {
-                let reported = self.find(id, rows).find(|(_, it)| it.is_reported);
-                let closed_until = reported.map(|(_, it)| it.as_of);
-                self.change(id, rows, |it| close(it, (*cause).try_into().unwrap_or_default(), now));
-                // The node's own version follows, unless it runs 0.3.0 or has lost the loan.
-                if closed_until.is_some() && self.find(id, rows).next().is_none() {
-                    let version = LoanVersion { closed_until, ..LoanVersion::default() };
-                    rows.note_loan_version(self.member(), &update.id, version);
-                }
+                self.close_by_call(update, (*cause).try_into().unwrap_or_default(), rows);
             }
             Some(Action::Resolve(outcome)) => self.change(id, rows, |entry| {
                 if entry.open_dispute(now).is_some()
@@ -107,6 +100,21 @@ impl Call {
             Some(Action::Loan(loan)) => self.follow_loan(loan, rows),
             Some(Action::Carry(it)) => self.carry(id, it, rows),
             Some(Action::Record(_)) | None => {}
+        }
+    }
+
+    /// A reported loan's entry, or else its tombstone, keeps the time of the close.
+    fn close_by_call(&self, update: &Update, cause: WithdrawCause, rows: &mut Transaction) {
+        let (id, now) = (from_ref(&update.id), rows.now);
+        let affected = self.find(id, rows).find(|(_, it)| it.is_closed_by(cause));
+        let closed_until = affected.and_then(|(_, it)| it.date_close(update.queued_at, now));
+        self.change(id, rows, |entry| {
+            close(entry, cause, now);
+            entry.closed_until = entry.closed_until.max(closed_until);
+        });
+        if closed_until.is_some() && self.find(id, rows).next().is_none() {
+            let version = LoanVersion { closed_until, reported_at: 0 };
+            rows.note_loan_version(self.member(), &update.id, version);
         }
     }
 
@@ -165,12 +173,20 @@ impl Call {
         self.change(&loan.former_ids, rows, |entry| {
             close(entry, WithdrawCause::Error, now);
             (entry.is_closed_by_report, entry.as_of) = (true, loan.as_of);
+            entry.closed_until =
+                entry.closed_until.max(loan.version.and_then(|it| it.closed_until));
         });
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
         let is_shared = !draft.subject.is_empty() && loan.has_run;
         let has_moved = known.iter().any(|(_, it)| it.id == draft.ids[0] && it.is_reported);
-        if known.is_empty() && is_shared && self.may_record(loan, draft, rows) {
-            known.push((draft.subject.clone(), self.new_entry(draft, now)));
+        if known.is_empty() && is_shared {
+            if self.may_record(loan, draft, rows) {
+                known.push((draft.subject.clone(), self.new_entry(draft, now)));
+            } else {
+                // The node needs the tombstones to warn the sender.
+                let ids = draft.ids.iter().map(|id| (id.clone(), draft.subject.clone()));
+                rows.touched.shown.extend(ids);
+            }
         }
         for (mut subject, mut entry) in known {
             if !follow(&mut entry, loan, is_shared, now) {
@@ -255,12 +271,9 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     let is_closed_by_call = entry.closed_at.is_some() && !entry.is_closed_by_report;
     let is_running = loan.end() == WithdrawCause::Unspecified;
     let is_older = loan.as_of < entry.as_of || (is_closed_by_call && loan.as_of == entry.as_of);
-    // A dispute keeps a mistake from leaving a tombstone. A restored node may resend an earlier correction.
-    let has_forgotten_close = entry.is_reported
-        && matches!(entry.cause(), WithdrawCause::Error | WithdrawCause::SystemFault)
-        && loan.version.is_some_and(|it| it.closed_until.is_none());
-    let corrects_close = loan.is_correction && !has_forgotten_close;
-    let overrules = if is_closed_by_call { corrects_close || !is_running } else { loan.overrules };
+    let closed_until = entry.close_time().max(loan.version.and_then(|it| it.closed_until));
+    let overrules =
+        if is_closed_by_call { loan.is_correction || !is_running } else { loan.overrules };
     // Nodes of 0.3.0 send no date.
     let date = loan.defaulted_at.map(|at| at.max(0).min(now)).or(entry.defaulted_at);
     // A node that was restored from a backup may have forgotten the request to share the loan.
@@ -270,7 +283,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     } else {
         loan.has_defaulted.then_some(date.unwrap_or(now))
     };
-    if is_older && !overrules {
+    if (is_older && !overrules) || (!has_only_ids && entry.refuses(loan)) {
         // A default can be withdrawn or get another date without a new report.
         let is_corrected =
             is_closed_by_call && entry.defaulted_at.is_some() && entry.defaulted_at != defaulted_at;
@@ -296,6 +309,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
         }
     }
     entry.is_closed_by_report = entry.closed_at.is_some() && !(is_running && is_closed_by_call);
+    entry.closed_until = entry.closed_at.and(closed_until);
     entry.is_reported |= is_shared;
     entry.as_of = loan.as_of;
     entry.defaulted_at = defaulted_at;

@@ -136,7 +136,9 @@ impl ErasureFinder {
             let known = ErasedLoan::known_until(draft.ledger, number, tag)?;
             if known < Some(at) {
                 let returned = ids.iter().filter(|_| known < audited).cloned();
-                let erase = |id| Update { id, action: Some(Action::Erase(false)) }.encode_to_vec();
+                let erase = |id| {
+                    Update { id, action: Some(Action::Erase(false)), queued_at: 0 }.encode_to_vec()
+                };
                 let (number, updates) = (number.to_owned(), returned.map(erase).collect());
                 draft.changes.erased_loans.push(ErasedLoan { number, tag, at, updates });
             }

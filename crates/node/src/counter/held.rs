@@ -118,7 +118,7 @@ mod tests {
     #[test]
     fn updates_are_split_until_their_copies_fit() {
         let buffer = CopyBuffer::default();
-        let updates = [1, 2, 3, 4].map(|it| Update { id: vec![it], action: None });
+        let updates = [1, 2, 3, 4].map(|it| Update { id: vec![it], action: None, queued_at: 0 });
         for Update { id, .. } in &updates {
             let entry = Entry { id: id.clone(), ..Entry::default() }.encode_to_vec();
             let copy =

@@ -206,13 +206,15 @@ impl Counter {
         while last < outbox.last && updates.len() < MAX_BATCH && undo.is_none() {
             last += 1;
             let item = row::<OutboxItem>(store, &OutboxItem::key(last))?.unwrap_or_default();
-            updates.extend(item.update.as_deref().and_then(|it| Update::decode(it).ok()));
+            let update = item.update.as_deref().and_then(|it| Update::decode(it).ok());
+            updates.extend(update.map(|it| Update { queued_at: item.queued_at, ..it }));
             if let Some(loan) =
                 item.loan.as_ref().map(|key| row::<LoanRow>(store, key)).transpose()?.flatten()
             {
                 updates.push(Update {
                     id: Vec::new(),
                     action: Some(Action::Loan(self.loan(node.me, &loan, &item))),
+                    queued_at: 0,
                 });
             }
             if let Some(number) = &item.disowned {
@@ -222,11 +224,16 @@ impl Counter {
                 updates.extend(ids.map(|id| Update {
                     id,
                     action: Some(Action::Close(v1::WithdrawCause::DisputeUpheld.into())),
+                    queued_at: 0,
                 }));
                 // The ground of that close lets a thief's device keep its use.
                 let action = Some(Action::Dispute(v1::DisputeGround::NotMine.into()));
                 let ids = self.key.ids(node.me, ActivityKind::Applied, number, stored(&item.tags));
-                updates.extend(ids.into_iter().map(|id| Update { id, action: action.clone() }));
+                updates.extend(ids.into_iter().map(|id| Update {
+                    id,
+                    action: action.clone(),
+                    queued_at: 0,
+                }));
             }
             if let Some(named) = &item.followed {
                 updates.extend(self.follow(node, named)?);
@@ -268,12 +275,16 @@ impl Counter {
         let mut updates = Vec::new();
         for id in self.key.moved_draft(node.me, &state).ids {
             let actions = dispute.iter().chain(&close).cloned();
-            updates.extend(actions.map(|it| Update { id: id.clone(), action: Some(it) }));
+            updates.extend(actions.map(|it| Update {
+                id: id.clone(),
+                action: Some(it),
+                queued_at: 0,
+            }));
         }
         Ok(updates)
     }
 
-    fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
+    pub(super) fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
         let (counted, kind) = (row.counted(), ActivityKind::Granted);
         let (borrower, granted_at) = (counted.borrower, counted.granted_at);
         let shared = borrower.first().zip(granted_at).and_then(|(preferred, observed_at)| {
@@ -307,12 +318,12 @@ impl Counter {
             end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
             has_run: counted.has_run,
             last_run: counted.last_run,
+            ended_until: counted.ended_until,
             has_defaulted: counted.has_defaulted,
             defaulted_at: counted.defaulted_at.map(Time::micros),
             version: Some(LoanVersion {
                 closed_until: counted.closed_until,
                 reported_at: row.reported_at,
-                corrections: (row.corrections.len() + row.past_corrections.len()) as u64,
             }),
         }
     }

@@ -3,7 +3,7 @@
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::{Entry, EntryCopy, EntryDispute, Loan, MAX_EARLIER_DISPUTES, Tombstone};
+use super::{Entry, EntryCopy, EntryDispute, MAX_EARLIER_DISPUTES, Tombstone};
 use crate::v1::{ActivityKind, Outcome, WithdrawCause};
 
 impl EntryCopy {
@@ -28,17 +28,6 @@ impl Tombstone {
     pub fn supersedes(&self, other: &Self) -> bool {
         let rank = |it: &Self| (it.at, it.loan.map(|it| (it.closed_until, it.reported_at > 0)));
         rank(self) > rank(other)
-    }
-
-    /// Whether a node sends this loan only because it has forgotten the deletion.
-    pub fn refuses(&self, loan: &Loan) -> bool {
-        let Some((deleted, sent)) = self.loan.zip(loan.version) else { return false };
-        // A derived time can be later than the node's, if the close was delivered twice.
-        let knows_close = sent.closed_until >= deleted.closed_until
-            || (deleted.reported_at == 0 && sent.closed_until.is_some());
-        let is_newer = loan.last_run > deleted.closed_until
-            || (loan.is_correction && sent.corrections > deleted.corrections);
-        sent.reported_at < deleted.reported_at || !(knows_close || is_newer)
     }
 
     /// Whether it applies to this entry. A case that is recorded again outlives its tombstone, and so

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Copies, Draft, Entry, Fetch, Loan, LoanVersion};
+use interlock_wire::counter::{Copies, Entry, Fetch, Loan};
 use interlock_wire::v1::{ActivityKind, WithdrawCause};
 
 use super::{Dump, check, draft, hash, put, restart, until_recovering};
@@ -131,63 +131,4 @@ async fn a_stored_link_keeps_the_copy_of_an_old_application() {
     acme.call(Operation::Resend(copies)).await;
     let entries = acme.entries(1).await;
     assert!(entries.iter().any(|it| !it.is_link() && it.closed_at.is_some()), "{entries:?}");
-}
-
-/// A running loan of person 1, from a node that knows the closes up to a time.
-fn running(ids: &[u16], as_of: i64, closed_until: Option<i64>) -> Loan {
-    let ids = ids.iter().copied().map(hash).collect();
-    Loan {
-        draft: Some(Draft { ids, ..draft(1, 1, ActivityKind::Granted) }),
-        as_of,
-        has_run: true,
-        last_run: Some(as_of),
-        version: Some(LoanVersion { closed_until, reported_at: 50, corrections: 0 }),
-        ..Loan::default()
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_tombstone_refuses_only_a_node_that_has_forgotten_the_close() {
-    let mut rig = Rig::new(found(1), Backing::Memory).stepped();
-    let acme = restart(&mut rig, None).await;
-    let send = |loan: Loan| put(2, Action::Loan(loan), None);
-    let close = || put(2, Action::Close(WithdrawCause::Error.into()), None);
-    let (old, moved) = (running(&[1], 10, None), running(&[2, 1], 20, None));
-    acme.call(send(old.clone())).await;
-    acme.call(send(moved.clone())).await;
-    let entries = acme.entries(1).await;
-    rig.wait_days(1);
-    acme.call(send(old.clone())).await;
-    acme.call(send(moved.clone())).await;
-    assert_eq!(acme.entries(1).await[0].recorded_at, entries[0].recorded_at);
-
-    acme.call(close()).await;
-    acme.call(send(moved.clone())).await;
-    assert!(acme.entries(1).await.is_empty(), "a close counts without its version");
-    let dump = Dump::of(&rig);
-    let versioned =
-        acme.call(send(Loan { has_run: false, ..running(&[2, 1], 20, Some(30)) })).await;
-    let acme = restart(&mut rig, Some(&dump)).await;
-    acme.call(super::resend(&versioned)).await;
-    let repaid = Loan { as_of: 40, end: WithdrawCause::Repaid.into(), ..moved.clone() };
-    for loan in [old, running(&[2], 30, None), repaid] {
-        acme.call(send(loan)).await;
-        assert!(acme.entries(1).await.is_empty());
-    }
-    // The counter's clock is far ahead, as after an outage. A batch may also arrive twice.
-    let repeated = running(&[2], 31, Some(30));
-    for loan in [running(&[2], 31, None), repeated, Loan { version: None, ..moved }] {
-        acme.call(send(loan)).await;
-        assert_eq!(acme.entries(1).await.len(), 1);
-        acme.call(close()).await;
-    }
-
-    // A disputed entry outlasts its close.
-    acme.call(send(running(&[2], 40, None))).await;
-    acme.call(put(2, Action::Dispute(0), None)).await;
-    acme.call(close()).await;
-    for known in [None, Some(45)] {
-        acme.call(send(Loan { is_correction: true, ..running(&[2], 40, known) })).await;
-        assert_eq!(acme.entries(1).await[0].is_retracted(), known.is_none());
-    }
 }

@@ -94,6 +94,9 @@ pub struct CountedLoanRow {
     /// The latest time that `closed_at` or the loan's `voided_at` had at a report. No correction clears it.
     #[prost(sint64, optional, tag = "6")]
     pub closed_until: Option<i64>,
+    /// The latest `as_of` at which an earlier report had ended the loan. No correction or undo clears it.
+    #[prost(sint64, optional, tag = "7")]
+    pub ended_until: Option<i64>,
     /// Whether its entry was erased, and no correction has shared it since.
     #[prost(bool, tag = "4")]
     pub is_unshared: bool,

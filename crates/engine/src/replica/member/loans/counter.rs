@@ -41,6 +41,8 @@ pub struct CountedLoan {
     pub last_run: Option<i64>,
     /// The latest `as_of` that a close has ever covered, or that was reported in error, µs.
     pub closed_until: Option<i64>,
+    /// The latest `as_of` at which a report has ever ended it, µs.
+    pub ended_until: Option<i64>,
     /// Why it has ended.
     pub end: Option<WithdrawCause>,
     /// See [`CountedLoanRow::has_defaulted`].
@@ -57,6 +59,11 @@ impl CountedLoan {
 }
 
 impl LoanRow {
+    fn ended_until(&self) -> Option<i64> {
+        let latest = self.latest.status().has_ended().then_some(self.latest.as_of);
+        self.counted.and_then(|it| it.ended_until).max(latest)
+    }
+
     /// What the counter is told.
     pub fn counted(&self) -> CountedLoan {
         let counted = self.counted.unwrap_or_default();
@@ -69,6 +76,7 @@ impl LoanRow {
         let grant = self.grant.filter(|_| last_run.is_some() || self.voided_at.is_none());
         let grant = grant.filter(|_| !counted.is_unshared);
         CountedLoan {
+            ended_until: self.ended_until(),
             borrower: self.borrower(),
             granted_at: grant.map(|it| time(it.granted_at)),
             has_run: grant.is_some() && closed_at < last_run,
@@ -134,6 +142,7 @@ pub(super) fn queue(
     loan.lift_bar(number, row, work)?;
     let mut counted = reader(feeds, work).assess(number, row)?;
     counted.closed_until = counted.closed_until.max(counted.closed_at).max(row.voided_at);
+    counted.ended_until = stored.ended_until();
     counted.closed_at.take_if(|_| loan.is_correction || loan.borrower_corrected);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };

@@ -19,7 +19,7 @@ use crate::counter::{Counter, UnsealedEntry, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
 pub(super) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
-    Update { id, action: Some(action) }.encode_to_vec()
+    Update { id, action: Some(action), queued_at: 0 }.encode_to_vec()
 }
 
 /// The audit entry of a call that goes to the counter directly.

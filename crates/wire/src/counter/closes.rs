@@ -1,0 +1,61 @@
+//! Orders a loan's reports and closes, which a restored node may receive again in any order.
+//!
+//! A state replaces a close only if it is dated after that close, or if its node knows of the close.
+//! Any other state may have been sent before, even if it is a correction.
+
+use interlock_record::Span;
+
+use super::{Entry, Loan, Tombstone};
+use crate::v1::WithdrawCause;
+
+/// Release 0.3.0 does not date its closes. They are taken to have arrived within this time.
+const MAX_CLOSE_DELAY: i64 = Span::from_secs(60).micros();
+
+/// Whether a state of this date, from a node that knows the closes up to `known`, precedes a close.
+fn precedes(date: Option<i64>, known: Option<i64>, close: Option<i64>) -> bool {
+    date <= close && known < close
+}
+
+impl Tombstone {
+    /// Whether a node sends this loan only because it has forgotten the deletion.
+    pub fn refuses(&self, loan: &Loan) -> bool {
+        let Some((deleted, sent)) = self.loan.zip(loan.version) else { return false };
+        // An undo covers no dates, so any report that arrives after it counts.
+        sent.reported_at < deleted.reported_at
+            || precedes(loan.last_run, sent.closed_until, deleted.closed_until)
+    }
+}
+
+impl Entry {
+    /// Whether a node sends this loan only because it has forgotten that the entry was closed.
+    pub fn refuses(&self, loan: &Loan) -> bool {
+        let Some(sent) = loan.version else { return false };
+        let ended = (self.is_closed_by_report && !self.is_retracted()).then_some(self.as_of);
+        // A call's close also covers the dates up to its arrival.
+        let date = loan.last_run.filter(|at| self.is_closed_by_report || *at > self.as_of);
+        let precedes_end = precedes(Some(loan.as_of), loan.ended_until, ended);
+        match loan.end() {
+            WithdrawCause::Unspecified => {
+                precedes_end || precedes(date, sent.closed_until, self.close_time())
+            }
+            WithdrawCause::DisputeUpheld => false,
+            _ => precedes_end,
+        }
+    }
+
+    /// When a reported loan was closed, by its node's clock.
+    pub fn close_time(&self) -> Option<i64> {
+        let undated = self.closed_at.filter(|_| self.is_reported && !self.is_closed_by_report);
+        self.closed_until.or_else(|| undated.map(|at| at.saturating_sub(MAX_CLOSE_DELAY)))
+    }
+
+    /// The `closed_until` for a close that arrives at `now`; `None` unless it is a reported loan.
+    pub fn date_close(&self, queued_at: i64, now: i64) -> Option<i64> {
+        self.is_reported.then(|| match queued_at {
+            0 => self.as_of.max(now - MAX_CLOSE_DELAY),
+            // It covers a report from a clock that is ahead.
+            _ if self.as_of > now => self.as_of.max(queued_at),
+            _ => queued_at,
+        })
+    }
+}

@@ -269,3 +269,38 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
         assert_eq!(counts(acme, who).await.1, 1, "person {who}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_resent_correction_reopens_no_loan_and_warns() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = &mut rig.consortium.nodes[0];
+    let (backup, first) = (back_up(acme, "backup"), now());
+    let correct = |node: &Node, who: usize, words: &str| {
+        let shared = format!("--record-activity --granted-at {} --correction", day(5));
+        about(node, who, &format!("loan report L-{who} --as-of {first} {shared} --status {words}"))
+            .to_string()
+    };
+    let causes = [Some("REPAID"), Some("OTHER"), Some("ERROR"), None];
+    for (who, cause) in (1..).zip(causes) {
+        correct(acme, who, "CURRENT");
+        if let Some(cause) = cause {
+            about(acme, who, &format!("activity close --case-ref L-{who} --cause {cause}"));
+        } else {
+            correct(acme, who, "SETTLED");
+        }
+    }
+    all_sent(acme).await;
+    restore(acme, &backup).await;
+    has_copied(acme).await;
+    for who in 1..=causes.len() {
+        for words in ["CURRENT --dry-run", "CURRENT"] {
+            let answer = correct(acme, who, words);
+            assert!(answer.contains("not counted") && !answer.contains("ACTIVITY"), "{answer}");
+        }
+        all_sent(acme).await;
+        assert_eq!(counts(acme, who).await.1, 0, "person {who}");
+        assert!(!report(acme, who, "CURRENT --correction").to_string().contains("not counted"));
+        all_sent(acme).await;
+        assert_eq!(counts(acme, who).await.1, 1, "person {who}");
+    }
+}

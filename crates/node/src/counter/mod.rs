@@ -13,6 +13,7 @@ pub(crate) mod monitor;
 mod outbox;
 mod progress;
 mod reconcile;
+mod refusals;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};

@@ -95,19 +95,8 @@ impl LoansService {
         action: Action<'_>,
     ) -> Result<v1::ReportLoansResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
-        let is_backfill = !request.backfill.is_empty();
-        let list = if is_backfill { BACKFILL } else { "loans" };
-        let mut violations = Violations::default();
-        if is_backfill && !request.loans.is_empty() {
-            violations.add(BACKFILL, "expected loans or backfill, got both");
-        }
-        request.loans.append(&mut request.backfill);
-        let checked =
-            violations.finish(Some(())).and_then(|()| check_count(list, request.loans.len()));
-        if let Err(status) = checked.and_then(|()| self.check_may_report()) {
-            wipe_borrowers(request.loans.iter_mut().filter_map(|it| it.borrower.as_mut()));
-            return Err(status);
-        }
+        let list = self.check_request(&mut request)?;
+        let is_backfill = list == BACKFILL;
         let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
         let names = Names::default().borrowers(borrowers);
         let resolver = self.resolver(names).await?;
@@ -124,10 +113,11 @@ impl LoansService {
         if let Action::Report(origin) = action {
             resolver.check_audited(origin, &[])?;
         }
-        self.write.bar_erased_loans(self.counted_loans(&reports)).await?;
-        let author = match action {
-            Action::Report(origin) => origin.account(),
-            Action::Preview => Actor::node(),
+        let counted = self.counted_loans(&reports);
+        self.write.bar_erased_loans(counted.clone()).await?;
+        let (author, previewed) = match action {
+            Action::Report(origin) => (origin.account(), Vec::new()),
+            Action::Preview => (Actor::node(), reports.iter().map(|it| it.state.clone()).collect()),
         };
         let batch = LoanBatch {
             is_backfill,
@@ -136,7 +126,7 @@ impl LoansService {
         };
         let (is_single, write, mut needs_approval) =
             (batch.reports.len() == 1, Write::Loans(batch), None);
-        let (LoansReported { outcomes, sequence }, effect) = match action {
+        let (LoansReported { mut outcomes, sequence }, effect) = match action {
             Action::Report(origin) => self.write.commit(&origin.without(&invalid), write).await?,
             Action::Preview => {
                 let mode = if request.ignore_quota {
@@ -149,6 +139,9 @@ impl LoansService {
                 (self.outcome(result)?, Some(effect))
             }
         };
+        if !is_backfill && let Ok(Some(counter)) = self.counter() {
+            Box::pin(counter.warn_of_refusals(self, counted, previewed, &mut outcomes)).await?;
+        }
         let groups = self.charters.now().newest().release_k;
         let outcomes = outcomes.into_iter().zip(gaps);
         let mut outcomes: Vec<_> =
@@ -175,6 +168,24 @@ impl LoansService {
             needs_approval,
             effect: effect.map(|it| self.effect(&it, measures_hidden)),
         })
+    }
+
+    /// Moves a back-fill's reports into `loans`, and returns the name of the list that the caller has used.
+    fn check_request(&self, request: &mut v1::ReportLoansRequest) -> Result<&'static str, Status> {
+        let is_backfill = !request.backfill.is_empty();
+        let list = if is_backfill { BACKFILL } else { "loans" };
+        let mut violations = Violations::default();
+        if is_backfill && !request.loans.is_empty() {
+            violations.add(BACKFILL, "expected loans or backfill, got both");
+        }
+        request.loans.append(&mut request.backfill);
+        let checked =
+            violations.finish(Some(())).and_then(|()| check_count(list, request.loans.len()));
+        if let Err(status) = checked.and_then(|()| self.check_may_report()) {
+            wipe_borrowers(request.loans.iter_mut().filter_map(|it| it.borrower.as_mut()));
+            return Err(status);
+        }
+        Ok(list)
     }
 
     fn check_may_report(&self) -> Result<(), Status> {

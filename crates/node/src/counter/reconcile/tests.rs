@@ -4,13 +4,17 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use interlock_record::{Signer, SigningKey};
+use interlock_engine::local::Actor;
+use interlock_engine::replica::Input;
+use interlock_record::{Signer, SigningKey, StatementId, hex};
 use interlock_store::Store;
 use tokio::time::timeout;
 
 use super::*;
 use crate::config::CounterConfig;
-use crate::counter::{Counter, CounterKey};
+use crate::counter::erasures::erased_at;
+use crate::counter::{Counter, CounterKey, keep_in_step};
+use crate::services::ReadState;
 use crate::services::tests::StoppedNode;
 
 fn unconnected_counter() -> Counter {
@@ -84,5 +88,32 @@ async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
     tokio::time::resume();
     stopped.write();
     assert_eq!(second.await.expect("it is committed"), 2);
+    handles.writer.shutdown().await;
+}
+
+#[tokio::test]
+async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
+    let stopped = StoppedNode::new(store.clone(), directory.path());
+    let (mut handles, counter) = (stopped.handles.clone(), Arc::new(unconnected_counter()));
+    let mut state = ReadState::clone(&handles.read);
+    state.configured_counter = Some(counter.clone());
+    // In this mode, calls to the counter fail without a connection.
+    Arc::make_mut(&mut state.settings).mode = interlock_engine::local::Mode::Simulated;
+    handles.read = state.into();
+    stopped.write();
+    let copies = CopyWriter { counter: &counter, node: &handles.read, writer: &handles.writer };
+    for term in 1..=2 {
+        // This is all that a leader of 0.3.0 stores about an erasure.
+        let id = StatementId::of_counter([term; 32]).0;
+        let detail = format!("of {}, ground LAW", hex(&id)).into();
+        let audit = Input::Audit { person: Actor::node(), act: "ERASE", subject: None, detail };
+        assert!(handles.writer.commit(audit).await.is_ok());
+        // A term begins with the task's first poll.
+        let _ = timeout(Duration::ZERO, Box::pin(keep_in_step(handles.clone()))).await;
+        Box::pin(copies.bar_erased_loans(Vec::new())).await.expect("it searches");
+        assert!(erased_at(&store, &id).expect("it is readable").is_some(), "term {term}");
+    }
     handles.writer.shutdown().await;
 }

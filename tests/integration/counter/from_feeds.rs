@@ -50,6 +50,7 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     for who in 2..=6 {
         report(acme, who, "CURRENT");
     }
+    let before_close = interlock_node::system::clock::now();
     report(acme, 3, "SETTLED");
     about(acme, 4, "activity close --case-ref L-4");
     report(acme, 6, "SETTLED");
@@ -82,6 +83,14 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     assert_withdrawn_from_feeds(acme, 2, "L-2").await;
     assert_eq!(acme.ask("activity switch").success()["skipped"], 8);
     counts_partial(acme, false).await;
+    let shared = format!("--record-activity --granted-at {}", crate::importing::day(5));
+    about(
+        acme,
+        4,
+        &format!("loan report L-4 --as-of {before_close} {shared} --status CURRENT --correction"),
+    );
+    all_sent(acme).await;
+    assert_eq!(counts(bolt, 4).await.1, 1, "a correction reverses a close from the feeds");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -283,7 +283,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     } else {
         loan.has_defaulted.then_some(date.unwrap_or(now))
     };
-    if (is_older && !overrules) || (!has_only_ids && entry.refuses(loan)) {
+    if (is_older && !overrules) || (!has_only_ids && entry.refuses(loan, now)) {
         // A default can be withdrawn or get another date without a new report.
         let is_corrected =
             is_closed_by_call && entry.defaulted_at.is_some() && entry.defaulted_at != defaulted_at;
@@ -300,13 +300,12 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     }
     if !is_running {
         close(entry, loan.end(), now);
-    } else if entry.closed_at.is_some() {
-        let has_lost = entry.cause() == WithdrawCause::DisputeUpheld
-            || entry.disproved_at().is_some_and(|at| at <= now);
-        if !has_lost && (is_shared || !(is_closed_by_call || entry.is_retracted())) {
-            entry.earlier_disputes = latest_disputes(entry);
-            (entry.closed_at, entry.cause, entry.dispute) = Default::default();
-        }
+    } else if entry.closed_at.is_some()
+        && !entry.has_lost_dispute(now)
+        && (is_shared || !(is_closed_by_call || entry.is_retracted()))
+    {
+        entry.earlier_disputes = latest_disputes(entry);
+        (entry.closed_at, entry.cause, entry.dispute) = Default::default();
     }
     entry.is_closed_by_report = entry.closed_at.is_some() && !(is_running && is_closed_by_call);
     entry.closed_until = entry.closed_at.and(closed_until);

@@ -236,7 +236,7 @@ impl Counter {
                 }));
             }
             if let Some(named) = &item.followed {
-                updates.extend(self.follow(node, named)?);
+                updates.extend(self.follow(node, named, item.queued_at)?);
             }
             undo = item.undo.map(|id| ImportRow::find(store, id)).transpose()?.flatten();
             if undo.is_none() {
@@ -256,6 +256,7 @@ impl Counter {
         &self,
         node: &ReadContext,
         named: &FeedActivityRef,
+        queued_at: i64,
     ) -> Result<Vec<Update>, LedgerError> {
         let (charters, now) = (node.charters.now(), node.clock.now());
         let reader =
@@ -278,7 +279,7 @@ impl Counter {
             updates.extend(actions.map(|it| Update {
                 id: id.clone(),
                 action: Some(it),
-                queued_at: 0,
+                queued_at,
             }));
         }
         Ok(updates)

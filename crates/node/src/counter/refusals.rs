@@ -9,7 +9,6 @@ use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult};
 use interlock_record::{ActivityKind, Statement};
 use interlock_wire::counter::{EntryCopy, Loan, LoanVersion};
-use tonic::Status;
 
 use super::{Counter, NamedLoan};
 use crate::services::{ReadContext, read_for_stream};
@@ -22,10 +21,11 @@ impl Counter {
         loans: Vec<NamedLoan>,
         previewed: Vec<LoanState>,
         outcomes: &mut [LoanOutcome],
-    ) -> Result<(), Status> {
+    ) {
         let (this, node) = (self.clone(), node.clone());
-        let refused = read_for_stream(move || this.refusals(&node, &loans, &previewed)).await?;
-        for (outcome, is_refused) in outcomes.iter_mut().zip(refused) {
+        let refused = read_for_stream(move || this.refusals(&node, &loans, &previewed)).await;
+        // The reports are stored, so the call must succeed. A failed read is logged.
+        for (outcome, is_refused) in outcomes.iter_mut().zip(refused.unwrap_or_default()) {
             let has_reason = matches!(outcome.result, LoanResult::Refused | LoanResult::Superseded)
                 || outcome
                     .warnings
@@ -38,7 +38,6 @@ impl Counter {
                 outcome.warnings.push(LoanCaveat::NotCounted);
             }
         }
-        Ok(())
     }
 
     /// Whether the counter refuses each of these loans. Blocks.
@@ -67,7 +66,7 @@ impl Counter {
             {
                 refused[index] = entry.map_or_else(
                     || left.iter().any(|it| it.refuses(&loan)),
-                    |it| it.refuses(&loan),
+                    |it| it.refuses(&loan, node.now().micros()),
                 );
             }
         }

@@ -113,8 +113,8 @@ impl LoansService {
         if let Action::Report(origin) = action {
             resolver.check_audited(origin, &[])?;
         }
-        let counted = self.counted_loans(&reports);
-        self.write.bar_erased_loans(counted.clone()).await?;
+        let loans = self.counted_loans(&reports);
+        self.write.bar_erased_loans(loans.clone()).await?;
         let (author, previewed) = match action {
             Action::Report(origin) => (origin.account(), Vec::new()),
             Action::Preview => (Actor::node(), reports.iter().map(|it| it.state.clone()).collect()),
@@ -140,7 +140,7 @@ impl LoansService {
             }
         };
         if !is_backfill && let Ok(Some(counter)) = self.counter() {
-            Box::pin(counter.warn_of_refusals(self, counted, previewed, &mut outcomes)).await?;
+            Box::pin(counter.warn_of_refusals(self, loans, previewed, &mut outcomes)).await;
         }
         let groups = self.charters.now().newest().release_k;
         let outcomes = outcomes.into_iter().zip(gaps);

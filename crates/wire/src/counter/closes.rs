@@ -28,8 +28,8 @@ impl Tombstone {
 
 impl Entry {
     /// Whether a node sends this loan only because it has forgotten that the entry was closed.
-    pub fn refuses(&self, loan: &Loan) -> bool {
-        let Some(sent) = loan.version else { return false };
+    pub fn refuses(&self, loan: &Loan, now: i64) -> bool {
+        let Some(sent) = loan.version.filter(|_| !self.has_lost_dispute(now)) else { return false };
         let ended = (self.is_closed_by_report && !self.is_retracted()).then_some(self.as_of);
         // A call's close also covers the dates up to its arrival.
         let date = loan.last_run.filter(|at| self.is_closed_by_report || *at > self.as_of);
@@ -41,6 +41,12 @@ impl Entry {
             WithdrawCause::DisputeUpheld => false,
             _ => precedes_end,
         }
+    }
+
+    /// Whether a dispute has ended it for good.
+    pub fn has_lost_dispute(&self, now: i64) -> bool {
+        self.cause() == WithdrawCause::DisputeUpheld
+            || self.disproved_at().is_some_and(|at| at <= now)
     }
 
     /// When a reported loan was closed, by its node's clock.

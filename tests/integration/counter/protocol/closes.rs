@@ -82,11 +82,11 @@ async fn no_replay_reopens_a_loan_but_a_later_correction_does() {
     let acme = restart(&mut rig, None).await;
     let now = rig.options.clock.now().micros();
     let (first, earlier_close, second) = (now - 3 * HOUR, now - 2 * HOUR, now - HOUR);
-    let closes = [Call, CallDuringDispute, ReleasedNode, Report]
+    let kinds = [Call, CallDuringDispute, ReleasedNode, Report]
         .into_iter()
         .flat_map(|by| [Repaid, Other, Error].map(|cause| (by, cause)))
         .filter(|it| *it != (Report, Error));
-    let cases = closes.flat_map(|it| [(it, (second, Some(now))), (it, (now + 1, None))]);
+    let cases = kinds.flat_map(|it| [(it, (second, Some(now))), (it, (now + 1, None))]);
     for (who, ((by, cause), later)) in (1..).zip(cases) {
         let correction = |(as_of, known): (i64, Option<i64>)| Loan {
             draft: Some(draft(who, who, ActivityKind::Granted)),
@@ -124,7 +124,7 @@ async fn no_replay_reopens_a_loan_but_a_later_correction_does() {
 #[test]
 fn a_close_that_the_released_counter_stored_is_dated_by_its_arrival() {
     let entry = Entry { is_reported: true, closed_at: Some(HOUR), as_of: HOUR, ..Entry::default() };
-    let refuses = |known| entry.refuses(&running(&[1], HOUR - 9, known));
+    let refuses = |known| entry.refuses(&running(&[1], HOUR - 9, known), HOUR);
     assert_eq!([None, Some(1), Some(HOUR - 5)].map(refuses), [true, true, false]);
 }
 

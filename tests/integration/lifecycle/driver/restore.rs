@@ -8,7 +8,7 @@ use crate::eventually;
 use crate::lifecycle::cast::{Lender, Loan, Person};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::{Machine, Op};
-use crate::lifecycle::model::{Report, policy};
+use crate::lifecycle::model::{Report, Sharing, policy};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
@@ -36,9 +36,15 @@ impl Driver<'_> {
         let readiness = self.cluster.status(lender).await?.readiness.unwrap_or_default();
         let is_degraded = readiness.reasons().any(|it| it == DegradedReason::DataLoss);
         self.compare(Check::LossAlarm, "degraded by the loss", &is_degraded, &true);
-        eventually("activity is fetched from peers", async || {
+        // The warnings of a preview and of its write agree only once the counter's entries are copied.
+        let needs_copies = matches!(self.model.sharing, Sharing::Counter) && !lost.is_empty();
+        eventually("activity is fetched from peers and the counter", async || {
             let status = self.cluster.status(lender).await.map_err(|error| error.to_string())?;
-            (status.missing_statements == 0).then_some(()).ok_or_else(|| format!("{status:?}"))
+            let has_copies =
+                status.counter.as_ref().is_some_and(|it| it.problem.is_empty() && !it.copying);
+            (status.missing_statements == 0 && (has_copies || !needs_copies))
+                .then_some(())
+                .ok_or_else(|| format!("{status:?}"))
         })
         .await;
         for (loan, report) in lost {

@@ -8,7 +8,7 @@ use interlock_record::{
     VerifiedRecord, WithdrawCause, statement_id,
 };
 
-use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, OutboxItem};
+use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, OutboxItem, PackedLoanRow};
 use crate::ledger::{LedgerError, loan_key};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::EvidenceReader;
@@ -43,6 +43,12 @@ impl FeedActivity {
     /// Whether a dispute awaits this member's answer.
     pub fn is_disputed(&self) -> bool {
         self.dispute.as_ref().is_some_and(|(it, ..)| it.answer.is_none())
+    }
+
+    /// The key of its loan's row, if a dispute or a call has ended it.
+    fn closed_loan(&self) -> Option<Vec<u8>> {
+        let number = self.activity.case_ref.as_deref()?;
+        (self.end.is_some() && self.loan.is_some()).then(|| loan_key(number))
     }
 }
 
@@ -162,6 +168,7 @@ pub(crate) fn move_activity(
         if update.is_some() {
             enqueue(&OutboxItem { update, ..OutboxItem::default() }, work)?;
         }
+        let closed_loan = state.closed_loan();
         let is_followed = state.end.is_some() || state.is_disputed();
         if let Some(row) =
             state.loan.filter(|it| it.grant.is_some() || it.latest.status().has_ended())
@@ -175,6 +182,7 @@ pub(crate) fn move_activity(
             reassess(row, feeds, work)?;
         }
         if is_followed {
+            note_close(closed_loan, work)?;
             enqueue(&OutboxItem { followed: Some(named), ..OutboxItem::default() }, work)?;
         }
     }
@@ -199,9 +207,24 @@ pub(super) fn follow_activity(
         last.is_some_and(|it| it.position.member == reader.member && it.position.time >= since);
     if state.is_disputed() || (is_new && (state.end.is_some() || state.dispute.is_some())) {
         enqueue(&OutboxItem { followed: Some(named), ..OutboxItem::default() }, work)?;
+        let closed_loan = state.closed_loan();
         if let Some(row) = state.loan.filter(|it| it.counted.is_some()) {
             reassess(row, feeds, work)?;
         }
+        note_close(closed_loan, work)?;
+    }
+    Ok(())
+}
+
+/// The counter lets a correction reverse a close only if the loan's row shows that this node knows of it.
+fn note_close(loan: Option<Vec<u8>>, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    if let Some(key) = loan
+        && let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
+        && let Some(counted) = &mut row.counted
+    {
+        let until = work.now.micros().max(row.latest.as_of);
+        counted.closed_until = counted.closed_until.max(Some(until));
+        work.draft.put(key, &row);
     }
     Ok(())
 }

@@ -303,6 +303,21 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
     assert_fails(site.command("report").args(["--document", &device]), 3, "not of a document");
 }
 
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_report_reads_every_page_of_a_long_log() {
+    // One question an hour. Several pages in the middle have only those about another person.
+    const FILL: &str = "INSERT INTO counter_log SELECT (480000 + n) * 3600000000, 'acme', 'CHECK',
+        decode(repeat(CASE WHEN n <= 150 OR n = 450 THEN 'ab' ELSE 'cd' END, 32), 'hex')
+        FROM generate_series(1, 450) AS n";
+    let (_dir, postgres, site) = with_database(&["acme"]);
+    stdout(&mut site.command("init"));
+    postgres.sql("postgres", FILL).expect("the table exists");
+    let report =
+        outcome(site.command("report").args(["-o", "json", "--document", &"ab".repeat(32)]));
+    assert_eq!(report.json["questions"].as_array().map(Vec::len), Some(151));
+}
+
 struct OnlyCounter(ConsortiumId, PublicKey);
 
 impl Roster for OnlyCounter {

@@ -66,15 +66,17 @@ const ADD_HISTORY: &str =
 const HAS_TABLES: &str =
     "SELECT coalesce(to_regclass('counter_settings'), to_regclass('counter_subjects')) IS NOT NULL";
 
-/// Probes the index once for each hour that has questions. `OFFSET 0` keeps the planner from scanning the table.
+/// Probes the index for the next 100 hours after hour `$2` that have questions, and returns at least one row for
+/// each. Years of them could exceed a statement's timeout. `OFFSET 0` keeps the planner from scanning the table.
 const QUESTIONS: &str = "
     WITH RECURSIVE hours (number) AS (
-        SELECT min(at / 3600000000) FROM counter_log
+        SELECT min(at / 3600000000) FROM counter_log WHERE at / 3600000000 > $2
         UNION ALL SELECT (SELECT min(at / 3600000000) FROM counter_log WHERE at / 3600000000 > number)
             FROM hours WHERE number IS NOT NULL)
-    SELECT at, member, call FROM hours,
-        LATERAL (SELECT * FROM counter_log WHERE at / 3600000000 = number AND subject = $1 OFFSET 0) found
-    ORDER BY at";
+    SELECT at, member, call, number FROM (SELECT * FROM hours WHERE number IS NOT NULL LIMIT 100) page
+        LEFT JOIN LATERAL (SELECT * FROM counter_log WHERE at / 3600000000 = number AND subject = $1 OFFSET 0) found
+        ON true
+    ORDER BY number, at";
 
 /// It reads only the old rows and one more for each member. The lock keeps two instances from deadlocking.
 const TRIM_CHANGES: &str = "
@@ -276,13 +278,20 @@ impl Postgres {
     }
 
     pub(super) async fn questions(&self, subject: &[u8]) -> Result<Vec<Question>, StoreError> {
-        let rows = self.session.query(QUESTIONS, &[&subject]).await?;
-        Ok(column(rows, |row| Question {
-            at: row.get(0),
-            member: row.get(1),
-            call: row.get(2),
-            subject: subject.to_vec(),
-        }))
+        let (mut questions, mut last_hour) = (Vec::new(), i64::MIN);
+        loop {
+            let rows = self.session.query(QUESTIONS, &[&subject, &last_hour]).await?;
+            let Some(last) = rows.last() else { return Ok(questions) };
+            last_hour = last.get(3);
+            questions.extend(rows.iter().filter_map(|row| {
+                Some(Question {
+                    at: row.get::<_, Option<i64>>(0)?,
+                    member: row.get(1),
+                    call: row.get(2),
+                    subject: subject.to_vec(),
+                })
+            }));
+        }
     }
 
     pub(super) async fn checks(&self) -> Result<DatabaseChecks, StoreError> {

@@ -283,10 +283,13 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     } else {
         loan.has_defaulted.then_some(date.unwrap_or(now))
     };
-    if (is_older && !overrules) || (!has_only_ids && entry.refuses(loan, now)) {
-        // A default can be withdrawn or get another date without a new report.
-        let is_corrected =
-            is_closed_by_call && entry.defaulted_at.is_some() && entry.defaulted_at != defaulted_at;
+    let is_resent = !has_only_ids && entry.refuses(loan, now);
+    if is_resent || (is_older && !overrules) {
+        // A default can be withdrawn or get another date without a new report. One that a resent
+        // report has removed returns with the next.
+        let is_corrected = is_closed_by_call
+            && (is_resent || entry.defaulted_at.is_some())
+            && entry.defaulted_at != defaulted_at;
         if is_corrected {
             entry.defaulted_at = defaulted_at;
         }

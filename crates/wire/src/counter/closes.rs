@@ -43,7 +43,7 @@ impl Entry {
         }
     }
 
-    /// Whether a dispute has ended it for good.
+    /// Whether a dispute has ended it permanently.
     pub fn has_lost_dispute(&self, now: i64) -> bool {
         self.cause() == WithdrawCause::DisputeUpheld
             || self.disproved_at().is_some_and(|at| at <= now)

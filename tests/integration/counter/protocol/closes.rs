@@ -121,6 +121,21 @@ async fn no_replay_reopens_a_loan_but_a_later_correction_does() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_closed_loan_has_its_default_once_all_reports_are_resent() {
+    let mut rig = Rig::new(found(1), Backing::Memory).stepped();
+    let acme = restart(&mut rig, None).await;
+    let send = |as_of, has_defaulted| {
+        put(1, Action::Loan(Loan { has_defaulted, ..running(&[1], as_of, None) }), None)
+    };
+    let close = close_at(1, WithdrawCause::Other, 30);
+    for operation in [send(20, true), close, send(10, false), send(20, true)] {
+        acme.call(operation).await;
+    }
+    let entry = acme.entries(1).await.remove(0);
+    assert!(entry.closed_at.is_some() && entry.defaulted_at.is_some(), "{entry:?}");
+}
+
 #[test]
 fn a_close_that_the_released_counter_stored_is_dated_by_its_arrival() {
     let entry = Entry { is_reported: true, closed_at: Some(HOUR), as_of: HOUR, ..Entry::default() };

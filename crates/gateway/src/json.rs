@@ -1,6 +1,6 @@
 //! Requests in JSON, in protobuf's own mapping (<https://protobuf.dev/programming-guides/json/>).
 
-use interlock_wire::{MAX_LIST_ENTRIES, Violations, too_many_entries};
+use interlock_wire::{BATCH_FIELDS, MAX_BATCH_ENTRIES, Violations, too_many_entries};
 use prost::Message as _;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
 use tonic::Status;
@@ -8,10 +8,10 @@ use tonic::Status;
 /// Converts a request to a message as gRPC sends it: a flag, its length, and its bytes.
 ///
 /// # Errors
-/// When the text is not this message in JSON, or its lists are too long.
+/// When the text is not this message in JSON, or its batch is far too long.
 pub fn json_to_grpc(message: MessageDescriptor, text: &[u8]) -> Result<Vec<u8>, Status> {
-    if has_more_entries(text, MAX_LIST_ENTRIES) {
-        return Err(too_many_entries("body", MAX_LIST_ENTRIES));
+    if has_more_entries(text, MAX_BATCH_ENTRIES) {
+        return Err(too_many_entries("body", MAX_BATCH_ENTRIES));
     }
     let message = read_json(message, text)?;
     let length = message.encoded_len();
@@ -22,23 +22,30 @@ pub fn json_to_grpc(message: MessageDescriptor, text: &[u8]) -> Result<Vec<u8>, 
     Ok(frame)
 }
 
-/// Whether the arrays of a text have more entries than this together. The count is exact up to the
+/// Whether the batches of a text have more entries than this together. The count is exact up to the
 /// first syntax error, which is as far as the parser gets.
 fn has_more_entries(text: &[u8], limit: usize) -> bool {
     if text.len() / 2 < limit {
         return false;
     }
-    let (mut brackets, mut entries, mut previous) = (Vec::new(), 0, b' ');
-    let mut bytes = text.iter().copied().filter(|byte| !byte.is_ascii_whitespace());
-    while let Some(byte) = bytes.next() {
-        let is_in_array = brackets.last() == Some(&b'[');
-        entries += usize::from(is_in_array && matches!(previous, b'[' | b',') && byte != b']');
+    // For each open bracket, whether it began a batch.
+    let mut brackets = Vec::new();
+    let (mut entries, mut previous, mut last_string) = (0, b' ', &text[..0]);
+    let mut bytes = text.iter().copied().enumerate().filter(|it| !it.1.is_ascii_whitespace());
+    while let Some((start, byte)) = bytes.next() {
+        let is_in_batch = brackets.last() == Some(&true);
+        entries += usize::from(is_in_batch && matches!(previous, b'[' | b',') && byte != b']');
         match byte {
             _ if entries > limit => return true,
-            b'[' | b'{' => brackets.push(byte),
+            b'[' => brackets.push(is_batch_field(std::mem::take(&mut last_string))),
+            b'{' => brackets.push(false),
             b']' | b'}' => _ = brackets.pop(),
             b'"' => {
-                while bytes.find(|it| matches!(it, b'"' | b'\\')) == Some(b'\\') {
+                while let Some((end, found)) = bytes.find(|it| matches!(it.1, b'"' | b'\\')) {
+                    if found == b'"' {
+                        last_string = &text[start..=end];
+                        break;
+                    }
                     bytes.next();
                 }
             }
@@ -47,6 +54,12 @@ fn has_more_entries(text: &[u8], limit: usize) -> bool {
         previous = byte;
     }
     false
+}
+
+/// `key` is a JSON string, or empty. Each batch's name is one word, and so the same in camel case.
+fn is_batch_field(key: &[u8]) -> bool {
+    !key.is_empty()
+        && serde_json::from_slice::<String>(key).is_ok_and(|it| BATCH_FIELDS.contains(&it.as_str()))
 }
 
 fn read_json(message: MessageDescriptor, text: &[u8]) -> Result<DynamicMessage, Status> {
@@ -85,13 +98,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_entries_of_arrays_count() {
+    fn only_the_entries_of_batches_count() {
         for (text, entries) in [
-            ("[0,0,0]", 3),
-            (r#"{"a": [ ], "b": [{"c": 1, "d": 2}, {"e": [true, null]}], "f": 3}"#, 4),
-            (r#"["[1,2,3]", "\",1,", "\\", "}"]"#, 4),
-            ("[[], [[12345]]]", 4),
-            ("[{},{},{", 3),
+            (r#"{"kinds": [0, 0], "lo\u0061ns" : [0,0,0]}"#, 3),
+            (r#"{"add": [ ], "close": [{"c": 1, "d": 2}, {"e": [true, null]}], "f": 3}"#, 2),
+            (r#"{"remove": ["[1,2,3]", "\",1,", "\\", "}"]}"#, 4),
+            (r#"{"reportLoans": {"loans": [[], [[1, 2]]], "backfill": [1]}}"#, 3),
+            (r#"{"flags":[{},{},{"#, 3),
         ] {
             assert!(!has_more_entries(text.as_bytes(), entries), "{text}");
             assert!(has_more_entries(text.as_bytes(), entries - 1), "{text}");

@@ -9,7 +9,7 @@ use tonic::Status;
 use tonic::codec::{BufferSettings, Codec, DecodeBuf, Decoder};
 use tonic_prost::{ProstDecoder, ProstEncoder};
 
-use crate::list_limit::{self, Lists};
+use crate::list_limit::{self, CountedLists};
 
 /// Every call allocates two buffers of this size, which grow as needed. It fits a typical look-up or flag.
 const BUFFER_BYTES: usize = 512;
@@ -25,7 +25,7 @@ impl<T, U> Default for SmallBufferCodec<T, U> {
     }
 }
 
-impl<T: Message + 'static, U: Message + Default + Lists + 'static> Codec
+impl<T: Message + 'static, U: Message + Default + CountedLists + 'static> Codec
     for SmallBufferCodec<T, U>
 {
     type Encode = T;
@@ -45,7 +45,7 @@ impl<T: Message + 'static, U: Message + Default + Lists + 'static> Codec
 /// Decodes a message unless its lists are too long.
 pub(crate) struct LimitedDecoder<U>(ProstDecoder<U>);
 
-impl<U: Message + Default + Lists> Decoder for LimitedDecoder<U> {
+impl<U: Message + Default + CountedLists> Decoder for LimitedDecoder<U> {
     type Item = U;
     type Error = Status;
 

@@ -22,8 +22,8 @@ pub mod signer;
 pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_HEADER, sentence_and_code};
 pub use error_reason::ErrorReason;
 pub use generated::cluster::v1 as sibling;
-pub use generated::{DESCRIPTORS, peer, v1};
-pub use list_limit::{MAX_LIST_ENTRIES, too_many_entries};
+pub use generated::{BATCH_FIELDS, DESCRIPTORS, peer, v1};
+pub use list_limit::{MAX_BATCH_ENTRIES, too_many_entries};
 pub use peer_frames::{
     BadFrame, charter_claim, charter_signature, frame_times, frontier_heads, signed_header,
 };

@@ -5,6 +5,7 @@
 
 mod compound;
 mod display;
+mod string_count;
 mod xls;
 mod xlsx;
 

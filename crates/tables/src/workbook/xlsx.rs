@@ -8,9 +8,10 @@ use calamine::{Dimensions, Reader as _, SheetType, Xlsx};
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
 
-use super::{Grid, Position, Sheet, too_large};
+use super::string_count::without_large_count;
+use super::{Grid, Position, Sheet};
 use crate::cell::NOT_CALCULATED;
-use crate::limits::{Limits, MAX_WORKBOOK_CELLS};
+use crate::limits::Limits;
 
 type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 type Fallible<T> = Result<T, Box<dyn Error>>;
@@ -26,12 +27,8 @@ pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, String> {
 fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
     let index = Index::read(&mut zip)?;
-    // Calamine allocates for whatever number is declared. Some programs overstate it, so a caller's
-    // lower limit does not apply.
-    if declared_strings(&mut zip)? > MAX_WORKBOOK_CELLS {
-        return Err(too_large(limits).into());
-    }
-    let mut workbook = Xlsx::new(Cursor::new(bytes))?;
+    let repaired = without_large_count(&mut zip)?;
+    let mut workbook = Xlsx::new(Cursor::new(repaired.as_deref().unwrap_or(bytes)))?;
     let (mut grid, mut sheets) = (Grid { limits, ..Grid::default() }, Vec::new());
     for sheet in workbook.sheets_metadata().to_vec() {
         if sheet.typ != SheetType::WorkSheet {
@@ -53,37 +50,6 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         sheets.push(grid.take_sheet(&sheet, &view.hidden_rows));
     }
     Ok(sheets)
-}
-
-/// How many shared strings the workbook claims to have.
-fn declared_strings(zip: &mut Archive<'_>) -> Fallible<usize> {
-    let (mut declared, mut buffer) = (0, Vec::new());
-    for index in 0..zip.len() {
-        let part = zip.by_index(index)?;
-        let path = part.name()?.to_ascii_lowercase();
-        if path.rsplit(['/', '\\']).next() != Some("sharedstrings.xml") {
-            continue;
-        }
-        let mut reader = quick_xml::Reader::from_reader(BufReader::new(part));
-        loop {
-            match reader.read_event_into(&mut buffer)? {
-                Event::Start(root) | Event::Empty(root) if root.local_name().as_ref() == "sst" => {
-                    let mut attributes = root.attributes();
-                    for found in attributes.with_checks(false) {
-                        let found = found?;
-                        if found.key.local_name().as_ref() == "uniqueCount" {
-                            declared = found.value.parse::<usize>().unwrap_or(0).max(declared);
-                        }
-                    }
-                    break;
-                }
-                Event::Eof => break,
-                _ => {}
-            }
-            buffer.clear();
-        }
-    }
-    Ok(declared)
 }
 
 /// What the workbook's main part says.

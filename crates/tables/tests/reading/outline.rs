@@ -67,7 +67,7 @@ fn the_row_limit_ignores_sheets_that_are_not_read() {
 }
 
 #[test]
-fn a_workbook_cannot_claim_memory_for_strings_that_it_lacks() {
+fn a_workbook_is_read_whatever_number_of_strings_it_declares() {
     let error = |count: u64| {
         let mut old = zip::ZipArchive::new(Cursor::new(six_rows())).expect("an archive");
         let mut new = zip::ZipWriter::new(Cursor::new(Vec::new()));
@@ -79,8 +79,12 @@ fn a_workbook_cannot_claim_memory_for_strings_that_it_lacks() {
             new.start_file(name, zip::write::SimpleFileOptions::default()).expect("in memory");
             new.write_all(text.as_bytes()).expect("in memory");
         }
+        let unused = "old/sharedStrings.xml";
+        new.start_file(unused, zip::write::SimpleFileOptions::default()).expect("in memory");
+        new.write_all(b"<damaged").expect("in memory");
         opening_error(new.finish().expect("in memory").into_inner(), Limits::default())
     };
-    assert_eq!(error(1_000), None);
-    assert!(error(1 << 50).is_some_and(|it| it.contains("at most 20000000 cells")));
+    for count in [1_000, u64::from(u32::MAX), 1 << 50, u64::MAX] {
+        assert_eq!(error(count), None, "{count}");
+    }
 }

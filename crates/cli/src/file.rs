@@ -10,8 +10,8 @@ use flate2::read::MultiGzDecoder;
 use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::text::FileError;
 pub(crate) use interlock_files::directory_of;
-use interlock_files::{MAX_FILE_BYTES, read_file, read_stream};
-use interlock_tables::{MAX_BYTES, decode};
+use interlock_files::{TextFormat, read_checked};
+use interlock_tables::{MAX_BYTES, decode, decode_start};
 
 use crate::exit::Failure;
 
@@ -25,13 +25,18 @@ pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
 
 /// The bytes of a file that has at most `limit` after decompression.
 pub(crate) fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
-    read_unzipped(path, limit).map_err(|error| unreadable(path, &error, limit))
+    read_unzipped(path, limit, None).map_err(|error| unreadable(path, &error, limit))
 }
 
-/// The text of a file whose format has no limit of its own. It may be in any encoding that people's
+/// The text of a TOML or JSON document, or of a key. It may be in any encoding that people's
 /// editors save, and loses its byte-order mark.
 pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
-    decode_text(path, read_bytes_within(path, MAX_FILE_BYTES)?)
+    read_text_as(path, TextFormat::DOCUMENT_OR_KEY)
+}
+
+/// As [`read_text`], for a file that can only be TOML.
+pub(crate) fn read_toml_text(path: &Path) -> anyhow::Result<String> {
+    read_text_as(path, TextFormat::TOML)
 }
 
 /// The text of a policy.
@@ -43,8 +48,8 @@ pub(crate) fn read_policy_text(path: &Path) -> anyhow::Result<String> {
 pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<String> {
     let limit = limit as u64;
     // UTF-16 and GB18030 need up to twice as many bytes, and four for a byte-order mark.
-    let bytes =
-        read_unzipped(path, 2 * limit + 4).map_err(|error| unreadable(path, &error, limit))?;
+    let bytes = read_unzipped(path, 2 * limit + 4, None)
+        .map_err(|error| unreadable(path, &error, limit))?;
     let text = decode_text(path, bytes)?;
     if text.len() as u64 > limit { Err(too_large(path, limit)) } else { Ok(text) }
 }
@@ -55,29 +60,43 @@ pub(crate) fn is_gzipped(file: &File) -> bool {
     file.read_exact_at(&mut start, 0).is_ok() && start == GZIP_MAGIC
 }
 
-fn read_unzipped(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
+fn read_text_as(path: &Path, format: TextFormat) -> anyhow::Result<String> {
+    let bytes = read_unzipped(path, MAX_BYTES, Some(format));
+    decode_text(path, bytes.map_err(|error| unreadable(path, &error, MAX_BYTES))?)
+}
+
+fn read_unzipped(path: &Path, limit: u64, format: Option<TextFormat>) -> io::Result<Vec<u8>> {
+    let (stream, size) = open_unzipped(path, limit)?;
+    read_checked(stream, size, limit, |start| {
+        format.map_or(Ok(()), |it| it.check(&decode_start(start)))
+    })
+}
+
+/// A file's contents and their size, which is 0 if unknown, and counted only to just beyond `limit`.
+fn open_unzipped(path: &Path, limit: u64) -> io::Result<(Box<dyn Read>, u64)> {
     if path.as_os_str() == "-" {
-        return read_pipe(io::stdin(), limit);
+        return open_pipe(io::stdin());
     }
     let mut file = File::open(path)?;
-    if !file.metadata()?.is_file() {
-        return read_pipe(file, limit);
+    let metadata = file.metadata()?;
+    if !metadata.is_file() {
+        return open_pipe(file);
     }
     if !is_gzipped(&file) {
-        return read_file(file, limit);
+        return Ok((Box::new(file), metadata.len()));
     }
     // It is measured first, so that refusing it takes no memory.
     let size = io::copy(&mut MultiGzDecoder::new(&file).take(limit + 1), &mut io::sink())?;
     file.rewind()?;
-    read_stream(MultiGzDecoder::new(file), size, limit)
+    Ok((Box::new(MultiGzDecoder::new(file)), size))
 }
 
-fn read_pipe(pipe: impl Read, limit: u64) -> io::Result<Vec<u8>> {
+fn open_pipe(pipe: impl Read + 'static) -> io::Result<(Box<dyn Read>, u64)> {
     let mut pipe = BufReader::new(pipe);
     if pipe.fill_buf()?.starts_with(&GZIP_MAGIC) {
-        read_stream(MultiGzDecoder::new(pipe), 0, limit)
+        Ok((Box::new(MultiGzDecoder::new(pipe)), 0))
     } else {
-        read_stream(pipe, 0, limit)
+        Ok((Box::new(pipe), 0))
     }
 }
 

@@ -74,7 +74,7 @@ impl Keys {
     /// # Errors
     /// If the file is unreadable or damaged.
     pub fn load(path: &Path) -> io::Result<Option<Self>> {
-        match interlock_files::read(path) {
+        match fs::read(path) {
             Ok(bytes) => Self::decode(path, &Zeroizing::new(bytes)).map(Some),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),

@@ -21,6 +21,8 @@ const AMBIGUOUS: &str = "this could be UTF-8 or GB18030, which give different na
 
 /// How many bytes are decoded at once.
 const CHUNK_BYTES: usize = 64 << 10;
+/// How many bytes show whether a text without a byte-order mark is in UTF-16.
+const UTF_16_SAMPLE_BYTES: usize = 1_024;
 
 const CHINESE: RangeInclusive<char> = '\u{4e00}'..='\u{9fff}';
 
@@ -35,6 +37,14 @@ pub fn decode(bytes: Vec<u8>) -> Result<String, BadText> {
         return String::from_utf8(bytes).or(Err(BadText { line: 1, message: NEITHER }));
     }
     Ok(encoding.decode_with_bom_removal(&bytes).0.into_owned())
+}
+
+/// As [`decode`], for bytes that may be cut within a character. Invalid bytes are replaced.
+pub fn decode_start(start: &[u8]) -> String {
+    let is_utf_8 = std::str::from_utf8(start).err().is_none_or(|it| it.error_len().is_none());
+    let utf_16 = utf_16_without_mark(&start[..start.len().min(UTF_16_SAMPLE_BYTES)]);
+    // A byte-order mark overrides this choice.
+    utf_16.unwrap_or(if is_utf_8 { UTF_8 } else { GB18030 }).decode(start).0.into_owned()
 }
 
 /// Bytes that can be read several times.
@@ -116,10 +126,9 @@ fn may_be_chinese(bytes: &mut impl Rewind) -> io::Result<bool> {
 fn likeliest(
     bytes: &mut impl Rewind,
 ) -> io::Result<Result<(&'static Encoding, Option<u64>), BadText>> {
-    const LOOKED_AT: u64 = 1_024;
     let neither = |line| Err(BadText { line, message: NEITHER });
     let mut start = Vec::new();
-    bytes.restart()?.take(LOOKED_AT).read_to_end(&mut start)?;
+    bytes.restart()?.take(UTF_16_SAMPLE_BYTES as u64).read_to_end(&mut start)?;
     let marked = Encoding::for_bom(&start).map(|(encoding, _)| encoding);
     if let Some(encoding) = marked.or_else(|| utf_16_without_mark(&start)) {
         return Ok(scan(bytes, encoding, |_, _| {})?.map_or(Ok((encoding, None)), neither));
@@ -328,6 +337,16 @@ mod tests {
         for text in ["Иванов", "Situação", "é\u{a0}", "a\nM\u{fc}ller\n", "a\n\u{121}\u{121}\n张\n"]
         {
             assert_eq!(detected(text.as_bytes()), Ok(UTF_8));
+        }
+    }
+
+    #[test]
+    fn a_start_is_decoded_although_its_last_character_is_cut() {
+        let (marked, chinese) = (format!("\u{feff}{TEXT}"), GB18030.encode(TEXT).0.into_owned());
+        for bytes in [TEXT.as_bytes().to_vec(), chinese, utf_16(TEXT, true), utf_16(&marked, false)]
+        {
+            let start = decode_start(&bytes[..bytes.len() - 2]);
+            assert!(start.starts_with("time,subject\n2026-01-05,张"), "{start}");
         }
     }
 

@@ -39,7 +39,7 @@ pub use cell::{clean, composed, is_placeholder, plain_number, starts_formula, wh
 pub use classify::{Outcome, Skip};
 pub use country::{has_foreign_number, qualified};
 pub use dated::{WrittenDate, english_month, is_currency_sign, undated, wording, written_dates};
-pub use decode::{BadText, decode};
+pub use decode::{BadText, decode, decode_start};
 pub use header::{Column, Place, Usage};
 pub use identifiers::{
     IdentifierCell, PASSPORT_COUNTRY_COLUMN, document_type, identifier_column, identifier_columns,

@@ -291,9 +291,8 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         hash.update(format!("country={}", config.country()));
     }
     if let Some(path) = &config.placeholders {
-        for word in
-            interlock_files::read_to_string(path)?.trim_start_matches('\u{feff}').split_whitespace()
-        {
+        let list = interlock_files::read_as(path, crate::config::Config::PLACEHOLDERS_FORMAT)?;
+        for word in list.trim_start_matches('\u{feff}').split_whitespace() {
             hash.update(word);
         }
     }

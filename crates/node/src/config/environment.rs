@@ -104,7 +104,7 @@ impl Environment {
     }
 
     fn read<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<Table> {
-        let text = interlock_files::read_to_string(path)
+        let text = interlock_files::read_as(path, interlock_files::TextFormat::TOML)
             .with_context(|| format!("cannot read the configuration {}", path.display()))?;
         // Line numbers are lost once the variables are merged in.
         match toml::from_str::<T>(&text) {

@@ -18,6 +18,11 @@ pub const SETTING_PREFIX: &str = "set.";
 /// The first columns of a row, before settings and [`columns`].
 pub const FIRST_COLUMNS: [&str; 3] = ["scenario", "run", "seed"];
 
+/// How far a file is read before its header is checked. A wrong file may have no line break.
+const MAX_HEADER_BYTES: u64 = 1 << 20;
+/// How much of a wrong header an error shows.
+const MAX_QUOTED_CHARS: usize = 2_000;
+
 /// One run as a row.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Row {
@@ -132,7 +137,7 @@ pub fn write_header(columns: &[&Column], keys: &[&str], to: impl Write) -> Resul
 /// # Errors
 /// [`BadRows`] with the line, for anything that is not as [`write_rows`] writes it.
 pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
-    let mut csv = csv::Reader::from_reader(from);
+    let mut csv = csv::Reader::from_reader(from.take(MAX_HEADER_BYTES));
     let found: Vec<String> = csv.headers()?.iter().map(ToOwned::to_owned).collect();
     let keys: Vec<String> = found
         .iter()
@@ -145,8 +150,10 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
     let topic = [Topic::Locks, Topic::Loans].into_iter().find(|it| named.starts_with(&basic(*it)));
     let Some(topic) = topic.filter(|_| header(&named, &keys_ref) == found) else {
         let expected = header(&basic(Topic::Locks), &keys_ref).join(",");
-        return Err(BadRows::Line { line: 1, expected, got: found.join(",") });
+        let got = found.join(",").chars().take(MAX_QUOTED_CHARS).collect();
+        return Err(BadRows::Line { line: 1, expected, got });
     };
+    csv.get_mut().set_limit(u64::MAX);
     csv.records()
         .map(|record| {
             let record = record?;

@@ -7,7 +7,7 @@ use interlock_import::{Draft, Kind, Map, Questions, SavedMap, Source};
 use super::{failure, is_same, replace};
 use crate::consent::{confirm, prompt};
 use crate::exit::{Exit, Failure, say};
-use crate::file::read_text;
+use crate::file::read_toml_text;
 use crate::output::{printable, quoted};
 use crate::private_file::PrivateFile;
 
@@ -24,7 +24,7 @@ pub(in crate::commands) struct Destination<'a> {
 }
 
 pub(in crate::commands) fn read(path: &Path) -> anyhow::Result<Map> {
-    Map::parse(&path.display().to_string(), &read_text(path)?).map_err(failure)
+    Map::parse(&path.display().to_string(), &read_toml_text(path)?).map_err(failure)
 }
 
 /// Checks that a map can be written to a file, and returns the map that it has already, if any.
@@ -34,7 +34,7 @@ pub(in crate::commands) fn check_target(path: &Path) -> anyhow::Result<Option<St
         return Ok(None);
     }
     let name = path.display().to_string();
-    let text = read_text(path).ok().filter(|text| Map::parse(&name, text).is_ok());
+    let text = read_toml_text(path).ok().filter(|text| Map::parse(&name, text).is_ok());
     let refusal = || {
         Failure::usage(format!("{name} exists and is not a valid map, so it is not overwritten"))
     };

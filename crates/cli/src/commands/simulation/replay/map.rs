@@ -7,7 +7,7 @@ use interlock_client::NodeAddress;
 use interlock_engine::text::parse_toml;
 
 use crate::exit::Failure;
-use crate::file::read_text;
+use crate::file::read_toml_text;
 
 /// The node of each issuer.
 pub(super) type NodeMap = BTreeMap<String, NodeAddress>;
@@ -37,7 +37,7 @@ pub(super) fn read(arguments: &[String]) -> anyhow::Result<NodeMap> {
 }
 
 fn read_file(path: &Path, map: &mut NodeMap) -> anyhow::Result<()> {
-    let text = read_text(path)?;
+    let text = read_toml_text(path)?;
     let rows = parse_toml(&path.display().to_string(), &text, |table| {
         table
             .take_rest()

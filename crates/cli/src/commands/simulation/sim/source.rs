@@ -10,7 +10,7 @@ use interlock_sim::cascade::{SHIPPED, Scenario, Shipped};
 
 use super::policy::Replacement;
 use crate::exit::Failure;
-use crate::file::{read_text, read_text_within};
+use crate::file::{read_text_within, read_toml_text};
 
 /// The name of a scenario's file in its directory.
 const SCENARIO_FILE: &str = "scenario.toml";
@@ -79,11 +79,11 @@ impl Source {
         }
         if path.is_dir() {
             let path = path.join(SCENARIO_FILE);
-            let text = read_text(&path)?;
+            let text = read_toml_text(&path)?;
             return Ok(Self::File { path, text });
         }
         if is_path || path.exists() {
-            return Ok(Self::File { path: path.to_owned(), text: read_text(path)? });
+            return Ok(Self::File { path: path.to_owned(), text: read_toml_text(path)? });
         }
         let names: Vec<&str> = SHIPPED.iter().map(|shipped| shipped.name).collect();
         let message = format!(

@@ -5,6 +5,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_files::TextFormat;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +15,9 @@ use crate::version::COMMIT;
 
 /// The columns before those of the states.
 const COLUMNS: [&str; 6] = ["seed", "commit", "digest", "steps", "acknowledged", "deliveries"];
+
+const ROWS_FORMAT: TextFormat =
+    TextFormat { name: "rows of trials", may_start: |text| text.starts_with(&COLUMNS.join(",")) };
 
 /// What trials were made of.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +59,7 @@ impl Rows {
                 Failure::bad_input(format!("{}: {expected}", out.display()))
             };
             let earlier: Make = serde_json::from_str(&text).map_err(|_| other())?;
-            let rows = fs::read_to_string(&path).unwrap_or_default();
+            let rows = interlock_files::read_as(&path, ROWS_FORMAT).unwrap_or_default();
             if earlier != make || !rows.starts_with(&header) {
                 return Err(other().into());
             }
@@ -107,4 +111,26 @@ impl Rows {
 /// The name of a state's column.
 fn column(state: State) -> String {
     state.name().replace(' ', "_")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_file_of_rows_is_resumed() -> anyhow::Result<()> {
+        let directory = tempfile::tempdir()?;
+        let open = || {
+            let lasts = interlock_record::Span::from_secs(600);
+            Rows::open(
+                directory.path(),
+                TrialShape { members: 5, lasts, faults: 1, statements: 1 },
+                1,
+            )
+        };
+        let counts = ",0".repeat(Tally::default().counts().count());
+        writeln!(open()?.file, "1,{},0,0{counts}", "c".repeat(1 << 20))?;
+        assert_eq!(open()?.done, 1);
+        Ok(())
+    }
 }

@@ -2,10 +2,11 @@
 
 use std::fmt;
 use std::fs::{self, DirEntry, File};
-use std::io::BufReader;
+use std::io::{BufReader, ErrorKind};
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_files::{TextFormat, read_as};
 use interlock_sim::cascade::output::{Row, read_rows};
 use interlock_sim::cascade::{Point, Topic, points};
 use interlock_sim::plot::{PlotError, frontier, lags, locks_over_time, money_lent, phase};
@@ -17,6 +18,28 @@ use crate::commands::simulation::sim::directory::{DAILY, LAGS, LENT, ROWS, SHARI
 use crate::commands::simulation::sim::manifest::Manifest;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
+
+/// The tables of days, lags and money: any header, then rows of three or four fields that end in a number.
+const SERIES_FORMAT: TextFormat = TextFormat {
+    name: "results of the simulator",
+    may_start: |text| {
+        let whole_lines = text.rsplit_once('\n').map_or("", |(lines, _)| lines);
+        let row = whole_lines.lines().skip(1).find(|line| !line.trim().is_empty());
+        row.is_none_or(|row| {
+            let fields: Vec<&str> = row.trim_end().split(',').collect();
+            matches!(fields[..], [_, _, last] | [_, _, _, last] if last.parse::<f64>().is_ok())
+        })
+    },
+};
+
+fn read_series(path: &Path) -> anyhow::Result<String> {
+    match read_as(path, SERIES_FORMAT) {
+        Err(error) if error.kind() == ErrorKind::InvalidData => {
+            Err(Failure::bad_input(format!("{}: {error}", path.display())).into())
+        }
+        text => text.with_context(|| format!("cannot read {}", path.display())),
+    }
+}
 
 /// What was drawn.
 #[derive(Debug, Default, Serialize)]
@@ -48,15 +71,13 @@ impl Plot {
         ] {
             let path = self.directory.join(data);
             if path.exists() {
-                let text = fs::read_to_string(&path)
-                    .with_context(|| format!("cannot read {}", path.display()))?;
+                let text = read_series(&path)?;
                 self.picture(picture, draw(&text), &mut drawn)?;
             }
         }
         let lent = self.directory.join(LENT);
         if lent.exists() {
-            let text = fs::read_to_string(&lent)
-                .with_context(|| format!("cannot read {}", lent.display()))?;
+            let text = read_series(&lent)?;
             self.picture("money-lent.svg", money_lent(&text, &points), &mut drawn)?;
         }
         if points.len() > 1 {

@@ -1,7 +1,8 @@
 //! The CSV files of a sweep. Each has one row per run, and is resumed where it ends.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::Read as _;
+use std::io::{self, Read as _};
+use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use anyhow::Context as _;
@@ -78,17 +79,13 @@ impl SweepFiles {
 impl RowFile {
     fn open(path: &Path, columns: &[&Column], keys: &[&str]) -> anyhow::Result<Self> {
         let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
-        let mut text = Vec::new();
-        file.read_to_end(&mut text)?;
         // A row that was being written when the sweep was stopped is written again.
-        let end = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |last| last + 1);
-        file.set_len(end as u64)?;
-        let rows = if end == 0 {
+        let end = end_of_last_line(&file)?;
+        let rows = if end == 0 { Vec::new() } else { read_rows((&file).take(end))? };
+        file.set_len(end)?;
+        if end == 0 {
             write_header(columns, keys, &mut file)?;
-            Vec::new()
-        } else {
-            read_rows(&text[..end])?
-        };
+        }
         Ok(Self { file, column_count: columns.len(), rows })
     }
 
@@ -101,6 +98,20 @@ impl RowFile {
         }
         Ok(())
     }
+}
+
+/// The position after a file's last line break, or 0 if it has none.
+fn end_of_last_line(file: &File) -> io::Result<u64> {
+    let (mut end, mut buffer) = (file.metadata()?.len(), [0_u8; 4_096]);
+    while end > 0 {
+        let length = usize::try_from(end).unwrap_or(usize::MAX).min(buffer.len());
+        end -= length as u64;
+        file.read_exact_at(&mut buffer[..length], end)?;
+        if let Some(last) = buffer[..length].iter().rposition(|byte| *byte == b'\n') {
+            return Ok(end + last as u64 + 1);
+        }
+    }
+    Ok(0)
 }
 
 /// Writes the manifest, unless the directory has the results of other inputs.
@@ -123,4 +134,21 @@ fn prepare(out: &Path, manifest: &Manifest) -> anyhow::Result<()> {
         .into());
     }
     if earlier.trade_off == manifest.trade_off { Ok(()) } else { manifest.write(out) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_line_break_is_found_before_a_cut_row_of_any_length() -> io::Result<()> {
+        let file = tempfile::NamedTempFile::new()?;
+        for lines in ["", "a\nb\n"] {
+            for cut in [0, 4_095, 4_096, 10_000] {
+                fs::write(&file, [lines, &"7".repeat(cut)].concat())?;
+                assert_eq!(end_of_last_line(file.as_file())?, lines.len() as u64);
+            }
+        }
+        Ok(())
+    }
 }

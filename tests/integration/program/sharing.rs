@@ -232,7 +232,14 @@ fn a_sweep_completes_each_file_and_discards_those_of_another_sweep() {
     let names = parts.map(|part| format!("rows{part}.csv"));
     let texts = || names.each_ref().map(|name| workspace.read(name));
     let whole = texts();
+    let manifest = workspace.read("manifest.json");
+    let set_version = |version: &str| {
+        workspace.write("manifest.json", &manifest.replacen(env!("CARGO_PKG_VERSION"), version, 1));
+    };
+    set_version("0.2.0");
+    workspace.sim(sweep).failed(3, "another release");
     // Version 0.3.0 wrote only the first file.
+    set_version("0.3.0");
     for name in &names[1..] {
         remove(name);
     }

@@ -64,6 +64,15 @@ impl Verdict {
         self.cluster.is_none_or(|health| health.is_leader)
     }
 
+    /// Adds the reasons from another instant, for an answer that was read between the two.
+    pub(crate) fn add_reasons(&mut self, reasons: &[DegradedReason]) {
+        for reason in reasons {
+            if !self.reasons.contains(reason) {
+                self.reasons.push(*reason);
+            }
+        }
+    }
+
     fn names(&self) -> Vec<&'static str> {
         self.reasons.iter().copied().map(reason_name).collect()
     }

@@ -7,7 +7,8 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::CountersRow;
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, MetaKey};
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalFloor, JournalPage, ending_of, journal_floor, read_journal,
     read_retained_journal,
@@ -20,9 +21,13 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::{ReadContext, STREAMS, read_for_stream, read_store_in, shutting_down, turn};
+use super::cached::{Cached, Source};
+use super::{
+    ReadContext, STREAMS, decode_row, read_for_stream, read_store_in, shutting_down, turn,
+};
 use crate::access::Caller;
 use crate::readiness::Verdict;
+use crate::readiness::cluster::not_current;
 
 /// How many messages are queued for a client that follows the journal.
 pub(super) const MAX_WAITING: usize = 64;
@@ -45,7 +50,7 @@ impl RecentPages {
         pages.iter().find(|(first, _)| *first == from).map(|(_, page)| page.clone())
     }
 
-    fn add(&self, from: u64, page: Arc<JournalPage>) {
+    pub(super) fn add(&self, from: u64, page: Arc<JournalPage>) {
         let mut pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         pages.truncate(PAGES_KEPT - 1);
         pages.push_front((from, page));
@@ -95,7 +100,8 @@ impl JournalRange {
     }
 }
 
-/// What a stream sends when it is idle, and when the readiness verdict changes.
+/// What a stream sends when it is idle, and when the readiness verdict changes. A new fault is
+/// reported before the pending entries, and a recovery after them.
 pub(super) struct Heartbeat<F> {
     /// The verdict that the client already has.
     pub verdict: Verdict,
@@ -140,9 +146,9 @@ where
     let mut told = heartbeat.verdict.reasons;
     loop {
         // Read first, so that "ready" follows the entries that made it true.
-        let verdict = context.readiness.verdict();
+        let mut verdict = context.readiness.verdict();
         if verdict.cluster.is_some_and(|health| health.is_cut_off) {
-            return Some(crate::readiness::cluster::not_current());
+            return Some(not_current());
         }
         let end = *journal.borrow_and_update();
         while sent < end {
@@ -158,7 +164,19 @@ where
                 Ok(messages) => messages,
                 Err(status) => return Some(status),
             };
-            for message in messages {
+            // Read again, because the node may have degraded while these messages were made.
+            match verdict_after_read(context).await {
+                Ok(later) => verdict.add_reasons(&later.reasons),
+                Err(status) => return Some(status),
+            }
+            let mut warning = None;
+            if verdict.reasons.iter().any(|reason| !told.contains(reason)) {
+                let mut degraded = verdict.clone();
+                degraded.add_reasons(&told);
+                told.clone_from(&degraded.reasons);
+                warning = (heartbeat.message)(sent, degraded);
+            }
+            for message in warning.into_iter().chain(messages) {
                 if sender.send(Ok(message)).await.is_err() {
                     return None;
                 }
@@ -190,6 +208,25 @@ where
             () = tokio::time::sleep_until(last_message + HEARTBEAT) => {}
         }
     }
+}
+
+/// The verdict on everything that has been read from the store. A step is readable just before its
+/// verdict is published, so this waits for that.
+pub(super) async fn verdict_after_read(context: &ReadContext) -> Result<Verdict, Status> {
+    let read_end = |context: &ReadContext, source: Source| {
+        let key = MetaKey::Counters.bytes();
+        let bytes = match source {
+            Source::Memory => Cached(&context.store).get(Column::Meta, key)?,
+            Source::Disk => context.store.get(Column::Meta, key)?,
+        };
+        decode_row::<CountersRow>(&bytes.unwrap_or_default()).map(|counters| counters.journal)
+    };
+    let stored = context.read_memory_first(1, read_end).await?;
+    let mut journal = context.writer.watch_journal();
+    let published = async { journal.wait_for(|end| *end >= stored).await.map(drop) };
+    let published = tokio::time::timeout(HEARTBEAT, published).await.map_err(|_| not_current())?;
+    published.map_err(|_| shutting_down())?;
+    Ok(context.readiness.verdict())
 }
 
 /// Where the journal begins now.

@@ -82,14 +82,11 @@ impl EffectRunner {
             }
         }
         let journal = after.journal;
-        self.journal.send_if_modified(|last| std::mem::replace(last, journal) != journal);
-        if let Some(fresh) = after.freshness {
-            self.freshness.send_if_modified(|last| {
-                let changed = *last != fresh;
-                *last = fresh;
-                changed
-            });
-        }
+        // Under one lock, so that a stream that sees either of the two also sees the other.
+        self.freshness.send_if_modified(|last| {
+            self.journal.send_if_modified(|end| std::mem::replace(end, journal) != journal);
+            after.freshness.is_some_and(|fresh| std::mem::replace(last, fresh) != *last)
+        });
         for caller in after.committed {
             reply(Some(caller), ());
         }

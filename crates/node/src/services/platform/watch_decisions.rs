@@ -18,7 +18,7 @@ use tonic::Status;
 use super::super::borrower::Borrower;
 use super::super::journal_stream::{
     Cursor, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
-    send_journal, send_journal_pages, stream,
+    send_journal, send_journal_pages, stream, verdict_after_read,
 };
 use super::super::{
     ReadContext, SubjectScan, decode_row, read_for_stream, requests, responses, shutting_down,
@@ -109,11 +109,15 @@ async fn send_decisions(
         }
         start = *context.writer.watch_journal().borrow();
     }
-    let verdict = context.readiness.verdict();
+    let mut verdict = context.readiness.verdict();
     if with_state {
         // The state may include changes after `start`. The client gets them once more as events.
         match send_state(context, &filter, sender).await {
             Ok(sent) => subjects = sent,
+            Err(status) => return Some(status),
+        }
+        match verdict_after_read(context).await {
+            Ok(later) => verdict.add_reasons(&later.reasons),
             Err(status) => return Some(status),
         }
     }
@@ -350,63 +354,4 @@ pub(super) fn applied_event(subject: SubjectTag, [from, to]: [Measure; 2], at: T
 }
 
 #[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-    use std::path::Path;
-
-    use interlock_engine::ledger::Draft;
-    use interlock_engine::ledger::rows::{ScopeRow, TransitionRow};
-    use interlock_store::Store;
-    use tokio::sync::mpsc;
-
-    use super::super::super::tests::StoppedNode;
-    use super::*;
-
-    /// The read context of a node that has decided about so many subjects.
-    fn context(directory: &Path, subjects: usize) -> ReadContext {
-        let store = Store::open(&directory.join("data"), [1; 8]).expect("it opens");
-        let transition = TransitionRow { to: 1, ..TransitionRow::default() };
-        let consortium = ScopeRow { transitions: vec![transition], ..ScopeRow::default() };
-        let decision = DecisionRow { consortium: Some(consortium), ..DecisionRow::default() };
-        let mut draft = Draft::new(&store);
-        for subject in 0..subjects {
-            let mut tag = [0; 32];
-            tag[..8].copy_from_slice(&subject.to_be_bytes());
-            draft.put(tag.to_vec(), &decision);
-        }
-        let changes = draft.into_changes();
-        store.commit(&changes).expect("it is written");
-        StoppedNode::new(store, directory).handles.read
-    }
-
-    #[tokio::test]
-    async fn every_decision_is_sent_once_and_who_does_not_read_holds_up_no_thread() {
-        for subjects in [0, SUBJECTS_AT_ONCE - 1, SUBJECTS_AT_ONCE, SUBJECTS_AT_ONCE + 1] {
-            let directory = tempfile::tempdir().expect("a directory");
-            let context = context(directory.path(), subjects);
-            let filter = Filter {
-                at_least: Measure::None,
-                subjects: BTreeSet::new(),
-                changes: Vec::new(),
-                customers: false,
-                people: None,
-            };
-            let (sender, mut messages) = mpsc::channel(1);
-            let sending = async move { send_state(&context, &Arc::new(filter), &sender).await };
-            // There is one thread for all of this.
-            let sending = tokio::spawn(sending);
-            let mut sent = BTreeSet::new();
-            while let Some(message) = messages.recv().await {
-                match message.expect("it can be read").kind {
-                    Some(v1::watch_decisions_response::Kind::State(state)) => {
-                        assert!(sent.insert(state.subject), "it was sent before");
-                    }
-                    other => panic!("expected a decision, got {other:?}"),
-                }
-            }
-            assert_eq!(sent.len(), subjects);
-            let count = sending.await.expect("it does not panic").expect("it can be read");
-            assert_eq!(usize::try_from(count), Ok(subjects));
-        }
-    }
-}
+mod tests;

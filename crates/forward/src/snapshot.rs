@@ -31,6 +31,8 @@ pub(crate) struct Health {
     pub readiness: ReadinessView,
     /// The store has lost commits, and no operator has acknowledged that yet.
     pub has_lost_data: bool,
+    /// When the last loss was acknowledged, in Unix seconds.
+    pub loss_acknowledged_at: Option<i64>,
     pub outdated_customers: u64,
 }
 
@@ -95,6 +97,7 @@ impl Health {
         Ok(Self {
             readiness: readiness.into(),
             has_lost_data: end.loss.is_some(),
+            loss_acknowledged_at: end.loss_acknowledged_at.map(|at| at.seconds),
             outdated_customers: end.outdated_customers,
         })
     }

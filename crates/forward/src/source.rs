@@ -42,6 +42,8 @@ pub(crate) struct Source<'a> {
     cursor: Option<String>,
     health: Option<Health>,
     recovery: Recovery,
+    /// The last acknowledgement that `recovery` was told of. Unlike `health`, it outlasts a connection.
+    loss_acknowledged_at: Option<i64>,
     resync_due: Instant,
     resync_not_before: Instant,
     backoff: Backoff,
@@ -63,6 +65,7 @@ impl<'a> Source<'a> {
             cursor,
             health: None,
             recovery: Recovery::Complete,
+            loss_acknowledged_at: None,
             resync_due: Instant::now(),
             resync_not_before: Instant::now(),
             backoff: Backoff::up_to(MAX_RECONNECT_BACKOFF),
@@ -167,6 +170,10 @@ impl<'a> Source<'a> {
         self.resync_not_before = now + pause.max(MIN_RESYNC_PAUSE);
         if !self.mirror.needs_snapshot() {
             self.recovery.on_nothing_held();
+        } else if trust == Trust::KnownCustomers && self.mirror.held().is_empty() {
+            info!(
+                "saving no cursor: the node may have lost customers, so waiting for forget_unknown_after"
+            );
         }
         for change in changes {
             self.send(Item::Change(change)).await;
@@ -207,6 +214,12 @@ impl<'a> Source<'a> {
     }
 
     fn set_health(&mut self, health: Health) {
+        if let Some(at) = health.loss_acknowledged_at
+            && self.loss_acknowledged_at.replace(at) != Some(at)
+        {
+            let age_seconds = jiff::Timestamp::now().as_second().saturating_sub(at);
+            self.recovery.on_acknowledgement(age_seconds, Instant::now());
+        }
         self.recovery.on_health(&health, Instant::now());
         self.metrics.node_connected.set(1);
         self.metrics.node_ready.set(health.readiness.ready.into());

@@ -37,6 +37,18 @@ impl Recovery {
         }
     }
 
+    /// Called once for each acknowledgement, because the forwarder may never have seen the loss.
+    pub(crate) fn on_acknowledgement(&mut self, age_seconds: i64, now: Instant) {
+        // The age is negative if the node's clock is ahead.
+        let age = Duration::from_secs(age_seconds.try_into().unwrap_or(0));
+        let at = now.checked_sub(age).unwrap_or(now);
+        *self = match *self {
+            Self::Pending => Self::Pending,
+            Self::ReadySince(since) => Self::ReadySince(since.max(at)),
+            Self::Complete => Self::ReadySince(at),
+        };
+    }
+
     /// Called when the node knows every customer who has a measure.
     pub(crate) const fn on_nothing_held(&mut self) {
         if matches!(self, Self::ReadySince(_)) {
@@ -64,7 +76,30 @@ mod tests {
 
     fn health(reasons: &[DegradedReason]) -> Health {
         let readiness = ReadinessView { ready: reasons.is_empty(), reasons: reasons.to_vec() };
-        Health { readiness, has_lost_data: false, outdated_customers: 0 }
+        Health {
+            readiness,
+            has_lost_data: false,
+            loss_acknowledged_at: None,
+            outdated_customers: 0,
+        }
+    }
+
+    #[test]
+    fn a_missed_loss_leaves_the_rest_of_the_wait() {
+        let now = Instant::now();
+        for (mut recovery, age_seconds, rest) in [
+            (Recovery::Complete, 1_800, HOUR / 2),
+            (Recovery::Complete, 100_000_000, Duration::ZERO),
+            (Recovery::Complete, -7_200, HOUR),
+            // A rejected cursor may have a later cause than that loss.
+            (Recovery::Pending, 7_200, HOUR),
+            (Recovery::ReadySince(now), 7_200, HOUR),
+        ] {
+            recovery.on_acknowledgement(age_seconds, now);
+            recovery.on_health(&health(&[]), now);
+            assert_eq!(recovery.trust(HOUR, now + rest * 9 / 10) == Trust::Full, rest.is_zero());
+            assert_eq!(recovery.trust(HOUR, now + rest), Trust::Full);
+        }
     }
 
     #[test]

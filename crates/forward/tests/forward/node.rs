@@ -82,14 +82,17 @@ impl Node {
         command
             .current_dir(&self.home)
             .args(arguments.split(' '))
-            .args(["--node", "unix:api.sock"]);
+            .env("INTERLOCK_NODE", "unix:api.sock");
         run(&mut command).expect("the command succeeds").trim().to_owned()
     }
 
-    /// Restarts the node on an empty store, which rejects all cursors and knows no customers.
-    pub(crate) async fn lose_store(&mut self) {
+    /// Restarts the node on a restored backup, or else on an empty store. Both reject all cursors.
+    pub(crate) async fn replace_store(&mut self, backup: Option<&str>) {
         self.process.kill();
         fs::remove_dir_all(self.home.join("data")).expect("the store exists");
+        if let Some(backup) = backup {
+            self.run(&format!("store restore --backup {backup} --data data"));
+        }
         self.process.start();
         eventually("the node answers", async || self.backend.0.status().await).await;
     }

@@ -160,24 +160,30 @@ async fn a_lost_or_outdated_state_directory_leaves_no_lock() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn after_a_loss_no_lock_is_lifted_until_it_is_acknowledged() {
+async fn after_a_restore_no_lock_is_lifted_until_the_loss_is_acknowledged() {
     let (mut node, receiver) = (Node::alone().await, Receiver::start().await);
-    node.register(&["lifted", "gone"], Lock).await;
+    node.register(&["lifted", "released"], Lock).await;
+    node.register(&["overridden"], Review).await;
+    node.run("store backup --out backup");
+    node.register(&["gone", "overridden"], Lock).await;
+    node.set("released", Free).await;
     let keys = format!("address = 'http://{}'\nforget_unknown_after = '0s'", node.address);
     let forwarder = Forwarder::start_with(&node, &keys, &receiver.section());
     forwarder.has_saved().await;
 
-    node.lose_store().await;
+    node.replace_store(Some("backup")).await;
     forwarder.reports("held_customers", |count| count == 2).await;
-    node.register(&["lifted"], Lock).await;
-    forwarder.reports("held_customers", |count| count == 1).await;
+    shows(|| receiver.measures(), "released", Some("LOCK")).await;
     node.set("lifted", Free).await;
+    forwarder.reports("held_customers", |count| count == 3).await;
+    node.set("overridden", Lock).await;
     forwarder.reports("held_customers", |count| count == 2).await;
     node.register(&["new"], Lock).await;
     shows(|| receiver.measures(), "new", Some("LOCK")).await;
     assert_eq!([receiver.history("lifted"), receiver.history("gone")], [["LOCK"]; 2]);
     node.run("store acknowledge --reason imported");
     converges(&node, || receiver.measures()).await;
+    assert_eq!(receiver.history("overridden"), ["LOCK"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -185,7 +191,7 @@ async fn losing_the_state_directory_too_eases_nothing() {
     let (mut node, receiver, mut forwarder) = locked(&["eased", "gone"]).await;
     forwarder.process.kill();
     fs::remove_dir_all(forwarder.path("state")).expect("it exists");
-    node.lose_store().await;
+    node.replace_store(None).await;
     node.register(&["eased"], Review).await;
     forwarder.process.start();
     forwarder.reports("held_customers", |count| count == 1).await;
@@ -195,6 +201,29 @@ async fn losing_the_state_directory_too_eases_nothing() {
     shows(|| receiver.measures(), "eased", Some("REVIEW")).await;
     forwarder.reports("resyncs_total", |count| count >= 3).await;
     assert_eq!(receiver.measures()["gone"], "LOCK", "the reset waits for forget_unknown_after");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_forwarder_waits_for_unknown_customers_after_a_loss_that_it_never_saw() {
+    let (mut node, receiver, mut first) = locked(&["kept"]).await;
+    node.run("store backup --out backup");
+    node.register(&["gone"], Lock).await;
+    shows(|| receiver.measures(), "gone", Some("LOCK")).await;
+    first.process.kill();
+    node.replace_store(Some("backup")).await;
+    node.run("store acknowledge --reason imported");
+    node.process.kill();
+    node.process.start();
+
+    let mut waiting = Forwarder::start(&node, &receiver.section());
+    waiting.reports("resyncs_total", |count| count >= 2).await;
+    assert_eq!(receiver.measures()["gone"], "LOCK");
+    waiting.process.logs("waiting for forget_unknown_after").await;
+    waiting.process.kill();
+
+    let keys = format!("address = 'http://{}'\nforget_unknown_after = '1s'", node.address);
+    let _forgetting = Forwarder::start_with(&node, &keys, &receiver.section());
+    converges(&node, || receiver.measures()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

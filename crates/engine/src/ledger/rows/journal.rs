@@ -202,6 +202,9 @@ pub struct CountersRow {
     /// The arrival number up to which the log was scanned to rebuild that index.
     #[prost(uint64, tag = "43")]
     pub held_scanned: u64,
+    /// When an operator last acknowledged a loss, in µs. Releases up to 0.3.0 drop this field.
+    #[prost(sint64, optional, tag = "44")]
+    pub loss_acknowledged_at: Option<i64>,
 }
 
 /// How many subjects have which announced measure.

@@ -89,6 +89,7 @@ impl Loss {
     pub(crate) fn acknowledge(&mut self, reason: String, work: &mut Work<'_>) {
         if self.0.take().is_some() {
             work.events.push(JournalEvent::LossAcknowledged { reason });
+            work.counters.loss_acknowledged_at = Some(work.now.micros());
             work.draft.remove(Column::Meta, MetaKey::Loss.bytes().to_vec());
         }
     }

@@ -122,18 +122,10 @@ async fn send_decisions(
         }
     }
     let cursor = |number| Cursor::new(&context.store, number).to_string();
-    let caught_up = |number, subjects, verdict: Verdict| Message {
-        kind: Some(v1::watch_decisions_response::Kind::CaughtUp(v1::StateEnd {
-            subjects,
-            readiness: Some(verdict.into()),
-            loss: context.writer.last_report().loss.as_ref().map(super::super::operator::loss),
-            outdated_customers: if filter.customers {
-                context.writer.outdated_customers(&context.required_peppers())
-            } else {
-                0
-            },
-        })),
-        cursor: cursor(number),
+    let caught_up = |number, subjects, verdict| {
+        let end = state_end(context, &filter, subjects, verdict);
+        let kind = Some(v1::watch_decisions_response::Kind::CaughtUp(end));
+        Message { kind, cursor: cursor(number) }
     };
     if sender.send(Ok(caught_up(start, subjects, verdict.clone()))).await.is_err() {
         return None;
@@ -160,6 +152,29 @@ async fn send_decisions(
         decision_event(entry, &filter).map(|event| message((entry.number, event)))
     };
     send_journal(context, changes, sender, event, heartbeat).await
+}
+
+/// The end of a snapshot of so many subjects, or a heartbeat.
+fn state_end(
+    context: &ReadContext,
+    filter: &Filter,
+    subjects: u64,
+    verdict: Verdict,
+) -> v1::StateEnd {
+    // One report has either a loss or its acknowledgement, so the client cannot miss both.
+    let report = context.writer.last_report();
+    let acknowledged_at = report.counters.loss_acknowledged_at.and_then(Time::from_micros);
+    v1::StateEnd {
+        subjects,
+        readiness: Some(verdict.into()),
+        loss: report.loss.as_ref().map(super::super::operator::loss),
+        loss_acknowledged_at: acknowledged_at.map(timestamp),
+        outdated_customers: if filter.customers {
+            context.writer.outdated_customers(&context.required_peppers())
+        } else {
+            0
+        },
+    }
 }
 
 /// Waits until the node has the records that others have, for a limited time. Its store may be new or an old copy, and

@@ -19,8 +19,10 @@ from either_client import opened, result
 from poll import until
 
 from interlock_client import (
+    ANY_OUTCOME,
     AsyncClient,
     Client,
+    CureKind,
     Customer,
     Flag,
     Follower,
@@ -136,11 +138,17 @@ def test_a_node_without_peers_answers_and_is_degraded(nodes: Consortium, connect
     until(lambda: client.check_application(LOCKED, "A-1").recorded, "the repeated check is recorded")
 
 
+def lock_by_hand(nodes: Consortium, reference: str) -> None:
+    command = f"review override --customer {reference} --measure LOCK --until 1d --by li --why fraud"
+    nodes.command(OWN, *command.split())
+
+
 @pytest.mark.parametrize("database", ["mysql"])
-def test_a_follower_reports_a_restore(nodes: Consortium, connect: Connect) -> None:
+def test_a_follower_reports_a_restore_and_eases_nothing(nodes: Consortium, connect: Connect) -> None:
     client, accounts, customers = nodes.clients[OWN], Accounts(connect), [Customer("K-1", [LOCKED])]
     nodes.command(OWN, "backup", "--out", "backup")
     client.add_customers(customers)
+    lock_by_hand(nodes, "K-1")
     with Follower(client, connect, accounts.handle) as follower, closing(connect()) as connection:
         until(accounts.mirror, "the lock is stored")
         nodes.kill(OWN)
@@ -155,6 +163,16 @@ def test_a_follower_reports_a_restore(nodes: Consortium, connect: Connect) -> No
         until(lambda: follower.problem is None, "the follower continues")
         answer = Mirror().lookup(connection, "K-1")
         assert (answer.apply, answer.status.lost_commits, answer.is_degraded) == (Measure.LOCK, True, True)
+        for member in OTHERS:
+            nodes.clients[member].raise_cure(LOCKED, CureKind.REPAID, accept=ANY_OUTCOME)
+        until(lambda: nodes.applied(OWN, [LOCKED]) == [Measure.NONE], "the node has lost the override")
+        client.add_customers([Customer("K-2", [device("later")])])
+        lock_by_hand(nodes, "K-2")
+        until(lambda: "K-2" in accounts.mirror(), "a later lock does not wait")
+        assert accounts.mirror()["K-1"] is Measure.LOCK
+        lock_by_hand(nodes, "K-1")
+        client.remove_customers(["K-2"])
         nodes.command(OWN, "store", "acknowledge", "--reason", "customers added again")
+        until(lambda: "K-2" not in accounts.mirror(), "the removal is applied")
         until(lambda: not Mirror().lookup(connection, "K-1").is_degraded, "the alarm has ended")
-    assert accounts.told() == [("K-1", "NONE", "LOCK")]
+    assert accounts.told() == [("K-1", "NONE", "LOCK"), ("K-2", "NONE", "LOCK"), ("K-2", "LOCK", "NONE")]

@@ -149,10 +149,12 @@ def test_events_ease_nothing_until_a_loss_is_acknowledged(
     accounts = Accounts(connect)
     locked = dict.fromkeys(("repaid", "overridden"), Measure.LOCK)
     decisions.measures |= locked
-    decisions.announce(readiness={"reasons": [int(DegradedReason.DATA_LOSS)]})
+    decisions.announce(readiness={"ready": True})
     with ExitStack() as running:
         running.enter_context(Follower(client, connect, accounts.handle))
         until(accounts.mirror, "the locks are stored")
+        decisions.announce(readiness={"reasons": [int(DegradedReason.DATA_LOSS)]})
+        until(lambda: stored(connect).is_degraded, "the node degrades in mid-stream")
         decisions.decide("repaid", Measure.NONE)
         decisions.decide("overridden", Measure.REVIEW)
         decisions.decide("new", Measure.LOCK)

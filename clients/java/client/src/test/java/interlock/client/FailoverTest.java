@@ -301,12 +301,14 @@ class FailoverTest {
   @ValueSource(booleans = {false, true})
   void eventsEaseNothingUntilALossIsAcknowledged(boolean restarts) throws Exception {
     use(Database.POSTGRES);
-    node.setHeartbeat(heartbeat(DecisionOuterClass.DegradedReason.DEGRADED_REASON_DATA_LOSS_VALUE));
+    node.setHeartbeat(heartbeat());
     node.decide("A-1", Measure.LOCK);
     node.decide("A-2", Measure.LOCK);
     List<Change> changes = new CopyOnWriteArrayList<>();
     ChangeHandler handler = (connection, change) -> changes.add(change);
     try (Follower first = follow(handler, 15)) {
+      node.setHeartbeat(
+          heartbeat(DecisionOuterClass.DegradedReason.DEGRADED_REASON_DATA_LOSS_VALUE));
       node.decide("A-1", Measure.NONE);
       node.remove("A-2");
       node.sendCaughtUp();

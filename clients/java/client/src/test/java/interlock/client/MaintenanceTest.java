@@ -174,7 +174,13 @@ class MaintenanceTest {
       two.addCustomers(lost);
       Eventually.holds("the customer is back", () -> mirror.status().unknownCustomers() == 0);
       assertTrue(mirror.status().hasLostCommits());
+      Eventually.holds("it follows", () -> follower.status().problem().isEmpty());
+      two.removeCustomers(List.of("C-2"));
+      two.addCustomers(List.of(Customer.of("C-3", List.of(LOCKED))));
+      Eventually.holds("a later lock does not wait", () -> mirror.measures().containsKey("C-3"));
       assertEquals(Measure.LOCK, mirror.lookup("C-2").apply());
+      consortium.run(2, "store", "acknowledge", "--reason", "customers added again");
+      Eventually.holds("the removal is applied", () -> !mirror.measures().containsKey("C-2"));
     }
   }
 }

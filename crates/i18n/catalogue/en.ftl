@@ -84,8 +84,14 @@ notice_arrears_item =
 notice_arrears_repaid = The lender reported on { $date } that the overdue amount had been repaid.
 notice_arrears_unpaid = The lender has not reported it as repaid.
 notice_arrears_past = This is a past record, which does not show whether the loan was repaid.
+# Replaces notice_arrears_item for a loan of our own, whose exact days are known.
+notice_arrears_exact = { "  " }- On { $date }, a loan from { $lender } was { $days } overdue. { $repayment }
 # If an earlier report of the loan was more severe. $item is notice_arrears_item.
-notice_arrears_peak = { $item } An earlier report, for { $date }, classed it as at least { $from } days overdue.
+notice_arrears_peak =
+    { KNOWN($exact) ->
+        [yes] { $item } On { $date }, it had been { $exact } days overdue.
+       *[no] { $item } An earlier report, for { $date }, classed it as at least { $from } days overdue.
+    }
 # Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_identifier = { "     " }This includes a report on a { $identifier } linked to you. It may concern someone else who has used that { $identifier }.
 notice_identifier =

@@ -84,8 +84,14 @@ notice_arrears_item =
 notice_arrears_repaid = 该机构于 { $date } 报送，逾期款项已归还。
 notice_arrears_unpaid = 该机构尚未报送还清记录。
 notice_arrears_past = 此为往期记录，未载明此后是否还清。
+# Replaces notice_arrears_item for a loan of our own, whose exact days are known.
+notice_arrears_exact = { "  " }- 截至 { $date }，{ $lender }的借款已逾期 { $days }。{ $repayment }
 # If an earlier report of the loan was more severe. $item is notice_arrears_item.
-notice_arrears_peak = { $item }此前曾按逾期 { $from } 天及以上报送（截至 { $date }）。
+notice_arrears_peak =
+    { KNOWN($exact) ->
+        [yes] { $item }此前曾逾期 { $exact } 天（截至 { $date }）。
+       *[no] { $item }此前曾按逾期 { $from } 天及以上报送（截至 { $date }）。
+    }
 # Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_identifier = { "     " }其中有记录针对的是与您关联的{ $identifier }，可能由该{ $identifier }的其他使用人引起。
 notice_identifier =

@@ -16,8 +16,8 @@ async fn a_loan_is_stated_once_with_its_days_overdue_and_its_repayment() {
     acme.overdue(&documents, "2090-01-02", "");
     acme.on("01-04").await;
     let days: &[&str] = &[
-        "On 2090-01-02, a loan from acme was at least 90 days overdue",
-        "截至 2090-01-02，acme的借款已逾期 90 天及以上",
+        "On 2090-01-02, a loan from acme was 95 days overdue",
+        "截至 2090-01-02，acme的借款已逾期 95 天。",
     ];
     acme.notice(&[days, UNPAID].concat(), &["2089-12-20 起"]);
     let text = acme.run(&format!("explain {documents} --borrower --lang en"))["text"].to_string();
@@ -47,13 +47,13 @@ async fn only_the_loan_that_was_reported_as_repaid_is_called_repaid() {
     acme.on("01-03").await;
     let says = [
         "1 to 29 days overdue. The lender reported on 2090-01-02",
-        "30 to 59 days overdue. The lender has not",
+        "35 days overdue. The lender has not",
         "60 to 89 days overdue. This is a past record",
         "逾期 60 至 89 天。此为往期记录",
     ];
     acme.notice(&says, &["at least 90"]);
     let text = acme.run(&format!("explain {WHO} --borrower --lang en"))["text"].to_string();
-    assert_eq!(text.matches("30 to 59").count(), 2, "{text}");
+    assert_eq!(text.matches("was 35 days").count(), 2, "{text}");
 }
 
 #[tokio::test]
@@ -72,6 +72,26 @@ async fn a_later_report_hides_neither_worse_arrears_nor_another_loan() {
         "1 to 29 days overdue. This is a past record",
     ];
     acme.notice(&says, &[]);
+}
+
+#[tokio::test]
+async fn own_loans_have_exact_days_unless_a_write_off_states_none() {
+    let acme = Lender::start(3).await;
+    acme.overdue(WHO, "2089-12-20", "");
+    acme.on("01-02").await;
+    for report in ["L-1 --status OVERDUE --days-overdue 40", "L-2 --status WRITTEN_OFF"] {
+        acme.run(&format!(
+            "loan report {report} {WHO} --as-of 2090-01-01T00:00:00Z --applied-measure LOCK"
+        ));
+    }
+    acme.on("01-03").await;
+    let says = [
+        "On 2090-01-01, a loan from acme was 40 days overdue",
+        "On 2089-12-20, it had been 95 days overdue",
+        "此前曾逾期 95 天",
+        "at least 90 days overdue, or had been written off",
+    ];
+    acme.notice(&says, &["was 0 days"]);
 }
 
 #[tokio::test]

@@ -193,7 +193,7 @@ impl DatedState {
     }
 
     /// The observation time of its flags. A flag from the future would be inert.
-    pub(crate) fn observed_at(&self) -> i64 {
+    pub fn observed_at(&self) -> i64 {
         self.arrived_at.unwrap_or(self.state.as_of)
     }
 

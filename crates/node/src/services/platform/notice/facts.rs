@@ -62,7 +62,7 @@ impl ReadContext {
         at: Time,
     ) -> Result<(), LedgerError> {
         let all = self.evidence(&self.profile(borrower)?)?;
-        part.arrears = self.reported_arrears(&all, at);
+        part.arrears = self.reported_arrears(&all, at)?;
         if past.is_none() {
             self.add_pending_disputes(part, &all, at)?;
         }

@@ -121,16 +121,22 @@ impl Notice<'_> {
             None if arrears.current => msg!(notice_arrears_unpaid),
             None => msg!(notice_arrears_past),
         };
-        let item = msg!(
-            notice_arrears_item,
-            lender = arrears.reporter.clone().unwrap_or_default().name,
-            date = self.day(&arrears.observed_at.unwrap_or_default()),
-            from = arrears.min_days,
-            to = arrears.max_days,
-            repayment,
-        );
+        let lender = arrears.reporter.clone().unwrap_or_default().name;
+        let date = self.day(&arrears.observed_at.unwrap_or_default());
+        let (from, to) = (arrears.min_days, arrears.max_days);
+        let item = if let Some(count) = arrears.days {
+            msg!(notice_arrears_exact, lender, date, days = msg!(days, count), repayment)
+        } else {
+            msg!(notice_arrears_item, lender, date, from, to, repayment)
+        };
         let Some(at) = arrears.peak_at else { return item };
-        msg!(notice_arrears_peak, item, date = self.day(&at), from = arrears.peak_min_days)
+        msg!(
+            notice_arrears_peak,
+            item,
+            date = self.day(&at),
+            from = arrears.peak_min_days,
+            exact = arrears.peak_days
+        )
     }
 
     /// Counted applications or loans: at how many lenders, but not at which.

@@ -39,7 +39,7 @@ test("the results need a valid form, keep it for printing, and are audited", asy
   const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
   for (const [fields, expected] of [
     [{ why: `about ${idNumber(1)}` }, /without ID, phone or card numbers/],
-    [{ why: "board meeting", "window-days": "20" }, /must be between 1 and that number/],
+    [{ why: "board meeting", "window-days": "20" }, /1 to 730.*must be between 1 and that number/],
     [{ "bad-days": "7", from: yesterday, to: "2020-01-01" }, /Check the dates/],
     [{ to: yesterday }, /No loan of this period matches/],
   ]) {

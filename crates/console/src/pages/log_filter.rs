@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::borrower::search::{only_reading, own_purpose};
 use super::borrower::subject::{self, Subject};
-use super::reports::instant;
+use super::reports::{form_problem, instant};
 use crate::problem::Problem;
 use crate::staff::Staff;
 
@@ -80,8 +80,7 @@ impl LogFilter {
 
     /// The conditions, or what is wrong with them.
     pub(super) fn conditions(&self, staff: &Staff) -> Result<Conditions, Message> {
-        let (from, to) =
-            self.period(staff).ok_or_else(|| msg!(ui_reports_problem, problem = "PERIOD"))?;
+        let (from, to) = self.period(staff).ok_or_else(|| form_problem("PERIOD"))?;
         let subject = (!self.borrower.is_empty()).then(|| Subject::find(staff, &self.borrower));
         let subject = subject.transpose().map_err(|_| msg!(ui_problem_not_found_advice))?;
         let (person, action) = (self.person.trim().to_owned(), self.action.trim().to_owned());

@@ -14,6 +14,7 @@ use axum::{Form, Router};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use interlock_client::v1::{self, Role};
 use interlock_client::{Error, Time, timestamp};
+use interlock_engine::results::BadLoanCriteria;
 use interlock_i18n::{Message, msg};
 use interlock_report::export::{Export, ExportError, Format, MAX_EXCEL_ROWS, Request};
 use interlock_report::month::MonthReport;
@@ -141,7 +142,7 @@ async fn export(
         Err(Failure::Form(problem)) => {
             // The reason may have been refused for an identifier in it.
             form.why = interlock_tables::mask_identifiers(&form.why);
-            let page = page(&staff, &form, Some(msg!(ui_reports_problem, problem)));
+            let page = page(&staff, &form, Some(form_problem(problem)));
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }
     }
@@ -247,6 +248,11 @@ fn period(staff: &Staff, first: &str, last: &str) -> Result<[Option<Time>; 2], F
     Ok([from, to])
 }
 
+/// What is wrong with a form, by its variant in the catalogue.
+pub(super) fn form_problem(problem: &'static str) -> Message {
+    msg!(ui_reports_problem, problem, max_days = u32::from(BadLoanCriteria::MAX_WINDOW_DAYS))
+}
+
 impl ExportForm {
     /// The name of the file, and the request.
     fn request(&self, staff: &Staff) -> Result<(&'static str, Request), Failure> {
@@ -284,7 +290,7 @@ impl From<Failure> for Problem {
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::Form(problem) => {
-                Self::Other(StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_reports_problem, problem))
+                Self::Other(StatusCode::UNPROCESSABLE_ENTITY, form_problem(problem))
             }
             Failure::Page(problem) => problem,
         }

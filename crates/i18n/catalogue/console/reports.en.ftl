@@ -38,7 +38,7 @@ ui_reports_problem =
     { $problem ->
         [WHY] Give a short reason on one line, without ID, phone or card numbers.
         [PERIOD] Check the dates: the period must not end before it begins.
-        [DAYS] Check the number of days observed. The days overdue must be between 1 and that number.
+        [DAYS] The number of days observed must be 1 to { $max_days }. The days overdue must be between 1 and that number.
         [TOO_LARGE] This export is too large for the console, so nothing was downloaded. Choose a shorter period, or ask your administrator to run “interlock export”.
         [TOO_MANY_ROWS] A spreadsheet would show only part of this export. Choose a shorter period, or JSON Lines.
         [BUSY] Other exports are running. Try again in a moment.

@@ -11,7 +11,7 @@ use interlock_i18n::{Message, msg};
 use interlock_report::results::ResultsReport;
 use serde::Deserialize;
 
-use super::{Failure, document, period, reason};
+use super::{Failure, document, form_problem, period, reason};
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::Page;
@@ -56,7 +56,7 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
         Err(Failure::Form(problem)) => {
             // The reason may have been refused for an identifier in it.
             form.why = interlock_tables::mask_identifiers(&form.why);
-            let problem = Some(msg!(ui_reports_problem, problem));
+            let problem = Some(form_problem(problem));
             let page = ResultsPage { form, problem, report: None }.respond(staff);
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }

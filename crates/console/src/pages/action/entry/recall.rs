@@ -11,7 +11,7 @@ use super::super::request::Replaced;
 use super::fields::{Field, Input, TEXT, Values, invalid};
 use super::{Effect, EntryForm, Plan, Refusal, Request};
 use crate::effect::EffectSummary;
-use crate::pages::reports::instant;
+use crate::pages::reports::{form_problem, instant};
 use crate::problem::Page;
 use crate::staff::Staff;
 use crate::words;
@@ -50,7 +50,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
     let opened = values.opened().ok_or_else(|| invalid("to"))?;
     let to = if values.has("to") { time("to")?.min(opened) } else { opened };
     if to <= from {
-        return Err(msg!(ui_reports_problem, problem = "PERIOD").into());
+        return Err(form_problem("PERIOD").into());
     }
     let replaced = match values.get("replaced") {
         "RESTORE" => Replaced::Restore,

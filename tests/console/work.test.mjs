@@ -80,6 +80,10 @@ test("submit and next never returns to an item whose answer waits", async (t) =>
     for (const n of customers) assert.match(await row(page, n).innerText(), /Answer awaits a second person/);
     assert.equal(await page.getByRole("link", { name: "Work through the list" }).count(), 0);
   }
+  const answered = async () => (await acme.call("Review/ListQueue", { answeredOnly: true })).items;
+  for (const member of [acme, bolt]) await member.flag(idNumber(30), { severity: "CRITICAL" });
+  await eventually("another lock is proposed", async () => (await acme.call("Review/ListQueue")).items.length === 2);
+  assert.deepEqual((await answered()).map((it) => it.customers[0].reference), ["C-34"]);
   await page.goto("/work?state=waiting");
   assert.equal(await rows(page).count(), 7);
   assert.equal(await page.locator("#together").count(), 0);

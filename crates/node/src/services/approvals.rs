@@ -2,6 +2,7 @@
 
 mod cases;
 mod changes;
+mod reviews;
 
 use std::collections::BTreeSet;
 
@@ -16,6 +17,7 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::changes::pending_statements;
+pub(super) use self::reviews::PendingReviews;
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;

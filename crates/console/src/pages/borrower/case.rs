@@ -147,12 +147,7 @@ impl Case {
             Task::Dispute(flag) => (flag, "DISPUTE"),
             Task::Answer(flag) => (flag, "RESOLVE"),
             Task::Withdraw(flag) => (flag, "WITHDRAW"),
-            Task::Review(_) => {
-                let mut changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
-                return changes.any(|it| {
-                    matches!(it.act.as_str(), "CONFIRMED" | "REFUSED" | "BRAKE_KEPT_BACK")
-                });
-            }
+            Task::Review(_) => return self.queued(task).is_some_and(|it| it.pending_answer != 0),
             _ => return false,
         };
         self.changes_of(flag).any(|it| it.act == act)

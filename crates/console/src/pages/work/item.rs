@@ -89,7 +89,7 @@ pub(super) enum Urgency {
 }
 
 impl Item {
-    pub(super) fn review(staff: &Staff, item: &v1::QueueItem, answer: Option<u64>) -> Self {
+    pub(super) fn review(staff: &Staff, item: &v1::QueueItem) -> Self {
         let customers: Vec<_> = item.customers.iter().map(|it| it.reference.clone()).collect();
         let subject = Subject::of_tag(staff, &item.subject, &customers, &msg!(ui_purpose_review));
         let reasons: BTreeSet<_> =
@@ -114,7 +114,7 @@ impl Item {
             task: Some(Task::review(item)),
             ..Self::new(Kind::Reviews, Some(subject), &customers, what)
         };
-        review.answered_by(answer)
+        review.answered_by(item.pending_answer)
     }
 
     pub(super) fn dispute(staff: &Staff, open: &v1::OpenDispute) -> Self {
@@ -154,7 +154,7 @@ impl Item {
             task: may_answer.then(|| Task::Answer(view.flag.clone())),
             ..Self::new(Kind::Disputes, Some(subject), &open.customers, action::disputed(&view))
         };
-        dispute.answered_by(Some(open.pending_answer).filter(|id| *id > 0))
+        dispute.answered_by(open.pending_answer)
     }
 
     /// `lapse` is the deadline of the dispute that the request answers.
@@ -282,8 +282,11 @@ impl Item {
         }
     }
 
-    fn answered_by(self, request: Option<u64>) -> Self {
-        let Some(id) = request else { return self };
+    /// `id` is the request for its answer, or 0.
+    fn answered_by(self, id: u64) -> Self {
+        if id == 0 {
+            return self;
+        }
         let forecast = Forecast::Note(msg!(ui_work_effect_of_request, id));
         Self { state: State::Answered, forecast, task: None, ..self }
     }

@@ -55,7 +55,7 @@ impl List {
         if !position.only.is_empty() && reader.measure.is_none() && reader.reason.is_none() {
             return Err(Problem::NotFound);
         }
-        let (mut list, requests) = Box::pin(reader.without_reviews()).await?;
+        let mut list = Box::pin(reader.without_reviews()).await?;
         list.items.retain(|it| reader.matches(it) && keep(it));
         // A result that is still to be told also shows how its request ended.
         let untold = list.items.iter().filter(|it| it.kind == Kind::Tell);
@@ -66,18 +66,15 @@ impl List {
         let ahead =
             |items: &[Item]| items.iter().filter(|it| it.rank(now).0 <= Urgency::Review).count();
         let (mut reads, mut pages) = (0, staff.client.pages(reader.queue_request(wanted)));
-        while reader.needs_reviews(&requests) && ahead(&list.items) < wanted {
+        while reader.needs_reviews() && ahead(&list.items) < wanted {
             let Some(page) = pages.next().await? else { break };
             reads += 1;
             if reads > MAX_READS {
                 list.incomplete.push(Kind::Reviews);
                 break;
             }
-            for queued in &page.items {
-                let answer = requests.iter().find(|it| answers(it, queued)).map(|it| it.id);
-                let item = Item::review(staff, queued, answer);
-                list.items.extend(Some(item).filter(|it| reader.matches(it) && keep(it)));
-            }
+            let queued = page.items.iter().map(|it| Item::review(staff, it));
+            list.items.extend(queued.filter(|it| reader.matches(it) && keep(it)));
         }
         list.items.sort_by_key(|it| it.rank(now));
         Ok(list)
@@ -85,8 +82,8 @@ impl List {
 }
 
 impl Reader<'_> {
-    /// The unfiltered items, and the pending requests among them.
-    async fn without_reviews(&self) -> Result<(List, Vec<v1::Approval>), Error> {
+    /// The unfiltered items.
+    async fn without_reviews(&self) -> Result<List, Error> {
         let (staff, has_cases) = (self.staff, self.staff.may(CASE_ROLES));
         let (overview, untold, own, all, disputes) = tokio::try_join!(
             self.optional(has_cases.then_some(v1::GetOverviewRequest {})),
@@ -127,7 +124,7 @@ impl Reader<'_> {
         ];
         let incomplete = incomplete.into_iter().flatten().filter(|it| self.lists(*it)).collect();
         let declined = items.iter().filter(|it| it.is_declined()).count();
-        Ok((List { items, overview, incomplete, declined }, requests))
+        Ok(List { items, overview, incomplete, declined })
     }
 
     /// An empty response without a request, or while a cluster's leader is too old to know the call.
@@ -154,9 +151,9 @@ impl Reader<'_> {
         Ok(self.optional(is_needed.then(v1::ListImportsRequest::default)).await?.imports)
     }
 
-    /// Everybody's pending requests, if the person may read them. The node limits their number.
+    /// Everybody's pending requests, if they are listed. The node limits their number.
     async fn all_requests(&self) -> Result<Option<Vec<v1::Approval>>, Error> {
-        if !self.staff.may(&[Role::Review]) {
+        if !self.staff.may(&[Role::Review]) || !self.lists(Kind::Approvals) {
             return Ok(None);
         }
         let request = v1::ListApprovalsRequest { limit: LIST_PAGE, ..Default::default() };
@@ -191,16 +188,10 @@ impl Reader<'_> {
         Ok(all)
     }
 
-    fn needs_reviews(&self, requests: &[v1::Approval]) -> bool {
-        let may_match = match self.position.state {
-            Stage::All | Stage::Open => true,
-            Stage::Waiting => requests
-                .iter()
-                .filter_map(|it| it.change.as_ref())
-                .any(|it| matches!(it.act.as_str(), "CONFIRMED" | "REFUSED" | "BRAKE_KEPT_BACK")),
-            Stage::Closed => false,
-        };
-        may_match && self.lists(Kind::Reviews) && self.staff.may(&[Role::Review])
+    fn needs_reviews(&self) -> bool {
+        self.position.state != Stage::Closed
+            && self.lists(Kind::Reviews)
+            && self.staff.may(&[Role::Review])
     }
 
     fn queue_request(&self, wanted: usize) -> v1::ListQueueRequest {
@@ -209,6 +200,7 @@ impl Reader<'_> {
             page: String::new(),
             measure: self.measure.map(wire),
             customers_only: self.position.whose == Whose::Customers,
+            answered_only: self.position.state == Stage::Waiting,
         }
     }
 
@@ -238,31 +230,4 @@ impl Reader<'_> {
 /// The tags of a request's listed items.
 fn subjects(request: &v1::Approval) -> impl Iterator<Item = &[u8]> {
     request.change.iter().flat_map(|it| &it.items).map(|it| it.subject.as_slice())
-}
-
-/// Whether a pending request decides a proposed measure.
-fn answers(request: &v1::Approval, queued: &v1::QueueItem) -> bool {
-    request.change.as_ref().is_some_and(|change| match change.act.as_str() {
-        "BRAKE_KEPT_BACK" => queued.braked,
-        "CONFIRMED" | "REFUSED" => change.items.iter().any(|item| {
-            let is_customer =
-                queued.customers.iter().any(|it| item.customers.contains(&it.reference));
-            item.subject == queued.subject || is_customer
-        }),
-        _ => false,
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_pending_refusal_of_the_brake_answers_only_the_measures_that_it_holds() {
-        let change = v1::PendingChange { act: "BRAKE_KEPT_BACK".to_owned(), ..Default::default() };
-        let request = v1::Approval { change: Some(change), ..Default::default() };
-        for braked in [false, true] {
-            assert_eq!(answers(&request, &v1::QueueItem { braked, ..Default::default() }), braked);
-        }
-    }
 }

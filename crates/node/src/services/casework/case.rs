@@ -13,6 +13,7 @@ use tonic::Status;
 use zeroize::Zeroizing;
 
 use super::super::activities::CountedPerson;
+use super::super::approvals::PendingReviews;
 use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, PersonEvidence, Timing, Usage};
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
@@ -269,7 +270,9 @@ impl CaseworkService {
             }
             case.truncated |= keep_latest(&mut case.actions, |it| it.entry.as_ref()?.at);
             for tag in &search.tags {
-                case.queued.extend(this.queue_item_of(*tag, at)?);
+                let Some(item) = this.queue_item_of(*tag, at)? else { continue };
+                let pending_answer = PendingReviews::read(&this, at)?.answer_to(&this, *tag)?;
+                case.queued.push(v1::QueueItem { pending_answer, ..item });
             }
             Ok(case)
         })

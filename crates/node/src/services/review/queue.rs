@@ -10,6 +10,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
+use super::super::approvals::PendingReviews;
 use super::super::borrower::{Borrower, Timing};
 use super::super::{ReadContext, ReviewService, decode_row, read_store, requests, responses};
 use super::pages::{QUEUE_PAGE, filtered_page, page, weightiest};
@@ -24,21 +25,33 @@ impl ReviewService {
         let only = request.measure.and_then(|it| requests::measure("measure", it, &mut violations));
         violations.finish(Some(()))?;
         let (this, customers_only) = (self.clone(), request.customers_only);
+        let answered_only = request.answered_only;
         read_store(move || {
             let at = this.now();
+            let reviews = PendingReviews::read(&this, at)?;
             let select = |key: &[u8], value: &[u8]| {
                 let Some((since, subject)) = timer_of_key(key) else { return Ok(None) };
                 let measure = measure(decode_row::<QueueRow>(value)?.measure);
                 let matches = only.is_none_or(|only| only == measure)
                     && !(customers_only && this.references(subject)?.is_empty());
+                if answered_only && reviews.answer_to(&this, subject)? == 0 {
+                    return Ok(None);
+                }
                 Ok((matches && !this.is_listed_earlier(subject, at)?)
                     .then_some((subject, measure, since)))
             };
-            let (rows, next_page) =
-                filtered_page(&this.store, (Column::Queue, &from, &KEYS_END), limit, select)?;
+            let (rows, next_page) = if answered_only && reviews.is_empty() {
+                (Vec::new(), String::new())
+            } else {
+                filtered_page(&this.store, (Column::Queue, &from, &KEYS_END), limit, select)?
+            };
             let mut items = Vec::with_capacity(rows.len());
             for (subject, measure, since) in rows {
-                items.extend(this.queue_item(subject, measure, since, at)?);
+                let Some(item) = this.queue_item(subject, measure, since, at)? else { continue };
+                items.push(v1::QueueItem {
+                    pending_answer: reviews.answer_to(&this, subject)?,
+                    ..item
+                });
             }
             let as_of = Some(timestamp(at));
             Ok(v1::ListQueueResponse { items, next_page, as_of, knows_filters: true })
@@ -48,7 +61,7 @@ impl ReviewService {
 }
 
 impl ReadContext {
-    /// A subject's item in the queue, if it has one. Blocks.
+    /// A subject's item in the queue, if it has one, without its `pending_answer`. Blocks.
     pub(in crate::services) fn queue_item_of(
         &self,
         subject: SubjectTag,
@@ -153,6 +166,7 @@ impl ReadContext {
             flag_count,
             customers,
             braked: local.braked.is_some(),
+            pending_answer: 0,
         }))
     }
 }

@@ -42,6 +42,7 @@ impl List {
         let request = v1::ListQueueRequest {
             measure: self.measure.map(|it| v1::Measure::from(it).into()),
             customers_only: self.customers,
+            answered_only: false,
             limit: self.limit,
             page: self.page,
         };

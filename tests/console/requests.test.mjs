@@ -18,6 +18,7 @@ const link = (page, task) => page.locator(`a[href*="/action/${task}?"]`);
 const daysAgo = (days) => new Date(Date.now() - days * 86_400_000).toISOString();
 const borrower = (n) => ({ identifiers: [subject(idNumber(n)).identifier] });
 const getCase = (n, token) => acme.call("Casework/GetCase", { borrower: borrower(n), noticeLanguage: "zh" }, token);
+const post = (page, path, form) => page.request.post(path, { form: { why: "Checked", ...form }, headers: { origin: site.url } });
 const reject = ({ id }) => acme.call("Approvals/Reject", { id, why: "No police report" }, wang);
 
 test("a clerk sees their dispute wait, also in the letter, and then sees its rejection", async (t) => {
@@ -82,6 +83,10 @@ test("no second answer is taken while one waits, under any of the loan's documen
   await reject(approvals[0]);
   await page.goto(page.url());
   assert.equal(await page.locator("#decision").count(), 1);
+
+  const answers = await Promise.all(["UPHELD", "REJECTED"].map((choice) => post(page, page.url(), { choice, key: choice })));
+  assert.deepEqual(answers.map((it) => it.status()).toSorted(), [200, 409]);
+  assert.equal((await read()).approvals.length, 1);
 });
 
 test("a withdrawal that waits cannot be requested again", async (t) => {
@@ -116,6 +121,9 @@ test("a measure cannot be confirmed while its refusal waits", async (t) => {
   await page.reload();
   assert.match(await text(page, "#closed"), /already awaits a second person/);
   assert.deepEqual((await getCase(7)).approvals, []);
+  await page.goto("/work/brake");
+  assert.match(await text(page, "#flash"), /already awaits a second person/);
+  assert.match(await (await post(page, "/work/brake", { choice: "YES", key: "brake", count: 1 })).text(), /already awaits a second person/);
 });
 
 test("an old loan, a flag without points and past arrears can be disputed", async (t) => {

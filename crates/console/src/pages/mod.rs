@@ -34,4 +34,5 @@ pub(crate) fn routes() -> Router {
         .merge(audit::routes())
         .fallback(async || Problem::NotFound)
         .layer(Extension(work::Claims::default()))
+        .layer(Extension(action::SubmitLock::default()))
 }

@@ -6,6 +6,7 @@ pub(crate) mod entry;
 mod item;
 mod request;
 mod send;
+mod submit_lock;
 mod task;
 
 use askama::Template;
@@ -30,6 +31,7 @@ use self::item::Facts;
 pub(crate) use self::item::{awaiting, disputed, requested};
 pub(crate) use self::request::Request;
 use self::request::Terms;
+pub(crate) use self::submit_lock::SubmitLock;
 pub(crate) use self::task::Task;
 use self::task::{Choice, YES};
 use super::borrower::answer::Answer;
@@ -137,7 +139,13 @@ async fn show(staff: Staff, address: Address, Extension(claims): Extension<Claim
     work.form(&work.blank(), None, claimed_by).await
 }
 
-async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) -> Page {
+async fn submit(
+    staff: Staff,
+    address: Address,
+    Extension(lock): Extension<SubmitLock>,
+    Form(entries): Form<Entries>,
+) -> Page {
+    let turn = lock.acquire(&staff).await;
     let work = Work::open(staff, address).await?;
     let refuse = async |status: StatusCode, error| {
         Ok((status, work.form(&entries, Some(error), None).await?).into_response())
@@ -172,17 +180,18 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
         key: &entries.key,
         ..work.terms(until)
     };
-    let (tone, result) =
-        match Request::new(&work.task, choice, &terms).send(&work.staff, &why).await {
-            Ok(done) => done,
-            // The new form shows the colleague's action or the new effect, and needs a new choice.
-            Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
-                let entries = Entries { why: entries.why.clone(), ..work.blank() };
-                let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
-                return Ok((StatusCode::CONFLICT, form).into_response());
-            }
-            Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
-        };
+    let sent = Request::new(&work.task, choice, &terms).send(&work.staff, &why).await;
+    drop(turn);
+    let (tone, result) = match sent {
+        Ok(done) => done,
+        // The new form shows the colleague's action or the new effect, and needs a new choice.
+        Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
+            let entries = Entries { why: entries.why.clone(), ..work.blank() };
+            let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
+            return Ok((StatusCode::CONFLICT, form).into_response());
+        }
+        Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
+    };
     let path = match entries.next.and(work.position.next_path()) {
         Some(next) => next,
         None => work.back(),

@@ -1,18 +1,19 @@
 //! Enforces or refuses all measures that the brake holds.
 
 use askama::Template;
-use axum::Form;
 use axum::response::{IntoResponse as _, Redirect};
+use axum::{Extension, Form};
 use interlock_client::v1::{self, Role};
 use interlock_i18n::msg;
 use serde::Deserialize;
 
 use super::PATH;
+use super::list::pending_requests;
 use crate::effect::EffectSummary;
 use crate::filters;
 use crate::layout::{Section, Tone};
-use crate::pages::action::{self, Request};
-use crate::problem::Page;
+use crate::pages::action::{self, Request, SubmitLock};
+use crate::problem::{Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
 
@@ -39,6 +40,9 @@ pub(super) async fn show(staff: Staff) -> Page {
     if count == 0 {
         return Ok(Redirect::to(PATH).into_response());
     }
+    if refusal_waits(&staff).await? {
+        return Ok(staff.redirect(PATH, Tone::Warning, msg!(ui_waiting_closed)));
+    }
     let effect = |let_through| {
         let answer_brake = Some(v1::AnswerBrakeRequest { let_through, ..Default::default() });
         let action = v1::PreviewActionRequest { answer_brake, ..Default::default() };
@@ -49,7 +53,11 @@ pub(super) async fn show(staff: Staff) -> Page {
     Ok(staff.page(Section::Work, &msg!(ui_brake, count), &page))
 }
 
-pub(super) async fn answer(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Page {
+pub(super) async fn answer(
+    staff: Staff,
+    Extension(lock): Extension<SubmitLock>,
+    Form(answer): Form<BrakeAnswer>,
+) -> Page {
     staff.require(&[Role::Review])?;
     let back = |tone, notice| Ok(staff.redirect(PATH, tone, notice));
     let why = match action::reason(&staff, &answer.why) {
@@ -61,6 +69,10 @@ pub(super) async fn answer(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Pag
         "NO" => false,
         _ => return back(Tone::Warning, msg!(ui_action_needs_choice)),
     };
+    let _turn = lock.acquire(&staff).await;
+    if refusal_waits(&staff).await? {
+        return back(Tone::Warning, msg!(ui_waiting_closed));
+    }
     if staff.client.call(&v1::GetOverviewRequest {}).await?.braked != answer.count {
         return back(Tone::Warning, msg!(ui_brake_changed));
     }
@@ -68,4 +80,10 @@ pub(super) async fn answer(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Pag
         v1::AnswerBrakeRequest { let_through, idempotency_key: answer.key, ..Default::default() };
     let (tone, notice) = Request::Brake(request).send(&staff, &why).await?;
     back(tone, notice)
+}
+
+/// Whether a refusal of all these measures already waits for a second person.
+async fn refusal_waits(staff: &Staff) -> Result<bool, Problem> {
+    let requests = pending_requests(staff, v1::ListApprovalsRequest::default()).await?;
+    Ok(requests.iter().filter_map(|it| it.change.as_ref()).any(|it| it.act == "BRAKE_KEPT_BACK"))
 }

@@ -151,17 +151,12 @@ impl Reader<'_> {
         Ok(self.optional(is_needed.then(v1::ListImportsRequest::default)).await?.imports)
     }
 
-    /// Everybody's pending requests, if they are listed. The node limits their number.
+    /// Everybody's pending requests, if they are listed.
     async fn all_requests(&self) -> Result<Option<Vec<v1::Approval>>, Error> {
         if !self.staff.may(&[Role::Review]) || !self.lists(Kind::Approvals) {
             return Ok(None);
         }
-        let request = v1::ListApprovalsRequest { limit: LIST_PAGE, ..Default::default() };
-        let (mut all, mut pages) = (Vec::new(), self.staff.client.pages(request));
-        while let Some(page) = pages.next().await? {
-            all.extend(page.approvals);
-        }
-        Ok(Some(all))
+        pending_requests(self.staff, v1::ListApprovalsRequest::default()).await.map(Some)
     }
 
     /// The open disputes as one page. Requests need them too, for their deadlines.
@@ -225,6 +220,19 @@ impl Reader<'_> {
             && self.lists(item.kind)
             && [Stage::All, item.stage()].contains(&self.position.state)
     }
+}
+
+/// Reads all pages. The node limits the number of pending requests.
+pub(super) async fn pending_requests(
+    staff: &Staff,
+    request: v1::ListApprovalsRequest,
+) -> Result<Vec<v1::Approval>, Error> {
+    let request = v1::ListApprovalsRequest { limit: LIST_PAGE, ..request };
+    let (mut all, mut pages) = (Vec::new(), staff.client.pages(request));
+    while let Some(page) = pages.next().await? {
+        all.extend(page.approvals);
+    }
+    Ok(all)
 }
 
 /// The tags of a request's listed items.

@@ -36,7 +36,7 @@ for (const n of [31, 32]) {
   await bolt.waitForMeasure(idNumber(n), "REDUCE_LIMIT");
   await bolt.call("Platform/OpenDispute", { flag });
 }
-await bolt.flag(idNumber(1), { severity: "CRITICAL" });
+for (const n of [1, 26]) await bolt.flag(idNumber(n), { severity: "CRITICAL" });
 const flag = await bolt.flag(idNumber(33), { severity: "CRITICAL" });
 await acme.waitForMeasure(idNumber(33), "REDUCE_LIMIT");
 await request("Platform/OpenDispute", { flag }, li);
@@ -45,11 +45,12 @@ test("disputes come before older routine requests, each with its effect, state a
   const page = await signIn(t, site, wang);
   for (const path of ["/", "/work"]) {
     await page.goto(path);
-    const [first, second, , fourth] = await rows(page).allInnerTexts();
+    const [first, second, , fourth, fifth] = await rows(page).allInnerTexts();
     assert.match(first, /C-33.*Open a dispute.*Reduced limit\s*→\s*Ask for proof.*To do.*2 days left.*takes effect/s);
     assert.match(second, /C-31.*Dispute.*borrower is right.*→\s*No restriction.*record lapses/s);
-    // Bolt's flag came after the request.
+    // Bolt's flags came after the requests, and bring the newest of them forward from the second page.
     assert.match(fourth, /C-1\b.*Report a loan.*L-1.*95 days.*zhou.*→\s*Locked.*expires/s);
+    assert.match(fifth, /C-26.*→\s*Locked/s);
   }
   await follow(page.locator("a[rel=next]"));
   assert.equal(await rows(page).count(), 4);
@@ -65,6 +66,13 @@ test("disputes come before older routine requests, each with its effect, state a
     assert.equal(await rows(page).count(), count, path);
   }
   assert.equal((await page.request.get("/work?only=NOTHING")).status(), 404);
+});
+
+test("disputes are not to do for a reviewer who may not answer them", async (t) => {
+  const page = await signIn(t, site, await person("sun", ["review"]));
+  assert.equal(await page.locator('a[href*="kind=disputes"], tr[data-kind=disputes]').count(), 0);
+  await page.goto("/work?state=waiting");
+  assert.match(await row(page, 31).innerText(), /Awaits a colleague/);
 });
 
 test("submit and next never returns to an item whose answer waits", async (t) => {
@@ -91,14 +99,14 @@ test("submit and next never returns to an item whose answer waits", async (t) =>
   // The answers have their disputes' deadlines, and reading one's own request does not claim it.
   await follow(row(page, 33).getByRole("link"));
   const approver = await signIn(t, site, wang);
-  assert.match((await rows(approver).allInnerTexts()).slice(0, 4).join(), /C-33.*C-31.*5 days left.*record lapses.*C-32.*C-34.*Refuse a measure/s);
+  assert.match((await rows(approver).allInnerTexts()).slice(0, 6).join(), /C-33.*C-31.*5 days left.*record lapses.*C-32.*C-34.*Refuse a measure/s);
   assert.doesNotMatch(await row(approver, 33).innerText(), /Opened by/);
 });
 
 test("routine requests are decided together, unless their effect has changed", async (t) => {
   const page = await signIn(t, site, wang);
   await page.goto("/work?kind=approvals");
-  for (const n of [1, 31, 33]) assert.equal(await row(page, n).getByRole("checkbox").count(), 0, `C-${n}`);
+  for (const n of [1, 26, 31, 33]) assert.equal(await row(page, n).getByRole("checkbox").count(), 0, `C-${n}`);
   await decide(page, "YES");
   assert.match(await flash(page), /Select at least one/);
   for (const n of [2, 3, 4, 5, 6]) await row(page, n).getByRole("checkbox").check();
@@ -115,6 +123,10 @@ test("routine requests are decided together, unless their effect has changed", a
   assert.match(await flash(page), /approved: 2\..*C-4: Not decided.*C-5: Not decided.*no longer open: 1/);
   for (const n of [2, 3]) await bolt.waitForMeasure(idNumber(n), "REDUCE_LIMIT");
   assert.match(await row(page, 4).innerText(), /→\s*Locked/);
+
+  const severe = new URL(await row(page, 4).getByRole("link").getAttribute("href"), site.url).searchParams.get("item");
+  const form = { choice: "YES", why: "Checked", [`approval:${severe}`]: "REDUCE_LIMIT:LOCK=1" };
+  assert.match(await (await page.request.post("/work/decide", { form, headers: { origin: site.url } })).text(), /Not decided/);
 
   await row(page, 7).getByRole("checkbox").check();
   await decide(page, "NO");
@@ -160,4 +172,17 @@ test("a second request makes a borrower's first no longer routine, and a batch i
   const requester = await signIn(t, site, li);
   await follow(requester.locator("#declined a"));
   assert.match(await rows(requester).first().innerText(), /^Request #\d+.*Includes: .*C-[89].*Request rejected/s);
+});
+
+test("a report that cannot be previewed keeps its rank, but is not decided as routine", async (t) => {
+  const page = await signIn(t, site, wang);
+  await page.goto("/work?kind=approvals");
+  const box = row(page, 10).getByRole("checkbox");
+  await box.check();
+  // The backend's report outdates the request.
+  await acme.call("Loans/ReportLoans", { loans: [{ ...overdue, daysOverdue: 35, loan: "L-10", borrower: { customer: "C-10" } }] });
+  await decide(page, "YES");
+  assert.match(await flash(page), /C-10: Not decided/);
+  assert.equal(await box.count(), 0);
+  assert.match((await rows(page).allInnerTexts()).join(), /C-9\b.*C-10\b.*C-11\b/s);
 });

@@ -98,7 +98,8 @@ fn tiles(staff: &Staff, List { items, overview, incomplete, .. }: &List) -> Vec<
     let requests = open(Kind::Approvals);
     // Each count, and whether there may be more.
     let counts = [
-        has_cases
+        staff
+            .may(&[Role::Dispute])
             .then(|| (Kind::Disputes, open(Kind::Disputes), incomplete.contains(&Kind::Disputes))),
         (may_review && (staff.four_eyes || requests > 0)).then_some((
             Kind::Approvals,

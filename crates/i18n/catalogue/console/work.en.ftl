@@ -184,6 +184,7 @@ ui_work_state =
         [TO_IMPORT] Approved: start the import again
         [ANSWERED] Answer awaits a second person
         [ELSEWHERE] Awaits the other lender
+        [FOR_COLLEAGUE] Awaits a colleague who answers disputes
        *[ALL] All
     }
 ui_work_whose =

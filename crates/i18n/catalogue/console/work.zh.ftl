@@ -184,6 +184,7 @@ ui_work_state =
         [TO_IMPORT] 已批准，请再次导入
         [ANSWERED] 答复待第二人批准
         [ELSEWHERE] 待其他机构答复
+        [FOR_COLLEAGUE] 待负责异议的同事答复
        *[ALL] 全部
     }
 ui_work_whose =

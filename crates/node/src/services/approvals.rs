@@ -5,7 +5,9 @@ mod changes;
 mod reviews;
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
+use futures_util::future::join_all;
 use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
@@ -14,6 +16,7 @@ use interlock_record::{SubjectTag, Time};
 use interlock_wire::methods::Method;
 use interlock_wire::v1::approvals_server::Approvals;
 use interlock_wire::{Violations, timestamp, v1};
+use tokio::time::timeout;
 use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::changes::pending_statements;
@@ -21,7 +24,7 @@ pub(super) use self::reviews::PendingReviews;
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
-use super::write::{Previewed, Submission};
+use super::write::Submission;
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
     responses,
@@ -30,6 +33,10 @@ use crate::access::Caller;
 
 /// How many items of a change a list shows.
 const ITEMS_LISTED: usize = 10;
+/// How long a list waits for the effects of its requests.
+const EFFECTS_TIMEOUT: Duration = Duration::from_secs(3);
+/// How many of a list's previews can be ahead of a write.
+const CONCURRENT_PREVIEWS: usize = 8;
 
 /// A request for approval.
 enum Request {
@@ -94,16 +101,20 @@ impl Approvals for ApprovalsService {
         });
         let mut listed = listed.await?;
         if let Some(approval) = listed.approvals.iter_mut().find(|it| it.id == id) {
-            // Without a token, so that the requester can see the effect too.
-            let write = Write::Action { action: Action::Approve(id), token: None };
-            let (recall, Previewed { result, effect, .. }) = tokio::try_join!(
-                self.pending_recall(id),
-                self.write.preview(write, WriteMode::Preview)
-            )?;
-            approval.effect = result.is_ok().then(|| self.effect(&effect, false));
+            let (recall, ()) =
+                tokio::try_join!(self.pending_recall(id), self.add_current_effect(approval))?;
             if let Some(change) = &mut approval.change {
                 change.recall = recall;
             }
+        } else if request.with_effects {
+            // The preview of a request about several borrowers can take seconds.
+            let previews: Vec<_> = listed
+                .approvals
+                .iter_mut()
+                .filter(|it| it.borrower.is_some())
+                .map(|it| self.add_current_effect(it))
+                .collect();
+            run_previews(previews).await;
         }
         Ok(Response::new(listed))
     }
@@ -122,6 +133,15 @@ impl Approvals for ApprovalsService {
 }
 
 impl ApprovalsService {
+    /// Sets what approving a request would do now, unless that would be refused.
+    async fn add_current_effect(&self, approval: &mut v1::Approval) -> Result<(), Status> {
+        // Without a token, so that the requester can see the effect too.
+        let write = Write::Action { action: Action::Approve(approval.id), token: None };
+        let preview = self.write.preview(write, WriteMode::Preview).await?;
+        approval.effect = preview.result.is_ok().then(|| self.effect(&preview.effect, false));
+        Ok(())
+    }
+
     async fn answer_approval(
         &self,
         action: fn(u64) -> Action,
@@ -291,6 +311,17 @@ impl ReadContext {
     }
 }
 
+/// Gives up on previews that fail or take too long, so that a busy writer cannot hide the requests.
+async fn run_previews<F: Future>(mut previews: Vec<F>) {
+    let all = async move {
+        while !previews.is_empty() {
+            let later = previews.split_off(previews.len().min(CONCURRENT_PREVIEWS));
+            join_all(std::mem::replace(&mut previews, later)).await;
+        }
+    };
+    _ = timeout(EFFECTS_TIMEOUT, all).await;
+}
+
 /// Adds what the request's audit entry records.
 fn with_requester(approval: v1::Approval, entry: v1::AuditEntry) -> v1::Approval {
     v1::Approval {
@@ -315,4 +346,20 @@ fn by_tags(identifier: &IdentifierTags) -> impl Iterator<Item = v1::Identifier> 
         id_type: identifier.id_type.map_or(0, |it| v1::IdType::from(it).into()),
         by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn slow_previews_are_given_up_and_finished_ones_are_kept() {
+        let mut done = [false; 3 * CONCURRENT_PREVIEWS];
+        let previews = done.iter_mut().map(|it| async move {
+            tokio::time::sleep(EFFECTS_TIMEOUT * 2 / 5).await;
+            *it = true;
+        });
+        run_previews(previews.collect::<Vec<_>>()).await;
+        assert_eq!(done.iter().position(|it| !*it), Some(2 * CONCURRENT_PREVIEWS));
+    }
 }

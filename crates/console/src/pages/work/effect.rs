@@ -32,7 +32,14 @@ pub(super) struct ItemEffect {
 }
 
 impl ItemEffect {
-    pub(super) async fn of(staff: &Staff, item: &Item) -> Self {
+    /// The effect when the list was read. It takes a call only if the node did not list it.
+    pub(super) async fn listed(staff: &Staff, item: &Item) -> Self {
+        let Some(effect) = &item.listed_effect else { return Self::current(staff, item).await };
+        let summary = Some(EffectSummary::new(effect.clone()));
+        Self { caption: msg!(ui_change_effect), summary, routine: routine(item, effect.clone()) }
+    }
+
+    pub(super) async fn current(staff: &Staff, item: &Item) -> Self {
         let (caption, summary, current) = match &item.forecast {
             Forecast::Note(note) => (note.clone(), None, Some(v1::EffectSummary::default())),
             Forecast::Requested(effect) => {
@@ -58,9 +65,12 @@ impl ItemEffect {
                 }
             }
         };
-        let routine = current.filter(|it| item.may_be_routine && is_mild(&it.clone().into()));
-        Self { caption, summary, routine: routine.map(Into::into) }
+        Self { caption, summary, routine: current.and_then(|it| routine(item, it)) }
     }
+}
+
+fn routine(item: &Item, effect: v1::EffectSummary) -> Option<ApprovedEffect> {
+    (item.may_be_routine && is_mild(&effect.clone().into())).then(|| effect.into())
 }
 
 /// Whether an effect is fully known, has no warning, and neither begins nor ends FREEZE or more.

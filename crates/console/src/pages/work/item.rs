@@ -7,7 +7,6 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::{DisputeView, EndingView, Term, time};
 use interlock_client::{Measure, Reason, Time};
 use interlock_i18n::{Message, msg};
-use interlock_record::Span;
 use interlock_report::person::NO_REASON;
 
 use super::effect::{Forecast, is_mild};
@@ -19,8 +18,6 @@ use crate::pages::untold::Untold;
 use crate::staff::Staff;
 use crate::words;
 
-/// A deadline within this period is close.
-const DUE_SOON: Span = Span::from_days(3);
 /// The requests that can be routine, if their effect is mild.
 const ROUTINE_ACTS: [&str; 5] =
     ["LOAN_REPORTED", "FLAG_RAISED", "CURE", "RECEIPT", "CUSTOMER_REGISTERED"];
@@ -39,13 +36,15 @@ pub(crate) struct Item {
     pub(super) since: Option<Time>,
     pub(super) deadline: Option<(Time, Expiry)>,
     pub(super) forecast: Forecast,
+    /// The result of its preview, if the node listed that with it.
+    pub(super) listed_effect: Option<v1::EffectSummary>,
     /// The form that it opens, if the person's roles allow that.
     pub(super) task: Option<Task>,
     /// The request that it is, or whose result it is; otherwise 0.
     pub(super) request: u64,
     pub(super) may_be_routine: bool,
-    /// Whether it is a report whose effect was mild when it was requested.
-    is_minor: bool,
+    /// Whether it is a report about one borrower, and its latest known effect is mild.
+    pub(super) is_minor: bool,
 }
 
 pub(super) enum State {
@@ -61,6 +60,8 @@ pub(super) enum State {
     Answered,
     /// A dispute that another lender must answer.
     Elsewhere,
+    /// A dispute that the person's roles do not let them answer.
+    ForColleague,
     /// The person's own request was closed by the audit entry of this name.
     Decided(String),
 }
@@ -71,21 +72,6 @@ pub(super) enum Expiry {
     RecordLapses,
     TakesEffect,
     RequestExpires,
-}
-
-/// The parts of the list, from the top. Minor requests come in hundreds, so they have parts of their own.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Urgency {
-    DueSoon,
-    MinorDueSoon,
-    DueLater,
-    MinorDueLater,
-    Remedy,
-    Review,
-    Tell,
-    Declined,
-    Waiting,
-    Closed,
 }
 
 impl Item {
@@ -140,7 +126,8 @@ impl Item {
         let dispute = Self {
             state: match (view.moot, view.own) {
                 (true, _) => State::Moot,
-                (false, true) => State::Open,
+                (false, true) if may_answer => State::Open,
+                (false, true) => State::ForColleague,
                 (false, false) => State::Elsewhere,
             },
             details: details.into_iter().flatten().collect(),
@@ -166,6 +153,7 @@ impl Item {
             Expiry::RequestExpires
         };
         let is_report = change.is_some_and(|it| ROUTINE_ACTS.contains(&it.act.as_str()));
+        let effect = approval.effect.as_ref().or(approval.requested_effect.as_ref());
         let expires_at = time(approval.expires_at);
         let mut item = Self {
             state: if approval.own { State::Requested } else { State::Open },
@@ -174,7 +162,9 @@ impl Item {
                 _ => expires_at.map(|at| (at, expiry)),
             },
             is_minor: is_report
-                && approval.requested_effect.clone().is_some_and(|it| is_mild(&it.into())),
+                && approval.borrower.is_some()
+                && effect.is_some_and(|it| is_mild(&it.clone().into())),
+            listed_effect: approval.effect.clone(),
             task: staff.may(&[Role::Review]).then_some(Task::Approval(id)),
             ..Self::of_request(staff, approval)
         };
@@ -240,7 +230,12 @@ impl Item {
         }
     }
 
-    fn new(kind: Kind, subject: Option<Subject>, customers: &[String], what: Message) -> Self {
+    pub(super) fn new(
+        kind: Kind,
+        subject: Option<Subject>,
+        customers: &[String],
+        what: Message,
+    ) -> Self {
         Self {
             kind,
             state: State::Open,
@@ -252,6 +247,7 @@ impl Item {
             since: None,
             deadline: None,
             forecast: Forecast::Note(msg!(ui_work_effect_of_record)),
+            listed_effect: None,
             task: None,
             request: 0,
             may_be_routine: false,
@@ -294,7 +290,9 @@ impl Item {
     pub(crate) const fn stage(&self) -> Stage {
         match self.state {
             State::Open | State::Braked | State::ToImport => Stage::Open,
-            State::Requested | State::Answered | State::Elsewhere => Stage::Waiting,
+            State::Requested | State::Answered | State::Elsewhere | State::ForColleague => {
+                Stage::Waiting
+            }
             State::Moot | State::Decided(_) => Stage::Closed,
         }
     }
@@ -306,31 +304,6 @@ impl Item {
     pub(super) fn is_declined(&self) -> bool {
         let applied = ["APPROVAL_GRANTED", "APPROVAL_TIMED_OUT"];
         matches!(&self.state, State::Decided(outcome) if !applied.contains(&outcome.as_str()))
-    }
-
-    pub(super) fn is_due_soon(&self, now: Time) -> bool {
-        self.deadline.is_some_and(|(at, _)| at <= now.plus(DUE_SOON))
-    }
-
-    /// The sort key. Within a part, the nearest deadline or the oldest item comes first, but of
-    /// closed items the newest.
-    pub(super) fn rank(&self, now: Time) -> (Urgency, i64) {
-        let at = self.deadline.map(|(at, _)| at).or(self.since).map_or(0, Time::micros);
-        let urgency = match (self.stage(), self.kind) {
-            _ if self.is_declined() => Urgency::Declined,
-            (Stage::Closed, _) => Urgency::Closed,
-            (Stage::Waiting, _) => Urgency::Waiting,
-            (_, Kind::Remedies) => Urgency::Remedy,
-            (_, Kind::Reviews) => Urgency::Review,
-            (_, Kind::Tell) => Urgency::Tell,
-            _ => match (self.is_due_soon(now), self.is_minor) {
-                (true, false) => Urgency::DueSoon,
-                (true, true) => Urgency::MinorDueSoon,
-                (false, false) => Urgency::DueLater,
-                (false, true) => Urgency::MinorDueLater,
-            },
-        };
-        (urgency, if self.stage() == Stage::Closed { -at } else { at })
     }
 
     /// The task, if the person can decide it now.
@@ -358,43 +331,4 @@ impl Item {
 
 fn quote(by: &str, why: &str) -> Message {
     if why == NO_REASON { Message::verbatim(by) } else { msg!(ui_approval_detail, by, why) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn items_are_ranked_by_deadline_but_minor_requests_bury_nothing() {
-        let now = Time::from_micros(1_800_000_000_000_000).expect("a valid time");
-        let item = |kind, state, days, expiry: Option<Expiry>| Item {
-            state,
-            since: Some(now.minus(Span::from_days(days))),
-            deadline: expiry.map(|it| (now.plus(Span::from_days(days)), it)),
-            ..Item::new(kind, None, &[], Message::verbatim(""))
-        };
-        let decided = |outcome: &str| State::Decided(outcome.to_owned());
-        let request = |days| item(Kind::Approvals, State::Open, days, Some(Expiry::RequestExpires));
-        let dispute = |days| item(Kind::Disputes, State::Open, days, Some(Expiry::RecordLapses));
-        let items = [
-            request(2),
-            dispute(3),
-            Item { is_minor: true, ..request(1) },
-            dispute(5),
-            request(6),
-            dispute(17),
-            Item { is_minor: true, ..request(4) },
-            item(Kind::Remedies, State::Open, 1, None),
-            item(Kind::Reviews, State::Braked, 9, None),
-            item(Kind::Reviews, State::Open, 8, None),
-            item(Kind::Tell, State::Open, 30, None),
-            item(Kind::Approvals, decided("APPROVAL_REJECTED"), 5, None),
-            item(Kind::Disputes, State::Answered, 1, Some(Expiry::RecordLapses)),
-            item(Kind::Approvals, decided("APPROVAL_GRANTED"), 1, None),
-            item(Kind::Approvals, decided("APPROVAL_TIMED_OUT"), 2, None),
-        ];
-        for (index, pair) in items.windows(2).enumerate() {
-            assert!(pair[0].rank(now) < pair[1].rank(now), "item {index}");
-        }
-    }
 }

@@ -10,7 +10,8 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
 use interlock_client::{Error, Measure, Reason, Rpc};
 
-use super::item::{Item, Urgency};
+use super::item::Item;
+use super::rank::Urgency;
 use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
 use crate::layout::Section;
 use crate::problem::Problem;
@@ -156,7 +157,11 @@ impl Reader<'_> {
         if !self.staff.may(&[Role::Review]) || !self.lists(Kind::Approvals) {
             return Ok(None);
         }
-        pending_requests(self.staff, v1::ListApprovalsRequest::default()).await.map(Some)
+        // The rank of an open request depends on its current effect.
+        let with_effects = self.position.whose != Whose::Mine
+            && matches!(self.position.state, Stage::All | Stage::Open);
+        let request = v1::ListApprovalsRequest { with_effects, ..Default::default() };
+        pending_requests(self.staff, request).await.map(Some)
     }
 
     /// The open disputes as one page. Requests need them too, for their deadlines.

@@ -6,6 +6,7 @@ mod effect;
 mod item;
 mod list;
 mod position;
+mod rank;
 mod restrictions;
 mod table;
 mod together;

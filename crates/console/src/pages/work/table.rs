@@ -30,14 +30,14 @@ struct Row {
 }
 
 impl Table {
-    /// Has the node preview each item.
+    /// Has the node preview the items that it listed without an effect.
     pub(crate) async fn new(
         staff: &Staff,
         claims: &Claims,
         position: &Position,
         items: Vec<Item>,
     ) -> Self {
-        let previews: Vec<_> = items.iter().map(|it| ItemEffect::of(staff, it)).collect();
+        let previews: Vec<_> = items.iter().map(|it| ItemEffect::listed(staff, it)).collect();
         let effects = join_all(previews).await;
         let rows = items.into_iter().zip(effects).map(|(item, effect)| Row {
             path: item.path(staff, position),
@@ -77,6 +77,7 @@ impl Row {
             State::Requested => ("REQUESTED", "warning"),
             State::Answered => ("ANSWERED", "warning"),
             State::Elsewhere => ("ELSEWHERE", ""),
+            State::ForColleague => ("FOR_COLLEAGUE", ""),
             State::Decided(act) => {
                 return (
                     msg!(report_act, act),

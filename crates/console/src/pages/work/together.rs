@@ -64,7 +64,7 @@ async fn request(
     choice: &str,
     why: &str,
 ) -> Result<Request, Message> {
-    let current = ItemEffect::of(staff, item).await.routine;
+    let current = ItemEffect::current(staff, item).await.routine;
     let effect =
         current.filter(|it| it.to_string() == shown).ok_or_else(|| msg!(ui_together_changed))?;
     let (by, why, idempotency_key) = (String::new(), why.to_owned(), secret());

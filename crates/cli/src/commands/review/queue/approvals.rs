@@ -99,6 +99,7 @@ impl Approvals {
             page: self.page,
             id: self.id.unwrap_or(0),
             borrower: None,
+            with_effects: false,
         };
         let node = self.node.connect().await?;
         let v1::ListApprovalsResponse { approvals, next_page, total } = node.call(&request).await?;

@@ -9,7 +9,7 @@ use interlock_i18n::{Message, msg};
 use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
 use super::policy::{self, Announcement};
-use super::work::{Claims, Kind, List, Position, Stage, Table, Whose};
+use super::work::{Claims, Kind, Position, Stage, Whose, WorkList, WorkTable};
 use crate::layout::{CASE_ROLES, Section};
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
@@ -29,7 +29,7 @@ struct Today<'a> {
     is_work_unavailable: bool,
     declined: usize,
     tiles: Vec<Tile>,
-    table: Option<Table>,
+    table: Option<WorkTable>,
     days: Vec<Day>,
     unheard: Option<Message>,
     announcements: Vec<Announcement>,
@@ -56,7 +56,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         if !staff.has_work_list() {
             return Ok(None);
         }
-        List::read(&staff, &position, ROWS, &|_| true).await.map(Some)
+        WorkList::read(&staff, &position, ROWS, &|_| true).await.map(Some)
     };
     let (work, announcements) = tokio::join!(work, policy::announcements(&staff));
     // The search box needs no leader, and this is the page that staff see first.
@@ -66,9 +66,9 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
     let tiles = list.as_ref().map(|it| tiles(&staff, it)).unwrap_or_default();
     let declined = list.as_ref().map_or(0, |it| it.declined);
     let (table, overview) = match list {
-        Some(List { mut items, overview, .. }) => {
+        Some(WorkList { mut items, overview, .. }) => {
             items.truncate(ROWS);
-            (Some(Table::new(&staff, &claims, &position, items).await), overview)
+            (Some(WorkTable::new(&staff, &claims, &position, items).await), overview)
         }
         None => (None, v1::GetOverviewResponse::default()),
     };
@@ -87,7 +87,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
     Ok(staff.page(Section::Today, &Section::Today.title(), &page))
 }
 
-fn tiles(staff: &Staff, List { items, overview, incomplete, .. }: &List) -> Vec<Tile> {
+fn tiles(staff: &Staff, WorkList { items, overview, incomplete, .. }: &WorkList) -> Vec<Tile> {
     let (has_cases, may_review) = (staff.may(CASE_ROLES), staff.may(&[Role::Review]));
     let open = |kind: Kind| {
         items

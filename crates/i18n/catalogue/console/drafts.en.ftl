@@ -91,7 +91,6 @@ ui_charter_suspended = Suspended
 ui_charter_removed = Removed permanently
 ui_charter_member_name = Name
 ui_charter_group = Group of affiliates
-ui_charter_contact = Contact
 ui_charter_borrower_contact = Contact for borrowers
 ui_charter_address = Node address
 ui_charter_governance_key = Governance key

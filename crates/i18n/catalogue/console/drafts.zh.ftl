@@ -91,7 +91,6 @@ ui_charter_suspended = 暂停
 ui_charter_removed = 永久移除
 ui_charter_member_name = 名称
 ui_charter_group = 所属集团
-ui_charter_contact = 联系方式
 ui_charter_borrower_contact = 面向借款人的联系方式
 ui_charter_address = 节点地址
 ui_charter_governance_key = 治理密钥

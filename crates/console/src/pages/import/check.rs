@@ -8,7 +8,7 @@ use interlock_tables::mask_identifiers;
 
 use super::answers::{Fields, Trouble};
 use super::causes::Cause;
-use super::entries::{self, Entry, Group, IGNORE};
+use super::entries::{self, IGNORE, MapEntry, MapSection};
 use super::field;
 use super::job::{MapStatus, Stage, State, Upload};
 use crate::filters;
@@ -32,9 +32,9 @@ struct CheckPage<'a> {
     requests: Vec<Message>,
     sheets: Vec<(String, bool)>,
     /// The entries to check.
-    groups: Vec<Group>,
+    groups: Vec<MapSection>,
     /// The entries that need no check, which are folded away.
-    settled: Vec<Group>,
+    settled: Vec<MapSection>,
     /// Some rows as sentences, once the map can be confirmed.
     examples: Option<Vec<Message>>,
     measures: Vec<(&'static str, Message)>,
@@ -61,7 +61,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
     };
     let (mut groups, mut settled) = (entries::groups(draft, upload.kind), Vec::new());
     if !matches!(situation, "DRAFT" | "EDITED") {
-        settled.extend(groups.iter_mut().map(Group::split_off_settled));
+        settled.extend(groups.iter_mut().map(MapSection::split_off_settled));
     }
     for list in [&mut groups, &mut settled] {
         list.retain(|group| !group.entries.is_empty());
@@ -105,14 +105,14 @@ pub(super) fn shortened(text: &str) -> String {
     }
 }
 
-fn requests(draft: &Draft, groups: &[Group]) -> Vec<Message> {
+fn requests(draft: &Draft, groups: &[MapSection]) -> Vec<Message> {
     let mut requests = Vec::new();
     requests.extend(draft.problem.iter().map(|it| Cause::of(&it.error.message).message()));
     for (title, name) in &draft.gone {
         let field = (*name != IGNORE).then(|| field(name));
         requests.push(msg!(ui_import_gone, title = shown(title), field));
     }
-    if groups.iter().flat_map(|group| &group.entries).any(Entry::is_open) {
+    if groups.iter().flat_map(|group| &group.entries).any(MapEntry::is_open) {
         requests.push(msg!(ui_import_problem, problem = "UNDECIDED"));
     }
     for names in &draft.missing {

@@ -24,15 +24,15 @@ const COMMON_UNIT: &str = "common";
 /// A table of entries.
 #[derive(Template)]
 #[template(path = "import/entries.html")]
-pub(super) struct Group {
+pub(super) struct MapSection {
     title: Message,
     hint: Option<Message>,
     headings: [Message; 3],
-    pub entries: Vec<Entry>,
+    pub entries: Vec<MapEntry>,
 }
 
 /// A column, a code or a format, and what it is taken for.
-pub(super) struct Entry {
+pub(super) struct MapEntry {
     name: String,
     label: Message,
     samples: Vec<String>,
@@ -48,10 +48,10 @@ pub(super) struct Entry {
 }
 
 /// The columns that are read, those that are not, each column's codes, the formats and the terms.
-pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
+pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
     let columns = || draft.columns.iter().enumerate();
     let headings = |first| [first, msg!(ui_import_column_samples), msg!(ui_import_column_read_as)];
-    let of_columns = |title, hint, entries| Group {
+    let of_columns = |title, hint, entries| MapSection {
         title,
         hint: Some(hint),
         headings: headings(msg!(ui_import_column_title)),
@@ -63,7 +63,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
         of_columns(msg!(ui_import_columns), msg!(ui_import_columns_hint), read),
         of_columns(msg!(ui_import_unread), msg!(ui_import_unread_hint), unread),
     ];
-    groups.extend(columns().map(|(index, it)| Group {
+    groups.extend(columns().map(|(index, it)| MapSection {
         title: msg!(ui_import_codes, title = shown(&it.title)),
         hint: None,
         headings: [
@@ -74,7 +74,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
         entries: codes(index, it).map(|(name, entry)| code(name, entry, it)).collect(),
     }));
     let settings = draft.settings.iter().map(setting);
-    groups.push(Group {
+    groups.push(MapSection {
         title: msg!(ui_import_formats),
         hint: None,
         headings: headings(msg!(ui_import_format)),
@@ -82,7 +82,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<Group> {
             .chain(draft.unit_columns().into_iter().map(|it| column_unit(it, &draft.columns[it])))
             .collect(),
     });
-    groups.push(Group {
+    groups.push(MapSection {
         title: msg!(ui_import_terms),
         hint: None,
         headings: [
@@ -155,7 +155,7 @@ pub(super) fn qualifiers(fields: &Fields, draft: &Draft) -> Vec<(usize, Vec<&'st
     draft.columns.iter().enumerate().filter_map(changed).collect()
 }
 
-impl Group {
+impl MapSection {
     /// Moves the entries that are neither new nor open to a table of their own.
     pub(super) fn split_off_settled(&mut self) -> Self {
         let entries = self.entries.extract_if(.., |it| !it.is_new && !it.is_open()).collect();
@@ -163,7 +163,7 @@ impl Group {
     }
 }
 
-impl Entry {
+impl MapEntry {
     fn new(name: String, label: Message, samples: &[String], chosen: Option<&str>) -> Self {
         Self {
             name,
@@ -203,17 +203,17 @@ impl Entry {
     }
 }
 
-fn column(index: usize, column: &DraftColumn, kind: Kind) -> Entry {
+fn column(index: usize, column: &DraftColumn, kind: Kind) -> MapEntry {
     let chosen = column.doubt.is_none().then(|| column.read_as.unwrap_or(IGNORE));
     let label = Message::verbatim(shown(&column.title));
-    let entry = Entry::new(format!("column{index}"), label, &column.samples, chosen);
+    let entry = MapEntry::new(format!("column{index}"), label, &column.samples, chosen);
     let names =
         [IGNORE].into_iter().chain(column.likely.iter().copied()).chain(kind.column_names());
     let qualifier = |(name, is_set): (&'static str, bool)| {
         (name, msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase()), is_set)
     };
     let qualifiers = column.qualifier_choices().into_iter().map(qualifier).collect();
-    Entry { hint: column.doubt.as_ref().map(doubt), qualifiers, is_new: column.is_new, ..entry }
+    MapEntry { hint: column.doubt.as_ref().map(doubt), qualifiers, is_new: column.is_new, ..entry }
         .offering(names, |name| if name == IGNORE { msg!(ui_import_not_read) } else { field(name) })
 }
 
@@ -237,7 +237,7 @@ fn codes(index: usize, column: &DraftColumn) -> impl Iterator<Item = (String, &D
     column.codes.iter().enumerate().map(move |(place, code)| (format!("code{index}-{place}"), code))
 }
 
-fn code(name: String, code: &DraftCode, column: &DraftColumn) -> Entry {
+fn code(name: String, code: &DraftCode, column: &DraftColumn) -> MapEntry {
     let (chosen, days) = (code.meaning.map(|it| it.code), code.meaning.and_then(|it| it.days));
     let lacks_days = code.is_open && code.takes_days && chosen == Some("OVERDUE");
     let chosen = chosen.filter(|_| !code.is_open || lacks_days);
@@ -246,12 +246,12 @@ fn code(name: String, code: &DraftCode, column: &DraftColumn) -> Entry {
     } else {
         Message::verbatim(shown(&code.value))
     };
-    let entry = Entry {
+    let entry = MapEntry {
         hint: lacks_days.then(|| msg!(ui_import_code_needs_days)),
         days: days.map(|it| it.to_string()).or_else(|| code.takes_days.then(String::new)),
         // A renamed column inherits codes, which may now mean something else.
         is_new: code.is_new || column.is_new,
-        ..Entry::new(name, label, &[code.rows.to_string()], chosen)
+        ..MapEntry::new(name, label, &[code.rows.to_string()], chosen)
     };
     entry.offering(column.code_choices.iter().copied(), meaning)
 }
@@ -263,7 +263,7 @@ fn meaning(code: &str) -> Message {
     code.parse::<Measure>().map_or_else(|_| msg!(ui_import_code, code), words::measure)
 }
 
-fn setting(it: &DraftSetting) -> Entry {
+fn setting(it: &DraftSetting) -> MapEntry {
     let name = it.setting.name();
     let label = msg!(ui_import_setting, setting = name.to_ascii_uppercase());
     let sample = |number: &str| it.samples.get(number.parse::<usize>().ok()?.checked_sub(1)?);
@@ -274,26 +274,27 @@ fn setting(it: &DraftSetting) -> Entry {
         (_, ",", _) => msg!(ui_import_setting_value, value = "COMMA"),
         _ => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),
     };
-    let entry = Entry::new(name.to_owned(), label, &it.samples, it.value.as_deref());
-    Entry { is_new: it.is_new, ..entry }.offering(it.choices.iter().map(String::as_str), describe)
+    let entry = MapEntry::new(name.to_owned(), label, &it.samples, it.value.as_deref());
+    MapEntry { is_new: it.is_new, ..entry }
+        .offering(it.choices.iter().map(String::as_str), describe)
 }
 
-fn term(index: usize, it: &DraftTerm) -> Entry {
+fn term(index: usize, it: &DraftTerm) -> MapEntry {
     let label = msg!(ui_import_term, kind = it.kind.name().to_ascii_uppercase());
     let describe = |value: &str| match value.parse::<u8>() {
         Ok(_) => msg!(ui_import_month, month = value.to_owned()),
         Err(_) => msg!(ui_import_term_meaning, meaning = value.to_ascii_uppercase()),
     };
     let entry =
-        Entry::new(format!("term{index}"), label, std::slice::from_ref(&it.sample), it.meaning);
-    Entry { is_new: it.is_new, ..entry }.offering(it.kind.choices().iter().copied(), describe)
+        MapEntry::new(format!("term{index}"), label, std::slice::from_ref(&it.sample), it.meaning);
+    MapEntry { is_new: it.is_new, ..entry }.offering(it.kind.choices().iter().copied(), describe)
 }
 
-fn column_unit(index: usize, column: &DraftColumn) -> Entry {
+fn column_unit(index: usize, column: &DraftColumn) -> MapEntry {
     let chosen = column.unit.as_deref().unwrap_or(COMMON_UNIT);
     let label = msg!(ui_import_unit_of, title = shown(&column.title));
-    let entry = Entry::new(format!("unit{index}"), label, &column.samples, Some(chosen));
-    Entry { is_new: column.is_new, ..entry }
+    let entry = MapEntry::new(format!("unit{index}"), label, &column.samples, Some(chosen));
+    MapEntry { is_new: column.is_new, ..entry }
         .offering(Setting::AmountUnit.choices().iter().copied(), unit)
 }
 

@@ -7,7 +7,7 @@ use interlock_client::view::{ApprovedEffect, EffectView};
 use interlock_client::{Measure, v1};
 use interlock_i18n::{Message, msg};
 
-use super::item::Item;
+use super::item::WorkItem;
 use crate::effect::EffectSummary;
 use crate::staff::Staff;
 
@@ -15,7 +15,7 @@ use crate::staff::Staff;
 const PREVIEW_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Where an item's effect comes from.
-pub(super) enum Forecast {
+pub(super) enum EffectSource {
     /// The node previews this action.
     Preview(Box<Action>),
     /// The node counted it when the request was made.
@@ -33,19 +33,19 @@ pub(super) struct ItemEffect {
 
 impl ItemEffect {
     /// The effect when the list was read. It takes a call only if the node did not list it.
-    pub(super) async fn listed(staff: &Staff, item: &Item) -> Self {
+    pub(super) async fn listed(staff: &Staff, item: &WorkItem) -> Self {
         let Some(effect) = &item.listed_effect else { return Self::current(staff, item).await };
         let summary = Some(EffectSummary::new(effect.clone()));
         Self { caption: msg!(ui_change_effect), summary, routine: routine(item, effect.clone()) }
     }
 
-    pub(super) async fn current(staff: &Staff, item: &Item) -> Self {
-        let (caption, summary, current) = match &item.forecast {
-            Forecast::Note(note) => (note.clone(), None, Some(v1::EffectSummary::default())),
-            Forecast::Requested(effect) => {
+    pub(super) async fn current(staff: &Staff, item: &WorkItem) -> Self {
+        let (caption, summary, current) = match &item.effect_source {
+            EffectSource::Note(note) => (note.clone(), None, Some(v1::EffectSummary::default())),
+            EffectSource::Requested(effect) => {
                 (msg!(ui_work_effect_requested), Some(EffectSummary::new(effect.clone())), None)
             }
-            Forecast::Preview(action) => {
+            EffectSource::Preview(action) => {
                 let request = v1::PreviewActionRequest {
                     action: Some(Action::clone(action)),
                     effect_only: true,
@@ -69,7 +69,7 @@ impl ItemEffect {
     }
 }
 
-fn routine(item: &Item, effect: v1::EffectSummary) -> Option<ApprovedEffect> {
+fn routine(item: &WorkItem, effect: v1::EffectSummary) -> Option<ApprovedEffect> {
     (item.may_be_routine && is_mild(&effect.clone().into())).then(|| effect.into())
 }
 

@@ -9,7 +9,7 @@ use interlock_client::{Measure, Reason, Time};
 use interlock_i18n::{Message, msg};
 use interlock_report::person::NO_REASON;
 
-use super::effect::{Forecast, is_mild};
+use super::effect::{EffectSource, is_mild};
 use super::{Kind, Position, Stage};
 use crate::layout::Section;
 use crate::pages::action::{self, Task};
@@ -22,9 +22,9 @@ use crate::words;
 const ROUTINE_ACTS: [&str; 5] =
     ["LOAN_REPORTED", "FLAG_RAISED", "CURE", "RECEIPT", "CUSTOMER_REGISTERED"];
 
-pub(crate) struct Item {
+pub(crate) struct WorkItem {
     pub kind: Kind,
-    pub(super) state: State,
+    pub(super) state: ItemState,
     /// `None` unless it is about one borrower, whom the person may know.
     pub(super) subject: Option<Subject>,
     pub(super) has_customer: bool,
@@ -35,7 +35,7 @@ pub(crate) struct Item {
     /// When it entered its state.
     pub(super) since: Option<Time>,
     pub(super) deadline: Option<(Time, Expiry)>,
-    pub(super) forecast: Forecast,
+    pub(super) effect_source: EffectSource,
     /// The result of its preview, if the node listed that with it.
     pub(super) listed_effect: Option<v1::EffectSummary>,
     /// The form that it opens, if the person's roles allow that.
@@ -47,7 +47,7 @@ pub(crate) struct Item {
     pub(super) is_minor: bool,
 }
 
-pub(super) enum State {
+pub(super) enum ItemState {
     Open,
     Braked,
     /// A dispute of a record that no longer counts.
@@ -74,7 +74,7 @@ pub(super) enum Expiry {
     RequestExpires,
 }
 
-impl Item {
+impl WorkItem {
     pub(super) fn review(staff: &Staff, item: &v1::QueueItem) -> Self {
         let customers: Vec<_> = item.customers.iter().map(|it| it.reference.clone()).collect();
         let subject = Subject::of_tag(staff, &item.subject, &customers, &msg!(ui_purpose_review));
@@ -92,11 +92,11 @@ impl Item {
             ..Default::default()
         });
         let review = Self {
-            state: if item.braked { State::Braked } else { State::Open },
+            state: if item.braked { ItemState::Braked } else { ItemState::Open },
             measure: Some(Term::from_wire(item.measure)),
             details: lenders.into_iter().map(Message::verbatim).collect(),
             since: time(item.since),
-            forecast: Forecast::Preview(Box::new(confirm)),
+            effect_source: EffectSource::Preview(Box::new(confirm)),
             task: Some(Task::review(item)),
             ..Self::new(Kind::Reviews, Some(subject), &customers, what)
         };
@@ -125,18 +125,18 @@ impl Item {
         });
         let dispute = Self {
             state: match (view.moot, view.own) {
-                (true, _) => State::Moot,
-                (false, true) if may_answer => State::Open,
-                (false, true) => State::ForColleague,
-                (false, false) => State::Elsewhere,
+                (true, _) => ItemState::Moot,
+                (false, true) if may_answer => ItemState::Open,
+                (false, true) => ItemState::ForColleague,
+                (false, false) => ItemState::Elsewhere,
             },
             details: details.into_iter().flatten().collect(),
             since: view.since,
             deadline: view.deadline.filter(|_| !view.moot).map(|at| (at, Expiry::RecordLapses)),
-            forecast: if may_answer {
-                Forecast::Preview(Box::new(uphold))
+            effect_source: if may_answer {
+                EffectSource::Preview(Box::new(uphold))
             } else {
-                Forecast::Note(msg!(ui_work_effect_for_respondent))
+                EffectSource::Note(msg!(ui_work_effect_for_respondent))
             },
             task: may_answer.then(|| Task::Answer(view.flag.clone())),
             ..Self::new(Kind::Disputes, Some(subject), &open.customers, action::disputed(&view))
@@ -156,7 +156,7 @@ impl Item {
         let effect = approval.effect.as_ref().or(approval.requested_effect.as_ref());
         let expires_at = time(approval.expires_at);
         let mut item = Self {
-            state: if approval.own { State::Requested } else { State::Open },
+            state: if approval.own { ItemState::Requested } else { ItemState::Open },
             deadline: match lapse {
                 Some(at) if Some(at) <= expires_at => Some((at, Expiry::RecordLapses)),
                 _ => expires_at.map(|at| (at, expiry)),
@@ -171,7 +171,7 @@ impl Item {
         // Counting the effect of an import or a recall can take seconds, so only its own page does.
         if item.task.is_some() && item.subject.is_some() {
             let approve = Action::Approve(v1::ApproveRequest { id, ..Default::default() });
-            item.forecast = Forecast::Preview(Box::new(approve));
+            item.effect_source = EffectSource::Preview(Box::new(approve));
             item.may_be_routine = !approval.own && is_report;
         }
         item
@@ -183,7 +183,7 @@ impl Item {
         imports: &[v1::Import],
     ) -> Self {
         let mut item = Self {
-            state: State::Decided(decided.outcome),
+            state: ItemState::Decided(decided.outcome),
             since: time(decided.at),
             ..Self::of_request(staff, &decided.request.unwrap_or_default())
         };
@@ -195,7 +195,7 @@ impl Item {
             .iter()
             .any(|it| it.approval == item.request && it.state() == v1::ImportState::Open)
         {
-            item.state = State::ToImport;
+            item.state = ItemState::ToImport;
         }
         item.details.extend((decided.why != NO_REASON).then(|| quote(&decided.by, &decided.why)));
         item
@@ -238,7 +238,7 @@ impl Item {
     ) -> Self {
         Self {
             kind,
-            state: State::Open,
+            state: ItemState::Open,
             subject,
             has_customer: !customers.is_empty(),
             measure: None,
@@ -246,7 +246,7 @@ impl Item {
             details: Vec::new(),
             since: None,
             deadline: None,
-            forecast: Forecast::Note(msg!(ui_work_effect_of_record)),
+            effect_source: EffectSource::Note(msg!(ui_work_effect_of_record)),
             listed_effect: None,
             task: None,
             request: 0,
@@ -269,10 +269,10 @@ impl Item {
             has_customer: !customers.is_empty() || parts.any(|it| !it.customers.is_empty()),
             details: details.into_iter().flatten().collect(),
             since: time(approval.requested_at),
-            forecast: approval
-                .requested_effect
-                .clone()
-                .map_or_else(|| Forecast::Note(msg!(ui_effect_unknown)), Forecast::Requested),
+            effect_source: approval.requested_effect.clone().map_or_else(
+                || EffectSource::Note(msg!(ui_effect_unknown)),
+                EffectSource::Requested,
+            ),
             request: approval.id,
             ..Self::new(Kind::Approvals, subject, customers, action::requested(staff, approval))
         }
@@ -283,27 +283,28 @@ impl Item {
         if id == 0 {
             return self;
         }
-        let forecast = Forecast::Note(msg!(ui_work_effect_of_request, id));
-        Self { state: State::Answered, forecast, task: None, ..self }
+        let effect_source = EffectSource::Note(msg!(ui_work_effect_of_request, id));
+        Self { state: ItemState::Answered, effect_source, task: None, ..self }
     }
 
     pub(crate) const fn stage(&self) -> Stage {
         match self.state {
-            State::Open | State::Braked | State::ToImport => Stage::Open,
-            State::Requested | State::Answered | State::Elsewhere | State::ForColleague => {
-                Stage::Waiting
-            }
-            State::Moot | State::Decided(_) => Stage::Closed,
+            ItemState::Open | ItemState::Braked | ItemState::ToImport => Stage::Open,
+            ItemState::Requested
+            | ItemState::Answered
+            | ItemState::Elsewhere
+            | ItemState::ForColleague => Stage::Waiting,
+            ItemState::Moot | ItemState::Decided(_) => Stage::Closed,
         }
     }
 
     pub(crate) const fn is_own_request(&self) -> bool {
-        matches!(self.state, State::Requested | State::ToImport | State::Decided(_))
+        matches!(self.state, ItemState::Requested | ItemState::ToImport | ItemState::Decided(_))
     }
 
     pub(super) fn is_declined(&self) -> bool {
         let applied = ["APPROVAL_GRANTED", "APPROVAL_TIMED_OUT"];
-        matches!(&self.state, State::Decided(outcome) if !applied.contains(&outcome.as_str()))
+        matches!(&self.state, ItemState::Decided(outcome) if !applied.contains(&outcome.as_str()))
     }
 
     /// The task, if the person can decide it now.
@@ -313,7 +314,8 @@ impl Item {
 
     pub(super) fn label(&self) -> Message {
         let request = || msg!(ui_work_request, id = self.request);
-        let subject = self.subject.as_ref().filter(|_| !matches!(self.state, State::Decided(_)));
+        let subject =
+            self.subject.as_ref().filter(|_| !matches!(self.state, ItemState::Decided(_)));
         subject.map_or_else(request, |it| it.label.clone())
     }
 
@@ -321,7 +323,9 @@ impl Item {
     pub(super) fn path(&self, staff: &Staff, position: &Position) -> Option<String> {
         let (page, query) = (self.subject.clone().map(|it| it.remember(staff)), position.query());
         match (&self.task, page) {
-            _ if matches!(self.state, State::ToImport) => Some(Section::Import.path().to_owned()),
+            _ if matches!(self.state, ItemState::ToImport) => {
+                Some(Section::Import.path().to_owned())
+            }
             (Some(task), Some(page)) => Some(format!("{}&{query}", task.path(&page))),
             (Some(_), None) => Some(format!("{}?{query}", action::change::path(self.request))),
             (None, page) => page.filter(|_| staff.may(Section::Borrower.roles())),

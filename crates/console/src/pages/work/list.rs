@@ -10,7 +10,7 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
 use interlock_client::{Error, Measure, Reason, Rpc};
 
-use super::item::Item;
+use super::item::WorkItem;
 use super::rank::Urgency;
 use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
 use crate::layout::Section;
@@ -24,9 +24,9 @@ const QUEUE_PAGE: usize = 100;
 /// The node's largest page of its other lists.
 const LIST_PAGE: u32 = 1_000;
 
-pub(crate) struct List {
+pub(crate) struct WorkList {
     /// Beyond the number that was wanted, proposed measures may be missing.
-    pub items: Vec<Item>,
+    pub items: Vec<WorkItem>,
     /// All zero without one of [`CASE_ROLES`].
     pub overview: v1::GetOverviewResponse,
     /// The kinds of which the node may have more items than it has listed.
@@ -36,23 +36,23 @@ pub(crate) struct List {
 }
 
 /// The filters of a position.
-struct Reader<'a> {
+struct ListReader<'a> {
     staff: &'a Staff,
     position: &'a Position,
     measure: Option<Measure>,
     reason: Option<Reason>,
 }
 
-impl List {
+impl WorkList {
     /// Reads at least the first `wanted` items that pass the position's filters and `keep`.
     pub(crate) async fn read(
         staff: &Staff,
         position: &Position,
         wanted: usize,
-        keep: &(dyn Fn(&Item) -> bool + Sync),
+        keep: &(dyn Fn(&WorkItem) -> bool + Sync),
     ) -> Result<Self, Problem> {
         let (measure, reason) = (position.only.parse().ok(), position.only.parse().ok());
-        let reader = Reader { staff, position, measure, reason };
+        let reader = ListReader { staff, position, measure, reason };
         if !position.only.is_empty() && reader.measure.is_none() && reader.reason.is_none() {
             return Err(Problem::NotFound);
         }
@@ -64,8 +64,9 @@ impl List {
         list.items.retain(|it| !(it.is_own_request() && untold.contains(&it.request)));
 
         let now = staff.source.as_of;
-        let ahead =
-            |items: &[Item]| items.iter().filter(|it| it.rank(now).0 <= Urgency::Review).count();
+        let ahead = |items: &[WorkItem]| {
+            items.iter().filter(|it| it.rank(now).0 <= Urgency::Review).count()
+        };
         let (mut reads, mut pages) = (0, staff.client.pages(reader.queue_request(wanted)));
         while reader.needs_reviews() && ahead(&list.items) < wanted {
             let Some(page) = pages.next().await? else { break };
@@ -74,7 +75,7 @@ impl List {
                 list.incomplete.push(Kind::Reviews);
                 break;
             }
-            let queued = page.items.iter().map(|it| Item::review(staff, it));
+            let queued = page.items.iter().map(|it| WorkItem::review(staff, it));
             list.items.extend(queued.filter(|it| reader.matches(it) && keep(it)));
         }
         list.items.sort_by_key(|it| it.rank(now));
@@ -82,9 +83,9 @@ impl List {
     }
 }
 
-impl Reader<'_> {
+impl ListReader<'_> {
     /// The unfiltered items.
-    async fn without_reviews(&self) -> Result<List, Error> {
+    async fn without_reviews(&self) -> Result<WorkList, Error> {
         let (staff, has_cases) = (self.staff, self.staff.may(CASE_ROLES));
         let (overview, untold, own, all, disputes) = tokio::try_join!(
             self.optional(has_cases.then_some(v1::GetOverviewRequest {})),
@@ -101,20 +102,20 @@ impl Reader<'_> {
         let counting = disputes.iter().filter(|it| !it.moot);
         let lapses: BTreeMap<_, _> =
             counting.filter_map(|it| Some((it.pending_answer, time(it.deadline)?))).collect();
-        let mut items: Vec<_> = disputes.iter().map(|it| Item::dispute(staff, it)).collect();
+        let mut items: Vec<_> = disputes.iter().map(|it| WorkItem::dispute(staff, it)).collect();
         let mut per_borrower = BTreeMap::new();
         for tag in requests.iter().flat_map(subjects) {
             *per_borrower.entry(tag).or_insert(0_u32) += 1;
         }
         items.extend(requests.iter().map(|request| {
-            let mut item = Item::pending(staff, request, lapses.get(&request.id).copied());
+            let mut item = WorkItem::pending(staff, request, lapses.get(&request.id).copied());
             // Requests about one borrower depend on each other, as arrears and their repayment do.
             item.may_be_routine &= subjects(request).all(|tag| per_borrower[tag] == 1);
             item
         }));
-        items.extend(own.decided.into_iter().map(|it| Item::decided(staff, it, &imports)));
-        items.extend(overview.wrongful.iter().map(|it| Item::remedy(staff, it)));
-        items.extend(untold.results.iter().map(|it| Item::untold(staff, it)));
+        items.extend(own.decided.into_iter().map(|it| WorkItem::decided(staff, it, &imports)));
+        items.extend(overview.wrongful.iter().map(|it| WorkItem::remedy(staff, it)));
+        items.extend(untold.results.iter().map(|it| WorkItem::untold(staff, it)));
         let more_remedies =
             overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
         let incomplete = [
@@ -125,7 +126,7 @@ impl Reader<'_> {
         ];
         let incomplete = incomplete.into_iter().flatten().filter(|it| self.lists(*it)).collect();
         let declined = items.iter().filter(|it| it.is_declined()).count();
-        Ok(List { items, overview, incomplete, declined })
+        Ok(WorkList { items, overview, incomplete, declined })
     }
 
     /// An empty response without a request, or while a cluster's leader is too old to know the call.
@@ -215,7 +216,7 @@ impl Reader<'_> {
         self.position.includes(kind) && implied.into_iter().flatten().all(|it| it == kind)
     }
 
-    fn matches(&self, item: &Item) -> bool {
+    fn matches(&self, item: &WorkItem) -> bool {
         let is_theirs = match self.position.whose {
             Whose::All | Whose::Others => true,
             Whose::Mine => item.is_own_request(),

@@ -24,11 +24,11 @@ use interlock_i18n::msg;
 use serde::Deserialize;
 
 pub(crate) use self::claims::Claims;
-use self::item::Item;
-pub(crate) use self::list::List;
+use self::item::WorkItem;
+pub(crate) use self::list::WorkList;
 pub(crate) use self::position::{Kind, Position, Stage, Whose};
 use self::restrictions::Tab;
-pub(crate) use self::table::Table;
+pub(crate) use self::table::WorkTable;
 use super::action::Task;
 use crate::filters;
 use crate::layout::{CASE_ROLES, Section};
@@ -72,7 +72,7 @@ struct Skip {
 struct WorkPage {
     may_review: bool,
     position: Position,
-    table: Table,
+    table: WorkTable,
     /// The decisions that the page's routine items allow.
     choices: Vec<&'static str>,
     braked: u64,
@@ -93,8 +93,8 @@ async fn show(
     let position = position.or_kind(kind);
     let path = |page| Position { page, ..position.clone() }.path();
     let earlier = usize::from(position.page) * PAGE_SIZE;
-    let List { items, overview, incomplete, .. } =
-        List::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
+    let WorkList { items, overview, incomplete, .. } =
+        WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
     if earlier > 0 && items.len() <= earlier {
         return Ok(Redirect::to(&path(0)).into_response());
     }
@@ -102,7 +102,7 @@ async fn show(
     let first_page = (earlier > 0).then(|| path(0));
     let next_page = (items.len() > earlier + PAGE_SIZE).then(|| path(position.page + 1));
     let items = items.into_iter().skip(earlier).take(PAGE_SIZE).collect();
-    let mut table = Table::new(&staff, &claims, &position, items).await;
+    let mut table = WorkTable::new(&staff, &claims, &position, items).await;
     let choices = [(Kind::Approvals, "YES"), (Kind::Approvals, "NO"), (Kind::Tell, "TOLD")];
     let choices = choices.into_iter().filter(|(kind, _)| table.has_routine(*kind));
     let choices: Vec<_> = choices.map(|(_, choice)| choice).collect();
@@ -135,12 +135,12 @@ async fn next(
     let has_room = lock(&skipped.0).len() < MAX_SKIPPED;
     lock(&skipped.0).extend(skip.filter(|_| has_room));
     let position = Position { page: 0, ..position.or_kind(Kind::All) };
-    let is_free = |item: &Item| {
+    let is_free = |item: &WorkItem| {
         item.open_task().is_some_and(|task| {
             !lock(&skipped.0).contains(task) && claims.holder(&staff, task).is_none()
         })
     };
-    let list = List::read(&staff, &position, 1, &is_free).await?;
+    let list = WorkList::read(&staff, &position, 1, &is_free).await?;
     let path = list.items.first().and_then(|it| it.path(&staff, &position));
     Ok(Redirect::to(&path.unwrap_or_else(|| position.path())).into_response())
 }

@@ -3,7 +3,7 @@
 use interlock_client::Time;
 use interlock_record::Span;
 
-use super::item::Item;
+use super::item::WorkItem;
 use super::{Kind, Stage};
 
 /// A deadline within this period is close.
@@ -24,7 +24,7 @@ pub(super) enum Urgency {
     Closed,
 }
 
-impl Item {
+impl WorkItem {
     pub(super) fn is_due_soon(&self, now: Time) -> bool {
         self.deadline.is_some_and(|(at, _)| at <= now.plus(DUE_SOON))
     }
@@ -55,35 +55,37 @@ impl Item {
 mod tests {
     use interlock_i18n::Message;
 
-    use super::super::item::{Expiry, State};
+    use super::super::item::{Expiry, ItemState};
     use super::*;
 
     #[test]
     fn items_are_ranked_by_deadline_but_minor_requests_bury_nothing() {
         let now = Time::from_micros(1_800_000_000_000_000).expect("a valid time");
-        let item = |kind, state, days, expiry: Option<Expiry>| Item {
+        let item = |kind, state, days, expiry: Option<Expiry>| WorkItem {
             state,
             since: Some(now.minus(Span::from_days(days))),
             deadline: expiry.map(|it| (now.plus(Span::from_days(days)), it)),
-            ..Item::new(kind, None, &[], Message::verbatim(""))
+            ..WorkItem::new(kind, None, &[], Message::verbatim(""))
         };
-        let decided = |outcome: &str| State::Decided(outcome.to_owned());
-        let request = |days| item(Kind::Approvals, State::Open, days, Some(Expiry::RequestExpires));
-        let dispute = |days| item(Kind::Disputes, State::Open, days, Some(Expiry::RecordLapses));
+        let decided = |outcome: &str| ItemState::Decided(outcome.to_owned());
+        let request =
+            |days| item(Kind::Approvals, ItemState::Open, days, Some(Expiry::RequestExpires));
+        let dispute =
+            |days| item(Kind::Disputes, ItemState::Open, days, Some(Expiry::RecordLapses));
         let items = [
             request(2),
             dispute(3),
-            Item { is_minor: true, ..request(1) },
+            WorkItem { is_minor: true, ..request(1) },
             dispute(5),
             request(6),
             dispute(17),
-            Item { is_minor: true, ..request(4) },
-            item(Kind::Remedies, State::Open, 1, None),
-            item(Kind::Reviews, State::Braked, 9, None),
-            item(Kind::Reviews, State::Open, 8, None),
-            item(Kind::Tell, State::Open, 30, None),
+            WorkItem { is_minor: true, ..request(4) },
+            item(Kind::Remedies, ItemState::Open, 1, None),
+            item(Kind::Reviews, ItemState::Braked, 9, None),
+            item(Kind::Reviews, ItemState::Open, 8, None),
+            item(Kind::Tell, ItemState::Open, 30, None),
             item(Kind::Approvals, decided("APPROVAL_REJECTED"), 5, None),
-            item(Kind::Disputes, State::Answered, 1, Some(Expiry::RecordLapses)),
+            item(Kind::Disputes, ItemState::Answered, 1, Some(Expiry::RecordLapses)),
             item(Kind::Approvals, decided("APPROVAL_GRANTED"), 1, None),
             item(Kind::Approvals, decided("APPROVAL_TIMED_OUT"), 2, None),
         ];

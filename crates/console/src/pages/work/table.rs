@@ -6,7 +6,7 @@ use interlock_client::Time;
 use interlock_i18n::{Message, msg};
 
 use super::effect::ItemEffect;
-use super::item::{Expiry, Item, State};
+use super::item::{Expiry, ItemState, WorkItem};
 use super::{Claims, Kind, Position};
 use crate::filters;
 use crate::pages::action::Task;
@@ -14,14 +14,14 @@ use crate::staff::Staff;
 
 #[derive(Template)]
 #[template(path = "work/table.html")]
-pub(crate) struct Table {
+pub(crate) struct WorkTable {
     rows: Vec<Row>,
     /// Whether routine items have check boxes.
     pub(super) is_selectable: bool,
 }
 
 struct Row {
-    item: Item,
+    item: WorkItem,
     path: Option<String>,
     effect: ItemEffect,
     /// The colleague who has it open.
@@ -29,13 +29,13 @@ struct Row {
     now: Time,
 }
 
-impl Table {
+impl WorkTable {
     /// Has the node preview the items that it listed without an effect.
     pub(crate) async fn new(
         staff: &Staff,
         claims: &Claims,
         position: &Position,
-        items: Vec<Item>,
+        items: Vec<WorkItem>,
     ) -> Self {
         let previews: Vec<_> = items.iter().map(|it| ItemEffect::listed(staff, it)).collect();
         let effects = join_all(previews).await;
@@ -70,15 +70,15 @@ impl Row {
     /// The state, and the class of its badge.
     fn state(&self) -> (Message, &'static str) {
         let (state, class) = match &self.item.state {
-            State::Open => ("OPEN", "open"),
-            State::ToImport => ("TO_IMPORT", "open"),
-            State::Braked => ("BRAKED", "warning"),
-            State::Moot => ("MOOT", ""),
-            State::Requested => ("REQUESTED", "warning"),
-            State::Answered => ("ANSWERED", "warning"),
-            State::Elsewhere => ("ELSEWHERE", ""),
-            State::ForColleague => ("FOR_COLLEAGUE", ""),
-            State::Decided(act) => {
+            ItemState::Open => ("OPEN", "open"),
+            ItemState::ToImport => ("TO_IMPORT", "open"),
+            ItemState::Braked => ("BRAKED", "warning"),
+            ItemState::Moot => ("MOOT", ""),
+            ItemState::Requested => ("REQUESTED", "warning"),
+            ItemState::Answered => ("ANSWERED", "warning"),
+            ItemState::Elsewhere => ("ELSEWHERE", ""),
+            ItemState::ForColleague => ("FOR_COLLEAGUE", ""),
+            ItemState::Decided(act) => {
                 return (
                     msg!(report_act, act),
                     if self.item.is_declined() { "error" } else { "done" },

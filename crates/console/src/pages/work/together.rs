@@ -9,8 +9,8 @@ use interlock_client::v1::{self, preview_action_request::Action};
 use interlock_i18n::{Message, msg};
 
 use super::effect::ItemEffect;
-use super::item::Item;
-use super::{CASE_ROLES, List, PAGE_SIZE, Position};
+use super::item::WorkItem;
+use super::{CASE_ROLES, PAGE_SIZE, Position, WorkList};
 use crate::layout::Tone;
 use crate::pages::action::{self, Request, Task};
 use crate::problem::{self, Page, Problem};
@@ -34,7 +34,7 @@ pub(super) async fn decide(
         Ok(why) => why,
         Err(error) => return back(Tone::Warning, error),
     };
-    let list = List::read(&staff, &position, 0, &|_| true).await?;
+    let list = WorkList::read(&staff, &position, 0, &|_| true).await?;
     let (mut count, mut notes) = (0_u32, Vec::new());
     for item in &list.items {
         let Some(shown) = item.open_task().and_then(|it| selected.remove(&it.key())) else {
@@ -59,7 +59,7 @@ pub(super) async fn decide(
 /// become severe, so the item is previewed again, after the items before it have been decided.
 async fn request(
     staff: &Staff,
-    item: &Item,
+    item: &WorkItem,
     shown: &str,
     choice: &str,
     why: &str,

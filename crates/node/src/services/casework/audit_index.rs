@@ -10,7 +10,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use super::super::ReadContext;
 use super::super::review::audit_entry;
 use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
-use super::own_requests::Decisions;
+use super::own_requests::DecidedRequests;
 
 /// The audit log's name for `MarkRemedied`.
 pub(super) const REMEDIED: &str = "REMEDIED";
@@ -25,7 +25,7 @@ pub(super) struct AuditIndex {
     entries: VecDeque<(u64, u64)>,
     /// The names of the actions that occur.
     pub acts: BTreeSet<String>,
-    pub decisions: Decisions,
+    pub decisions: DecidedRequests,
     /// Whether entries were dropped.
     pub is_truncated: bool,
     /// The end and subject of each remedied measure. Unlike journal numbers, they survive a restore.

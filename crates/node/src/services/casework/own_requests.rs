@@ -28,10 +28,10 @@ const OUTCOMES: [&str; 5] = [
 
 /// The recent audit entries that ended a request, oldest first.
 #[derive(Debug, Default)]
-pub(super) struct Decisions(VecDeque<Decision>);
+pub(super) struct DecidedRequests(VecDeque<DecidedRequest>);
 
 #[derive(Debug)]
-struct Decision {
+struct DecidedRequest {
     number: u64,
     at: Time,
     /// The requester's `AuditEntry.by` and `AuditEntry.person`.
@@ -39,7 +39,7 @@ struct Decision {
     person: String,
 }
 
-impl Decisions {
+impl DecidedRequests {
     /// Takes the next entry of the audit log. Blocks.
     pub(super) fn add(
         &mut self,
@@ -52,7 +52,7 @@ impl Decisions {
         let start = context.now().minus(LISTED_FOR);
         if let Some(at) = entry.at.and_then(|at| time(&at).ok()).filter(|at| *at >= start) {
             let v1::AuditEntry { by, person, .. } = context.audit_entry(entry.approval)?;
-            self.0.push_back(Decision { number: entry.number, at, by, person });
+            self.0.push_back(DecidedRequest { number: entry.number, at, by, person });
         }
         while self.0.len() > MAX_REMEMBERED || self.0.front().is_some_and(|it| it.at < start) {
             self.0.pop_front();

@@ -49,7 +49,7 @@ fn facts(member: &Member, locale: &Locale) -> Vec<(Message, Vec<Message>)> {
         (msg!(ui_charter_status), vec![status]),
         (msg!(ui_charter_member_name), text(name)),
         (msg!(ui_charter_group), text(group)),
-        (msg!(ui_charter_contact), text(contact)),
+        (msg!(report_contact), text(contact)),
         (msg!(ui_charter_borrower_contact), text(borrower_contact.as_deref().unwrap_or_default())),
         (msg!(ui_charter_address), text(address)),
         (msg!(ui_charter_governance_key), key(governance_key.as_ref())),

@@ -19,13 +19,13 @@ use stage::Stage;
 #[derive(Template)]
 #[template(path = "policy/drafts.html")]
 pub(super) struct Drafts {
-    pub summaries: Vec<Summary>,
+    pub summaries: Vec<DraftSummary>,
     /// Why drafts exist, or may exist, that are not listed.
     pub problem: Option<Message>,
     unreachable: Option<Message>,
 }
 
-pub(super) struct Summary {
+pub(super) struct DraftSummary {
     pub title: Message,
     pub stage: Stage,
     /// Tells one member's drafts apart.
@@ -43,14 +43,14 @@ impl Drafts {
         let unreadable = names(staff, &listed.members_with_unreadable_drafts)
             .map(|members| msg!(ui_drafts_unreadable, members));
         Self {
-            summaries: listed.drafts.iter().map(|draft| Summary::new(staff, draft)).collect(),
+            summaries: listed.drafts.iter().map(|draft| DraftSummary::new(staff, draft)).collect(),
             problem: failure.or(unreadable),
             unreachable: unreachable_members(staff, &listed),
         }
     }
 }
 
-impl Summary {
+impl DraftSummary {
     fn new(staff: &Staff, draft: &v1::CharterDraft) -> Self {
         let (hash, proposer) = (hex(&draft.hash), staff.member_name(&draft.proposer));
         Self {

@@ -10,7 +10,7 @@ use interlock_i18n::{Message, msg};
 use interlock_record::hex;
 
 use super::effect::DraftEffect;
-use super::{Summary, members, names, stage, unreachable_members};
+use super::{DraftSummary, members, names, stage, unreachable_members};
 use crate::layout::Section;
 use crate::locale::Locale;
 use crate::pages::policy::warnings::Warnings;
@@ -22,7 +22,7 @@ use crate::{filters, words};
 #[derive(Template)]
 #[template(path = "policy/draft.html")]
 struct DraftPage {
-    summary: Summary,
+    summary: DraftSummary,
     dates: Message,
     cautions: Vec<Message>,
     warnings: Warnings,
@@ -77,7 +77,7 @@ pub(crate) async fn show(
         unreachable_members(&staff, &listed),
     ];
     let page = DraftPage {
-        summary: Summary::new(&staff, draft),
+        summary: DraftSummary::new(&staff, draft),
         dates: msg!(ui_draft_dates, from, until),
         cautions,
         warnings: Warnings::new(next.policy_warnings()),

@@ -41,6 +41,8 @@ struct ListReader<'a> {
     position: &'a Position,
     measure: Option<Measure>,
     reason: Option<Reason>,
+    /// Whether the caller needs the order, and not just the items.
+    is_ranked: bool,
 }
 
 impl WorkList {
@@ -52,7 +54,7 @@ impl WorkList {
         keep: &(dyn Fn(&WorkItem) -> bool + Sync),
     ) -> Result<Self, Problem> {
         let (measure, reason) = (position.only.parse().ok(), position.only.parse().ok());
-        let reader = ListReader { staff, position, measure, reason };
+        let reader = ListReader { staff, position, measure, reason, is_ranked: wanted > 0 };
         if !position.only.is_empty() && reader.measure.is_none() && reader.reason.is_none() {
             return Err(Problem::NotFound);
         }
@@ -159,7 +161,8 @@ impl ListReader<'_> {
             return Ok(None);
         }
         // The rank of an open request depends on its current effect.
-        let with_effects = self.position.whose != Whose::Mine
+        let with_effects = self.is_ranked
+            && self.position.whose != Whose::Mine
             && matches!(self.position.state, Stage::All | Stage::Open);
         let request = v1::ListApprovalsRequest { with_effects, ..Default::default() };
         pending_requests(self.staff, request).await.map(Some)

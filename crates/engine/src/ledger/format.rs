@@ -50,7 +50,7 @@ pub enum Feature {
     Counter = 512,
     /// Rows may be in [`Encoding::Batched`]. The member opts in to this.
     BatchedRows = 1024,
-    /// Loan rows may have [`Repeats`](super::rows::Repeats). The member opts in to this, and can opt out again.
+    /// Loan rows may have [`RepeatedStates`](super::rows::RepeatedStates). The member opts in to this, and can opt out again.
     PackedLoans = 2048,
 }
 

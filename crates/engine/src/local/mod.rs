@@ -26,7 +26,7 @@ pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, app
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags, preference_key};
 pub(crate) use moves::Account;
-pub use moves::{MAX_MOVE_EXAMPLES, MoveGroup, Moves};
+pub use moves::{MAX_MOVE_EXAMPLES, MeasureMoves, MoveGroup};
 pub use overlay::Overlay;
 pub use person::{
     Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in, refused_identifier,

@@ -12,7 +12,7 @@ pub const MAX_MOVE_EXAMPLES: usize = 100;
 
 /// Borrowers, grouped by a pair of measures.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Moves {
+pub struct MeasureMoves {
     /// The groups that are not empty.
     pub groups: BTreeMap<(Measure, Measure), MoveGroup>,
     /// The people with several accounts who are in a group already.
@@ -36,7 +36,7 @@ pub(crate) struct Account<'a> {
     person: Option<String>,
 }
 
-impl Moves {
+impl MeasureMoves {
     /// Counts one borrower.
     pub fn add(&mut self, measures: (Measure, Measure), name: &impl ToString) {
         let group = self.groups.entry(measures).or_default();

@@ -53,8 +53,8 @@ pub use replication::gossip::{
     UNDELIVERED_IN_A_ROW, WITHHOLDING_AFTER, Withholding, WithholdingSign,
 };
 pub use review::{
-    Announced, AnnouncedComparison, AnnouncedMoves, CharterReview, ComparedTag, CustomerEffect,
-    PolicyToday, ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
+    AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, CharterReview, ComparedTag,
+    CustomerEffect, PolicyToday, ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use step::clock::{
@@ -95,7 +95,7 @@ use decide::{Decisions, MeasureCounts};
 use member::loans::DefaultWatch;
 use member::mailbox::StoredMailbox;
 use member::trim::Trimmer;
-use member::writes::{Executor, Phase, StepWrites, WriteTimers};
+use member::writes::{StepWrites, WriteExecutor, WritePhase, WriteTimers};
 use member::{customers, outbox, trim};
 use publish::Publisher;
 use publish::returned::ReturnedRecords;
@@ -185,12 +185,12 @@ impl Replica {
         publisher.key_use.check(feeds, &work.draft)?;
         publisher.copy_disputes(feeds, &mut work)?;
         let mut executor = self.executor(&mut work);
-        executor.run(Phase::Packed, &mut writes)?;
-        executor.run(Phase::Loans, &mut writes)?;
+        executor.run(WritePhase::Packed, &mut writes)?;
+        executor.run(WritePhase::Loans, &mut writes)?;
         if ticks {
             executor.tick()?;
         }
-        executor.run(Phase::Isolated, &mut writes)?;
+        executor.run(WritePhase::Isolated, &mut writes)?;
         let Self { feeds, decisions, publisher, trimmer, .. } = self;
         if work.uses_counter {
             self.defaults.step(ticks, feeds, &mut work)?;
@@ -211,13 +211,13 @@ impl Replica {
             (work.now, self.decided_ahead) = (last, Some(last));
         }
         decisions.decide_touched(&feeds.charters, &feeds.heads, &mut work)?;
-        self.executor(&mut work).run(Phase::Customers, &mut writes)?;
+        self.executor(&mut work).run(WritePhase::Customers, &mut writes)?;
         for subject in looked_up {
             customers::note_lookup(subject, &mut self.decisions, &self.feeds, &mut work)?;
         }
         self.write_timers.approvals.run(&mut work)?;
-        self.executor(&mut work).run(Phase::Actions, &mut writes)?;
-        self.executor(&mut work).run(Phase::Brake, &mut writes)?;
+        self.executor(&mut work).run(WritePhase::Actions, &mut writes)?;
+        self.executor(&mut work).run(WritePhase::Brake, &mut writes)?;
         let Self { feeds, decisions, .. } = self;
         // Timers fire last: a record of this same step may withdraw what a timer would put in
         // force.
@@ -228,7 +228,7 @@ impl Replica {
         feeds.pull_missing(&mut work)?;
         erasure::queue_destruction(&mut work)?;
         feeds.clock.save(now, work.counters.journal, &mut work.draft);
-        self.executor(&mut work).run(Phase::Previews, &mut writes)?;
+        self.executor(&mut work).run(WritePhase::Previews, &mut writes)?;
         // Callers are answered before the records are pushed: everything they were promised is on disk.
         work.effects.splice(..0, writes.responses);
         let (changes, effects, signed) = self.finish(before, work);
@@ -373,9 +373,9 @@ impl Replica {
         Ok(())
     }
 
-    const fn executor<'a, 'w>(&'a mut self, work: &'a mut Work<'w>) -> Executor<'a, 'w> {
+    const fn executor<'a, 'w>(&'a mut self, work: &'a mut Work<'w>) -> WriteExecutor<'a, 'w> {
         let Self { feeds, decisions, publisher, returned, write_timers: timers, .. } = self;
-        Executor { feeds, decisions, publisher, returned, timers, work, notes: None }
+        WriteExecutor { feeds, decisions, publisher, returned, timers, work, notes: None }
     }
 
     fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerError> {

@@ -21,7 +21,7 @@ use tonic::Status;
 
 use super::{Counter, SLOW_TIMEOUT, describe};
 use crate::config::create_counter_marker;
-use crate::peers::{Capabilities, Links};
+use crate::peers::{Links, PeerCapabilities};
 use crate::readiness::cluster::MemberComparison;
 use crate::services::{ReadContext, read_for_stream};
 
@@ -64,9 +64,9 @@ impl ReadContext {
     }
 
     /// What this member tells its peers about itself.
-    pub(crate) fn capabilities(&self) -> Capabilities {
+    pub(crate) fn capabilities(&self) -> PeerCapabilities {
         let is_real = self.settings.mode != Mode::Simulated;
-        Capabilities {
+        PeerCapabilities {
             newest_rules: self
                 .cluster
                 .as_ref()

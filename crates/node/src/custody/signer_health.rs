@@ -6,10 +6,10 @@ use interlock_record::SigningFailed;
 
 /// What the latest requests have shown. Each change is logged.
 #[derive(Debug, Default)]
-pub(super) struct SignerHealth(Mutex<Failures>);
+pub(super) struct SignerHealth(Mutex<SignerFailures>);
 
 #[derive(Debug, Default)]
-struct Failures {
+struct SignerFailures {
     /// The signer does not answer, or cannot use the feed's key. Any valid signature ends this.
     outage: Option<String>,
     /// The signer has answered a record with an error. Only a signed record ends this, because a
@@ -40,10 +40,10 @@ impl SignerHealth {
     }
 
     pub(super) fn note_signed_record(&self) {
-        self.update(|failures| *failures = Failures::default());
+        self.update(|failures| *failures = SignerFailures::default());
     }
 
-    fn update(&self, change: impl FnOnce(&mut Failures)) {
+    fn update(&self, change: impl FnOnce(&mut SignerFailures)) {
         let mut failures = self.lock();
         let before = failures.problem();
         change(&mut failures);
@@ -54,12 +54,12 @@ impl SignerHealth {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Failures> {
+    fn lock(&self) -> MutexGuard<'_, SignerFailures> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Failures {
+impl SignerFailures {
     fn problem(&self) -> Option<String> {
         self.outage.as_ref().or(self.rejection.as_ref()).cloned()
     }

@@ -58,7 +58,7 @@ pub const PROTOCOL: u32 = 1;
 
 /// What a member says about itself in its hello.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Capabilities {
+pub(crate) struct PeerCapabilities {
     /// The newest charter rules that all its nodes can read.
     pub newest_rules: u32,
     /// Whether it shares activity through a counter; `None` if it does not say.
@@ -106,7 +106,7 @@ impl PeerContext {
     /// The first frame on a stream, in both directions.
     fn hello(&self) -> Hello {
         let charters = self.charters.now();
-        let Capabilities { newest_rules, uses_counter, has_uncounted_activity } =
+        let PeerCapabilities { newest_rules, uses_counter, has_uncounted_activity } =
             *self.links.announced.borrow();
         Hello {
             protocol: PROTOCOL,

@@ -12,7 +12,7 @@ use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::{Notify, mpsc, watch};
 
-use super::Capabilities;
+use super::PeerCapabilities;
 use super::admission::Admission;
 use super::budget::{Cost, refusal_cost};
 use super::callback::Callbacks;
@@ -38,7 +38,7 @@ pub struct Links {
     /// The replica's mailbox, as of its last committed step.
     pub(crate) mailbox: watch::Sender<Arc<Mailbox>>,
     /// This member's capabilities. Peers get a new hello when they change.
-    pub(super) announced: watch::Sender<Capabilities>,
+    pub(super) announced: watch::Sender<PeerCapabilities>,
     /// Notified when a peer's capabilities change.
     pub(crate) greeting: Notify,
     /// Admits peers, and charges them for what they send.
@@ -52,7 +52,7 @@ struct LinkState {
     /// Why a peer is not connected.
     errors: BTreeMap<MemberId, LinkError>,
     /// Each peer's capabilities, from its last hello.
-    capabilities: BTreeMap<MemberId, Capabilities>,
+    capabilities: BTreeMap<MemberId, PeerCapabilities>,
     refusals: BTreeMap<&'static str, u64>,
     /// Why this node does not listen where the charter says it is.
     not_listening: Option<NotListening>,
@@ -222,7 +222,7 @@ impl Links {
     pub(super) fn greeted(&self, peer: MemberId, hello: &peer::Hello) {
         // An older program does not say it, and knows the first rules only.
         let newest_rules = hello.newest_rules.max(1);
-        let theirs = Capabilities {
+        let theirs = PeerCapabilities {
             newest_rules,
             uses_counter: hello.uses_counter,
             has_uncounted_activity: hello.has_uncounted_activity,
@@ -233,12 +233,12 @@ impl Links {
     }
 
     /// Sets what this member's hellos say.
-    pub(crate) fn announce(&self, own: Capabilities) {
+    pub(crate) fn announce(&self, own: PeerCapabilities) {
         self.announced.send_if_modified(|it| std::mem::replace(it, own) != own);
     }
 
     /// A peer's capabilities, if it has said hello since this node's start.
-    pub(crate) fn capabilities(&self, peer: MemberId) -> Option<Capabilities> {
+    pub(crate) fn capabilities(&self, peer: MemberId) -> Option<PeerCapabilities> {
         self.state().capabilities.get(&peer).copied()
     }
 

@@ -21,7 +21,7 @@ use super::inbound::InboundStream;
 use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
-use super::{Capabilities, MAX_FRAME_BYTES, PROTOCOL, PeerContext};
+use super::{MAX_FRAME_BYTES, PROTOCOL, PeerCapabilities, PeerContext};
 use crate::system::shutdown::Shutdown;
 use crate::transport::PeerIdentity;
 
@@ -212,7 +212,7 @@ async fn receive_frames(
     identity: PeerIdentity,
     stream: &InboundStream,
     mut frames: Streaming<peer::PushFrame>,
-    mut announced: watch::Receiver<Capabilities>,
+    mut announced: watch::Receiver<PeerCapabilities>,
 ) -> Option<Status> {
     let shutting_down = || Some(Status::unavailable("the node is shutting down"));
     let member = identity.member();

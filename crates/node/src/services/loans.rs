@@ -20,7 +20,7 @@ pub(super) use self::parts::LoanParts;
 use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
 use super::person::{self, Origin};
-use super::write::Previewed;
+use super::write::WritePreview;
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store, responses,
 };
@@ -134,7 +134,8 @@ impl LoansService {
                 } else {
                     WriteMode::Preview
                 };
-                let Previewed { result, effect, state } = self.write.preview(write, mode).await?;
+                let WritePreview { result, effect, state } =
+                    self.write.preview(write, mode).await?;
                 needs_approval = is_single.then_some(state.needs_approval);
                 (self.outcome(result)?, Some(effect))
             }

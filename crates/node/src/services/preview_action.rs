@@ -20,12 +20,12 @@ use super::platform::preview_recall;
 use super::platform::protect::no_marker;
 use super::requests::{self, Draft, FlagRules};
 use super::review::actions::ActionRequest;
-use super::write::Previewed;
+use super::write::WritePreview;
 use super::{CaseworkService, ReadContext, Reply, read_store};
 use crate::access::{Caller, require_role_of};
 
 /// A validated action.
-struct Validated {
+struct ValidatedAction {
     write: Write,
     /// The statements in `write`, if it publishes any.
     drafts: Vec<Draft>,
@@ -54,11 +54,11 @@ impl CaseworkService {
             violations = Violations::default();
         }
         let shows_decisions = caller.may_look_up() && !request.effect_only;
-        let Validated { write, drafts, borrower } =
+        let ValidatedAction { write, drafts, borrower } =
             Box::pin(self.validate(request, &origin, violations)).await?;
         // There may be no activity left to dispute, which is not an error.
         let is_empty = matches!(&write, Write::Statements { drafts, .. } if drafts.is_empty());
-        let Previewed { result, effect, state } =
+        let WritePreview { result, effect, state } =
             self.write.preview(write, WriteMode::Preview).await?;
         let after = self.with_store(self.store.with_changes(state.changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
@@ -101,7 +101,7 @@ impl CaseworkService {
         request: v1::PreviewActionRequest,
         origin: &Origin,
         mut violations: Violations,
-    ) -> Result<Validated, Status> {
+    ) -> Result<ValidatedAction, Status> {
         let v1::PreviewActionRequest {
             borrower,
             action,
@@ -157,11 +157,11 @@ impl CaseworkService {
         } else {
             let lets_through = answer_brake.is_some_and(|it| it.let_through);
             let write = if lets_through { Write::ReleaseBrake } else { Write::KeepBraked };
-            Ok(Validated { write, drafts: Vec::new(), borrower: None })
+            Ok(ValidatedAction { write, drafts: Vec::new(), borrower: None })
         }
     }
 
-    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<Validated, Status> {
+    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<ValidatedAction, Status> {
         let (statement, borrower) = match action {
             Asked::Confirm(request) => return self.manual_write(request, origin).await,
             Asked::Refuse(request) => return self.manual_write(request, origin).await,
@@ -171,7 +171,7 @@ impl CaseworkService {
             Asked::Approve(v1::ApproveRequest { id, .. }) => {
                 let borrower = self.borrower_of_approval(id).await?;
                 // Without the token, so that the requester can see the effect too.
-                return Ok(Validated::manual(Action::Approve(id), borrower, None));
+                return Ok(ValidatedAction::manual(Action::Approve(id), borrower, None));
             }
             Asked::Protect(mut request) => {
                 request.idempotency_key.clear();
@@ -217,7 +217,11 @@ impl CaseworkService {
         if let Some(write) = self.write.counter_write(&statement, None).await? {
             let subject = write.items.first().and_then(|it| SubjectTag::from_slice(&it.subject));
             let borrower = borrower.or(subject.map(Borrower::of_tag));
-            return Ok(Validated { write: Write::Counter(write), drafts: Vec::new(), borrower });
+            return Ok(ValidatedAction {
+                write: Write::Counter(write),
+                drafts: Vec::new(),
+                borrower,
+            });
         }
         let identifiers = borrower.as_ref().map(|it| it.identifiers.clone()).unwrap_or_default();
         let borrower = match borrower {
@@ -227,7 +231,10 @@ impl CaseworkService {
         self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
     }
 
-    async fn flag_write(&self, mut request: v1::RaiseFlagsRequest) -> Result<Validated, Status> {
+    async fn flag_write(
+        &self,
+        mut request: v1::RaiseFlagsRequest,
+    ) -> Result<ValidatedAction, Status> {
         request.idempotency_key.clear();
         // Leaving out a malformed flag would shift the outcomes of the others.
         request.partial = false;
@@ -243,7 +250,7 @@ impl CaseworkService {
         self.signed_write(drafts, first)
     }
 
-    async fn erase_write(&self, mut request: v1::EraseRequest) -> Result<Validated, Status> {
+    async fn erase_write(&self, mut request: v1::EraseRequest) -> Result<ValidatedAction, Status> {
         request.idempotency_key.clear();
         let erase = requests::erase(&request)?;
         self.check_revives_nothing(&erase).await?;
@@ -256,20 +263,20 @@ impl CaseworkService {
         &self,
         mut request: impl ActionRequest,
         origin: &Origin,
-    ) -> Result<Validated, Status> {
+    ) -> Result<ValidatedAction, Status> {
         let mut violations = Violations::default();
         let (_, read) = self.read_action(&mut request, &mut violations).await?;
         let (borrower, action) = violations.finish(read)?;
-        Ok(Validated::manual(action, Some(borrower), origin.token_name()))
+        Ok(ValidatedAction::manual(action, Some(borrower), origin.token_name()))
     }
 
     fn signed_write(
         &self,
         drafts: Vec<Draft>,
         borrower: Option<Borrower>,
-    ) -> Result<Validated, Status> {
+    ) -> Result<ValidatedAction, Status> {
         self.write.check_can_sign()?;
-        Ok(Validated { write: self.write.statements(None, &drafts)?, drafts, borrower })
+        Ok(ValidatedAction { write: self.write.statements(None, &drafts)?, drafts, borrower })
     }
 
     /// The subject of the real or simulated flag that a statement names.
@@ -342,7 +349,7 @@ impl ReadContext {
     }
 }
 
-impl Validated {
+impl ValidatedAction {
     const fn manual(action: Action, borrower: Option<Borrower>, token: Option<String>) -> Self {
         Self { write: Write::Action { action, token }, drafts: Vec::new(), borrower }
     }

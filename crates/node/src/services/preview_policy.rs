@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::local::Moves;
+use interlock_engine::local::MeasureMoves;
 use interlock_engine::policy::Policy;
-use interlock_engine::replica::{Announced, AnnouncedComparison, AnnouncedMoves, ReviewCaveat};
+use interlock_engine::replica::{
+    AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, ReviewCaveat,
+};
 use interlock_record::Time;
 use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
@@ -25,7 +27,7 @@ struct Preview {
     at: Time,
     comparison: AnnouncedComparison,
     /// The measures under the current and the proposed policy, by reference.
-    customers: BTreeMap<String, [Announced; 2]>,
+    customers: BTreeMap<String, [AnnouncedMeasure; 2]>,
 }
 
 impl ReadContext {
@@ -135,7 +137,7 @@ pub(super) fn caveat_messages<'a>(
     messages.collect()
 }
 
-pub(super) fn policy_moves(moves: &Moves, examples: usize) -> Vec<v1::PolicyMove> {
+pub(super) fn policy_moves(moves: &MeasureMoves, examples: usize) -> Vec<v1::PolicyMove> {
     let moves = moves.groups.iter().map(|(&(from, to), group)| v1::PolicyMove {
         from: responses::measure_number(from),
         to: responses::measure_number(to),

@@ -13,13 +13,15 @@ use super::national::refuse_decimals;
 use super::{Country, IdentifierError, NumberFault, dialled, room_for, typed};
 use crate::IdType;
 
-static PLANS: LazyLock<BTreeMap<&str, Plan>> = LazyLock::new(|| {
+static PLANS: LazyLock<BTreeMap<&str, NumberingPlan>> = LazyLock::new(|| {
     let lines = include_str!("dialling.txt").lines().filter(|line| !line.starts_with('#'));
-    lines.map(|line| (&line[..3], Plan::parse(line).expect("a test reads the table"))).collect()
+    lines
+        .map(|line| (&line[..3], NumberingPlan::parse(line).expect("a test reads the table")))
+        .collect()
 });
 
 /// A country's numbering plan. A national number is what follows the calling code.
-struct Plan {
+struct NumberingPlan {
     country: Country,
     calling_code: &'static str,
     /// Empty if there is none.
@@ -84,7 +86,7 @@ impl Country {
     }
 }
 
-impl Plan {
+impl NumberingPlan {
     fn parse(line: &'static str) -> Option<Self> {
         let range = |text: &str| {
             let (least, most) = text.split_once('-').unwrap_or((text, text));

@@ -5,7 +5,7 @@ mod repeats;
 use interlock_record::{IdType, Severity, Span, StatementId, SubjectTag, Time};
 use prost::{Enumeration, Message};
 
-pub use self::repeats::{PackedLoanRow, Repeats};
+pub use self::repeats::{PackedLoanRow, RepeatedStates};
 use crate::local::IdentifierTags;
 use crate::policy::Policy;
 
@@ -147,7 +147,7 @@ pub struct DatedState {
     pub is_withheld: bool,
     /// The similar states that follow it. Only a [`PackedLoanRow`] has them.
     #[prost(message, optional, tag = "10")]
-    pub repeats: Option<Repeats>,
+    pub repeats: Option<RepeatedStates>,
 }
 
 /// A flag that the node signs by itself once there is room.

@@ -10,7 +10,7 @@ use interlock_record::{
 use crate::evidence::assemble;
 use crate::ledger::rows::{LocalRow, PositionedStatement};
 use crate::ledger::{LedgerError, evidence_of, row};
-use crate::local::{Account, Moves};
+use crate::local::{Account, MeasureMoves};
 use crate::replica::evidence::index::{
     Ineligible, SearchLimits, SubjectEvidence, check_eligibility, recalled_subjects, subject_of,
 };
@@ -31,7 +31,7 @@ pub struct VoidedEffect {
     pub repaid_loans: Vec<StatementId>,
     /// The people who go from one announced measure to a more severe one. Only registrations say which
     /// tags are one person's, so any other tag counts as a person.
-    pub rises: Moves,
+    pub rises: MeasureMoves,
     /// Whether there were too many statements to examine them all.
     pub is_partial: bool,
 }
@@ -80,9 +80,9 @@ pub fn voided_effect(
 fn rises(
     reader: EvidenceReader<'_>,
     measures: &BTreeMap<SubjectTag, (Measure, Measure)>,
-) -> Result<Moves, LedgerError> {
+) -> Result<MeasureMoves, LedgerError> {
     let EvidenceReader { ledger, charters, now, .. } = reader;
-    let (mut rises, mut references) = (Moves::default(), BTreeSet::new());
+    let (mut rises, mut references) = (MeasureMoves::default(), BTreeSet::new());
     for (tag, &rise) in measures.iter().filter(|(_, (from, to))| to > from) {
         let customers = row::<LocalRow>(ledger, &tag.0)?.unwrap_or_default().customers;
         if customers.is_empty() {

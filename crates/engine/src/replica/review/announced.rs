@@ -13,7 +13,7 @@ use crate::charter::Charters;
 use crate::evidence::Evidence;
 use crate::ledger::rows::{CheckPage, CheckRow};
 use crate::ledger::{Column, Feature, Ledger, LedgerError};
-use crate::local::Moves;
+use crate::local::MeasureMoves;
 use crate::policy::{Policy, Schedule};
 use crate::replica::evidence::index::subject_evidence;
 use crate::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
@@ -26,7 +26,7 @@ const REPLAYED: Span = Span::from_days(30);
 /// A scan of all evidence. In every pair, the state without the change comes first.
 #[derive(Debug)]
 pub struct AnnouncedComparison {
-    evaluators: [Evaluator; 2],
+    evaluators: [ScheduleEvaluator; 2],
     at: Time,
     /// The key from which to read on; `None` at the end.
     next: Option<Vec<u8>>,
@@ -40,10 +40,10 @@ pub struct AnnouncedComparison {
 #[derive(Debug, Default)]
 pub struct AnnouncedMoves {
     /// By the measures without and with the change, which may be equal.
-    pub moves: Moves,
+    pub moves: MeasureMoves,
     /// Those whom the change leaves with a measure only through `exit_percent`: by that measure, and
     /// the one that they would have otherwise.
-    pub kept: Moves,
+    pub kept: MeasureMoves,
     /// The applicants whose stored counts do not show whether an activity rule is met. Only their flags count.
     pub unjudged: u64,
     /// Without a counter: the recent checks for which the activity rules would have called for a stricter measure.
@@ -54,21 +54,21 @@ pub struct AnnouncedMoves {
 
 /// An announced measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Announced {
+pub struct AnnouncedMeasure {
     measure: Measure,
     /// What it would be without `exit_percent`.
     entered: Measure,
 }
 
 /// A tag, with its measures without and with a change.
-pub type ComparedTag = (SubjectTag, [Announced; 2]);
+pub type ComparedTag = (SubjectTag, [AnnouncedMeasure; 2]);
 
 /// One check for each tag.
 type LastChecks = BTreeMap<Vec<u8>, CheckRow>;
 
 /// Evaluates evidence under one schedule of policies.
 #[derive(Debug)]
-pub(super) struct Evaluator {
+pub(super) struct ScheduleEvaluator {
     pub charters: Arc<Charters>,
     pub policies: Schedule,
     /// The same policies, under which a measure ends as soon as its threshold is not met.
@@ -84,7 +84,7 @@ impl AnnouncedComparison {
 
     pub(super) fn new(sides: [(&Arc<Charters>, Schedule); 2], at: Time) -> Self {
         let evaluators = sides.map(|(charters, policies)| {
-            Evaluator::new(charters.clone(), policies, Perspective::Consortium)
+            ScheduleEvaluator::new(charters.clone(), policies, Perspective::Consortium)
         });
         let borrowers = AnnouncedMoves::default();
         Self { evaluators, at, next: Some(Vec::new()), subjects: 0, borrowers }
@@ -162,11 +162,16 @@ impl AnnouncedComparison {
     }
 
     /// Raises both measures to those of a check; `None` if its counts leave one of them open.
-    fn with_check(&self, mut pair: [Announced; 2], check: &CheckRow) -> Option<[Announced; 2]> {
+    fn with_check(
+        &self,
+        mut pair: [AnnouncedMeasure; 2],
+        check: &CheckRow,
+    ) -> Option<[AnnouncedMeasure; 2]> {
         for (announced, side) in pair.iter_mut().zip(&self.evaluators) {
             let [mildest, most_severe] =
                 possible_measures(check, side.policies.at(self.at), self.at);
-            *announced = announced.combined(Announced { measure: mildest, entered: mildest });
+            *announced =
+                announced.combined(AnnouncedMeasure { measure: mildest, entered: mildest });
             if announced.measure < most_severe {
                 return None;
             }
@@ -190,7 +195,7 @@ impl AnnouncedMoves {
     }
 
     /// Counts one borrower.
-    pub fn add(&mut self, [without, with]: [Announced; 2], name: &impl ToString) {
+    pub fn add(&mut self, [without, with]: [AnnouncedMeasure; 2], name: &impl ToString) {
         self.moves.add((without.measure, with.measure), name);
         if with != without && with.entered < with.measure {
             self.kept.add((with.measure, with.entered), name);
@@ -198,7 +203,7 @@ impl AnnouncedMoves {
     }
 }
 
-impl Announced {
+impl AnnouncedMeasure {
     /// The measure of someone who has both tags.
     #[must_use]
     pub fn combined(self, other: Self) -> Self {
@@ -206,7 +211,7 @@ impl Announced {
     }
 }
 
-impl Evaluator {
+impl ScheduleEvaluator {
     pub(super) fn new(charters: Arc<Charters>, policies: Schedule, view: Perspective) -> Self {
         let without_hysteresis = policies.map(|it| Policy { exit_percent: 100, ..it.clone() });
         Self { charters, policies, without_hysteresis, view }
@@ -225,10 +230,10 @@ impl Evaluator {
         self.measure_under(&self.without_hysteresis, evidence, at)
     }
 
-    fn announced(&self, evidence: &Evidence, at: Time) -> Announced {
+    fn announced(&self, evidence: &Evidence, at: Time) -> AnnouncedMeasure {
         let measure = self.measure_under(&self.policies, evidence, at);
         let entered = if measure == Measure::None { measure } else { self.entered(evidence, at) };
-        Announced { measure, entered }
+        AnnouncedMeasure { measure, entered }
     }
 
     /// The most severe measure of the activity rules that are met.

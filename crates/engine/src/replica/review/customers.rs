@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use interlock_record::{Measure, Time};
 
 use super::announced::ROWS_PER_PAGE;
-use super::forecast::Forecast;
+use super::forecast::ForecastReplica;
 use super::{ReviewBudget, ReviewError};
 use crate::ledger::rows::{CustomerRow, StoredRow as _};
 use crate::ledger::{CUSTOMERS, Column, Ledger as _, LedgerError, end_of_prefix, reference_of_key};
-use crate::local::{Account, AppliedReason, ApplyInputs, Mode, Moves};
+use crate::local::{Account, AppliedReason, ApplyInputs, MeasureMoves, Mode};
 
 /// How customers' measures differ at one time. It counts only the people whom the draft affects.
 #[derive(Debug)]
@@ -17,13 +17,13 @@ pub struct CustomerEffect {
     /// The time.
     pub at: Time,
     /// By the applied measures without and with the draft.
-    pub moves: Moves,
+    pub moves: MeasureMoves,
     /// By the applied measure, and the one that releasing the brake would apply.
-    pub braked: Moves,
+    pub braked: MeasureMoves,
     /// By the applied measure, and the one that waits for a manual confirmation.
-    pub unconfirmed: Moves,
+    pub unconfirmed: MeasureMoves,
     /// By the applied measure, and what it would be without `exit_percent`.
-    pub kept: Moves,
+    pub kept: MeasureMoves,
     /// Whether the brake is engaged at any moment since the review's previous time.
     pub brake_engaged: bool,
     /// The same without the draft.
@@ -32,7 +32,7 @@ pub struct CustomerEffect {
 
 pub(super) struct CustomerComparison<'a> {
     /// Without and with the draft.
-    forecasts: [Forecast<'a>; 2],
+    forecasts: [ForecastReplica<'a>; 2],
     /// The customers with a decision in either. A decision includes its future, so no others get one.
     references: Vec<String>,
 }
@@ -50,7 +50,7 @@ struct AccountMeasures {
 
 impl<'a> CustomerComparison<'a> {
     pub(super) fn new(
-        mut forecasts: [Forecast<'a>; 2],
+        mut forecasts: [ForecastReplica<'a>; 2],
         budget: &mut ReviewBudget<'_>,
     ) -> Result<Self, ReviewError> {
         let (mut from, end) = (CUSTOMERS.to_vec(), end_of_prefix(CUSTOMERS));
@@ -84,10 +84,10 @@ impl<'a> CustomerComparison<'a> {
         let brake_engaged = self.forecasts[1].advance_to(at, budget)?;
         let mut effect = CustomerEffect {
             at,
-            moves: Moves::default(),
-            braked: Moves::default(),
-            unconfirmed: Moves::default(),
-            kept: Moves::default(),
+            moves: MeasureMoves::default(),
+            braked: MeasureMoves::default(),
+            unconfirmed: MeasureMoves::default(),
+            kept: MeasureMoves::default(),
             brake_engaged,
             brake_engaged_without,
         };
@@ -125,10 +125,10 @@ impl CustomerEffect {
 }
 
 fn read_account<'r>(
-    forecast: &Forecast<'_>,
+    forecast: &ForecastReplica<'_>,
     reference: &'r str,
 ) -> Result<(Account<'r>, AccountMeasures), LedgerError> {
-    let Forecast { ledger, evaluator, .. } = forecast;
+    let ForecastReplica { ledger, evaluator, .. } = forecast;
     let (at, settings, policies) = (forecast.now, forecast.settings(), &evaluator.policies);
     let account = Account::read(ledger, reference, evaluator.charters.at(at).pepper_epoch)?;
     let [mut applied, mut released, mut proposed, mut entered] = [Measure::None; 4];

@@ -4,7 +4,7 @@
 
 use interlock_record::{SubjectTag, Time};
 
-use super::announced::Evaluator;
+use super::announced::ScheduleEvaluator;
 use super::{ReviewBudget, ReviewError, ReviewedNode};
 use crate::charter::Charters;
 use crate::ledger::rows::{DecisionRow, Encoding, LocalRow};
@@ -15,15 +15,15 @@ use crate::replica::replication::revisit::{RevisitCause, revisit, revisit_all};
 use crate::replica::step::work::Work;
 use crate::timeline::Perspective;
 
-pub(super) struct Forecast<'a> {
+pub(super) struct ForecastReplica<'a> {
     pub replica: Replica,
     pub ledger: ForecastLedger<'a>,
     pub now: Time,
     /// Evaluates as this member does.
-    pub evaluator: Evaluator,
+    pub evaluator: ScheduleEvaluator,
 }
 
-impl<'a> Forecast<'a> {
+impl<'a> ForecastReplica<'a> {
     /// Copies the node, lets it adopt `changed` if that is given, and finishes re-evaluating.
     pub(super) fn start(
         node: &ReviewedNode<'a>,
@@ -34,7 +34,7 @@ impl<'a> Forecast<'a> {
             .with_encoding(Encoding::Compact);
         replica.decisions.set_settings(node.ledger, node.settings.clone())?;
         let charters = changed.as_ref().unwrap_or(node.charters);
-        let evaluator = Evaluator::new(
+        let evaluator = ScheduleEvaluator::new(
             charters.clone().into(),
             node.settings.policies(charters.policies()),
             Perspective::Member(node.feed.member),

@@ -10,10 +10,10 @@ mod forecast;
 
 use interlock_record::{FeedId, Time};
 
-pub use announced::{Announced, AnnouncedComparison, AnnouncedMoves, ComparedTag};
+pub use announced::{AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, ComparedTag};
 use customers::CustomerComparison;
 pub use customers::CustomerEffect;
-use forecast::Forecast;
+use forecast::ForecastReplica;
 
 use crate::charter::{BadCharter, Charter, Charters};
 use crate::ledger::{Feature, Ledger, LedgerError};
@@ -169,8 +169,8 @@ impl ReviewedNode<'_> {
         let changed = self.charters.with_draft(draft.clone())?;
         let effective_at = draft.effective_from.map_or(self.now, |from| from.max(self.now));
         let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
-        let without = Forecast::start(self, None, budget)?;
-        let with = Forecast::start(self, Some(changed), budget)?;
+        let without = ForecastReplica::start(self, None, budget)?;
+        let with = ForecastReplica::start(self, Some(changed), budget)?;
         let (accounts, mut caveats) = (with.replica.customers().total(), self.caveats(&with)?);
         let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
         let today = if_effective_today.as_ref().map_or(0, |it| it.borrowers.unjudged);
@@ -207,8 +207,8 @@ impl ReviewedNode<'_> {
         // A pending policy comes forward too, so that it is not attributed to the draft.
         let [old, new] = [self.charters, changed]
             .map(|it| it.with_policy_brought_forward(effective_at, self.now));
-        let without = Forecast::start(self, Some(old), budget)?;
-        let with = Forecast::start(self, Some(new), budget)?;
+        let without = ForecastReplica::start(self, Some(old), budget)?;
+        let with = ForecastReplica::start(self, Some(new), budget)?;
         let borrowers = compare_borrowers([&without, &with], self.now, budget)?;
         let customers = CustomerComparison::new([without, with], budget)?
             .effect_at(self.now.plus(policy.notice_delay), budget)?;
@@ -237,7 +237,7 @@ impl ReviewedNode<'_> {
         Ok(voided)
     }
 
-    fn caveats(&self, with: &Forecast<'_>) -> Result<Vec<ReviewCaveat>, LedgerError> {
+    fn caveats(&self, with: &ForecastReplica<'_>) -> Result<Vec<ReviewCaveat>, LedgerError> {
         let (previous, draft) = (self.charters.newest(), with.replica.charters().newest());
         // Records that were signed under a conflicting version wait outside the ledger.
         let mut lacks_records = !draft.resolves.is_empty();
@@ -264,7 +264,7 @@ impl ReviewedNode<'_> {
 
 /// The tags whose announced measure differs at `at`.
 fn compare_borrowers(
-    [without, with]: [&Forecast<'_>; 2],
+    [without, with]: [&ForecastReplica<'_>; 2],
     at: Time,
     budget: &mut ReviewBudget<'_>,
 ) -> Result<AnnouncedMoves, ReviewError> {

@@ -16,7 +16,7 @@ use super::super::borrower::{Borrower, Names, wipe_borrowers, wipe_identifiers};
 use super::super::diagnostics::InvalidItem;
 use super::super::requests::Draft;
 use super::super::responses::measure_number;
-use super::super::write::Previewed;
+use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
 use super::need_rules;
@@ -94,7 +94,7 @@ impl ActivitiesService {
 }
 
 /// What a change names, and the tags of its borrower.
-struct Item {
+struct PreviewedActivity {
     stored: StoredActivity,
     tags: Vec<SubjectTag>,
     is_change: bool,
@@ -110,7 +110,7 @@ impl WriteContext {
         let (node, hidden) = (self.clone(), !Caller::require()?.may_look_up());
         let (items, drafts) =
             read_store(move || node.activity_drafts(changes, undo.as_ref())).await?;
-        let Previewed { result, effect, state } =
+        let WritePreview { result, effect, state } =
             self.preview(self.statements(None, &drafts)?, WriteMode::Preview).await?;
         let mut effect = self.effect(&effect, hidden);
         effect.no_effect |= drafts.is_empty();
@@ -129,7 +129,7 @@ impl WriteContext {
         );
         let previews = read_store(move || {
             let mut changed = BTreeSet::new();
-            let preview = |Item { stored, tags, is_change }| {
+            let preview = |PreviewedActivity { stored, tags, is_change }| {
                 let (old, new) = (before.announced(&tags, at)?, after.announced(&tags, at)?);
                 let measures = if is_change {
                     changed.extend(tags);
@@ -156,7 +156,7 @@ impl ReadContext {
         &self,
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<&ImportRow>,
-    ) -> Result<(Vec<Item>, Vec<Draft>), LedgerError> {
+    ) -> Result<(Vec<PreviewedActivity>, Vec<Draft>), LedgerError> {
         let (charters, mut undo) =
             (self.charters.now(), undo.map(|it| UndoScope::new(&self.store, it)));
         let (reader, mut items, mut drafts) =
@@ -180,7 +180,7 @@ impl ReadContext {
                     drafts.len() > earlier
                 }
             };
-            items.push(Item { stored, tags, is_change });
+            items.push(PreviewedActivity { stored, tags, is_change });
         }
         Ok((items, drafts))
     }

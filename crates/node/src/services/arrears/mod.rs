@@ -20,7 +20,7 @@ use interlock_record::{MemberId, Reason, Statement, StatementId, SubjectTag, Tim
 use interlock_wire::{timestamp, v1};
 
 pub(crate) use self::monitor::ArrearsMonitor;
-use self::thresholds::Thresholds;
+use self::thresholds::FlagAgeThresholds;
 use super::{ReadContext, SubjectScan};
 
 /// The evidence rows that one step of a scan reads. A row has up to 128 KiB.
@@ -31,14 +31,14 @@ pub(super) struct ArrearsReader {
     context: ReadContext,
     charters: Arc<Charters>,
     now: Time,
-    thresholds: Thresholds,
+    thresholds: FlagAgeThresholds,
 }
 
 impl ArrearsReader {
     /// `None` if the policy in force does not support loan reports.
     pub(super) fn new(context: &ReadContext) -> Option<Self> {
         let (charters, now) = (context.charters.now(), context.now());
-        let thresholds = Thresholds::of(charters.policy_at(now))?;
+        let thresholds = FlagAgeThresholds::of(charters.policy_at(now))?;
         Some(Self { context: context.clone(), charters, now, thresholds })
     }
 

@@ -8,7 +8,7 @@ use interlock_engine::ledger::{Column, LOANS, Ledger as _, LedgerError, Row, end
 use interlock_record::{MemberId, Span, Time};
 use interlock_wire::{timestamp, v1};
 
-use super::thresholds::Thresholds;
+use super::thresholds::FlagAgeThresholds;
 use super::{ArrearsReader, arrears_flags};
 
 /// Stale loans are counted up to this, which bounds the memory of a scan.
@@ -92,8 +92,8 @@ impl Summary {
         let ArrearsReader { context, now, thresholds, .. } = &self.reader;
         let silent = self.unpaid.iter().filter_map(|(member, &(unpaid_flags, signed_at))| {
             let last = self.last_flag[member];
-            let is_silent =
-                *now >= thresholds.silent_at(last) && !Thresholds::was_dropped(signed_at, last);
+            let is_silent = *now >= thresholds.silent_at(last)
+                && !FlagAgeThresholds::was_dropped(signed_at, last);
             is_silent.then(|| v1::SilentMember {
                 member: member.to_string(),
                 last_flag_at: Some(timestamp(last)),

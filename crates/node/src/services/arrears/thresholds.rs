@@ -12,7 +12,7 @@ const MAX_NOTICE: Span = Span::from_days(7);
 const MIN_NOTICE: Span = Span::from_days(1);
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Thresholds {
+pub(super) struct FlagAgeThresholds {
     /// The age at which an OVERDUE flag first loses points.
     pub decay: Span,
     /// The age at which it expires.
@@ -21,7 +21,7 @@ pub(super) struct Thresholds {
     pub max_renewal: Span,
 }
 
-impl Thresholds {
+impl FlagAgeThresholds {
     /// `None` if the policy does not support loan reports.
     pub(super) fn of(policy: &Policy) -> Option<Self> {
         let overdue = policy.reasons.get(&Reason::Overdue).filter(|_| policy.has_cases())?;

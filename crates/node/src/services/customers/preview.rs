@@ -7,7 +7,7 @@ use interlock_engine::replica::{
 use interlock_wire::v1;
 use tonic::Status;
 
-use super::super::write::Previewed;
+use super::super::write::WritePreview;
 use super::super::{CustomersService, read_store};
 
 /// The sum of the previews of a request's additions and removals.
@@ -37,7 +37,7 @@ impl CustomersPreview {
         if named.is_empty() {
             return Ok(CustomersChanged::default());
         }
-        let Previewed { result, effect, mut state } =
+        let WritePreview { result, effect, mut state } =
             node.write.preview(Write::Customers(change), WriteMode::Preview).await?;
         let people = &mut self.effect.people;
         let sum = people.measures.drain(..).chain(effect.people.measures).collect();

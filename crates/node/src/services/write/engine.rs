@@ -53,7 +53,7 @@ impl From<Write> for Submission {
 }
 
 /// What a write would do.
-pub(in crate::services) struct Previewed {
+pub(in crate::services) struct WritePreview {
     pub result: Result<WriteOutcome, ActionError>,
     pub effect: EffectSummary,
     pub state: Preview,
@@ -133,10 +133,10 @@ impl WriteContext {
         &self,
         write: Write,
         mode: WriteMode,
-    ) -> Result<Previewed, Status> {
+    ) -> Result<WritePreview, Status> {
         let request = self.preview_request(write, mode, EffectCountMode::ByCaller)?;
         let WriteResponse { result, effect, preview, .. } = self.execute(request).await?;
-        Ok(Previewed {
+        Ok(WritePreview {
             result,
             effect: effect.unwrap_or_default(),
             state: *preview.unwrap_or_default(),

@@ -1,7 +1,7 @@
 //! Reviews whose figures are known in advance.
 
 use interlock_engine::ledger::Feature;
-use interlock_engine::local::{BrakeSettings, CounterUse, LocalSettings, Mode, Moves};
+use interlock_engine::local::{BrakeSettings, CounterUse, LocalSettings, MeasureMoves, Mode};
 use interlock_engine::replica::{EvidenceReader, Input, ReviewCaveat, ReviewError, voided_effect};
 use interlock_record::Measure::{Freeze, Lock, Review};
 use interlock_record::{Cure, CureKind, Measure, Pepper, Span, Statement, VerifiedRecord};
@@ -13,7 +13,7 @@ use crate::network::customers::adding;
 use crate::network::people::reviewed;
 use crate::network::world::{RawSigner, at, flag, flag_on, secs};
 
-fn counts(moves: &Moves) -> Vec<(Measure, Measure, u64)> {
+fn counts(moves: &MeasureMoves) -> Vec<(Measure, Measure, u64)> {
     moves.groups.iter().map(|(&(from, to), group)| (from, to, group.count)).collect()
 }
 

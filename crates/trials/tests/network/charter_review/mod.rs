@@ -6,7 +6,7 @@ mod seeded;
 use std::collections::BTreeMap;
 
 use interlock_engine::charter::{Charter, SignedCharter};
-use interlock_engine::local::{ApplyInputs, LocalSettings, Moves, Profile};
+use interlock_engine::local::{ApplyInputs, LocalSettings, MeasureMoves, Profile};
 use interlock_engine::replica::{
     CharterReview, CustomerDraft, CustomerIdentifier, Input, ReviewBudget, ReviewError,
     ReviewedNode, Write, WriteRequest,
@@ -138,8 +138,8 @@ fn end_feed(text: &str, last: &VerifiedRecord) -> String {
     text.replace(&key, &format!("{key}last = {{ sequence = {sequence}, id = \"{id}\" }}\n"))
 }
 
-fn moves(from: &Measures, to: &Measures) -> Moves {
-    let mut moves = Moves::default();
+fn moves(from: &Measures, to: &Measures) -> MeasureMoves {
+    let mut moves = MeasureMoves::default();
     for (reference, measure) in from.iter().filter(|(it, measure)| to[*it] != **measure) {
         moves.add((*measure, to[reference]), reference);
     }

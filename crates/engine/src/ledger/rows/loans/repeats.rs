@@ -20,7 +20,7 @@ type Numbers = [i64; 7];
 
 /// The states that follow one state and are like it.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct Repeats {
+pub struct RepeatedStates {
     #[prost(uint32, tag = "1")]
     count: u32,
     /// For each state, a byte with one bit per number that changes unusually, then those deviations as zigzag varints.
@@ -152,13 +152,13 @@ impl DatedState {
         let deviations: Numbers = std::array::from_fn(|index| {
             numbers[index].wrapping_sub(last[index]).wrapping_sub(USUAL_CHANGE[index])
         });
-        let Repeats { count, changes } = self.repeats.take().unwrap_or_default();
+        let RepeatedStates { count, changes } = self.repeats.take().unwrap_or_default();
         let mut out = Writer::from(changes);
         out.byte(deviations.iter().rfold(0, |mask, it| mask << 1 | u8::from(*it != 0)));
         for deviation in deviations.into_iter().filter(|it| *it != 0) {
             out.number(((deviation << 1) ^ (deviation >> 63)).cast_unsigned());
         }
-        self.repeats = Some(Repeats { count: count + 1, changes: out.into_bytes() });
+        self.repeats = Some(RepeatedStates { count: count + 1, changes: out.into_bytes() });
     }
 
     /// Whether another state can be rebuilt from this one and its own numbers.
@@ -254,7 +254,7 @@ mod tests {
         row.pack();
         assert_eq!(
             row.history[0].repeats,
-            Some(Repeats { count: 2, changes: vec![0, 127, 2, 4, 3, 6, 8, 10, 12] })
+            Some(RepeatedStates { count: 2, changes: vec![0, 127, 2, 4, 3, 6, 8, 10, 12] })
         );
     }
 

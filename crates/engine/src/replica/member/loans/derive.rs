@@ -15,7 +15,7 @@ use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
 use crate::replica::member::loans::activity::grants;
-use crate::replica::member::loans::easing::Trend;
+use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::publish::{FanOut, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
@@ -49,7 +49,7 @@ pub(super) struct Derived {
     /// The repaid or more severe flags that the current flag replaces. They are withdrawn if it has to wait.
     pub outdated: Vec<StatementId>,
     /// How the current flag among the statements relates to the one before it.
-    pub trend: Trend,
+    pub trend: FlagTrend,
     /// The earlier flag that covers the current state.
     pub standing_flag: Option<StatementId>,
     /// The id and the observation time of the loan's last signed flag.

@@ -9,7 +9,7 @@ use crate::timeline::FlagStatus;
 
 /// How a flag relates to the loan's previous one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Trend {
+pub(super) enum FlagTrend {
     /// It has a lower severity or applied measure.
     Easing,
     /// It only has a later date.
@@ -20,13 +20,13 @@ pub(super) enum Trend {
 }
 
 impl Derivation<'_> {
-    pub(super) fn trend(&self, new: &Flag, identifiers: &[&IdentifierTags]) -> Trend {
+    pub(super) fn trend(&self, new: &Flag, identifiers: &[&IdentifierTags]) -> FlagTrend {
         let (loan, paid_at) = (self.loan, self.caught_up_at());
         let compare = |old: &Flag| match (overstates(new, old), overstates(old, new)) {
-            _ if Some(old.observed_at.micros()) < paid_at => Trend::New,
-            (true, _) => Trend::New,
-            (false, true) => Trend::Easing,
-            (false, false) => Trend::Renewal,
+            _ if Some(old.observed_at.micros()) < paid_at => FlagTrend::New,
+            (true, _) => FlagTrend::New,
+            (false, true) => FlagTrend::Easing,
+            (false, false) => FlagTrend::Renewal,
         };
         let under = |identifier: &&IdentifierTags| {
             let counting = self.signed.iter().filter(|it| {
@@ -50,7 +50,7 @@ impl Derivation<'_> {
             let (severity, applied_measure) =
                 (self.severity(&it.state)?, measure(it.state.applied_measure));
             Some(match compare(&Flag { severity, applied_measure, ..new.clone() }) {
-                Trend::Renewal if it.waiting?.is_easing => Trend::Easing,
+                FlagTrend::Renewal if it.waiting?.is_easing => FlagTrend::Easing,
                 trend => trend,
             })
         });

@@ -31,7 +31,7 @@ pub(crate) use copies::store_copies;
 pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use erased::bar_loan;
-pub(crate) use recovery::Recovery;
+pub(crate) use recovery::LossRecovery;
 pub use replay::{LoanReplay, ReplayError};
 pub use switch::FeedActivity;
 pub(crate) use switch::move_activity;

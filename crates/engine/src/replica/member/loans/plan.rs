@@ -16,7 +16,7 @@ use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::limits::{Budget, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::outcome::{judge, left_moot, similar_cases, warnings};
-use crate::replica::member::loans::recovery::Recovery;
+use crate::replica::member::loans::recovery::LossRecovery;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
@@ -83,7 +83,7 @@ pub(super) fn plan(
         batch,
         reports: batch.reports.iter().map(Cow::Borrowed).collect(),
         feeds,
-        recovery: Recovery::read(feeds, reader.ledger)?,
+        recovery: LossRecovery::read(feeds, reader.ledger)?,
         settings,
         reader,
         plan: Plan {
@@ -106,7 +106,7 @@ struct Planner<'a> {
     /// Its reports, as they were merged.
     reports: Vec<Cow<'a, LoanReport>>,
     feeds: &'a Feeds,
-    recovery: Recovery,
+    recovery: LossRecovery,
     settings: &'a LocalSettings,
     reader: EvidenceReader<'a>,
     /// The import that the batch undoes.

@@ -16,7 +16,7 @@ use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::easing::Trend;
+use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::replication::accept::Feeds;
@@ -28,13 +28,13 @@ const MAX_SEARCHED: usize = 16_384;
 
 /// The state of a loss that no operator has acknowledged.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Recovery {
+pub(crate) struct LossRecovery {
     is_pending: bool,
     /// The time of the last of this member's lost records that peers have returned.
     until: Option<i64>,
 }
 
-impl Recovery {
+impl LossRecovery {
     pub(crate) fn read(feeds: &Feeds, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let loss = row::<LossRow>(ledger, MetaKey::Loss.bytes())?;
         let Some(loss) = loss.filter(|it| !it.is_store_intact) else { return Ok(Self::default()) };
@@ -84,7 +84,7 @@ impl Recovery {
 }
 
 impl MergedLoan {
-    /// Removes the new flags of resent reports. `trusted` comes from [`Recovery::screen`].
+    /// Removes the new flags of resent reports. `trusted` comes from [`LossRecovery::screen`].
     pub(super) fn withhold_resent(
         &mut self,
         trusted: &[i64],
@@ -100,7 +100,7 @@ impl MergedLoan {
         let mut withheld: Vec<_> =
             derived.history.extract_if(.., |it| is_withheld(it.0)).map(|it| it.0).collect();
         let is_new_easing = |as_of| {
-            derived.trend == Trend::Easing
+            derived.trend == FlagTrend::Easing
                 && derived.last_flag.is_some_and(|(_, at)| at.micros() < as_of)
         };
         if let Some(as_of) = self.row.payment().map(|it| it.as_of)

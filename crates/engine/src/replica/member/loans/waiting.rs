@@ -10,7 +10,7 @@ use crate::ledger::rows::{DatedState, LoanRow, StoredRow as _, WaitingFlag};
 use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::evidence::known::{DelayedReport, EvidenceReader, History};
 use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::easing::Trend;
+use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::publish::reader;
 use crate::replica::replication::accept::Feeds;
@@ -220,7 +220,7 @@ impl MergedLoan {
             let known = dated.waiting.filter(|_| !self.corrected.contains(&as_of));
             let (since, follows) =
                 known.map_or((since.micros(), follows), |it| (it.since, it.follows));
-            let is_easing = is_current && derived.trend == Trend::Easing;
+            let is_easing = is_current && derived.trend == FlagTrend::Easing;
             dated.waiting = waits.then_some(WaitingFlag { since, is_current, follows, is_easing });
         }
     }

@@ -2,7 +2,7 @@
 
 use super::pending::answered_by;
 use super::waiting::WaitingPass;
-use super::{Executor, Outcome};
+use super::{Outcome, WriteExecutor};
 use crate::ledger::LedgerError;
 use crate::local::{ActionError, Actor};
 use crate::replica::member::acts::{self, ApprovalExpiry};
@@ -13,7 +13,7 @@ use crate::replica::step::interface::{
     ActRequest, IdempotencyKey, PublishRefused, SaltedDraft, Seed, Write, WriteOutcome,
 };
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn apply(
         &mut self,
         write: Write,

@@ -12,7 +12,7 @@ use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::EffectWarning;
 
 /// The state before and after a trial.
-pub(super) struct Comparison<'a> {
+pub(super) struct TrialComparison<'a> {
     pub before: Draft<'a>,
     pub after: EvidenceReader<'a>,
     /// When the write begins. Its last record can be dated later.
@@ -25,7 +25,7 @@ pub(super) struct Comparison<'a> {
     pub customers: &'a BTreeSet<String>,
 }
 
-impl Comparison<'_> {
+impl TrialComparison<'_> {
     /// One move for each person whose measure differs. Registrations say best which tags are one
     /// person's, then the write's own `borrowers`, and then the links between the flags of a case.
     pub(super) fn moves(

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use interlock_record::{StatementId, SubjectTag, WithdrawCause};
 use prost::Message as _;
 
-use super::{Executor, Outcome};
+use super::{Outcome, WriteExecutor};
 use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, OutboxItem};
 use crate::ledger::{Column, LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
@@ -18,7 +18,7 @@ use crate::replica::step::interface::{
     IdempotencyKey, NoEffect, Published, Repeated, SaltedDraft, StatementOutcome, WriteOutcome,
 };
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn queue_for_counter(
         &mut self,
         write: &CounterWrite,

@@ -2,7 +2,7 @@
 
 use interlock_record::Statement;
 
-use super::comparison::Comparison;
+use super::comparison::TrialComparison;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
@@ -117,7 +117,7 @@ impl EffectNotes {
 
     pub(super) fn summarise(
         mut self,
-        mut comparison: Comparison<'_>,
+        mut comparison: TrialComparison<'_>,
         mut is_partial: bool,
     ) -> Result<EffectSummary, LedgerError> {
         use WriteWarning::{NoCureRule, NothingMatched, StillFlagged};

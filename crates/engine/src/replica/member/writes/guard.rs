@@ -9,8 +9,8 @@ use interlock_record::{
     SubjectTag, Time, WithdrawCause,
 };
 
-use super::Executor;
-use super::trial::Trial;
+use super::WriteExecutor;
+use super::trial::TrialWrite;
 use crate::ledger::rows::{CustomerRow, ImportKind, ImportRow};
 use crate::ledger::{LedgerError, customer_key};
 use crate::local::{
@@ -32,11 +32,11 @@ use crate::replica::step::work::Work;
 /// How far a recall is searched. One that reaches further needs approval.
 const RECALL_SEARCH: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn is_harmless(
         &mut self,
         write: &Write,
-        trial: &Trial,
+        trial: &TrialWrite,
     ) -> Result<bool, LedgerError> {
         let (own, now) = (self.decisions.own_policies(&self.feeds.charters), self.work.now);
         let policies =

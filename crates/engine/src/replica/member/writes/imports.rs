@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{MAX_STATEMENTS, SALT_BYTES, Span, Statement, Time, hex};
 
-use super::{Executor, Outcome};
+use super::{Outcome, WriteExecutor};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{
     AuditFacts, EffectLimit, EffectRow, ImportFile, ImportKind, ImportRow, ImportState,
@@ -25,7 +25,7 @@ const OPEN_FOR: Span = Span::from_days(30);
 /// How many of the latest imports are searched for one to continue.
 const MAX_SEARCHED: usize = 1_000;
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn start_import(
         &mut self,
         file: &ImportFile,

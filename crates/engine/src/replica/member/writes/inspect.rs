@@ -6,7 +6,7 @@ use interlock_record::{Flag, Reason, Statement, SubjectTag};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::Executor;
+use super::WriteExecutor;
 use crate::ledger::rows::{AuditFacts, CustomerRow, LoanRow, PackedLoanRow};
 use crate::ledger::{LedgerError, customer_key, loan_key};
 use crate::local::AuditDetail;
@@ -48,7 +48,7 @@ impl Write {
     }
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     /// The subject and the detail of an audit entry about a change that has no entry of its own yet.
     pub(super) fn describe(
         &self,

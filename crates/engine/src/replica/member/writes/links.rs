@@ -2,7 +2,7 @@
 
 use interlock_record::{Span, Time};
 
-use super::Executor;
+use super::WriteExecutor;
 use crate::ledger::rows::AuditLinkRow;
 use crate::ledger::{Column, Ledger as _, LedgerError};
 
@@ -10,7 +10,7 @@ const SWEEP_INTERVAL: Span = Span::from_secs(3_600);
 /// The most links that one step removes.
 const MAX_REMOVED: usize = 64;
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     /// Links an import or request to tags or statement ids, for the charter's retention period.
     pub(super) fn link(
         &mut self,

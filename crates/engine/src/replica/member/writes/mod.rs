@@ -1,4 +1,4 @@
-//! The one path of every write. [`Executor::apply`] alone knows what a write does. Previews, approvals
+//! The one path of every write. [`WriteExecutor::apply`] alone knows what a write does. Previews, approvals
 //! and the four-eyes guard learn it from a `trial`, which applies the write to a copy of the state.
 
 mod apply;
@@ -16,13 +16,13 @@ mod trial;
 mod undo;
 mod waiting;
 
-pub(crate) use phases::{Phase, StepWrites};
+pub(crate) use phases::{StepWrites, WritePhase};
 pub use undo::UndoPage;
 
 use interlock_record::{Span, Time};
 
 use self::effect::EffectNotes;
-use self::trial::Trial;
+use self::trial::TrialWrite;
 use self::undo::UndoProgress;
 use self::waiting::WaitingPass;
 use crate::ledger::LedgerError;
@@ -62,7 +62,7 @@ pub(crate) struct WriteTimers {
 }
 
 /// Executes writes, on the replica's state or on a copy.
-pub(crate) struct Executor<'a, 'w> {
+pub(crate) struct WriteExecutor<'a, 'w> {
     pub feeds: &'a mut Feeds,
     pub decisions: &'a mut Decisions,
     pub publisher: &'a mut Publisher,
@@ -73,7 +73,7 @@ pub(crate) struct Executor<'a, 'w> {
     pub notes: Option<&'a mut EffectNotes>,
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     /// Does what is due without a caller.
     pub(crate) fn tick(&mut self) -> Result<(), LedgerError> {
         self.end_due_requests()?;
@@ -168,7 +168,7 @@ impl Executor<'_, '_> {
     }
 
     /// Applies a write, unless its trial shows that it needs an approval or exceeds one.
-    fn commit(&mut self, request: WriteRequest, trial: &Trial) -> Outcome {
+    fn commit(&mut self, request: WriteRequest, trial: &TrialWrite) -> Outcome {
         let WriteRequest { write, author, oversight, key, limit, .. } = request;
         let effect = &trial.count.effect.people;
         let is_free = oversight == Oversight::None || self.is_harmless(&write, trial)?;

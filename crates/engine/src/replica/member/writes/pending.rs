@@ -2,8 +2,8 @@
 
 use interlock_record::{Digest, Measure, Statement, Time};
 
-use super::trial::Trial;
-use super::{BACK_OFF, Executor, Outcome};
+use super::trial::TrialWrite;
+use super::{BACK_OFF, Outcome, WriteExecutor};
 use crate::ledger::rows::{AuditFacts, ChangeRow, EffectRow, PendingChangeRow, RequestRow};
 use crate::ledger::{Column, LedgerError};
 use crate::local::{
@@ -39,14 +39,14 @@ pub(super) fn adds_restore(write: &Write, id: u64, work: &Work<'_>) -> Result<bo
     Ok(write.restores_flags() && matches!(stored, Some(Statement::Recall(_))))
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     /// Holds a write for approval, unless its trial shows that it would not be applied whole.
     pub(super) fn request_approval(
         &mut self,
         write: &Write,
         author: &Actor,
         key: Option<IdempotencyKey>,
-        trial: &Trial,
+        trial: &TrialWrite,
     ) -> Result<ActionError, LedgerError> {
         // A node that cannot sign may lack the records that statements refer to.
         let behind =
@@ -62,7 +62,12 @@ impl Executor<'_, '_> {
     }
 
     /// Links a request to everyone whom it names or affects, except a borrower who is to be erased.
-    fn link_request(&mut self, id: u64, write: &Write, trial: &Trial) -> Result<(), LedgerError> {
+    fn link_request(
+        &mut self,
+        id: u64,
+        write: &Write,
+        trial: &TrialWrite,
+    ) -> Result<(), LedgerError> {
         let mut tags = trial.count.affected.clone();
         tags.extend(self.subjects(write)?);
         if write.name() == "ERASE" { Ok(()) } else { self.link(id, tags.iter().map(|it| it.0)) }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Executor;
+use super::WriteExecutor;
 use super::pending::answered_by;
 use crate::ledger::LedgerError;
 use crate::replica::step::interface::{
@@ -12,7 +12,7 @@ use crate::replica::step::work::Work;
 
 /// The phases of a step, in their order. Within one, writes run in the order of their arrival.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Phase {
+pub(crate) enum WritePhase {
     /// Backends' statements, which share records.
     Packed,
     /// Backends' loan reports.
@@ -29,7 +29,7 @@ pub(crate) enum Phase {
 /// The writes of one step, with their tickets.
 #[derive(Default)]
 pub(crate) struct StepWrites {
-    queued: BTreeMap<Phase, Vec<(u64, WriteRequest)>>,
+    queued: BTreeMap<WritePhase, Vec<(u64, WriteRequest)>>,
     pub responses: Vec<Effect>,
 }
 
@@ -44,32 +44,36 @@ impl StepWrites {
         let is_batched =
             *oversight == Oversight::None && author.person.is_none() && author.import.is_none();
         let phase = match write {
-            _ if *mode != WriteMode::Commit => Phase::Previews,
-            Write::Statements { .. } if is_batched => Phase::Packed,
-            Write::Loans(_) if is_batched => Phase::Loans,
-            Write::Customers(_) if is_batched => Phase::Customers,
-            Write::Action { .. } if answered_by(write, work)?.is_none() => Phase::Actions,
-            Write::ReleaseBrake | Write::KeepBraked => Phase::Brake,
-            _ => Phase::Isolated,
+            _ if *mode != WriteMode::Commit => WritePhase::Previews,
+            Write::Statements { .. } if is_batched => WritePhase::Packed,
+            Write::Loans(_) if is_batched => WritePhase::Loans,
+            Write::Customers(_) if is_batched => WritePhase::Customers,
+            Write::Action { .. } if answered_by(write, work)?.is_none() => WritePhase::Actions,
+            Write::ReleaseBrake | Write::KeepBraked => WritePhase::Brake,
+            _ => WritePhase::Isolated,
         };
         self.queued.entry(phase).or_default().push((ticket, request));
         Ok(())
     }
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     /// Executes and answers the writes of one phase.
-    pub(crate) fn run(&mut self, phase: Phase, writes: &mut StepWrites) -> Result<(), LedgerError> {
+    pub(crate) fn run(
+        &mut self,
+        phase: WritePhase,
+        writes: &mut StepWrites,
+    ) -> Result<(), LedgerError> {
         let (mut tickets, mut packed) = (Vec::new(), Vec::new());
         for (ticket, request) in writes.queued.remove(&phase).unwrap_or_default() {
             match request.write {
-                Write::Statements { drafts, is_audited } if phase == Phase::Packed => {
+                Write::Statements { drafts, is_audited } if phase == WritePhase::Packed => {
                     let author = is_audited.then_some(&request.author);
                     packed.push(self.publish_request(drafts, author, request.key)?);
                     tickets.push(ticket);
                 }
                 _ => {
-                    if phase == Phase::Isolated {
+                    if phase == WritePhase::Isolated {
                         self.catch_up()?;
                     }
                     let response = self.execute(request)?;

@@ -4,9 +4,9 @@ use std::collections::{BTreeSet, VecDeque};
 
 use interlock_record::SubjectTag;
 
-use super::comparison::Comparison;
+use super::comparison::TrialComparison;
 use super::effect::EffectNotes;
-use super::{Executor, WriteTimers};
+use super::{WriteExecutor, WriteTimers};
 use crate::ledger::{Column, LedgerError, MetaKey, row};
 use crate::local::{ActionError, Actor};
 use crate::replica::evidence::index::SearchLimits;
@@ -26,13 +26,13 @@ use crate::replica::step::work::Work;
 const FOLLOW_UP: SearchLimits = SearchLimits { statements: 16_384, subjects: 1_024 };
 
 /// What a write did to the copy.
-pub(super) struct Trial {
+pub(super) struct TrialWrite {
     pub result: Result<WriteOutcome, ActionError>,
     pub count: EffectCount,
     preview: Preview,
 }
 
-impl Trial {
+impl TrialWrite {
     /// Why the write would not be applied whole.
     pub(super) fn refusal(&self) -> Option<ActionError> {
         match &self.result {
@@ -55,11 +55,11 @@ impl Trial {
     }
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn preview(
         &mut self,
         request: &WriteRequest,
-        mut trial: Trial,
+        mut trial: TrialWrite,
     ) -> Result<WriteResponse, LedgerError> {
         if request.oversight == Oversight::Approval {
             trial.preview.needs_approval |= !self.is_harmless(&request.write, &trial)?;
@@ -67,7 +67,7 @@ impl Executor<'_, '_> {
         // An undo waits until the node can sign.
         let is_undo = matches!(&request.write, Write::Loans(batch) if batch.undo.is_some());
         let refusal = self.signing_refusal(&trial).filter(|_| !is_undo);
-        let Trial { mut result, count, preview } = trial;
+        let TrialWrite { mut result, count, preview } = trial;
         // The copy's records will never exist.
         if let Ok(WriteOutcome::Loans(reported)) = &mut result {
             reported.sequence = 0;
@@ -95,7 +95,7 @@ impl Executor<'_, '_> {
     }
 
     /// Why this node could not sign what the copy, which always can, has signed.
-    pub(super) fn signing_refusal(&self, trial: &Trial) -> Option<ActionError> {
+    pub(super) fn signing_refusal(&self, trial: &TrialWrite) -> Option<ActionError> {
         let needs_key = match &trial.result {
             // Simulated flags and a counter's entries are in no record.
             Ok(WriteOutcome::Statements(published)) => published.sequence > 0,
@@ -120,7 +120,7 @@ impl Executor<'_, '_> {
             let counters = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
             let work =
                 Work::new(ledger, now.max(earliest), counters, false, decisions.settings.mode);
-            let mut executor = Executor {
+            let mut executor = WriteExecutor {
                 feeds: &mut feeds,
                 decisions: &mut decisions,
                 publisher: &mut publisher,
@@ -129,7 +129,7 @@ impl Executor<'_, '_> {
                 work: &mut Work { member, trusted, uses_counter, import, limits, ..work },
                 notes: None,
             };
-            let Trial { result, count, .. } =
+            let TrialWrite { result, count, .. } =
                 executor.trial(write, &author, mode, Some(may_continue))?;
             // A refusal says nothing about the effect, and may be over when the write is submitted again.
             Ok(result.map_or(EffectCountMode::Partial, |_| EffectCountMode::Done(Box::new(count))))
@@ -144,13 +144,13 @@ impl Executor<'_, '_> {
         author: &Actor,
         mode: WriteMode,
         may_continue: Option<&mut dyn FnMut() -> bool>,
-    ) -> Result<Trial, LedgerError> {
+    ) -> Result<TrialWrite, LedgerError> {
         let (mut work, mut notes) = (self.work.fork(), EffectNotes::default());
         notes.max_queued = may_continue.is_none().then_some(FOLLOW_UP.subjects + 1);
         work.affected = Some(BTreeSet::new());
         let mut feeds = self.feeds.for_preview(&work.draft, mode)?;
         let mut decisions = self.decisions.for_preview();
-        let mut copy = Executor {
+        let mut copy = WriteExecutor {
             publisher: &mut self.publisher.for_preview(&feeds, &work)?,
             feeds: &mut feeds,
             decisions: &mut decisions,
@@ -171,7 +171,7 @@ impl Executor<'_, '_> {
         let customers = std::mem::take(&mut decisions.touched_customers);
         // Records can be dated slightly ahead of the clock.
         let now = feeds.heads.state(feeds.own).time.map_or(work.now, |it| it.max(work.now));
-        let comparison = Comparison {
+        let comparison = TrialComparison {
             before: self.work.draft.fork(),
             after: EvidenceReader { now, ..reader(&feeds, &work) },
             start: work.now,
@@ -192,7 +192,7 @@ impl Executor<'_, '_> {
             customers,
             needs_approval,
         };
-        Ok(Trial { result, count: EffectCount { effect, affected, is_cut_short }, preview })
+        Ok(TrialWrite { result, count: EffectCount { effect, affected, is_cut_short }, preview })
     }
 
     /// Does the work that the write has left to later steps. Returns whether some is still left.

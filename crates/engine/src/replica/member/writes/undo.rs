@@ -3,7 +3,7 @@
 use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause, statement_id};
 
 use super::imports::salt_prefix;
-use super::{BACK_OFF, Executor, Outcome, WriteTimers};
+use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
 use crate::ledger::rows::{
     AuditFacts, ImportKind, ImportRow, ImportState, LoanRow, OutboxItem, StoredRow as _,
 };
@@ -133,7 +133,7 @@ impl WriteTimers {
     }
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn start_undo(&mut self, id: u64, author: &Actor) -> Outcome {
         let why = match ImportRow::find(&self.work.draft, id)? {
             None => "does not exist",

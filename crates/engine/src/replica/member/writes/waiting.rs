@@ -3,11 +3,11 @@
 
 use interlock_record::{Reason, Statement, Time};
 
-use super::{BACK_OFF, Executor};
+use super::{BACK_OFF, WriteExecutor};
 use crate::ledger::{Column, Ledger as _, LedgerError, end_of_prefix};
 use crate::local::Actor;
 use crate::replica::evidence::known::{DelayedReport, LATE_RECALLS};
-use crate::replica::member::loans::{Recovery, WaitingQueue};
+use crate::replica::member::loans::{LossRecovery, WaitingQueue};
 use crate::replica::publish::reader;
 use crate::replica::step::interface::{LoanBatch, SaltedDraft, Write, WriteOutcome};
 
@@ -34,7 +34,7 @@ impl WaitingPass {
     }
 }
 
-impl Executor<'_, '_> {
+impl WriteExecutor<'_, '_> {
     pub(super) fn sign_waiting_flags(&mut self) -> Result<(), LedgerError> {
         let now = self.work.now;
         for queue in WaitingQueue::ALL {
@@ -117,7 +117,7 @@ impl Executor<'_, '_> {
         let is_idle = from.is_empty() && next.is_none() && loans.is_empty();
         if !loans.is_empty() {
             // The lost reports may have corrected these.
-            let is_outdated = Recovery::read(self.feeds, &self.work.draft)?.is_pending();
+            let is_outdated = LossRecovery::read(self.feeds, &self.work.draft)?.is_pending();
             let (false, Ok(seed)) = (is_outdated, self.seed()) else { return Ok(paused) };
             let batch = LoanBatch::new(loans, seed, Actor::node());
             let write =

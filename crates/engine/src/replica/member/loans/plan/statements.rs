@@ -7,7 +7,7 @@ use crate::ledger::LedgerError;
 use crate::local::Mode;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::easing::Trend;
+use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::limits::{is_activity, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
 use crate::replica::member::loans::outcome::{has_statements, similar_cases};
@@ -101,8 +101,8 @@ impl Planner<'_> {
         history: &History<'_>,
     ) -> Result<bool, LoanCaveat> {
         // An undo retries by itself, and must not finish before its flags are signed.
-        if derived.trend != Trend::New && self.undo.is_none() {
-            let is_renewal = derived.trend == Trend::Renewal;
+        if derived.trend != FlagTrend::New && self.undo.is_none() {
+            let is_renewal = derived.trend == FlagTrend::Renewal;
             let is_routine = self.batch.signs_waiting
                 || self.batch.author.import.is_some()
                 || (is_renewal && self.settings.loans.renew_every.is_some());

@@ -71,6 +71,14 @@ impl Charters {
             .collect()
     }
 
+    /// The last version of each branch in [`Self::unresolved`].
+    pub fn unresolved_tips(&self) -> Vec<&Charter> {
+        let mut open = self.unresolved();
+        let parents: BTreeSet<Digest> = open.iter().filter_map(|it| it.previous).collect();
+        open.retain(|it| !parents.contains(&it.id()));
+        open
+    }
+
     /// Computes [`Self::discarded`]. It omits the versions that a release up to 0.3.0 resolved
     /// before their `effective_from`, so that an upgrade does not ask for their unused peppers.
     pub(super) fn find_discarded(&self) -> Vec<Arc<Charter>> {

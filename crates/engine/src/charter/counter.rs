@@ -69,9 +69,8 @@ impl Charters {
         if newest.counter.is_some() {
             return newest.counter;
         }
-        let open = self.unresolved();
-        open.iter()
-            .filter(|tip| open.iter().all(|it| it.previous != Some(tip.id())))
+        self.unresolved_tips()
+            .into_iter()
             .filter(|tip| tip.counter != self.branch_point(tip).counter)
             .filter_map(|tip| tip.counter)
             .min_by_key(|it| it.from)

@@ -7,7 +7,7 @@ use tonic::Status;
 use super::super::{ReadContext, read_store};
 
 /// A page ends once this many statements have been read.
-const STATEMENTS_PER_PAGE: u64 = 10_000;
+pub(super) const STATEMENTS_PER_PAGE: u64 = 10_000;
 
 impl ReadContext {
     /// The page token is the sequence number of the last record that was read.

@@ -124,8 +124,7 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
             short(&unknown.to_string())
         ));
     }
-    let open = charters.unresolved();
-    for tip in open.iter().filter(|tip| open.iter().all(|it| it.previous != Some(tip.id()))) {
+    for tip in charters.unresolved_tips() {
         let made = changes(charters.branch_point(tip), tip);
         let mut lost = changes(tip, next);
         lost.retain(|change| made.iter().any(|it| it.key == change.key));

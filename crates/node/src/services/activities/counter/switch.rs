@@ -14,6 +14,7 @@ use tonic::Status;
 use super::CounterSharing;
 use super::entries::encoded;
 use crate::counter::{Counter, erased_at, unavailable};
+use crate::services::activities::list::STATEMENTS_PER_PAGE;
 use crate::services::person::Origin;
 use crate::services::requests::Draft;
 use crate::services::write::AuditedChange;
@@ -21,7 +22,6 @@ use crate::services::{ReadContext, WriteContext, read_store};
 
 /// A page is one step of the writer, and must reach the counter before the next call times out.
 const ACTIVITIES_PER_PAGE: usize = 512;
-const STATEMENTS_PER_PAGE: u64 = 10_000;
 
 /// A feed's number, a sequence number, and the index of a statement in that record.
 type Position = (u32, u64, u32);

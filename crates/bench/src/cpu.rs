@@ -63,6 +63,11 @@ impl Processes {
     }
 }
 
+/// The resident memory of a process.
+pub(crate) fn resident_bytes(pid: u32) -> anyhow::Result<u64> {
+    Ok(proc_value(&format!("/proc/{pid}/status"), "VmRSS:")? * 1_024)
+}
+
 /// The number after `name` in a file such as `/proc/self/status`.
 pub(crate) fn proc_value(file: &str, name: &str) -> anyhow::Result<u64> {
     let text = std::fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;

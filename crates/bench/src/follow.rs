@@ -11,7 +11,7 @@ use interlock_wire::v1::watch_decisions_response::Kind;
 use tonic::transport::Channel;
 
 use crate::api::connect;
-use crate::cpu::Processes;
+use crate::cpu::{Processes, resident_bytes};
 use crate::harness::{Budget, Case, Schedule, Turn};
 use crate::load::flag_borrowers;
 use crate::samples::Row;
@@ -144,13 +144,4 @@ async fn one_follower(channel: Channel, start: String, expected: u64) -> anyhow:
         }
     }
     Ok(())
-}
-
-/// The memory that a process has, in bytes.
-pub(crate) fn resident_bytes(pid: u32) -> anyhow::Result<u64> {
-    let path = format!("/proc/{pid}/status");
-    let status = std::fs::read_to_string(&path).with_context(|| path.clone())?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
-    let kib = line.and_then(|line| line.split_whitespace().next()).context("expected VmRSS")?;
-    Ok(kib.parse::<u64>()? * 1_024)
 }

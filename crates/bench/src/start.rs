@@ -13,8 +13,8 @@ use interlock_wire::v1;
 use interlock_wire::v1::platform_client::PlatformClient;
 
 use crate::api::connect;
+use crate::cpu::resident_bytes;
 use crate::fill::subject;
-use crate::follow::resident_bytes;
 use crate::harness::{Case, Schedule};
 use crate::heal::start_node;
 use crate::samples::Row;

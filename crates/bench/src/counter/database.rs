@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use interlock_test_support::postgres::Postgres;
 use tokio_postgres::{Client, Statement};
 
@@ -10,7 +10,7 @@ use crate::borrowers::Borrower;
 use crate::callers::{Caller, calling};
 use crate::cpu::Processes;
 use crate::harness::Case;
-use crate::peers::postgres::connect;
+use crate::peers::postgres::{connect, start_with};
 
 /// The floor's database.
 const PLAIN: &str = "postgres";
@@ -29,17 +29,13 @@ const COUNT: &str = "SELECT count(*) FROM applications WHERE id_number = $1";
 
 pub(super) struct Database {
     server: Postgres,
-    postmaster: u32,
+    processes: Processes,
 }
 
 impl Database {
     /// Starts the server, with this many applications in the floor's table.
     pub(super) fn start(directory: &Path, applications: u64) -> anyhow::Result<Self> {
-        let mut server = Postgres::start(directory)?;
-        for (name, value) in SETTINGS {
-            server.set(name, value)?;
-        }
-        server.restart()?;
+        let (server, processes) = start_with(directory, &SETTINGS)?;
         let table = format!(
             "CREATE TABLE applications (
                  id_number text NOT NULL, case_ref text NOT NULL, applied_at timestamptz NOT NULL DEFAULT now());
@@ -48,15 +44,13 @@ impl Database {
              SELECT (3.1e16 + random() * 1e15)::bigint || '-', n FROM generate_series(1, {applications}) n"
         );
         server.sql(PLAIN, &table)?;
-        let status = std::fs::read_to_string(directory.join("data/postmaster.pid"))?;
-        let postmaster = status.lines().next().context("postmaster.pid is empty")?.parse()?;
-        let this = Self { server, postmaster };
+        let this = Self { server, processes };
         this.vacuum(PLAIN)?;
         Ok(this)
     }
 
-    pub(super) const fn processes(&self) -> Processes {
-        Processes::Family(self.postmaster)
+    pub(super) fn processes(&self) -> Processes {
+        self.processes.clone()
     }
 
     /// Creates an empty database, and returns its URL.

@@ -37,18 +37,9 @@ pub(crate) struct PostgreSql {
 impl PostgreSql {
     /// Starts a server that commits durably, and runs the statement that creates its table.
     pub(crate) fn start(directory: &Path, table: &str) -> anyhow::Result<Self> {
-        let mut server = Postgres::start(directory)?;
-        for (name, value) in SETTINGS {
-            server.set(name, value)?;
-        }
-        server.restart()?;
-        for (name, value) in SETTINGS {
-            ensure!(server.sql(DATABASE, &format!("SHOW {name}"))? == value, "{name} is not set");
-        }
+        let (server, processes) = start_with(directory, &SETTINGS)?;
         server.sql(DATABASE, table)?;
-        let status = std::fs::read_to_string(directory.join("data/postmaster.pid"))?;
-        let postmaster = status.lines().next().context("postmaster.pid is empty")?.parse()?;
-        Ok(Self { server, processes: Processes::Family(postmaster) })
+        Ok(Self { server, processes })
     }
 
     pub(crate) async fn client(&self) -> anyhow::Result<Client> {
@@ -60,6 +51,24 @@ impl PostgreSql {
         self.server.sql(DATABASE, "VACUUM ANALYZE blacklist")?;
         Ok(())
     }
+}
+
+/// Starts a server, and checks that it has these settings.
+pub(crate) fn start_with(
+    directory: &Path,
+    settings: &[(&str, &str)],
+) -> anyhow::Result<(Postgres, Processes)> {
+    let mut server = Postgres::start(directory)?;
+    for &(name, value) in settings {
+        server.set(name, value)?;
+    }
+    server.restart()?;
+    for &(name, value) in settings {
+        ensure!(server.sql(DATABASE, &format!("SHOW {name}"))? == value, "{name} is not set");
+    }
+    let status = std::fs::read_to_string(directory.join("data/postmaster.pid"))?;
+    let postmaster = status.lines().next().context("postmaster.pid is empty")?.parse()?;
+    Ok((server, Processes::Family(postmaster)))
 }
 
 /// Opens a connection to one of the server's databases.

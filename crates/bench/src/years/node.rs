@@ -17,7 +17,7 @@ use rustix::time::{ClockId, clock_gettime};
 
 use super::load::RETENTION;
 use super::median;
-use crate::cpu::proc_value;
+use crate::cpu::{proc_value, resident_bytes};
 
 /// Table files and the block cache are this many times smaller than a node's, so that a store of a
 /// hundred megabytes has the files and levels of one with several gigabytes.
@@ -135,7 +135,7 @@ impl<'a> Node<'a> {
         let Self { consortium, directory, store, keys, replica, now, writer, purges } = self;
         let pending = store.prefix(Column::Meta, PENDING_ERASURES)?.len();
         ensure!(pending == 0, "{pending} erasures are not carried out at the end of the day");
-        let memory = proc_value("/proc/self/status", "VmRSS:")? * 1_024;
+        let memory = resident_bytes(std::process::id())?;
         let lookup = repeat(|| {
             borrowers
                 .iter()

@@ -32,6 +32,14 @@ pub(crate) fn restored(from: &Path, node: &Node, more: &[&str]) -> serde_json::V
     serde_json::from_slice(&done.stdout).expect("one line of JSON")
 }
 
+/// Replaces a stopped node's store with a backup, starts the node, and waits until it answers.
+pub(crate) async fn start_from_backup(node: &mut Node, backup: &Path) {
+    std::fs::remove_dir_all(node.path("data")).expect("the store exists");
+    restored(backup, node, &[]);
+    node.start();
+    node.answers().await;
+}
+
 /// Asserts that a restore was refused for what is wrong with its input, and made nothing.
 fn refused(what: &str, done: &Output, expected: &str) {
     let stderr = String::from_utf8_lossy(&done.stderr);

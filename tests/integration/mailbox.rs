@@ -11,7 +11,7 @@ use interlock_wire::peer::draft_offers_client::DraftOffersClient;
 use interlock_wire::{peer, v1};
 
 use crate::approvals::{owner, reason, staff};
-use crate::backing_up::{back_up, restored};
+use crate::backing_up::{back_up, start_from_backup};
 use crate::consortium::{Consortium, run};
 use crate::flooding::metric;
 use crate::governed::all_at;
@@ -115,10 +115,7 @@ async fn votes_reach_only_a_proposer_behind_nat_and_survive_its_restore() {
     await_list(acme, |it| it.unreachable_members == ["bolt"]).await;
     let backup = back_up(acme, "one.backup");
     acme.terminate().await;
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    restored(&backup, acme, &[]);
-    acme.start();
-    acme.answers().await;
+    start_from_backup(acme, &backup).await;
     let lost = acme.status().await.loss.expect("a restore raises the alarm").kinds;
     assert!(lost.iter().any(|it| it == "CHARTER_DRAFTS"), "{lost:?}");
     await_signers(acme, &["bolt"]).await;

@@ -93,6 +93,21 @@ pub(crate) fn hand_out(consortium: &Consortium, node: &Node) {
     node.edit("node.toml", "pepper = \"pepper.key\"", both);
 }
 
+/// Hands out a second pepper to acme and bolt, and waits until it is in force.
+pub(crate) async fn rotate(consortium: &mut Consortium) {
+    let pepper = consortium.path("pepper-2.key");
+    run(&["keygen", "--pepper", word(&pepper)]);
+    for index in 0..2 {
+        hand_out(consortium, &consortium.nodes[index]);
+        consortium.nodes[index].restart().await;
+    }
+    consortium.connected(2).await;
+    let words = ["--pepper", word(&pepper), "--effective-from", "+3s"];
+    let from = consortium.amend(&consortium.nodes[0], &words, &["acme", "bolt"]);
+    all_at(&[&consortium.nodes[0], &consortium.nodes[1]], 2).await;
+    comes(from).await;
+}
+
 /// acme, bolt and cato have both peppers, dune the first one; all run, and acme has flagged borrower
 /// 7 under it. Under rules 2, every flag goes to the current tag.
 async fn two_peppers() -> Consortium {

@@ -8,26 +8,10 @@ use super::{
     CUSTOMER, FLAG, ID, NUMBER, assert_applies, attempt, by_tag, cli, found, id_number, length,
     lift, lock, policy, register, set_override, watch,
 };
-use crate::consortium::{Consortium, run};
-use crate::governed::{all_at, word};
+use crate::governed::word;
 use crate::json::{JSON, at_socket};
 use crate::node::{Node, program};
-use crate::peppers::{comes, hand_out};
-
-/// Hands out a second pepper, and waits until it is in force.
-async fn rotate(consortium: &mut Consortium) {
-    let pepper = consortium.path("pepper-2.key");
-    run(&["keygen", "--pepper", word(&pepper)]);
-    for index in 0..2 {
-        hand_out(consortium, &consortium.nodes[index]);
-        consortium.nodes[index].restart().await;
-    }
-    consortium.connected(2).await;
-    let words = ["--pepper", word(&pepper), "--effective-from", "+3s"];
-    let from = consortium.amend(&consortium.nodes[0], &words, &["acme", "bolt"]);
-    all_at(&[&consortium.nodes[0], &consortium.nodes[1]], 2).await;
-    comes(from).await;
-}
+use crate::peppers::rotate;
 
 #[tokio::test]
 async fn reads_retries_counts_and_cures_cover_the_old_pepper() {

@@ -84,10 +84,14 @@ enum Commands {
 }
 
 /// Compares the programs. Returns what the scripts reached, unless the environment has changed the selection.
-async fn check(test: &str, default_seeds: Range<u64>, commands: Commands) -> Option<Reached> {
+async fn check(
+    test: &str,
+    default_seeds: Range<u64>,
+    commands: Commands,
+) -> Option<ScriptCoverage> {
     let released = RELEASE_0AC3781C.program()?;
-    let [seeds, only, program] =
-        ["SEED", "SCRIPT", "INTERLOCK_PROGRAM"].map(|name| std::env::var(name).ok());
+    let seeds = crate::seeds();
+    let [only, program] = ["SCRIPT", "INTERLOCK_PROGRAM"].map(|name| std::env::var(name).ok());
     let node = Path::new(program.as_deref().unwrap_or(PROGRAM));
     let today = match commands {
         Commands::Today => Programs { node, commands: node },
@@ -108,8 +112,9 @@ async fn check(test: &str, default_seeds: Range<u64>, commands: Commands) -> Opt
         .collect();
     assert!(!runs.is_empty(), "SCRIPT matches none of {SCRIPTS:?}");
 
-    let (api, mut reached, mut failures) = (Api::released(), Reached::default(), String::new());
-    for seed in seeds.as_deref().map_or(default_seeds, parse_seeds) {
+    let (api, mut reached, mut failures) =
+        (Api::released(), ScriptCoverage::default(), String::new());
+    for seed in seeds.clone().unwrap_or_else(|| default_seeds.collect()) {
         for (name, mode) in &runs {
             let run = format!("{name}.{mode}");
             let repeat = format!(
@@ -142,15 +147,6 @@ async fn check(test: &str, default_seeds: Range<u64>, commands: Commands) -> Opt
     (seeds.is_none() && only.is_none()).then_some(reached)
 }
 
-fn parse_seeds(text: &str) -> Range<u64> {
-    let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
-    let (start, end) = match text.split_once("..") {
-        Some((start, end)) => (number(start), number(end)),
-        None => (number(text), number(text) + 1),
-    };
-    start..end
-}
-
 /// Writes both transcripts below the target directory, and returns where.
 fn save(name: &str, transcripts: &[Vec<Exchange>; 2]) -> PathBuf {
     let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compatibility").join(name);
@@ -166,14 +162,14 @@ fn save(name: &str, transcripts: &[Vec<Exchange>; 2]) -> PathBuf {
 
 /// What the released program did. Two programs that refuse a mistyped script would agree, and prove nothing.
 #[derive(Default)]
-struct Reached {
+struct ScriptCoverage {
     succeeded: BTreeSet<String>,
     /// The words after `reaches`, each with its script.
     expected: BTreeSet<(&'static str, String)>,
     seen: BTreeSet<(&'static str, String)>,
 }
 
-impl Reached {
+impl ScriptCoverage {
     fn add(&mut self, name: &'static str, script: &Script, transcript: &[Exchange]) {
         self.expected.extend(script.reaches.iter().map(|word| (name, word.clone())));
         for Exchange { place, call, answer } in transcript {

@@ -8,7 +8,7 @@ use interlock_record::SigningKey;
 use super::losses::{database, has_copied};
 use super::naming::counts_partial;
 use super::{Backing, Rig, all_sent, check, counts, found};
-use crate::backing_up::{back_up, restored};
+use crate::backing_up::{back_up, restored, start_from_backup};
 use crate::doctoring::doctor_output;
 use crate::eventually;
 use crate::governed::word;
@@ -142,10 +142,7 @@ async fn activity_that_a_restored_node_gets_back_from_its_peers_awaits_the_move(
     for has_moved in [false, true] {
         let acme = &mut rig.consortium.nodes[0];
         acme.terminate().await;
-        std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-        restored(&backup, acme, &[]);
-        acme.start();
-        acme.answers().await;
+        start_from_backup(acme, &backup).await;
         acme.signs().await;
         assert_eq!(acme.status().await.awaits_activity_move, !has_moved);
         if !has_moved {

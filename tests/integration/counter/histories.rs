@@ -13,11 +13,11 @@ use super::{
     on_both_stores, open_disputes, report, resolve, stores, try_check,
 };
 use crate::approvals::owner;
-use crate::consortium::{Consortium, run};
-use crate::governed::{all_at, word};
+use crate::consortium::Consortium;
+use crate::governed::word;
 use crate::importing::{day, person};
 use crate::node::Node;
-use crate::peppers::{comes, hand_out};
+use crate::peppers;
 
 on_both_stores! {
     ci:
@@ -179,25 +179,6 @@ async fn random_histories_give_the_answers_of_the_feeds(backing: Backing) {
     }
 }
 
-/// Brings a second pepper into force at two members.
-pub(super) async fn rotate_pepper(rig: &mut Rig) {
-    let (pepper, consortium) = (rig.consortium.path("pepper-2.key"), &mut rig.consortium);
-    run(&["keygen", "--pepper", word(&pepper)]);
-    for index in 0..2 {
-        hand_out(consortium, &consortium.nodes[index]);
-        consortium.nodes[index].restart().await;
-    }
-    consortium.connected(2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!() };
-    let from = consortium.amend(
-        acme,
-        &["--pepper", word(&pepper), "--effective-from", "+3s"],
-        &["acme", "bolt"],
-    );
-    all_at(&[acme, bolt], 2).await;
-    comes(from).await;
-}
-
 async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
     let (mut rig, device) =
         (Rig::new(found(2), backing).run().await, [(IdType::Device, "tablet-7")]);
@@ -205,7 +186,7 @@ async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
         check(rig.node(0), who, &device).await;
     }
     report(rig.node(0), 1, "CURRENT");
-    rotate_pepper(&mut rig).await;
+    peppers::rotate(&mut rig.consortium).await;
 
     let (acme, bolt) = (rig.node(0), rig.node(1));
     assert!(check(acme, 1, &device).await.known);

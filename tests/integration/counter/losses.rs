@@ -10,7 +10,7 @@ use interlock_wire::v1::{self, IdType, Outcome};
 use super::{
     Backing, Rig, about, all_sent, check, counts, document, found, open_disputes, report, resolve,
 };
-use crate::backing_up::{back_up, restored};
+use crate::backing_up::{back_up, start_from_backup};
 use crate::doctoring::doctor_output;
 use crate::eventually;
 use crate::node::Node;
@@ -124,10 +124,7 @@ async fn a_restored_node_does_no_harm_and_still_resends_its_reported_loans() {
             .await;
         }
         let acme = &mut rig.consortium.nodes[0];
-        std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-        restored(&backup, acme, &[]);
-        acme.start();
-        acme.answers().await;
+        start_from_backup(acme, &backup).await;
         has_copied(acme).await;
         acme.signs().await;
         about(acme, 3, &format!("loan report L-3 --as-of {before_erasure} --status CURRENT"));
@@ -182,10 +179,7 @@ async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_nod
     heals(rig.node(1), &[(1, 0)]).await;
     let acme = &mut rig.consortium.nodes[0];
     acme.terminate().await;
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    restored(&backup, acme, &[]);
-    acme.start();
-    acme.answers().await;
+    start_from_backup(acme, &backup).await;
     acme.signs().await;
     has_copied(acme).await;
     assert!(report(acme, 1, "CURRENT").to_string().contains("not counted"));

@@ -13,7 +13,7 @@ use interlock_wire::peer::reply_frame::Kind;
 use super::{
     Backing, KEY, Rig, all_sent, check, counts, found, refusal, report, stores, write_secret,
 };
-use crate::backing_up::{back_up, restored};
+use crate::backing_up::{back_up, start_from_backup};
 use crate::doctoring::{self, doctor, doctor_output};
 use crate::eventually;
 use crate::governed::{CommandOutput, alike, all_at, said, say, word};
@@ -339,10 +339,7 @@ async fn a_restored_node_reports_no_move_before_it_has_its_records() {
     rig.options.store = interlock_counter::Store::Memory(interlock_counter::Memory::default());
     rig.start_counter().await;
     let acme = &mut rig.consortium.nodes[0];
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    restored(&backup, acme, &[]);
-    acme.start();
-    acme.answers().await;
+    start_from_backup(acme, &backup).await;
     super::losses::has_copied(acme).await;
     let bolt = super::members::Caller::connect(&rig, 1).await;
     let polled = bolt.try_call(Operation::Sync(interlock_wire::counter::Sync::default())).await;

@@ -6,7 +6,6 @@ use interlock_record::{Digest, Span, SubjectTag, Time, hex};
 use interlock_wire::v1::{self, IdType, Measure, Outcome};
 use interlock_wire::{WARNING_CODE_HEADER, timestamp};
 
-use super::histories::rotate_pepper;
 use super::rings::{DEVICE, PHONE, WRITTEN_OFF, users, windows};
 use super::{
     Backing, KEY, Rig, about, all_sent, application, borrower, check, counts, document, found,
@@ -15,6 +14,7 @@ use super::{
 use crate::approvals::owner;
 use crate::importing::day;
 use crate::node::Node;
+use crate::peppers;
 
 on_both_stores! {
     ci:
@@ -103,7 +103,7 @@ async fn backdated_checks_and_new_users_count_across_a_pepper_rotation(backing: 
     for who in 100..115 {
         check_dated(rig.node(0), 20, application(who, "A-1", &PHONE)).await;
     }
-    rotate_pepper(&mut rig).await;
+    peppers::rotate(&mut rig.consortium).await;
 
     let (acme, bolt) = (rig.node(0), rig.node(1));
     check_dated(bolt, 10, application(1, "A-1", &DEVICE)).await;

@@ -7,7 +7,7 @@ use interlock_wire::v1::{self, ReportResultsRequest};
 use prost_types::Timestamp;
 
 use super::{fields, flag, found, json, register, text};
-use crate::backing_up::{back_up, restored};
+use crate::backing_up::{back_up, start_from_backup};
 use crate::consortium::Consortium;
 use crate::importing::person;
 use crate::node::Node;
@@ -308,10 +308,7 @@ async fn invalid_criteria_are_refused_and_simulation_and_losses_are_disclosed() 
 
     let backup = back_up(acme, "one.backup");
     acme.terminate().await;
-    std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
-    restored(&backup, acme, &[]);
-    acme.start();
-    acme.answers().await;
+    start_from_backup(acme, &backup).await;
     text(acme, "store acknowledge --reason restored");
     for (from, is_affected) in [(None, true), (Some(stamp("01-01")), false)] {
         let request = ReportResultsRequest { from, ..Default::default() };

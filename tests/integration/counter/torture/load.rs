@@ -19,7 +19,7 @@ const PEOPLE: usize = 8;
 
 /// What is required of an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Expect {
+pub(super) enum ExpectedAnswer {
     /// It equals the model's, and is not marked.
     Right,
     /// It equals the model's, unless it says that the counter is recovering.
@@ -74,7 +74,7 @@ impl Cohort {
     }
 
     /// Makes one random call, and waits until the counter has acknowledged it.
-    pub(super) async fn step(&mut self, lenders: &[Client], expect: Expect) {
+    pub(super) async fn step(&mut self, lenders: &[Client], expect: ExpectedAnswer) {
         let customer = (self.people.start + self.below(PEOPLE), self.below(lenders.len()));
         let (node, action) = (&lenders[customer.1], self.below(10));
         let idempotency_key = self.unique_name();
@@ -125,7 +125,7 @@ impl Cohort {
 
     /// Checks every person, and one more user of the device, at a member that takes no other part.
     /// The model counts these applications, so this is a cohort's first call.
-    pub(super) async fn audit(&self, auditor: &Client, expect: Expect) {
+    pub(super) async fn audit(&self, auditor: &Client, expect: ExpectedAnswer) {
         for who in self.people.clone() {
             self.check(auditor, who, application(who, "audit", &[]), expect).await;
         }
@@ -144,7 +144,7 @@ impl Cohort {
         .collect()
     }
 
-    async fn apply(&mut self, node: &Client, customer: Customer, expect: Expect) {
+    async fn apply(&mut self, node: &Client, customer: Customer, expect: ExpectedAnswer) {
         let new = Application { id: Vec::new(), case: self.unique_name(), dispute: None };
         let case = self.applications.entry(customer).or_insert(new).case.clone();
         self.history.push(format!("check {customer:?}"));
@@ -181,14 +181,14 @@ impl Cohort {
         node: &Client,
         who: usize,
         request: v1::CheckApplicationRequest,
-        expect: Expect,
+        expect: ExpectedAnswer,
     ) -> Vec<u8> {
         let answer = call(node, request).await;
         assert_eq!(answer.complete, !answer.counts_recovering, "{answer:?}");
         if answer.counts_recovering {
-            assert_ne!(expect, Expect::Right, "{answer:?}");
-        } else if expect != Expect::Anything {
-            assert!(expect != Expect::Right || !answer.counts_partial, "{answer:?}");
+            assert_ne!(expect, ExpectedAnswer::Right, "{answer:?}");
+        } else if expect != ExpectedAnswer::Anything {
+            assert!(expect != ExpectedAnswer::Right || !answer.counts_partial, "{answer:?}");
             let counts = answer.counts.expect("counts");
             let lenders = 1 + self.counted().filter(|it| it.0 == who).count();
             let loans = self.running_loans.iter().filter(|it| it.0 == who).count();

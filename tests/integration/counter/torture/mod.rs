@@ -22,7 +22,7 @@ use interlock_record::SubjectTag;
 use interlock_trials::dice::Dice;
 
 use self::faults::{DatabaseFault, NodeFault, bring_back, prepare};
-use self::load::{Cohort, Expect, call};
+use self::load::{Cohort, ExpectedAnswer, call};
 use self::ring::Ring;
 use super::gaps::confirm;
 use super::{Backing, KEY, Rig, application, check, found, open_disputes, stores, try_check};
@@ -82,7 +82,7 @@ mod full {
 async fn run(seeds: &[u64], faults: &[(DatabaseFault, NodeFault)]) {
     for seed in crate::seeds().unwrap_or_else(|| seeds.to_vec()) {
         let mut torture = Box::pin(Torture::start(seed)).await;
-        torture.audit(Expect::Right).await;
+        torture.audit(ExpectedAnswer::Right).await;
         for (database, node) in faults {
             println!("SEED={seed} at {}: database {database:?}, node {node:?}", now());
             Box::pin(torture.round(*database, *node)).await;
@@ -149,9 +149,9 @@ impl Torture {
         }
         let (lenders, auditor) = (self.lenders(running), owner(self.rig.node(LENDERS)));
         let (undetected, detected) = if loses_commits {
-            (Expect::Anything, Expect::RightOrMarked)
+            (ExpectedAnswer::Anything, ExpectedAnswer::RightOrMarked)
         } else {
-            (Expect::Right, Expect::Right)
+            (ExpectedAnswer::Right, ExpectedAnswer::Right)
         };
         self.note(&format!("FAULT {database:?} {node:?}"));
         let fault = async {
@@ -185,7 +185,7 @@ impl Torture {
             confirm(&self.rig, super::LENDERS[FAILING]).await;
         }
         self.note("HEALED");
-        self.audit(Expect::Right).await;
+        self.audit(ExpectedAnswer::Right).await;
         self.assert_disputes().await;
         for ring in &self.rings {
             ring.audit(self.rig.node(LENDERS)).await;
@@ -200,13 +200,13 @@ impl Torture {
                 if count == LENDERS && step % 8 == 4 {
                     cohort.dispute(lenders).await;
                 }
-                cohort.step(lenders, Expect::Right).await;
+                cohort.step(lenders, ExpectedAnswer::Right).await;
             }
         }))
         .await;
     }
 
-    async fn audit(&self, expect: Expect) {
+    async fn audit(&self, expect: ExpectedAnswer) {
         let auditor = owner(self.rig.node(LENDERS));
         join_all(self.cohorts.iter().map(|it| it.audit(&auditor, expect))).await;
     }
@@ -301,7 +301,7 @@ async fn form_cluster(rig: &mut Rig) -> Cluster {
 async fn under_load(
     cohorts: &mut [Cohort],
     lenders: &[Client],
-    expect: Expect,
+    expect: ExpectedAnswer,
     event: impl Future<Output = ()>,
 ) {
     let is_over = &Cell::new(false);

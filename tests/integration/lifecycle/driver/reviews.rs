@@ -10,7 +10,7 @@ use crate::lifecycle::cluster::{Proposal, timestamp};
 use crate::lifecycle::model::policy::NOTICE_DELAY;
 
 /// What a lender's review says about one time.
-struct Forecast {
+struct ReviewForecast {
     lender: Lender,
     at: i64,
     moves: Vec<v1::PolicyMove>,
@@ -56,7 +56,7 @@ impl Driver<'_> {
         lender: Lender,
         proposal: &Proposal,
         times: [i64; 3],
-    ) -> tonic::Result<Vec<Forecast>> {
+    ) -> tonic::Result<Vec<ReviewForecast>> {
         let state = async || {
             let found = self.platform(lender).lookup(self.lookup_request(lender)).await?;
             let v1::LookupResponse { applicants, cursor, .. } = found.into_inner();
@@ -83,7 +83,7 @@ impl Driver<'_> {
             let what = format!("(time, exceptions) in the review at {lender:?}");
             self.compare(Check::CharterReview, what, &got, &(at, Vec::new()));
             let without = self.measures_at(lender, at).await?;
-            forecasts.push(Forecast { lender, at, moves: effect.moves, without });
+            forecasts.push(ReviewForecast { lender, at, moves: effect.moves, without });
         }
         Ok(forecasts)
     }
@@ -99,8 +99,8 @@ impl Driver<'_> {
         Ok(measures)
     }
 
-    async fn check_forecast(&self, forecast: &Forecast) -> tonic::Result<()> {
-        let Forecast { lender, at, ref moves, ref without } = *forecast;
+    async fn check_forecast(&self, forecast: &ReviewForecast) -> tonic::Result<()> {
+        let ReviewForecast { lender, at, ref moves, ref without } = *forecast;
         let found = self.platform(lender).lookup(self.lookup_request(lender)).await?.into_inner();
         let actual: BTreeSet<_> = PEOPLE
             .into_iter()

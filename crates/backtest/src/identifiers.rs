@@ -25,7 +25,7 @@ pub(crate) struct Identifiers {
 
 /// Disjoint sets of identifiers (union-find). Each element is the number of an identifier's parent.
 #[derive(Debug)]
-pub(crate) struct Groups(Vec<usize>);
+pub(crate) struct IdentifierGroups(Vec<usize>);
 
 impl Identifier {
     /// The engine tells tags apart by their first bytes, so the number is little-endian.
@@ -102,8 +102,8 @@ impl Identifiers {
     }
 
     /// Groups the identifiers that these pairs connect, directly or through others.
-    pub(crate) fn group(&self, pairs: impl Iterator<Item = [Identifier; 2]>) -> Groups {
-        let mut groups = Groups((0..self.is_subject.len()).collect());
+    pub(crate) fn group(&self, pairs: impl Iterator<Item = [Identifier; 2]>) -> IdentifierGroups {
+        let mut groups = IdentifierGroups((0..self.is_subject.len()).collect());
         // A phone that is never flagged carries no evidence from one loan to another.
         for pair in pairs.filter(|pair| pair.iter().all(|it| self.is_subject[it.number])) {
             let [one, other] = pair.map(|it| groups.root(it.number));
@@ -116,7 +116,7 @@ impl Identifiers {
     }
 }
 
-impl Groups {
+impl IdentifierGroups {
     /// The number of an identifier's group.
     pub(crate) fn of(&self, identifier: Identifier) -> usize {
         self.0[identifier.number]

@@ -7,7 +7,7 @@ use interlock_import::loans::LoanState;
 use interlock_record::{MemberId, Span, Time};
 use interlock_tables::Mistakes;
 
-use crate::identifiers::{Groups, Identifier, Identifiers};
+use crate::identifiers::{Identifier, IdentifierGroups, Identifiers};
 
 /// Collects lists in any order.
 #[derive(Debug, Default)]
@@ -26,7 +26,7 @@ pub struct MonthlyLists {
     rows: Vec<Row>,
     pub(crate) identifiers: Identifiers,
     /// No loan affects the evidence in more than one of these groups.
-    pub(crate) groups: Groups,
+    pub(crate) groups: IdentifierGroups,
     dates: BTreeMap<MemberId, BTreeSet<Time>>,
     /// How often a loan in arrears is missing from its lender's next list.
     pub missing: u64,

@@ -35,7 +35,7 @@ pub(crate) struct Chunk<'a> {
 }
 
 /// A chunk's evidence under one policy.
-pub(crate) struct Replayed<'a> {
+pub(crate) struct ReplayedChunk<'a> {
     engine: LoanReplay,
     /// For each statement, the rows of its loan from the one that caused it.
     sources: BTreeMap<StatementId, &'a [Row]>,
@@ -69,7 +69,7 @@ impl<'a> Chunk<'a> {
         &self,
         context: &EvaluationContext<'_>,
         warnings: &mut ListWarnings,
-    ) -> Result<Replayed<'a>, ReplayError> {
+    ) -> Result<ReplayedChunk<'a>, ReplayError> {
         let mut lists = BTreeMap::<(MemberId, Time), Vec<&'a [Row]>>::new();
         for loan in self.loans.iter().filter(|it| context.members.contains(&it[0].lender)) {
             for (index, row) in loan.iter().enumerate() {
@@ -90,11 +90,11 @@ impl<'a> Chunk<'a> {
                 sources.extend(outcome.ids.into_iter().map(|id| (id, rows)));
             }
         }
-        Ok(Replayed { engine, sources })
+        Ok(ReplayedChunk { engine, sources })
     }
 }
 
-impl Replayed<'_> {
+impl ReplayedChunk<'_> {
     /// A subject's evidence, and for each flag, when its arrears were over according to the lists.
     ///
     /// A blacklist needs these times: it keeps flags that have expired, which the engine never cures.

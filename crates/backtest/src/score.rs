@@ -14,7 +14,7 @@ use interlock_tables::clean;
 use serde::Serialize;
 
 use crate::ranking::{Tally, ratio};
-use crate::replay::{Replayed, chunks};
+use crate::replay::{ReplayedChunk, chunks};
 use crate::{ListWarnings, Loans, MemberGain, Money, MonthlyLists, Ranking, SubjectFormat, rows};
 
 /// A back-test in progress.
@@ -170,7 +170,7 @@ impl<'a> Backtest<'a> {
             let own = alone.as_ref().map(replay).transpose()?;
             for (subject, identifier) in chunk.subjects {
                 let (evidence, over_at) = first.evidence(identifier)?;
-                let read = |it: &Replayed<'_>| it.evidence(identifier);
+                let read = |it: &ReplayedChunk<'_>| it.evidence(identifier);
                 let (compared, _) = second.as_ref().map(read).transpose()?.unwrap_or_default();
                 let (own, _) = own.as_ref().map(read).transpose()?.unwrap_or_default();
                 self.score(subject, (&evidence, &over_at), &compared, &own);

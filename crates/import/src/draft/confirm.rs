@@ -6,7 +6,7 @@ use super::questions::{about_column, about_gone};
 use super::{Answer, Doubt, Draft, DraftColumn, Question, Questions};
 use crate::code::look_up;
 use crate::field::{Field, Qualifier, field_of};
-use crate::map::{Guessed, IGNORE};
+use crate::map::{GuessedEntries, IGNORE};
 use crate::notation::Unit;
 use crate::vocabulary::hints;
 use crate::{Error, Map, SavedMap, Setting, Source, TermKind};
@@ -175,7 +175,7 @@ impl Draft {
 
     fn with_guesses(&self) -> Map {
         let mut map = self.map.clone();
-        map.guessed = Guessed { is_draft: true, ..Guessed::default() };
+        map.guessed = GuessedEntries { is_draft: true, ..GuessedEntries::default() };
         for it in self.settings.iter().filter(|it| self.map.setting(it.setting).is_none()) {
             map.guessed.settings.extend(it.value.clone().map(|value| (it.setting, value)));
         }

@@ -50,7 +50,7 @@ pub struct Map {
     pub(crate) terms: BTreeMap<(TermKind, String), &'static str>,
     /// How many digits the largest overdue amount had when the map was made.
     pub(crate) amount_digits: Option<u8>,
-    pub(crate) guessed: Guessed,
+    pub(crate) guessed: GuessedEntries,
     settings: BTreeMap<Setting, String>,
     is_confirmed: bool,
     /// Whether UTC applies for lack of a time zone.
@@ -60,7 +60,7 @@ pub struct Map {
 /// The entries that a draft proposes. Until they are confirmed, each file is guessed anew, so that a
 /// script can use the draft on files whose columns vary.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Guessed {
+pub(crate) struct GuessedEntries {
     pub columns: BTreeMap<String, String>,
     pub settings: BTreeMap<Setting, String>,
     /// Whether the map is being saved as a draft, even if that has nothing to guess.
@@ -150,7 +150,7 @@ impl Map {
 
     /// Accepts the guesses that no answer replaces.
     pub(crate) fn confirm(&mut self) {
-        let Guessed { columns, settings, .. } = std::mem::take(&mut self.guessed);
+        let GuessedEntries { columns, settings, .. } = std::mem::take(&mut self.guessed);
         for (title, entry) in columns {
             if self.entry(&title).is_none() {
                 self.assign(&title, &entry);

@@ -2,7 +2,7 @@
 
 use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
-use super::{Guessed, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
+use super::{GuessedEntries, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
 use crate::field::{Field, field_of};
 use crate::{Answer, Error, Meaning, Question};
 
@@ -61,7 +61,7 @@ impl Map {
                 conflicts: differing.map(|it| it.0.to_owned()).collect(),
             });
         }
-        if self.is_confirmed || self.guessed != Guessed::default() {
+        if self.is_confirmed || self.guessed != GuessedEntries::default() {
             let is_confirmed = old.is_confirmed || (self.is_confirmed && old == Self::default());
             set(document.as_item_mut(), "version", VERSION.into());
             set(document.as_item_mut(), "confirmed", is_confirmed.into());
@@ -135,7 +135,7 @@ impl Map {
     }
 
     fn add_guesses(&self, old: &Self, questions: &[Question], document: &mut DocumentMut) {
-        let Guessed { mut columns, mut settings, .. } = self.guessed.clone();
+        let GuessedEntries { mut columns, mut settings, .. } = self.guessed.clone();
         columns.retain(|title, _| old.entry(title).is_none());
         settings.retain(|setting, _| old.setting(*setting).is_none());
         let is_key =

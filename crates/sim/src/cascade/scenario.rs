@@ -25,7 +25,7 @@ pub use cause::{
     Withdrawals,
 };
 pub use delays::{Delay, Delays};
-pub use effects::{CutOff, Effects};
+pub use effects::{CutOff, MeasureEffects};
 pub use read::Load;
 pub use settings::{BadSetting, Setting};
 pub use variants::{Assumption, EvidenceScope};
@@ -73,7 +73,7 @@ pub struct Scenario {
     pub scope: EvidenceScope,
     /// What each measure does to draws and applications. Without it, no measure below `FREEZE`
     /// affects a draw.
-    pub effects: Option<Effects>,
+    pub effects: Option<MeasureEffects>,
     /// The defaults of people who can get credit nowhere, if they are modelled.
     pub cut_off: Option<CutOff>,
     /// What the report calls a lock: this measure or a graver one.
@@ -115,7 +115,7 @@ pub struct Platforms {
     /// The breaker of each platform's feed, where it has one.
     pub breaker: Option<Breaker>,
     /// Which share of what somebody asks for is lent at `REDUCE_LIMIT`, in parts per million,
-    /// in a scenario without [`Effects`].
+    /// in a scenario without [`MeasureEffects`].
     pub reduced_ppm: u64,
     /// Whether lenders check applicants again when they pay out a loan.
     pub checks_payout: bool,

@@ -41,7 +41,7 @@ pub(crate) struct FetchCounterKey {
 }
 
 #[derive(Debug, Serialize)]
-struct Fetched {
+struct FetchedCounterKey {
     /// None if no member provided the key.
     key_file: Option<PathBuf>,
     key_check: Digest,
@@ -81,7 +81,7 @@ impl FetchCounterKey {
             }
             note_waiting(&config, &charters);
             let (is_saved, configured) = (file.exists(), config.counter.is_some());
-            output.result(&Fetched {
+            output.result(&FetchedCounterKey {
                 key_file: is_saved.then_some(file),
                 key_check,
                 configured,
@@ -127,7 +127,7 @@ fn key_in(response: &JoinResponse, check: Digest) -> Option<Secret> {
     Some(Zeroizing::new(*key.reveal()))
 }
 
-impl fmt::Display for Fetched {
+impl fmt::Display for FetchedCounterKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(file) = &self.key_file else {
             return f.write_str(

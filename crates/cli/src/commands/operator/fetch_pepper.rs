@@ -44,7 +44,7 @@ pub(crate) struct FetchPepper {
 }
 
 #[derive(Debug, Serialize)]
-struct Fetched {
+struct FetchedPeppers {
     /// The newest version that the node knows.
     charter_version: u32,
     /// The files of the peppers that the node lacked, by their key in the setting `pepper`.
@@ -56,7 +56,7 @@ struct Fetched {
 }
 
 /// A pepper that the configuration lacks.
-struct Wanted {
+struct MissingPepper {
     key: PepperKey,
     check: Digest,
     /// Where to save it. If the file exists, it has this pepper.
@@ -76,7 +76,7 @@ impl FetchPepper {
         let mut files = config.pepper_files(charters.chain()[0].pepper_epoch).map_err(bad_input)?;
         let directory = self.out.as_deref().unwrap_or_else(|| directory_of(path));
         let wanted = wanted(&config, &charters, &files, directory).map_err(bad_input)?;
-        let absent: Vec<&Wanted> = wanted.iter().filter(|it| !it.file.exists()).collect();
+        let absent: Vec<&MissingPepper> = wanted.iter().filter(|it| !it.file.exists()).collect();
         let signer =
             (!absent.is_empty()).then(|| signer(&config)).transpose().map_err(bad_input)?;
         block_on(async {
@@ -86,15 +86,15 @@ impl FetchPepper {
                     save(&file, &pepper, like)?;
                 }
             }
-            let (added, missing): (Vec<&Wanted>, Vec<&Wanted>) =
+            let (added, missing): (Vec<&MissingPepper>, Vec<&MissingPepper>) =
                 wanted.iter().partition(|it| it.file.exists());
-            let fetched = Fetched {
+            let fetched = FetchedPeppers {
                 charter_version: charters.newest().version,
                 added: added.iter().map(|it| (it.key.to_string(), it.file.clone())).collect(),
                 missing: missing.iter().map(|it| it.key.epoch).collect(),
                 configured: self.out.is_none() && !added.is_empty(),
             };
-            for Wanted { key, file, .. } in &added {
+            for MissingPepper { key, file, .. } in &added {
                 if files.get(key).is_some_and(|old| old.exists() && old != file) {
                     say(&format!(
                         "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again"
@@ -118,7 +118,7 @@ fn wanted(
     charters: &Charters,
     files: &BTreeMap<PepperKey, PathBuf>,
     directory: &Path,
-) -> anyhow::Result<Vec<Wanted>> {
+) -> anyhow::Result<Vec<MissingPepper>> {
     let check_of = |file: &Path| -> anyhow::Result<Option<Digest>> {
         let bytes = file.try_exists()?.then(|| secret(file, config.secret_access())).transpose()?;
         Ok(bytes.map(|it| Pepper::from_bytes(*it).check()))
@@ -143,7 +143,7 @@ fn wanted(
             }
             file = directory.join(name);
         }
-        wanted.push(Wanted { key, check, file });
+        wanted.push(MissingPepper { key, check, file });
     }
     Ok(wanted)
 }
@@ -154,7 +154,7 @@ async fn fetch(
     config: &Config,
     charters: &Charters,
     signer: Arc<dyn Signer>,
-    wanted: &[&Wanted],
+    wanted: &[&MissingPepper],
 ) -> anyhow::Result<BTreeMap<PathBuf, Secret>> {
     let mut found: BTreeMap<PathBuf, Secret> = BTreeMap::new();
     let collect = |response: &JoinResponse| {
@@ -165,7 +165,7 @@ async fn fetch(
     Ok(found)
 }
 
-impl Wanted {
+impl MissingPepper {
     fn find_in(&self, response: &JoinResponse) -> Option<Secret> {
         let (_, pepper) =
             response.peppers.as_ref()?.iter().find(|(_, it)| it.check() == self.check)?;
@@ -173,7 +173,7 @@ impl Wanted {
     }
 }
 
-impl fmt::Display for Fetched {
+impl fmt::Display for FetchedPeppers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut lines = Vec::new();
         for (epoch, file) in &self.added {
@@ -205,7 +205,7 @@ mod tests {
     #[test]
     fn a_pepper_that_the_charter_does_not_name_is_ignored() {
         let check = Pepper::from_bytes([1; 32]).check();
-        let wanted = Wanted { key: PepperKey::scheduled(2), check, file: PathBuf::new() };
+        let wanted = MissingPepper { key: PepperKey::scheduled(2), check, file: PathBuf::new() };
         let found = [1, 9].map(|byte| {
             let peppers = Some(vec![(2, Pepper::from_bytes([byte; 32]))]);
             let from = "acme".parse().expect("a member id");

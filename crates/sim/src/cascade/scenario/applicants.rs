@@ -7,8 +7,8 @@ use super::read::{Files, Read};
 use super::read_cause::{MAX_AMOUNT, name};
 use super::read_parts::{numbers, overlays, sizes, small, spread};
 use super::{
-    Borrowers, Effects, Follows, Lenders, MAX_BORROWERS, MAX_PLATFORMS, Numbers, PPM, Platforms,
-    Receipts, Spread,
+    Borrowers, Follows, Lenders, MAX_BORROWERS, MAX_PLATFORMS, MeasureEffects, Numbers, PPM,
+    Platforms, Receipts, Spread,
 };
 
 /// The most groups of people who apply.
@@ -135,7 +135,7 @@ fn repays(item: &Item<'_>) -> Read<Repayment> {
 pub(super) fn asked_platforms(
     table: &mut Table<'_>,
     files: &Files<'_>,
-    effects: Option<Effects>,
+    effects: Option<MeasureEffects>,
 ) -> Read<Platforms> {
     let count = small(&table.require("count")?, 1..=MAX_PLATFORMS)?;
     let reduced_ppm = table.optional("reduced_ppm", |item| match effects {

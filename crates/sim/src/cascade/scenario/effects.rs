@@ -10,7 +10,7 @@ use super::{Numbers, PPM, Scenario};
 
 /// What the measures below `ZERO_LIMIT` do, to draws and applications alike.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Effects {
+pub struct MeasureEffects {
     /// The chance that a lender's request for proof stops a loss, in parts per million.
     pub proof_stops_ppm: u64,
     /// The share that is still paid at `REDUCE_LIMIT`, in parts per million.
@@ -35,7 +35,7 @@ impl Scenario {
         self.effects.map_or(self.review.confirms_true_ppm, |it| it.proof_stops_ppm)
     }
 
-    /// Whether a lender asks for proof before it pays. With [`Effects`], a reduced limit includes the
+    /// Whether a lender asks for proof before it pays. With [`MeasureEffects`], a reduced limit includes the
     /// request, so that a more severe measure never pays more.
     pub(in crate::cascade) fn asks_for_proof(&self, measure: Measure) -> bool {
         measure == Measure::Review || (measure == Measure::ReduceLimit && self.effects.is_some())
@@ -55,8 +55,8 @@ impl Scenario {
     }
 }
 
-pub(super) fn effects(table: &mut Table<'_>) -> Read<Effects> {
-    Ok(Effects {
+pub(super) fn effects(table: &mut Table<'_>) -> Read<MeasureEffects> {
+    Ok(MeasureEffects {
         proof_stops_ppm: table.require("proof_stops_ppm")?.whole(0..=PPM)?,
         reduced_ppm: table.require("reduced_ppm")?.whole(0..=PPM)?,
     })

@@ -14,7 +14,7 @@ use tonic::Code;
 use super::diff::changes;
 use super::draft_name::DraftName;
 use super::late::Late;
-use super::newer_rules::{NewerRules, Outdated, Support};
+use super::newer_rules::{NewerRules, Outdated, RulesSupport};
 use super::signature_file::{read_signature, why_ignored};
 use super::signed_draft::SignedDraft;
 use super::voided::{VoidCheck, VoidReport, Voiding};
@@ -101,7 +101,7 @@ impl Apply {
         let idle = signatures.iter().filter_map(|it| why_ignored(previous, &charter, it)).collect();
         let signed = Signers::of(previous, &charter, &signatures);
         let consortium = Some(chain.charters.consortium());
-        let ask = async || Support::ask(&node).await;
+        let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &charter, consortium, ask).await;
         if chain.version(charter.id()).is_none() {
             newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;

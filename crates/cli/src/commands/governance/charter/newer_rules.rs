@@ -48,12 +48,12 @@ pub(super) struct NewerRules {
 }
 
 /// What a node knows about the programs that read the charter.
-pub(super) struct Support {
+pub(super) struct RulesSupport {
     members: KnownRules,
     status: Box<v1::GetStatusResponse>,
 }
 
-impl Support {
+impl RulesSupport {
     pub(super) async fn ask(node: &Client) -> Result<Self, Failure> {
         let members = node.known_rules().await?;
         Ok(Self { members, status: Box::new(node.call(&v1::GetStatusRequest {}).await?) })
@@ -67,7 +67,7 @@ impl NewerRules {
         previous: &Charter,
         next: &Charter,
         consortium: Option<ConsortiumId>,
-        ask: impl AsyncFnOnce() -> Result<Support, Failure>,
+        ask: impl AsyncFnOnce() -> Result<RulesSupport, Failure>,
     ) -> Option<Self> {
         if next.rules <= previous.rules && !counter::has_new_key(previous, next) {
             return None;
@@ -199,7 +199,7 @@ mod tests {
             let newest = heard.iter().map(|(member, newest)| ((*member).to_owned(), *newest));
             let members =
                 KnownRules { consortium: consortium.0.to_vec(), newest: newest.collect() };
-            Ok(Support { members, status: Box::default() })
+            Ok(RulesSupport { members, status: Box::default() })
         };
         let raised = NewerRules::of(&previous, &next, Some(consortium), ask).await;
         raised.expect("the rules are newer")
@@ -247,7 +247,7 @@ mod tests {
         let mut next = previous.clone();
         next.rules = 2;
         let members = KnownRules { consortium: vec![7; 32], ..KnownRules::default() };
-        let other = async || Ok(Support { members, status: Box::default() });
+        let other = async || Ok(RulesSupport { members, status: Box::default() });
         let consortium = Some(ConsortiumId(previous.id().0));
         let raised = NewerRules::of(&previous, &next, consortium, other).await.expect("newer");
         assert_eq!(raised.unheard.len(), 3);

@@ -17,7 +17,7 @@ use super::changes::{
 use super::counter::CounterChanges;
 use super::edit::{NextDocument, inline, last_item, quota_item};
 use super::member::MemberLine;
-use super::newer_rules::{NewerRules, Outdated, Support};
+use super::newer_rules::{NewerRules, Outdated, RulesSupport};
 use super::proposed::Proposed;
 use super::publish::publish;
 use super::schedule;
@@ -198,7 +198,7 @@ impl Propose {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
         schedule::check_pepper(&known, &charter)?;
-        let ask = async || Support::ask(&self.node.connect().await?).await;
+        let ask = async || RulesSupport::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         let node = if self.publish { Some(self.node.connect().await?) } else { None };

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::draft_check::check_draft;
 use super::late::warn_if_late;
-use super::newer_rules::{NewerRules, Outdated, Support};
+use super::newer_rules::{NewerRules, Outdated, RulesSupport};
 use super::open_drafts::{DeliveryProblems, OpenDrafts, node_option};
 use super::proposed::Proposed;
 use super::schedule::{check_pepper, warn_if_distant};
@@ -61,7 +61,7 @@ impl Publish {
         let known = CharterFile::Chain(chain);
         check_pepper(&known, &draft)?;
         let previous = known.newest();
-        let ask = async || Support::ask(&node).await;
+        let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &draft, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         warn_of_policy(&draft);

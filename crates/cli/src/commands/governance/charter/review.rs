@@ -16,7 +16,7 @@ use super::draft_effect;
 use super::draft_name::DraftName;
 use super::late::warn_if_late;
 use super::member::MemberLine;
-use super::newer_rules::{NewerRules, Support};
+use super::newer_rules::{NewerRules, RulesSupport};
 use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts, node_option};
 use super::schedule::warn_if_distant;
 use super::signature_file::with_swapped_line_endings;
@@ -56,7 +56,7 @@ pub(crate) struct Review {
 }
 
 #[derive(Debug, Serialize)]
-struct Reviewed<'a> {
+struct ReviewedDraft<'a> {
     version: u32,
     hash: String,
     effective_from: Option<LocalTime>,
@@ -104,11 +104,11 @@ impl Review {
         };
         let open = open.unwrap_or_default();
         let (previous, published) = (chain.charters.newest(), open.with_document(&draft.text));
-        let ask = async || Support::ask(&node).await;
+        let ask = async || RulesSupport::ask(&node).await;
         let consortium = Some(chain.charters.consortium());
         let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;
         let option = node_option(&self.node, &node);
-        output.result(&Reviewed {
+        output.result(&ReviewedDraft {
             version: draft.version,
             hash: draft.id().to_string(),
             effective_from: draft.effective_from.map(LocalTime),
@@ -211,7 +211,7 @@ fn fingerprints(
     Ok(fingerprints)
 }
 
-impl fmt::Display for Reviewed<'_> {
+impl fmt::Display for ReviewedDraft<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "draft of version {}, ", self.version)?;
         match self.published {

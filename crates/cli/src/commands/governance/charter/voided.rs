@@ -114,13 +114,13 @@ struct Effect {
     feed: String,
     repaid_flags: usize,
     repaid_loans: usize,
-    rises: Vec<Rise>,
+    rises: Vec<MeasureRise>,
     /// Whether the numbers are only lower bounds.
     partial: bool,
 }
 
 #[derive(Debug, PartialEq, Eq, Serialize)]
-struct Rise {
+struct MeasureRise {
     from: Term<Measure>,
     to: Term<Measure>,
     people: u64,
@@ -138,7 +138,7 @@ impl Effect {
                 return None;
             }
         };
-        let rises = effect.rises.iter().map(|it| Rise {
+        let rises = effect.rises.iter().map(|it| MeasureRise {
             from: Term::from_wire(it.from),
             to: Term::from_wire(it.to),
             people: it.people,

@@ -45,7 +45,7 @@ pub(crate) struct Vote {
 }
 
 #[derive(Debug, Serialize)]
-struct Voted<'a> {
+struct CastVote<'a> {
     member: MemberId,
     version: u32,
     hash: &'a str,
@@ -94,7 +94,7 @@ impl Vote {
             Some(draft) => draft.next_step(&option),
             None => format!("  the draft has just closed: interlock charter show{option}"),
         };
-        output.result(&Voted {
+        output.result(&CastVote {
             member: signature.member,
             version: draft.version,
             hash: &draft.hash,
@@ -171,7 +171,7 @@ async fn signed_rivals(
     Ok(rivals.into_iter().collect())
 }
 
-impl fmt::Display for Voted<'_> {
+impl fmt::Display for CastVote<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { member, version, proposer, next_step, .. } = self;
         let voted = if self.changed { "voted" } else { "has already voted" };

@@ -23,7 +23,7 @@ pub(crate) struct ForgetChecks {
 }
 
 #[derive(Debug, Serialize)]
-struct Deleted {
+struct DeletedChecks {
     rows: usize,
 }
 
@@ -31,12 +31,12 @@ impl ForgetChecks {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-        output.result(&Deleted { rows: interlock_node::forget_checks(&config)? })?;
+        output.result(&DeletedChecks { rows: interlock_node::forget_checks(&config)? })?;
         Ok(Exit::Done)
     }
 }
 
-impl fmt::Display for Deleted {
+impl fmt::Display for DeletedChecks {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "deleted {}", counted(self.rows, "row"))
     }

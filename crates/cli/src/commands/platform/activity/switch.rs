@@ -26,7 +26,7 @@ pub(crate) struct Switch {
 }
 
 #[derive(Debug, Default, Serialize)]
-struct Moved {
+struct MovedActivity {
     applications: u64,
     loans: u64,
     disputes: u64,
@@ -42,7 +42,8 @@ impl Switch {
                 "warning: this member has already switched; entries that it erased before the counter kept history may return",
             );
         }
-        let (mut request, mut moved) = (v1::MoveActivityRequest::default(), Moved::default());
+        let (mut request, mut moved) =
+            (v1::MoveActivityRequest::default(), MovedActivity::default());
         loop {
             let page = node.call(&request).await?;
             moved.applications += u64::from(page.applications);
@@ -58,7 +59,7 @@ impl Switch {
     }
 }
 
-impl fmt::Display for Moved {
+impl fmt::Display for MovedActivity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { applications, loans, disputes, skipped } = self;
         writeln!(f, "applications sent  {applications}")?;

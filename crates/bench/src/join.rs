@@ -49,7 +49,7 @@ pub(crate) struct Join {
         default_value_if("reference", ArgPredicate::IsPresent, "900")
     )]
     subjects: u64,
-    /// Another program to compare with. It runs all ten nodes in its turns.
+    /// An earlier release to compare with. It runs all ten nodes in its turns.
     #[arg(long, value_name = "FILE")]
     reference: Option<PathBuf>,
 }
@@ -57,7 +57,9 @@ pub(crate) struct Join {
 impl Join {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let Site { interlock, directory } = &self.site;
-        let consortium = found(interlock, directory, MEMBERS, Notice::Default)?;
+        // Both programs read the same configuration, and an earlier release refuses newer settings.
+        let oldest = self.reference.as_ref().unwrap_or(interlock);
+        let consortium = found(oldest, directory, MEMBERS, Notice::Default)?;
         let configs: Vec<_> = consortium.nodes.iter().map(|it| it.home.join("node.toml")).collect();
         let (new, old) = configs.split_last().context("expected members")?;
         let mut records = Vec::new();
@@ -145,21 +147,23 @@ async fn join(
     records: u64,
 ) -> anyhow::Result<Duration> {
     let started = old.iter().map(|config| start_node(program, config));
-    let _running: Vec<Process> = started.collect::<Result<_, _>>()?;
-    for config in old {
-        wait_for(config, |status| status.records >= records).await?;
+    let running: Vec<Process> = started.collect::<Result<_, _>>()?;
+    for (node, config) in running.iter().zip(old) {
+        wait_for(node, config, |status| status.records >= records).await?;
     }
     let data = Config::load_file(new)?.data;
     if data.exists() {
         std::fs::remove_dir_all(data)?;
     }
     let begun = Instant::now();
-    let _new = start_node(program, new)?;
-    wait_for(new, |status| status.records >= records && status.missing_statements == 0).await?;
+    let node = start_node(program, new)?;
+    wait_for(&node, new, |status| status.records >= records && status.missing_statements == 0)
+        .await?;
     Ok(begun.elapsed())
 }
 
 async fn wait_for(
+    node: &Process,
     config: &Path,
     is_done: impl Fn(&v1::GetStatusResponse) -> bool,
 ) -> anyhow::Result<()> {
@@ -167,6 +171,7 @@ async fn wait_for(
     let (address, deadline) = (format!("unix:{}", socket.display()), Instant::now() + TIMEOUT);
     let mut client = None;
     while Instant::now() < deadline {
+        ensure!(node.status().is_none(), "the node has exited:\n{}", node.log());
         if client.is_none() {
             client = connect(&address).await.ok().map(OperatorClient::new);
         }

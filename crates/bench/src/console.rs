@@ -17,9 +17,11 @@ use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::customers_client::CustomersClient;
+use interlock_wire::v1::platform_client::PlatformClient;
 use tonic::transport::Channel;
 
 use crate::api::connect;
+use crate::borrowers::Borrower;
 use crate::cpu::Processes;
 use crate::fill::subject;
 use crate::harness::{Budget, Case, Schedule};
@@ -33,6 +35,8 @@ const CUSTOMER_EVERY: usize = 100;
 const CUSTOMERS_PER_CALL: usize = 1_000;
 /// How often the node is asked whether it has read its journal.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The number of open disputes. Every unfiltered page of the work list reads them all.
+const DISPUTES: u64 = 500;
 const AIM: &str = "p99 100 ms";
 
 /// The console's pages.
@@ -59,9 +63,10 @@ impl Console {
         let node = OwnNode::start(Consortium { nodes: vec![node] }, Tcp::Tls).await?;
         let channel = connect(&node.url()).await?;
         self.register_customers(channel.clone()).await?;
+        open_disputes(channel.clone()).await?;
         let (console, host) = start(&self.interlock, &node)?;
         let mut browser = Browser::connect(host).await?;
-        let token = node.token(v1::Role::Review).await?;
+        let token = node.token(&[v1::Role::Review, v1::Role::Dispute]).await?;
         let started = Instant::now();
         browser.submit("/sign-in", format!("token={token}")).await?;
         let first = Row::spans("signing in, and the first Today", vec![started.elapsed()]);
@@ -72,6 +77,7 @@ impl Console {
             ("Today", browser.another().await?.page("/")),
             ("Borrower, the search and its page", self.borrowers(browser.another().await?)),
             ("Work list, the first page", browser.another().await?.page("/work")),
+            ("Work list, reviews only", browser.another().await?.page("/work?kind=reviews")),
             ("Work list, customers only", browser.another().await?.page("/work?whose=customers")),
             ("Work list, no match", browser.another().await?.page("/work?only=CLOSE")),
             ("Work list, an item", queue_items(browser.another().await?)),
@@ -131,13 +137,29 @@ impl Console {
     }
 }
 
+/// Flags new borrowers, and disputes each flag.
+async fn open_disputes(channel: Channel) -> anyhow::Result<()> {
+    let mut client = PlatformClient::new(channel);
+    let flags = Borrower::fresh(DISPUTES).map(|number| Borrower(number).flag()).collect();
+    let raised = client.raise_flags(v1::RaiseFlagsRequest { flags, ..Default::default() }).await?;
+    for flag in raised.into_inner().statements {
+        let request = v1::OpenDisputeRequest { flag, ..Default::default() };
+        let outcomes = client.open_dispute(request).await?.into_inner().outcomes;
+        ensure!(
+            matches!(&outcomes[..], [it] if !it.not_opened),
+            "expected an open dispute, got {outcomes:?}"
+        );
+    }
+    Ok(())
+}
+
 fn queue_items(mut browser: Browser) -> Case<'static> {
     Case::new(async move |budget: Budget| {
         // Links are valid only for a while, so each turn lists them anew.
         let mut items = Vec::new();
         let open = async || {
             if items.is_empty() {
-                let list = browser.get("/work").await?;
+                let list = browser.get("/work?kind=reviews").await?;
                 let links = list.split("href=\"").filter_map(|rest| Some(rest.split_once('"')?.0));
                 items.extend(links.filter(|it| it.starts_with("/borrower/")).map(str::to_owned));
             }

@@ -73,7 +73,7 @@ impl Lookup {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let node = OwnNode::fresh(&self.site, Tcp::Tls).await?;
         node.fill(self.subjects).await?;
-        let token = Some(format!("Bearer {}", node.token(Role::Lookup).await?).parse()?);
+        let token = Some(format!("Bearer {}", node.token(&[Role::Lookup]).await?).parse()?);
         let secure = Link { channel: node.tcp.connect().await?, token };
         let plain = connect(&node.url()).await?.into();
         let run = Run { node, subjects: self.subjects, schedule, plain, secure };

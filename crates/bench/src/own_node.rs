@@ -194,11 +194,11 @@ impl OwnNode {
         self.case(callers).deferring(NOTICE_DELAY)
     }
 
-    /// Creates a token with one role.
-    pub(crate) async fn token(&self, role: Role) -> anyhow::Result<String> {
+    /// Creates a token with these roles.
+    pub(crate) async fn token(&self, roles: &[Role]) -> anyhow::Result<String> {
         let request = CreateTokenRequest {
             name: "bench".to_owned(),
-            roles: vec![role.into()],
+            roles: roles.iter().copied().map(i32::from).collect(),
             ..Default::default()
         };
         let created = AccessClient::new(connect(&self.url()).await?).create_token(request).await?;

@@ -94,9 +94,9 @@ impl Load {
             Self::Batches => ("flags in batches", ""),
             Self::History => ("flags in batches, six per borrower", ""),
             Self::Applications => ("applications, 256 callers", ""),
-            Self::Loans => ("loan reports in batches", ">= 2.5"),
-            Self::Ingest => ("ingest with timers", ">= 2.5"),
-            Self::Import => ("customers import", ">= 5"),
+            Self::Loans => ("loan reports in batches", ">= 2.5 of 0.2.0"),
+            Self::Ingest => ("ingest with timers", ">= 2.5 of 0.2.0"),
+            Self::Import => ("customers import", ">= 5 of 0.2.0"),
             Self::Start => ("from start to first answer", "<= 1"),
         }
     }

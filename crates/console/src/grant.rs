@@ -9,7 +9,7 @@ use tokio::sync::{oneshot, watch};
 use tonic::Code;
 
 use crate::server::App;
-use crate::session::End;
+use crate::session::SessionEnd;
 
 /// Early renewal leaves most of a token's life for a long call, or for an outage of the provider.
 const RENEWALS_PER_LIFETIME: u32 = 5;
@@ -19,17 +19,17 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 const CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Counts the grants that have yet to be revoked. Each holds a receiver.
-pub(crate) struct Grants(watch::Sender<()>);
+pub(crate) struct UnrevokedGrants(watch::Sender<()>);
 
 /// The session that a grant has started.
 pub(crate) struct SignedIn {
     pub secret: String,
     /// Running imports share its token.
     pub client: Client,
-    pub ended: oneshot::Receiver<End>,
+    pub ended: oneshot::Receiver<SessionEnd>,
 }
 
-impl Grants {
+impl UnrevokedGrants {
     pub(crate) fn new() -> Self {
         Self(watch::Sender::new(()))
     }
@@ -45,10 +45,10 @@ pub(crate) fn hold(app: Arc<App>, mut grant: Grant, session: Option<SignedIn>) {
     tokio::spawn(async move {
         let end = match session {
             Some(session) => keep_renewed(&app, &mut grant, session).await,
-            None => End::Closed,
+            None => SessionEnd::Closed,
         };
         // Keycloak revokes all of a browser's tokens together, which would end the replacement too.
-        if end != End::Replaced
+        if end != SessionEnd::Replaced
             && let Err(error) = grant.revoke().await
         {
             tracing::warn!(%error, "cannot revoke a refresh token");
@@ -57,7 +57,7 @@ pub(crate) fn hold(app: Arc<App>, mut grant: Grant, session: Option<SignedIn>) {
     });
 }
 
-async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> End {
+async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> SessionEnd {
     let SignedIn { secret, client, mut ended } = session;
     let (mut issued, mut lifetime) = (Instant::now(), grant.lifetime());
     let mut is_failing = false;
@@ -65,7 +65,7 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> End {
         let interval = (lifetime / RENEWALS_PER_LIFETIME).max(MIN_RENEWAL_INTERVAL);
         let wait = if is_failing { interval.min(RETRY_INTERVAL) } else { interval };
         if let Ok(end) = tokio::time::timeout(wait, &mut ended).await {
-            return end.unwrap_or(End::Closed);
+            return end.unwrap_or(SessionEnd::Closed);
         }
         let adopted = match grant.renew().await {
             Ok(Some(token)) => adopt(&client, token).await.map_err(|error| error.to_string()),
@@ -89,7 +89,7 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> End {
     };
     tracing::info!(error, "a session ended because its ID token was not renewed");
     app.sessions.end(&secret);
-    ended.try_recv().unwrap_or(End::Closed)
+    ended.try_recv().unwrap_or(SessionEnd::Closed)
 }
 
 /// Gives the client a new token, unless the node finds it invalid.

@@ -19,7 +19,7 @@ use hyper_util::server::conn::auto::Builder;
 use interlock_client::Client;
 
 use crate::config::Site;
-use crate::grant::Grants;
+use crate::grant::UnrevokedGrants;
 use crate::session::Sessions;
 use crate::sign_in::{Attempts, Links};
 use crate::{Config, Transport, assets, guard, pages, sign_in, staff};
@@ -65,7 +65,7 @@ pub(crate) struct App {
     pub config: Config,
     pub site: Site,
     pub sessions: Sessions,
-    pub grants: Grants,
+    pub grants: UnrevokedGrants,
     pub attempts: Attempts,
     /// Counted separately, so that wrong tokens do not lock an office out of single sign-on.
     pub sso_attempts: Attempts,
@@ -103,7 +103,7 @@ impl Console {
             attempts: Attempts::default(),
             sso_attempts: Attempts::default(),
             links: Links::default(),
-            grants: Grants::new(),
+            grants: UnrevokedGrants::new(),
             config,
         };
         Ok(Self { app: Arc::new(app), listener, tls })

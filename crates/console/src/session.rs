@@ -28,7 +28,7 @@ pub(crate) enum Credential {
 
 /// Why a session is no longer open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum End {
+pub(crate) enum SessionEnd {
     /// The same account signed in again in the same browser.
     Replaced,
     /// Any other reason, such as signing out or a timeout.
@@ -48,7 +48,7 @@ pub(crate) struct Session {
     last_used: Mutex<Instant>,
     state: Mutex<Extensions>,
     resumable: Mutex<Extensions>,
-    on_end: Mutex<Option<oneshot::Sender<End>>>,
+    on_end: Mutex<Option<oneshot::Sender<SessionEnd>>>,
 }
 
 impl Session {
@@ -84,13 +84,13 @@ impl Session {
     }
 
     /// Completes when the session ends. Only the latest caller is told.
-    pub(crate) fn ended(&self) -> oneshot::Receiver<End> {
+    pub(crate) fn ended(&self) -> oneshot::Receiver<SessionEnd> {
         let (sender, receiver) = oneshot::channel();
         *lock(&self.on_end) = Some(sender);
         receiver
     }
 
-    fn announce(&self, end: End) {
+    fn announce(&self, end: SessionEnd) {
         if let Some(sender) = lock(&self.on_end).take() {
             let _ = sender.send(end);
         }
@@ -142,7 +142,7 @@ impl Sessions {
     pub(crate) fn resume(&self, previous: &str, new: &Session) -> bool {
         let mut open = lock(&self.open);
         if let Some(old) = open.get(previous).filter(|old| old.token_id == new.token_id) {
-            old.announce(End::Replaced);
+            old.announce(SessionEnd::Replaced);
         }
         self.suspend(&mut open, previous);
         let old = lock(&self.suspended).remove(previous);
@@ -166,7 +166,7 @@ impl Sessions {
 
     pub(crate) fn end_all(&self) {
         for (_, session) in lock(&self.open).drain() {
-            session.announce(End::Closed);
+            session.announce(SessionEnd::Closed);
         }
     }
 
@@ -218,7 +218,7 @@ impl Sessions {
 }
 
 fn close(open: &mut HashMap<String, Arc<Session>>, secret: &str) -> Option<Arc<Session>> {
-    open.remove(secret).inspect(|session| session.announce(End::Closed))
+    open.remove(secret).inspect(|session| session.announce(SessionEnd::Closed))
 }
 
 /// 128 random bits, in hexadecimal.

@@ -28,7 +28,7 @@ const PENDING: &str = "PENDING";
 
 /// What a map says that a value means.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Meaning {
+pub struct CodeMeaning {
     /// One of the column's [choices](crate::DraftColumn::code_choices).
     pub code: &'static str,
     /// The least number of days overdue that a status stands for.
@@ -36,13 +36,13 @@ pub struct Meaning {
 }
 
 /// The meanings of one column's values.
-pub(crate) type Codes = BTreeMap<String, Meaning>;
+pub(crate) type Codes = BTreeMap<String, CodeMeaning>;
 
 /// Everything that a value says, according to the map or else to the vocabulary.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct CellReading {
     /// Set if it comes from the map. The text is then no number or date, whatever it looks like.
-    pub meaning: Option<Meaning>,
+    pub meaning: Option<CodeMeaning>,
     pub status: Option<Status>,
     /// Yes or no.
     pub mark: Option<bool>,
@@ -142,7 +142,7 @@ impl Field {
     }
 }
 
-impl Meaning {
+impl CodeMeaning {
     pub(crate) const fn of(code: &'static str) -> Self {
         Self { code, days: None }
     }
@@ -158,7 +158,7 @@ impl Meaning {
 }
 
 impl CellReading {
-    pub(crate) fn of(meaning: Meaning) -> Self {
+    pub(crate) fn of(meaning: CodeMeaning) -> Self {
         let (code, status) = (meaning.code, by_name(&Status::ALL, meaning.code));
         let reading = Self {
             meaning: Some(meaning),
@@ -177,7 +177,7 @@ impl CellReading {
     /// A remark or a heading that gives its loans this status.
     pub(crate) fn of_remark(code: &'static str) -> Self {
         let status = by_name(&Status::ALL, code);
-        Self { meaning: Some(Meaning::of(code)), ..Self::default() }.with([
+        Self { meaning: Some(CodeMeaning::of(code)), ..Self::default() }.with([
             (Fact::Repaid, status == Some(Status::Settled)),
             (Fact::StillOwed, status == Some(Status::Overdue)),
             (Fact::StillOverdue, status == Some(Status::Overdue)),
@@ -206,7 +206,7 @@ impl CellReading {
     }
 
     /// How a map would say it, for a column of this field.
-    pub(crate) fn in_map(&self, field: Field) -> Option<Meaning> {
+    pub(crate) fn in_map(&self, field: Field) -> Option<CodeMeaning> {
         let mark = self.mark.or(self.says(Fact::Normal).then_some(false));
         let code = match field {
             _ if self.meaning.is_some() => return self.meaning,
@@ -228,7 +228,7 @@ impl CellReading {
             Field::Arrears => name_of(&MARKS, &mark.or(self.grade.map(Grade::is_bad))?)?,
             _ => name_of(&MARKS, &mark?)?,
         };
-        Some(Meaning::of(code))
+        Some(CodeMeaning::of(code))
     }
 }
 
@@ -249,7 +249,7 @@ impl Grade {
 }
 
 /// The meaning of a value. It may be saved differently from its entry, unless that fits two meanings.
-pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<Meaning> {
+pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<CodeMeaning> {
     codes.get(text).copied().or_else(|| {
         let key = plain(text);
         let mut alike = codes.iter().filter(|(it, _)| plain(it) == key).map(|(_, it)| *it);
@@ -319,7 +319,7 @@ fn name_of<T: PartialEq>(table: &[(T, &'static str)], value: &T) -> Option<&'sta
     table.iter().find(|it| it.0 == *value).map(|it| it.1)
 }
 
-impl fmt::Display for Meaning {
+impl fmt::Display for CodeMeaning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.code)?;
         self.days.map_or(Ok(()), |days| write!(f, ", {days} days"))

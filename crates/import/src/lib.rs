@@ -40,9 +40,9 @@ pub mod activity;
 pub mod customers;
 pub mod loans;
 
-pub use code::{BLANK, Meaning};
+pub use code::{BLANK, CodeMeaning};
 pub use draft::{
-    Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Question,
+    Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Question,
     Questions, describe_field,
 };
 pub use error::Error;

@@ -1,6 +1,6 @@
 //! What a person can say about a file.
 
-use crate::{Meaning, Setting, TermKind};
+use crate::{CodeMeaning, Setting, TermKind};
 
 /// An answer, for [`Map::answer`](crate::Map::answer).
 #[derive(Debug, Clone)]
@@ -25,7 +25,7 @@ pub enum Answer {
         /// The value.
         value: String,
         /// Its meaning.
-        meaning: Meaning,
+        meaning: CodeMeaning,
     },
     /// The value of a setting.
     Setting(Setting, String),

@@ -3,7 +3,7 @@
 use interlock_tables::mask_identifiers;
 
 use super::questions::{about_column, about_gone};
-use super::{Answer, Doubt, Draft, DraftColumn, Question, Questions};
+use super::{Answer, ColumnDoubt, Draft, DraftColumn, Question, Questions};
 use crate::code::look_up;
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::{GuessedEntries, IGNORE};
@@ -165,7 +165,7 @@ impl Draft {
             return Vec::new();
         }
         let question = |it: &DraftColumn| {
-            let column = DraftColumn { doubt: Some(Doubt::MayShowDebt), ..it.clone() };
+            let column = DraftColumn { doubt: Some(ColumnDoubt::MayShowDebt), ..it.clone() };
             let mut likely: Vec<_> = self.missing.iter().map(|names| names[0]).collect();
             likely.extend(self.likely(&column));
             about_column(&DraftColumn { likely, doubt: None, ..column })

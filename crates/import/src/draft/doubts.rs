@@ -8,7 +8,7 @@ use interlock_tables::{
 };
 
 use super::profile::{Profile, Profiles, RowGroup};
-use super::{Doubt, Draft, DraftColumn};
+use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::Kind;
 use crate::field::Field;
 use crate::kind::identifier_type;
@@ -42,23 +42,23 @@ impl Draft {
             };
             let check = check_of(column, profile).filter(|it| names.contains(&it.0.name()));
             shown.doubt = if keys.contains(&index) {
-                Some(Doubt::Key)
+                Some(ColumnDoubt::Key)
             } else if let Some(name) = column.read_as() {
                 let owner = identifier_type(name).and_then(|_| other_person(&all[..index], column));
                 owner
-                    .or(has_free_text(column, shown).then_some(Doubt::MayShowDebt))
-                    .or(contradicts(column, profile).then_some(Doubt::Contradicts))
+                    .or(has_free_text(column, shown).then_some(ColumnDoubt::MayShowDebt))
+                    .or(contradicts(column, profile).then_some(ColumnDoubt::Contradicts))
             } else if let Some((field, is_clear)) = check {
                 shown.proposal = is_clear.then_some(field);
                 shown.read_as = (!is_clear).then(|| field.name());
-                (!is_clear).then_some(Doubt::MayShowDebt)
+                (!is_clear).then_some(ColumnDoubt::MayShowDebt)
             } else if [names_party, names_staff].iter().any(|it| it(&folded(&column.place.title))) {
                 None
             } else if !has_document
                 && profile.has_serials()
                 && profile.longest >= MIN_DOCUMENT_CHARS
             {
-                Some(Doubt::LooksLike(Concern::Identifier(IdType::IdNumber)))
+                Some(ColumnDoubt::LooksLike(Concern::Identifier(IdType::IdNumber)))
             } else {
                 let is_telling = self.kind == Kind::Loans
                     && !column.hints.counts_other_days()
@@ -69,7 +69,7 @@ impl Draft {
                     || usual_name(&column.place.title, &self.kind.columns(), None).is_none();
                 let may_be_lacking =
                     (lacks_status && profile.may_be_status()) || (lacks_sums && profile.has_sums());
-                (is_telling || (may_be_lacking && is_unknown())).then_some(Doubt::MayShowDebt)
+                (is_telling || (may_be_lacking && is_unknown())).then_some(ColumnDoubt::MayShowDebt)
             };
         }
     }
@@ -82,7 +82,8 @@ impl Draft {
         };
         let names = |fields: &[Field]| fields.iter().map(|it| it.name()).collect();
         let Some(doubt) = &column.doubt else { return Vec::new() };
-        let concern = if let Doubt::LooksLike(it) = doubt { Some(*it) } else { column.concern };
+        let concern =
+            if let ColumnDoubt::LooksLike(it) = doubt { Some(*it) } else { column.concern };
         let others: Vec<_> = match (concern, doubt) {
             (Some(Concern::Identifier(id_type)), _) => vec![identifier_column(id_type).name],
             (Some(Concern::Status), _) if self.reads(Status.name()) => {
@@ -90,11 +91,11 @@ impl Draft {
             }
             (Some(Concern::Status), _) => names(&[Status, Settled, Remark]),
             (Some(Concern::RepaymentDate), _) => names(&[ClosedAt]),
-            (None, Doubt::Misspelt) => {
+            (None, ColumnDoubt::Misspelt) => {
                 self.kind.columns().iter().map(|it| it.name).filter(|it| !self.reads(it)).collect()
             }
-            (None, Doubt::Key) => names(&[Loan, CaseRef, Contract]),
-            (None, Doubt::MayShowDebt) => names(&[
+            (None, ColumnDoubt::Key) => names(&[Loan, CaseRef, Contract]),
+            (None, ColumnDoubt::MayShowDebt) => names(&[
                 Balance,
                 OverdueAmount,
                 Arrears,
@@ -117,7 +118,7 @@ impl Draft {
         let is_renamed = lost.len() == 1 && self.columns.iter().filter(|it| it.is_new).count() == 1;
         for index in 0..self.columns.len() {
             let column = &self.columns[index];
-            if column.doubt != Some(Doubt::New) {
+            if column.doubt != Some(ColumnDoubt::New) {
                 continue;
             }
             let usual = usual_name(&column.title, &self.kind.columns(), self.kind.checks());
@@ -125,7 +126,7 @@ impl Draft {
                 self.choices(lost.iter().copied().chain(usual).chain(column.likely.clone()));
             if likely == [IGNORE] {
                 likely = self.likely(&DraftColumn {
-                    doubt: Some(Doubt::MayShowDebt),
+                    doubt: Some(ColumnDoubt::MayShowDebt),
                     ..DraftColumn::default()
                 });
             }
@@ -187,7 +188,7 @@ fn rival_keys(all: &[(&Column, &Profile)]) -> Vec<usize> {
 }
 
 /// The column of names that an identifier follows, if somebody else was named or identified before it.
-fn other_person(before: &[(&Column, &Profile)], column: &Column) -> Option<Doubt> {
+fn other_person(before: &[(&Column, &Profile)], column: &Column) -> Option<ColumnDoubt> {
     let is_names = |(column, profile): &(&Column, &Profile)| {
         column.read_as().is_none()
             && profile.has_names()
@@ -201,7 +202,7 @@ fn other_person(before: &[(&Column, &Profile)], column: &Column) -> Option<Doubt
     // The table reader has already judged the people whom it knows.
     let is_known = titles.iter().any(|it| names_borrower(it) || names_party(it));
     (!is_known && before[..last].iter().any(is_person))
-        .then(|| Doubt::Owner(before[last].0.place.name.clone()))
+        .then(|| ColumnDoubt::Owner(before[last].0.place.name.clone()))
 }
 
 /// Whether a column's supposed codes may be names or notes, which must not reach the map unasked.

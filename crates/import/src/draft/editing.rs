@@ -1,6 +1,6 @@
 //! What the terminal and the console offer to change in a draft, beside its questions.
 
-use super::{Doubt, Draft, DraftColumn};
+use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::Setting;
 use crate::field::{Field, Qualifier};
 
@@ -16,7 +16,8 @@ impl Draft {
 
     /// The positions of the columns that are doubted only for their values, if there are many.
     pub fn unknown_columns(&self) -> Vec<usize> {
-        let all = self.positions(|it| it.doubt == Some(Doubt::MayShowDebt) && it.read_as.is_none());
+        let all =
+            self.positions(|it| it.doubt == Some(ColumnDoubt::MayShowDebt) && it.read_as.is_none());
         if all.len() >= MANY_UNKNOWN { all } else { Vec::new() }
     }
 

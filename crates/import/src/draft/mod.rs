@@ -18,7 +18,7 @@ pub use self::settings::DraftSetting;
 pub use self::wording::describe_field;
 use crate::code::Codes;
 use crate::field::{Field, Qualifiers};
-use crate::{Error, Kind, Map, Meaning, Source, TermKind};
+use crate::{CodeMeaning, Error, Kind, Map, Source, TermKind};
 
 /// How a file is read with a map, and what that leaves open.
 #[derive(Debug, Clone)]
@@ -69,7 +69,7 @@ pub struct DraftColumn {
     /// The field that it is read as. While it is in doubt, this is only a suggestion.
     pub read_as: Option<&'static str>,
     /// Why a person has to say what it is.
-    pub doubt: Option<Doubt>,
+    pub doubt: Option<ColumnDoubt>,
     /// The most likely answers, if it is in doubt.
     pub likely: Vec<&'static str>,
     /// Its own unit of amounts, such as `10000` or `unknown`.
@@ -104,7 +104,7 @@ pub struct DraftCode {
     /// How many rows have it.
     pub rows: u64,
     /// What it means. While it is open, this is only a suggestion.
-    pub meaning: Option<Meaning>,
+    pub meaning: Option<CodeMeaning>,
     /// Whether a person has to say what it means.
     pub is_open: bool,
     /// Whether the confirmed map lacks it.
@@ -132,7 +132,7 @@ pub struct DraftTerm {
 
 /// Why a column is an open question.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Doubt {
+pub enum ColumnDoubt {
     /// The confirmed map lacks it.
     New,
     /// Its title is almost one of ours.
@@ -149,7 +149,7 @@ pub enum Doubt {
     MayShowDebt,
 }
 
-impl Doubt {
+impl ColumnDoubt {
     /// Its name for programs.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -254,8 +254,9 @@ impl Draft {
 
     /// Whether any column is read as the field with this name.
     pub fn reads(&self, name: &str) -> bool {
-        let is_suggestion =
-            |it: &DraftColumn| matches!(it.doubt, Some(Doubt::New | Doubt::MayShowDebt));
+        let is_suggestion = |it: &DraftColumn| {
+            matches!(it.doubt, Some(ColumnDoubt::New | ColumnDoubt::MayShowDebt))
+        };
         self.columns.iter().any(|it| it.read_as == Some(name) && !is_suggestion(it))
     }
 

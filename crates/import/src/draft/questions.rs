@@ -3,10 +3,10 @@
 use interlock_tables::{Concern, Obstacle, Remedy, mask_identifiers};
 
 use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
-use super::{Answer, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
+use super::{Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
 use crate::field::Field;
 use crate::map::IGNORE;
-use crate::{Error, Kind, Map, Meaning, Setting, Source, Status, TermKind};
+use crate::{CodeMeaning, Error, Kind, Map, Setting, Source, Status, TermKind};
 
 /// How often a file is inspected, each time with provisional answers to the questions so far.
 const MAX_ROUNDS: usize = 8;
@@ -32,7 +32,7 @@ pub struct Question {
     /// Whether the import stops without an answer. Otherwise it leaves out the column, or refuses
     /// the rows concerned.
     pub is_required: bool,
-    /// Whether the answer `OVERDUE` needs a number of days in its [`Meaning`].
+    /// Whether the answer `OVERDUE` needs a number of days in its [`CodeMeaning`].
     pub takes_days: bool,
     /// How to answer in a map.
     pub entry: Entry,
@@ -67,7 +67,7 @@ impl Questions {
         }
         let undecided = || draft.columns.iter().filter(|column| column.concern.is_some());
         list.extend(undecided().map(|column| {
-            let can_omit = matches!(column.doubt, Some(Doubt::Owner(_)))
+            let can_omit = matches!(column.doubt, Some(ColumnDoubt::Owner(_)))
                 && kind.can_omit(column.concern, |name| draft.reads(name));
             Question { is_required: !can_omit, ..about_column(column) }
         }));
@@ -141,7 +141,8 @@ fn obstacle(draft: &Draft) -> Option<Question> {
             _ => draft.sheets.iter().map(|(name, _)| name.clone()).collect(),
         });
     }
-    if let Some(column) = draft.columns.iter().find(|column| column.doubt == Some(Doubt::Misspelt))
+    if let Some(column) =
+        draft.columns.iter().find(|column| column.doubt == Some(ColumnDoubt::Misspelt))
     {
         return Some(about_column(column));
     }
@@ -328,7 +329,7 @@ fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question
     names.retain(|it| !code.takes_days || *it != Status::Running.name());
     let choice = |name: &&'static str| {
         let (title, value) = (column.title.clone(), code.value.clone());
-        ((*name).to_owned(), Answer::Code { title, value, meaning: Meaning::of(name) })
+        ((*name).to_owned(), Answer::Code { title, value, meaning: CodeMeaning::of(name) })
     };
     let mut choices: Vec<_> = names.iter().map(choice).collect();
     let mut hint = format!("fill in one of {}", names.join(", "));

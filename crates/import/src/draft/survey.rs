@@ -7,7 +7,7 @@ use interlock_tables::{
 };
 
 use super::profile::{Profile, Profiles};
-use super::{Doubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
+use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::kind::identifier_type;
 use crate::map::IGNORE;
@@ -94,7 +94,7 @@ impl Draft {
             column.key = key.map(|it| keys[it].to_owned());
             column.doubt =
                 matches!(obstacle, Some(Obstacle::MisspeltTitle(it)) if *it == column.title)
-                    .then_some(Doubt::Misspelt);
+                    .then_some(ColumnDoubt::Misspelt);
         }
         let is_other_header =
             !found.is_empty() && !matches!(obstacle, Some(Obstacle::RivalTitles(_)));
@@ -175,8 +175,12 @@ impl Draft {
             };
             if !unread.is_routine {
                 column.concern = Some(concern);
-                column.doubt =
-                    Some(unread.doubted_by.clone().map_or(Doubt::LooksLike(concern), Doubt::Owner));
+                column.doubt = Some(
+                    unread
+                        .doubted_by
+                        .clone()
+                        .map_or(ColumnDoubt::LooksLike(concern), ColumnDoubt::Owner),
+                );
             } else if matches!(concern, Concern::Identifier(_)) {
                 column.samples = column.samples.iter().map(|it| mask(it)).collect();
             }
@@ -189,7 +193,7 @@ impl Draft {
             let column = &mut self.columns[index];
             column.likely = likely;
             if self.map.is_confirmed() && column.key.is_none() {
-                (column.is_new, column.doubt) = (true, Some(Doubt::New));
+                (column.is_new, column.doubt) = (true, Some(ColumnDoubt::New));
             }
             let is_identifier = column.read_as.and_then(identifier_type).is_some()
                 || matches!(column.concern, Some(Concern::Identifier(_)));

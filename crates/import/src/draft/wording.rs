@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use interlock_tables::mask_identifiers;
 
-use super::{Doubt, DraftColumn};
+use super::{ColumnDoubt, DraftColumn};
 use crate::map::IGNORE;
 use crate::{Setting, TermKind};
 
@@ -88,16 +88,16 @@ pub(super) fn quoted(text: &str) -> String {
 /// Why a column is asked about.
 pub(super) fn reason(column: &DraftColumn) -> String {
     match &column.doubt {
-        Some(Doubt::Owner(by)) => {
+        Some(ColumnDoubt::Owner(by)) => {
             let held = column.concern.map_or("identifiers".to_owned(), |it| it.to_string());
             format!("It has {held}, but {} suggests that they are not the borrower's.", quoted(by))
         }
-        Some(Doubt::LooksLike(concern)) => format!("It looks like {concern}."),
-        Some(Doubt::Misspelt) => "Its title may be misspelt.".to_owned(),
-        Some(Doubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
-        Some(Doubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too.".to_owned(),
-        Some(Doubt::MayShowDebt) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
-        Some(Doubt::New) | None => "The map does not have it.".to_owned(),
+        Some(ColumnDoubt::LooksLike(concern)) => format!("It looks like {concern}."),
+        Some(ColumnDoubt::Misspelt) => "Its title may be misspelt.".to_owned(),
+        Some(ColumnDoubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
+        Some(ColumnDoubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too.".to_owned(),
+        Some(ColumnDoubt::MayShowDebt) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
+        Some(ColumnDoubt::New) | None => "The map does not have it.".to_owned(),
     }
 }
 

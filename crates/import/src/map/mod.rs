@@ -18,7 +18,7 @@ pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
 use crate::code::{Codes, look_up};
 use crate::field::{Field, field_of};
 use crate::notation::Unit;
-use crate::{Answer, Meaning};
+use crate::{Answer, CodeMeaning};
 
 /// The newest version of the format. A map without a number has version 1.
 const VERSION: i64 = 2;
@@ -169,14 +169,14 @@ impl Map {
         let mut codes = own.cloned().unwrap_or_default();
         if field == Some(Field::Status) {
             codes.retain(|text, own| {
-                look_up(&self.status, text).is_none_or(|it| it == Meaning::of(own.code))
+                look_up(&self.status, text).is_none_or(|it| it == CodeMeaning::of(own.code))
             });
         }
         for (text, meaning) in &self.status {
             let meaning = match (field, meaning.code) {
                 (Some(Field::Status), _) => *meaning,
                 // A word that says that the loan runs may stand in place of a repayment date.
-                (Some(Field::ClosedAt), "RUNNING" | "CURRENT") => Meaning::of("RUNNING"),
+                (Some(Field::ClosedAt), "RUNNING" | "CURRENT") => CodeMeaning::of("RUNNING"),
                 _ => continue,
             };
             codes.entry(text.clone()).or_insert(meaning);

@@ -12,7 +12,7 @@ use super::{IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
 use crate::code::{Codes, look_up};
 use crate::field::{Field, Qualifier, Qualifiers, field_of};
 use crate::notation::Unit;
-use crate::{Error, Meaning};
+use crate::{CodeMeaning, Error};
 
 type Entries = BTreeMap<String, Spanned<Value>>;
 /// Where in the text something is wrong, and what.
@@ -188,7 +188,7 @@ fn check_entries(map: &Map) -> Result<(), String> {
                 ));
             }
             Some(Field::Status) => {
-                let differs = |(text, own): &(&String, &Meaning)| {
+                let differs = |(text, own): &(&String, &CodeMeaning)| {
                     look_up(&map.status, text).is_some_and(|it| it.code != own.code)
                 };
                 if let Some((text, _)) = codes.find(differs) {
@@ -235,7 +235,7 @@ fn codes(entries: Entries, choices: &[&'static str]) -> Result<Codes, Mistake> {
     entries.into_iter().map(|(text, value)| Ok((text, read(&value)?))).collect()
 }
 
-fn meaning(value: &Value, choices: &[&'static str]) -> Result<Meaning, String> {
+fn meaning(value: &Value, choices: &[&'static str]) -> Result<CodeMeaning, String> {
     #[derive(Deserialize)]
     #[serde(deny_unknown_fields)]
     struct WithDays {
@@ -249,7 +249,7 @@ fn meaning(value: &Value, choices: &[&'static str]) -> Result<Meaning, String> {
         ))?,
     };
     let code = choice(&status, choices)?;
-    let meaning = Meaning { code, days };
+    let meaning = CodeMeaning { code, days };
     meaning
         .is_valid()
         .then_some(meaning)

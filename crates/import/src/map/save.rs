@@ -4,7 +4,7 @@ use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
 use super::{GuessedEntries, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
 use crate::field::{Field, field_of};
-use crate::{Answer, Error, Meaning, Question};
+use crate::{Answer, CodeMeaning, Error, Question};
 
 /// Begins the comments that are written anew each time.
 const TO_DO: &str = "# To do: ";
@@ -267,7 +267,7 @@ fn number_or_text(text: &str) -> Value {
     text.parse::<i64>().map_or_else(|_| text.into(), Value::from)
 }
 
-fn written(Meaning { code, days }: Meaning) -> Value {
+fn written(CodeMeaning { code, days }: CodeMeaning) -> Value {
     match days {
         Some(days) => {
             [("status", Value::from(code)), ("days", i64::from(days).into())].into_iter().collect()

@@ -3,7 +3,7 @@
 use super::{loan_list, loans, now, source};
 use crate::activity::Book;
 use crate::customers::CustomerList;
-use crate::{Answer, Draft, Error, Kind, Map, Meaning, Source};
+use crate::{Answer, CodeMeaning, Draft, Error, Kind, Map, Source};
 
 /// Each loan's number, state, days and overdue amount, then the refused rows; or the error.
 pub(super) fn reports(file: Source, map: &Map) -> String {
@@ -38,7 +38,7 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
         });
         let mut answer = found.unwrap_or_else(|| panic!("{wanted}: {:?}", draft.questions()));
         if let Answer::Code { meaning, .. } = &mut answer {
-            *meaning = Meaning { days, ..*meaning };
+            *meaning = CodeMeaning { days, ..*meaning };
         }
         draft.answer(&answer);
         draft.refresh(&file).expect(text);

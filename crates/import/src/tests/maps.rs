@@ -1,7 +1,7 @@
 //! The questions about a file, and the maps that answer them.
 
 use super::{loans, source};
-use crate::{Answer, Kind, Map, Meaning, Question, Questions};
+use crate::{Answer, CodeMeaning, Kind, Map, Question, Questions};
 
 const LIST: &str = "单据,身份证号,5月末违约时长,客户经理,电话,处理状态,产品\n\
     L-1,ID,0,丙,13912345678,完结,A\nL-2,ID,5,丙,13912345678,逾期,A\n";
@@ -73,13 +73,13 @@ fn saving_keeps_a_persons_entries_and_comments() {
         ("乙".into(), "ignore"),
         ("丙".into(), "phone"),
     ]));
-    map.status.insert("代偿".into(), Meaning::of("OVERDUE"));
+    map.status.insert("代偿".into(), CodeMeaning::of("OVERDUE"));
     map.answer(&Answer::Sheets(vec!["明细".into()]));
     let merged = map.save("map", text, &[]).expect("a map");
     assert_eq!(merged.conflicts, ["甲"]);
     assert!(merged.text.starts_with("# Agreed"), "{}", merged.text);
     map.answer(&Answer::Columns(vec![("甲".into(), "ignore")]));
-    map.status.insert("完结".into(), Meaning::of("SETTLED"));
+    map.status.insert("完结".into(), CodeMeaning::of("SETTLED"));
     map.ignore.reverse();
     assert_eq!(Map::parse("map", &merged.text).expect("a map"), map);
     assert!(map.save("map", "loan,dpd", &[]).is_err());

@@ -6,8 +6,8 @@ use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
 use interlock_import::{
-    Answer, BLANK, Doubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Kind, Meaning,
-    Setting, Status,
+    Answer, BLANK, CodeMeaning, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting,
+    DraftTerm, Kind, Setting, Status,
 };
 use interlock_tables::{Concern, identifier_column};
 
@@ -118,7 +118,8 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
             };
             let keeps_code = entry.meaning.is_some_and(|it| it.code == code);
             let days = fields.get(&format!("{name}-days")).parse().ok();
-            let meaning = Meaning { code, days: days.filter(|_| keeps_code || code == "OVERDUE") };
+            let meaning =
+                CodeMeaning { code, days: days.filter(|_| keeps_code || code == "OVERDUE") };
             if entry.is_open || entry.meaning != Some(meaning) {
                 answers.push(Answer::Code { title: title(), value: entry.value.clone(), meaning });
             }
@@ -217,9 +218,9 @@ fn column(index: usize, column: &DraftColumn, kind: Kind) -> MapEntry {
         .offering(names, |name| if name == IGNORE { msg!(ui_import_not_read) } else { field(name) })
 }
 
-fn doubt(doubt: &Doubt) -> Message {
+fn doubt(doubt: &ColumnDoubt) -> Message {
     match doubt {
-        Doubt::LooksLike(concern) => {
+        ColumnDoubt::LooksLike(concern) => {
             let field = field(match *concern {
                 Concern::Status => "status",
                 Concern::RepaymentDate => "closed_at",
@@ -227,7 +228,7 @@ fn doubt(doubt: &Doubt) -> Message {
             });
             msg!(ui_import_concern, field)
         }
-        Doubt::Owner(other) => msg!(ui_import_owner, other = shown(other)),
+        ColumnDoubt::Owner(other) => msg!(ui_import_owner, other = shown(other)),
         _ => msg!(ui_import_doubt, doubt = doubt.name()),
     }
 }

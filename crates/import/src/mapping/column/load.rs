@@ -5,7 +5,7 @@ use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment
 
 use super::{Column, CurrentCell, FileCode};
 use crate::Status;
-use crate::code::{BLANK, CellReading, Meaning, REFUSE, look_up, look_up_phrases};
+use crate::code::{BLANK, CellReading, CodeMeaning, REFUSE, look_up, look_up_phrases};
 use crate::field::{Field, Qualifier};
 use crate::mapping::cell::{Cell, Label};
 use crate::notation::is_foreign_date;
@@ -167,7 +167,7 @@ impl Column {
         });
         (
             if self.is_confirmed && !is_in_map {
-                CellReading::of(Meaning::of(REFUSE))
+                CellReading::of(CodeMeaning::of(REFUSE))
             } else {
                 reading
             },
@@ -185,7 +185,7 @@ impl Column {
         let is_own =
             self.place.title == field.name() && ![REFUSE, Status::Skip.name()].contains(&text);
         match self.choices.iter().find(|it| is_own && **it == text) {
-            Some(own) if reading.in_map(field).is_none() => CellReading::of(Meaning::of(own)),
+            Some(own) if reading.in_map(field).is_none() => CellReading::of(CodeMeaning::of(own)),
             _ => reading,
         }
     }

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use interlock_tables::{Place, Usage, folded, is_placeholder};
 
 use super::cell::{Label, Title};
-use crate::code::{BLANK, CellReading, Codes, Meaning};
+use crate::code::{BLANK, CellReading, CodeMeaning, Codes};
 use crate::field::{Field, Qualifier};
 use crate::kind::identifier_type;
 use crate::notation::Unit;
@@ -192,14 +192,14 @@ impl Column {
     }
 
     /// What a code means in a file that needs no map: an empty cell says nothing, and a name is the buyer's.
-    pub(crate) fn default_meaning(&self, text: &str) -> Option<Meaning> {
+    pub(crate) fn default_meaning(&self, text: &str) -> Option<CodeMeaning> {
         let code = match (self.field()?, text) {
             (Field::Status, BLANK) => Status::Running.name(),
             (Field::Role, BLANK) => "BORROWER",
             (Field::Buyer, _) if !is_placeholder(text) => "YES",
             _ => return None,
         };
-        Some(Meaning::of(code))
+        Some(CodeMeaning::of(code))
     }
 
     pub(crate) fn has_own_title(&self) -> bool {

@@ -5,7 +5,8 @@ use std::num::NonZeroU16;
 
 use interlock_i18n::{Language, msg};
 use interlock_import::{
-    Answer, Draft, DraftColumn, DraftTerm, Kind, Meaning, Question, Setting, Source, describe_field,
+    Answer, CodeMeaning, Draft, DraftColumn, DraftTerm, Kind, Question, Setting, Source,
+    describe_field,
 };
 use interlock_tables::mask_identifiers;
 
@@ -151,7 +152,7 @@ async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
     let entry = &column.codes[index];
     let choice = |&code: &&'static str| {
         let (title, value) = (column.title.clone(), entry.value.clone());
-        (code.to_owned(), Answer::Code { title, value, meaning: Meaning { code, days: None } })
+        (code.to_owned(), Answer::Code { title, value, meaning: CodeMeaning { code, days: None } })
     };
     let choices: Vec<_> = column.code_choices.iter().map(choice).collect();
     let question = format!("What does \"{}\" mean?", mask_identifiers(&entry.value));
@@ -173,7 +174,7 @@ async fn term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Reply<Answer>
 
 /// Adds the number of days to an answer that says that a status means OVERDUE.
 async fn with_days(mut answer: Option<Answer>) -> Reply<Answer> {
-    if let Some(Answer::Code { meaning: Meaning { code: "OVERDUE", days }, .. }) = &mut answer {
+    if let Some(Answer::Code { meaning: CodeMeaning { code: "OVERDUE", days }, .. }) = &mut answer {
         let request = "At least how many days overdue is such a loan? ";
         *days = ask("", request, |text| text.parse().ok().map(NonZeroU16::get)).await?;
     }

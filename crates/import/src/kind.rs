@@ -114,8 +114,3 @@ impl Kind {
         }
     }
 }
-
-/// The type of identifier that the column with this name holds.
-pub(crate) fn identifier_type(name: &str) -> Option<IdType> {
-    IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == name)
-}

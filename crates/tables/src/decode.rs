@@ -68,7 +68,7 @@ pub(crate) enum Script {
 
 /// How well bytes fit Windows-1252.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Western {
+enum Windows1252Fit {
     Impossible,
     Possible,
     /// As GB18030, they would have a Chinese character within a Latin word.
@@ -91,10 +91,12 @@ pub(crate) fn detect(
         found => found.map(|it| it.0),
     };
     Ok(match (western(bytes)?, script) {
-        (Western::Certain, _) | (Western::Possible, Script::Other) => Ok(WINDOWS_1252),
+        (Windows1252Fit::Certain, _) | (Windows1252Fit::Possible, Script::Other) => {
+            Ok(WINDOWS_1252)
+        }
         _ if found.is_ok() || is_mostly_valid(bytes, GB18030)? => Ok(GB18030),
-        (Western::Possible, _) => Ok(WINDOWS_1252),
-        (Western::Impossible, _) => found,
+        (Windows1252Fit::Possible, _) => Ok(WINDOWS_1252),
+        (Windows1252Fit::Impossible, _) => found,
     })
 }
 
@@ -170,10 +172,10 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
 }
 
 /// Judges the bytes word by word. An accented letter would also form a Chinese character with the byte after it.
-fn western(bytes: &mut impl Rewind) -> io::Result<Western> {
+fn western(bytes: &mut impl Rewind) -> io::Result<Windows1252Fit> {
     const MAX_WORD_BYTES: usize = 64;
     const NO_BREAK_SPACE: u8 = 0xa0;
-    let (mut verdict, mut word) = (Western::Possible, Vec::new());
+    let (mut verdict, mut word) = (Windows1252Fit::Possible, Vec::new());
     for byte in BufReader::new(bytes.restart()?).bytes().chain([Ok(b' ')]) {
         let byte = byte?;
         if (byte.is_ascii_alphabetic() || !byte.is_ascii()) && word.len() < MAX_WORD_BYTES {
@@ -184,7 +186,7 @@ fn western(bytes: &mut impl Rewind) -> io::Result<Western> {
         let is_chinese = word.split(u8::is_ascii).any(|run| run.len() > 1 + usize::from(has_latin));
         let is_utf_8 = word.windows(2).any(|it| matches!(it, [0xc3, 0x80..0xc0]));
         if byte == 0 || is_chinese || is_utf_8 {
-            return Ok(Western::Impossible);
+            return Ok(Windows1252Fit::Impossible);
         }
         // As in "Días", "ação" and "CRÉDITO".
         let is_within = |at: usize| {
@@ -193,7 +195,7 @@ fn western(bytes: &mut impl Rewind) -> io::Result<Western> {
             | [0..0x80, 0xc0..0xe0, b'A'..=b'Z', b'A'..=b'Z', b'A'..=b'Z', b'A'..=b'Z', ..])
         };
         if (0..word.len()).any(is_within) {
-            verdict = Western::Certain;
+            verdict = Windows1252Fit::Certain;
         }
         word.clear();
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use interlock_record::IdType;
 
 use crate::cell::column_letters;
-use crate::layout::Obstacle;
+use crate::layout::OpenObstacle;
 use crate::names::is_named;
 use crate::owner::Owner;
 use crate::title::folded;
@@ -23,7 +23,7 @@ pub struct Column {
 
 /// One column of a file.
 #[derive(Debug, Clone)]
-pub struct Place {
+pub struct FileColumn {
     /// Its title, which may be empty.
     pub title: String,
     /// A name that no other column of the sheet has: its title, or else its letters.
@@ -33,12 +33,12 @@ pub struct Place {
     /// The title by which the [`Options`](crate::Options) assign or ignore it.
     pub named_by: Option<String>,
     /// What happens to its cells.
-    pub usage: Usage,
+    pub usage: ColumnUsage,
 }
 
 /// What happens to the cells of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Usage {
+pub enum ColumnUsage {
     /// They are read as the column or check with this name.
     Read(&'static str),
     /// The user has ignored them.
@@ -82,7 +82,7 @@ pub(crate) struct NoHeader {
     /// How many columns its cells name all the same.
     pub known: usize,
     pub message: String,
-    pub obstacle: Option<Obstacle>,
+    pub obstacle: Option<OpenObstacle>,
 }
 
 pub(crate) type Found = Result<Header, NoHeader>;
@@ -147,20 +147,20 @@ impl Header {
         read
     }
 
-    pub(crate) fn describe(&self, columns: &[Column], ignored: &[String]) -> Vec<Place> {
+    pub(crate) fn describe(&self, columns: &[Column], ignored: &[String]) -> Vec<FileColumn> {
         let read = self.read_as(columns);
         let places = self.titles.iter().enumerate().map(|(place, title)| {
             let name = self.name(place);
             // What is beside the table was not known when the header was matched.
             let exact = ignored.iter().find(|it| **it == name && title.is_empty());
             let usage = match read.iter().find(|it| it.0 == place) {
-                Some((_, name)) => Usage::Read(name),
-                None if self.ignored.contains(&place) || exact.is_some() => Usage::Ignored,
-                None if self.others.contains(&place) => Usage::Unread,
-                None => Usage::Unlisted,
+                Some((_, name)) => ColumnUsage::Read(name),
+                None if self.ignored.contains(&place) || exact.is_some() => ColumnUsage::Ignored,
+                None if self.others.contains(&place) => ColumnUsage::Unread,
+                None => ColumnUsage::Unlisted,
             };
             let named_by = self.named_by.get(&place).or(exact).cloned();
-            Place {
+            FileColumn {
                 title: title.clone(),
                 name,
                 anchored: anchored(&self.titles, place),
@@ -190,7 +190,7 @@ impl Header {
     }
 }
 
-/// See [`Place::anchored`].
+/// See [`FileColumn::anchored`].
 pub(crate) fn anchored(titles: &[String], place: usize) -> Option<String> {
     let count = |title: &String| titles.iter().filter(|it| *it == title).take(2).count();
     let title = Some(&titles[place]).filter(|it| !it.is_empty() && count(it) > 1)?;

@@ -202,10 +202,15 @@ pub fn identifier_columns() -> Vec<Column> {
         .collect()
 }
 
+/// The type of identifier that the column with this name holds.
+pub fn column_id_type(name: &str) -> Option<IdType> {
+    IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == name)
+}
+
 impl Column {
     /// The type of identifier that it holds, if any.
     pub(crate) fn id_type(&self) -> Option<IdType> {
-        IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == self.name)
+        column_id_type(self.name)
     }
 
     /// Whether its title may begin with a word such as "borrower".

@@ -132,12 +132,12 @@ pub struct OpenError {
     /// Which of the [`Options`] could help. Only the caller knows how its user sets them.
     pub remedy: Option<Remedy>,
     /// What a caller can ask its user about.
-    pub obstacle: Option<Obstacle>,
+    pub obstacle: Option<OpenObstacle>,
 }
 
 /// What keeps a table from being opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Obstacle {
+pub enum OpenObstacle {
     /// Each of these sheets has the table.
     RivalSheets(Vec<String>),
     /// Several titles stand for the column with this name.

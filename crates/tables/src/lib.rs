@@ -40,13 +40,13 @@ pub use classify::{Outcome, Skip};
 pub use country::{has_foreign_number, qualified};
 pub use dated::{WrittenDate, english_month, is_currency_sign, undated, wording, written_dates};
 pub use decode::{BadText, decode, decode_start};
-pub use header::{Column, Place, Usage};
+pub use header::{Column, ColumnUsage, FileColumn};
 pub use identifiers::{
-    IdentifierCell, PASSPORT_COUNTRY_COLUMN, document_type, identifier_column, identifier_columns,
-    is_masked,
+    IdentifierCell, PASSPORT_COUNTRY_COLUMN, column_id_type, document_type, identifier_column,
+    identifier_columns, is_masked,
 };
 pub use layout::{
-    Checks, Format, HiddenRows, Layout, Obstacle, OpenError, Options, Remedy, SheetLayout,
+    Checks, Format, HiddenRows, Layout, OpenError, OpenObstacle, Options, Remedy, SheetLayout,
 };
 pub use limits::{
     Limits, MAX_BYTES, MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROW_BYTES, MAX_ROWS, MAX_UNPACKED_BYTES,

@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use crate::cell::{clean, identifier_type};
 use crate::dated::{is_currency_sign, undated};
 use crate::header::{Column, Found, Header, NoHeader, anchored};
-use crate::layout::{Obstacle, Options};
+use crate::layout::{OpenObstacle, Options};
 use crate::source::Record;
 use crate::title::{Title, folded, stacked};
 
@@ -72,7 +72,7 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
     let (line, known) = (best.lines.1.max(1), best.known());
     let mut read = columns.iter().zip(&best.places);
     let repeated = read.find(|(column, places)| places.len() > 1 && !column.is_repeatable());
-    let obstacle = repeated.map(|it| Obstacle::RivalTitles(it.0.name));
+    let obstacle = repeated.map(|it| OpenObstacle::RivalTitles(it.0.name));
     let message = match repeated {
         Some((column, places)) => {
             let names: Vec<_> = places.iter().map(|it| best.name(*it)).collect();

@@ -7,7 +7,7 @@ use interlock_record::IdType;
 use crate::cell::{clean, column_letters, identifier_type, is_blank};
 use crate::header::{Column, Found, Header, NoHeader};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
-use crate::layout::{Checks, Obstacle, Options};
+use crate::layout::{Checks, OpenObstacle, Options};
 use crate::listed;
 use crate::names::{Purpose, places_named};
 use crate::owner::{Owner, is_group_heading, owner};
@@ -259,7 +259,7 @@ impl<'a> Matcher<'a> {
                     column.name,
                     letters.join(" and ")
                 );
-                return Err(no(message, Some(Obstacle::RivalTitles(column.name))));
+                return Err(no(message, Some(OpenObstacle::RivalTitles(column.name))));
             }
             let others = candidates.iter().filter(|(_, place)| !read.contains(place));
             outranked.extend(others.map(|(_, place)| (*place, first)));
@@ -269,7 +269,7 @@ impl<'a> Matcher<'a> {
         if let Some((title, name)) = self.options.titles.iter().find(|it| !is_there(&it.0)) {
             let message =
                 format!("expected a column {title:?} to read as {name}, and there is none");
-            return Err(no(message, Some(Obstacle::AbsentTitle)));
+            return Err(no(message, Some(OpenObstacle::AbsentTitle)));
         }
         if let Some(message) = self.missing(&places) {
             return Err(no(message, None));
@@ -277,7 +277,7 @@ impl<'a> Matcher<'a> {
         if let Some((title, name)) = self.misspelt(titles, &places) {
             let message =
                 format!("column {title:?}: did you mean {name:?}? Rename it, or remove it");
-            return Err(no(message, Some(Obstacle::MisspeltTitle(title))));
+            return Err(no(message, Some(OpenObstacle::MisspeltTitle(title))));
         }
         outranked.retain(|place, _| !places.iter().flatten().any(|read| read == place));
         let texts = titles.iter().map(|title| title.text.clone()).collect();

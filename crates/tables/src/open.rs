@@ -6,7 +6,7 @@ use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number
 use crate::country::resembles;
 use crate::header::{Header, NoHeader};
 use crate::identifiers::identifier_columns;
-use crate::layout::{Obstacle, OpenError, Options, Remedy};
+use crate::layout::{OpenError, OpenObstacle, Options, Remedy};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
 use crate::matcher::{Matcher, score};
 use crate::moment::{UtcOffset, moment};
@@ -206,7 +206,7 @@ impl Opener<'_, '_> {
                 names.iter().map(|it| format!("{it:?}")).collect::<Vec<_>>().join(" and ")
             );
             let error = OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet);
-            return Err(OpenError { obstacle: Some(Obstacle::RivalSheets(names)), ..error });
+            return Err(OpenError { obstacle: Some(OpenObstacle::RivalSheets(names)), ..error });
         }
         Ok(best)
     }

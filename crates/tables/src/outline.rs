@@ -36,7 +36,7 @@ pub struct SheetOutline {
 pub struct ColumnOutline {
     /// Its name in [`Options::titles`] and [`Options::ignored`].
     pub title: String,
-    /// See [`Place::anchored`](crate::Place::anchored).
+    /// See [`FileColumn::anchored`](crate::FileColumn::anchored).
     pub anchored: Option<String>,
     /// The [`Column::name`] that it is read as, or would be.
     pub read_as: Option<&'static str>,

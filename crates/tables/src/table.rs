@@ -6,7 +6,7 @@ use interlock_engine::text::FileError;
 
 use crate::cell::{clean, is_blank};
 use crate::classify::{Outcome, Skip, classify, is_other_header};
-use crate::header::{Column, Header, Place};
+use crate::header::{Column, FileColumn, Header};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
 use crate::matcher::Matcher;
 use crate::mistakes::error;
@@ -145,7 +145,7 @@ impl<'a> Table<'a> {
     }
 
     /// The name and the columns of each sheet that is read.
-    pub fn places(&self) -> impl Iterator<Item = (Option<&str>, Vec<Place>)> {
+    pub fn places(&self) -> impl Iterator<Item = (Option<&str>, Vec<FileColumn>)> {
         let Matcher { columns, options, .. } = &self.matcher;
         let read = self.parts.iter().filter(|(part, _)| part.role == Role::Read);
         read.map(|(it, _)| (it.name.as_deref(), it.header.describe(columns, &options.ignored)))

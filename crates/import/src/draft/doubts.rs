@@ -4,14 +4,14 @@
 
 use interlock_record::IdType;
 use interlock_tables::{
-    Concern, folded, identifier_column, names_borrower, names_party, names_staff, usual_name,
+    Concern, column_id_type, folded, identifier_column, names_borrower, names_party, names_staff,
+    usual_name,
 };
 
 use super::profile::{Profile, Profiles, RowGroup};
 use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::Kind;
 use crate::field::Field;
-use crate::kind::identifier_type;
 use crate::map::IGNORE;
 use crate::mapping::{Column, Mapping};
 
@@ -27,7 +27,7 @@ impl Draft {
         let all: Vec<_> = mapping.columns().map(|it| (it, profiles.of(it))).collect();
         let (keys, names) = (rival_keys(&all), self.kind.column_names());
         let has_document =
-            all.iter().filter_map(|it| identifier_type(it.0.read_as()?)).any(IdType::is_document);
+            all.iter().filter_map(|it| column_id_type(it.0.read_as()?)).any(IdType::is_document);
         let lacks_status = self.kind != Kind::Customers && !mapping.has(Field::Status);
         let lacks_sums = self.kind == Kind::Loans
             && !mapping.has(Field::OverdueAmount)
@@ -44,7 +44,7 @@ impl Draft {
             shown.doubt = if keys.contains(&index) {
                 Some(ColumnDoubt::Key)
             } else if let Some(name) = column.read_as() {
-                let owner = identifier_type(name).and_then(|_| other_person(&all[..index], column));
+                let owner = column_id_type(name).and_then(|_| other_person(&all[..index], column));
                 owner
                     .or(has_free_text(column, shown).then_some(ColumnDoubt::MayShowDebt))
                     .or(contradicts(column, profile).then_some(ColumnDoubt::Contradicts))
@@ -196,7 +196,7 @@ fn other_person(before: &[(&Column, &Profile)], column: &Column) -> Option<Colum
     };
     let last = before.iter().rposition(is_names)?;
     let is_person = |it: &(&Column, &Profile)| {
-        is_names(it) || it.0.read_as().and_then(identifier_type).is_some()
+        is_names(it) || it.0.read_as().and_then(column_id_type).is_some()
     };
     let titles = [before[last].0, column].map(|it| folded(&it.place.title));
     // The table reader has already judged the people whom it knows.

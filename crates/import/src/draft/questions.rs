@@ -1,6 +1,6 @@
 //! Everything that a person has to say about a file, found in one go.
 
-use interlock_tables::{Concern, Obstacle, Remedy, mask_identifiers};
+use interlock_tables::{Concern, OpenObstacle, Remedy, mask_identifiers};
 
 use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
 use super::{Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
@@ -137,7 +137,7 @@ fn obstacle(draft: &Draft) -> Option<Question> {
     let problem = draft.problem.as_ref()?;
     if problem.remedy == Some(Remedy::ChooseSheet) || draft.columns.is_empty() {
         return about_sheets(match &problem.obstacle {
-            Some(Obstacle::RivalSheets(names)) => names.clone(),
+            Some(OpenObstacle::RivalSheets(names)) => names.clone(),
             _ => draft.sheets.iter().map(|(name, _)| name.clone()).collect(),
         });
     }
@@ -146,7 +146,7 @@ fn obstacle(draft: &Draft) -> Option<Question> {
     {
         return Some(about_column(column));
     }
-    let Some(Obstacle::RivalTitles(name)) = problem.obstacle else { return None };
+    let Some(OpenObstacle::RivalTitles(name)) = problem.obstacle else { return None };
     let rivals: Vec<_> = draft.columns.iter().filter(|it| it.read_as == Some(name)).collect();
     let choice = |chosen: &&DraftColumn| {
         let entry = |it: &&DraftColumn| {

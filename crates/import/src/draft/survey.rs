@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use interlock_tables::{
-    Concern, Entry, Obstacle, Outcome, Outline, Skip, Summary, Table, mask, match_titles,
+    Concern, Entry, OpenObstacle, Outcome, Outline, Skip, Summary, Table, column_id_type, mask,
+    match_titles,
 };
 
 use super::profile::{Profile, Profiles};
 use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
-use crate::kind::identifier_type;
 use crate::map::IGNORE;
 use crate::mapping::{Column, FileCode, Mapping, mask_caption};
 use crate::refused::ADDED_TITLES;
@@ -86,21 +86,21 @@ impl Draft {
         }
     }
 
-    fn add_problem(&mut self, obstacle: Option<&Obstacle>) {
+    fn add_problem(&mut self, obstacle: Option<&OpenObstacle>) {
         let (map, titles) = (self.map.clone(), self.titles());
         let keys: Vec<_> = map.entries().map(|it| it.0).collect();
         let found = match_titles(&titles, &keys);
         for (column, key) in self.columns.iter_mut().zip(&found) {
             column.key = key.map(|it| keys[it].to_owned());
             column.doubt =
-                matches!(obstacle, Some(Obstacle::MisspeltTitle(it)) if *it == column.title)
+                matches!(obstacle, Some(OpenObstacle::MisspeltTitle(it)) if *it == column.title)
                     .then_some(ColumnDoubt::Misspelt);
         }
         let is_other_header =
-            !found.is_empty() && !matches!(obstacle, Some(Obstacle::RivalTitles(_)));
+            !found.is_empty() && !matches!(obstacle, Some(OpenObstacle::RivalTitles(_)));
         let absent = map.entries().enumerate().filter(|(index, (_, entry))| {
             let is_needed = map.is_confirmed()
-                || (*entry != IGNORE && obstacle == Some(&Obstacle::AbsentTitle));
+                || (*entry != IGNORE && obstacle == Some(&OpenObstacle::AbsentTitle));
             is_other_header && is_needed && !found.contains(&Some(*index))
         });
         self.set_gone(absent.map(|it| it.1));
@@ -195,7 +195,7 @@ impl Draft {
             if self.map.is_confirmed() && column.key.is_none() {
                 (column.is_new, column.doubt) = (true, Some(ColumnDoubt::New));
             }
-            let is_identifier = column.read_as.and_then(identifier_type).is_some()
+            let is_identifier = column.read_as.and_then(column_id_type).is_some()
                 || matches!(column.concern, Some(Concern::Identifier(_)));
             let hide = if is_identifier { mask } else { mask_cell };
             column.samples = column.samples.iter().map(|it| hide(it)).collect();

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_tables::{Mistakes, Usage, folded, is_placeholder, mask_identifiers};
+use interlock_tables::{ColumnUsage, Mistakes, folded, is_placeholder, mask_identifiers};
 
 use super::captions::{CaptionPosition, MAX_CAPTIONS};
 use super::{Column, Mapping, mask_caption};
@@ -42,7 +42,10 @@ impl Mapping {
                     add(&mut guesses.columns, (title, name));
                 }
                 None if column.is_unread() => add(&mut guesses.unread, title),
-                _ => is_own &= matches!(column.place.usage, Usage::Unread | Usage::Unlisted),
+                _ => {
+                    is_own &=
+                        matches!(column.place.usage, ColumnUsage::Unread | ColumnUsage::Unlisted);
+                }
             }
             for code in column.used_codes().filter(|it| it.is_in_map || !is_placeholder(&it.text)) {
                 match column.field().and_then(|it| code.reading.in_map(it)) {

@@ -11,7 +11,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use interlock_tables::{Place, Row, Skip, Table, Usage, clean, match_titles};
+use interlock_tables::{ColumnUsage, FileColumn, Row, Skip, Table, clean, match_titles};
 
 pub(crate) use self::captions::mask_caption;
 use self::captions::{CaptionPosition, Captions};
@@ -69,9 +69,10 @@ impl Mapping {
             if let Some(name) = name {
                 captions.add_sheet(name, map);
             }
-            for place in places.iter_mut().filter(|it| it.usage == Usage::Unread) {
-                place.usage =
-                    proposed.get(&place.name).map_or(place.usage, |it| Usage::Read(it.name()));
+            for place in places.iter_mut().filter(|it| it.usage == ColumnUsage::Unread) {
+                place.usage = proposed
+                    .get(&place.name)
+                    .map_or(place.usage, |it| ColumnUsage::Read(it.name()));
             }
             (name.map(str::to_owned), columns(&places, kind, map))
         });
@@ -327,10 +328,10 @@ impl Mapping {
     }
 }
 
-fn columns(places: &[Place], kind: Kind, map: &Map) -> Vec<Column> {
+fn columns(places: &[FileColumn], kind: Kind, map: &Map) -> Vec<Column> {
     let titles: Vec<_> = places.iter().map(|it| it.title.as_str()).collect();
     let (codes, units) = (entries(places, &map.codes), entries(places, &map.units));
-    let column = |(index, place): (usize, &Place)| {
+    let column = |(index, place): (usize, &FileColumn)| {
         let (codes, unit) = (codes[index], units[index].copied());
         Column::new(
             place.clone(),
@@ -341,7 +342,7 @@ fn columns(places: &[Place], kind: Kind, map: &Map) -> Vec<Column> {
 }
 
 /// Each column's entry in a table of the map.
-fn entries<'a, T>(places: &[Place], table: &'a BTreeMap<String, T>) -> Vec<Option<&'a T>> {
+fn entries<'a, T>(places: &[FileColumn], table: &'a BTreeMap<String, T>) -> Vec<Option<&'a T>> {
     let names: Vec<_> = places.iter().map(|it| it.name.as_str()).collect();
     let keys: Vec<_> = table.keys().map(String::as_str).collect();
     let found = places.iter().zip(match_titles(&names, &keys)).map(|(place, key)| {

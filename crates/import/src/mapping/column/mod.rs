@@ -4,12 +4,11 @@ mod load;
 
 use std::collections::HashMap;
 
-use interlock_tables::{Place, Usage, folded, is_placeholder};
+use interlock_tables::{ColumnUsage, FileColumn, column_id_type, folded, is_placeholder};
 
 use super::cell::{Label, Title};
 use crate::code::{BLANK, CellReading, CodeMeaning, Codes};
 use crate::field::{Field, Qualifier};
-use crate::kind::identifier_type;
 use crate::notation::Unit;
 use crate::status::is_harmless;
 use crate::vocabulary::hints::{self, Hints};
@@ -31,7 +30,7 @@ const OF_VALUES: [Field; 9] = [
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub(crate) struct Column {
-    pub place: Place,
+    pub place: FileColumn,
     /// Set if it is read, unless it holds identifiers.
     pub label: Option<Label>,
     /// Its own unit, as opposed to that of the whole file.
@@ -92,7 +91,7 @@ pub(super) struct ColumnContext<'a> {
 }
 
 impl Column {
-    pub(super) fn new(place: Place, context: &ColumnContext<'_>) -> Self {
+    pub(super) fn new(place: FileColumn, context: &ColumnContext<'_>) -> Self {
         let ColumnContext { kind, map, titles, index, .. } = *context;
         let (is_confirmed, hints) = (map.is_confirmed(), Hints::new(titles, index));
         // With a confirmed map, the vocabulary gets no title.
@@ -110,12 +109,13 @@ impl Column {
             title: Title(place.title.as_str().into()),
             phone_beside: Title(hints.phone.as_deref().unwrap_or_default().into()),
         };
-        let field = if let Usage::Read(name) = place.usage { Field::named(name) } else { None };
+        let field =
+            if let ColumnUsage::Read(name) = place.usage { Field::named(name) } else { None };
         let field = field.map(|it| hints::in_context(it, title, titles));
         let (mut implied, mut possible) = (Vec::new(), Vec::new());
         // A column that is merely titled "application" may hold anything, such as the applicant's role.
         let is_guess = field == Some(Field::LoanApplication) && place.named_by.is_none();
-        if (place.usage == Usage::Unread || is_guess) && kind != Kind::Customers {
+        if (place.usage == ColumnUsage::Unread || is_guess) && kind != Kind::Customers {
             implied.extend(hints.fields.iter().copied().map(label));
             possible.extend(OF_VALUES.map(label));
         }
@@ -137,7 +137,7 @@ impl Column {
             .partition(|it| choices.contains(&it.1.code));
         Self {
             label: field.map(label),
-            is_identifier: matches!(place.usage, Usage::Read(name) if identifier_type(name).is_some()),
+            is_identifier: matches!(place.usage, ColumnUsage::Read(name) if column_id_type(name).is_some()),
             accepts_any_role: place.named_by.is_none(),
             misfits,
             place,
@@ -162,13 +162,13 @@ impl Column {
 
     /// The name of its field or identifier.
     pub(crate) fn read_as(&self) -> Option<&'static str> {
-        let Usage::Read(name) = self.place.usage else { return None };
+        let ColumnUsage::Read(name) = self.place.usage else { return None };
         Some(self.field().map_or(name, Field::name))
     }
 
     /// Whether it is neither read nor ignored, and has a title or a value.
     pub(crate) fn is_unread(&self) -> bool {
-        matches!(self.place.usage, Usage::Unread | Usage::Unlisted)
+        matches!(self.place.usage, ColumnUsage::Unread | ColumnUsage::Unlisted)
             && (self.is_filled || !self.place.title.is_empty())
     }
 

@@ -4,7 +4,9 @@ use std::process::Command;
 
 use crate::auditing::cli;
 use crate::consortium::Consortium;
-use crate::node::{Node, program};
+use crate::doctoring::NOBODY;
+use crate::node::{Node, program, unprivileged_program};
+use crate::process::Process;
 use crate::tokens::create;
 
 const VARIABLES: [(&str, &str); 7] = [
@@ -65,6 +67,37 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
             assert_eq!(run(line).status.code(), Some(3), "{line} with mode {mode:o}");
         }
     }
+}
+
+#[tokio::test]
+async fn content_keys_of_another_user_are_accepted_only_with_group_access() {
+    if !rustix::process::geteuid().is_root() {
+        interlock_test_support::skip("only root can give files to another user");
+        return;
+    }
+    let mut consortium = Consortium::start(&["acme"], 1).await;
+    let acme = &mut consortium.nodes[0];
+    acme.terminate().await;
+    // A volume that an earlier pod wrote under another user. The node cannot change its modes.
+    for (tool, change) in [("chmod", "g+rwX".to_owned()), ("chown", NOBODY.to_string())] {
+        let status =
+            Command::new(tool).args(["-R", &change]).arg(acme.path("content-keys")).status();
+        assert!(status.expect("the tool starts").success());
+    }
+    let config = acme.path("node.toml");
+    let command = |allowed: &str| {
+        let mut command = unprivileged_program();
+        command.args(["node", "run", "--config"]).arg(&config).env(VARIABLES[0].0, allowed);
+        command
+    };
+    for (mode, allowed) in [(0o775, "true"), (0o770, "false")] {
+        acme.set_mode("content-keys", mode);
+        let process = Process::spawn(&mut command(allowed), acme.path("refused.log"));
+        assert_eq!(process.exited().await.code(), Some(3), "{}", process.log());
+        assert!(process.log().contains(&format!("its mode is {mode:o}")), "{}", process.log());
+    }
+    acme.start_as(command("true"));
+    acme.answers().await;
 }
 
 #[test]

@@ -12,10 +12,10 @@ use serde_json::Value;
 use crate::clocks::{clock_is, set_clock};
 use crate::consortium::{Consortium, run};
 use crate::eventually;
-use crate::node::{Node, program};
+use crate::node::{Node, program, unprivileged_program};
 
 /// A user that owns nothing here.
-const NOBODY: u32 = 65_534;
+pub(crate) const NOBODY: u32 = 65_534;
 const CONTACT: &str = "borrower_contact = \"help@acme.example\"\n";
 
 fn text(bytes: &[u8]) -> String {
@@ -126,11 +126,7 @@ async fn a_service_manager_is_told_whether_to_start_the_node_again() {
     consortium.nodes[0].terminate().await;
     let acme = &consortium.nodes[0];
     acme.set_mode("last-signed", 0o000);
-    // Root may read everything, unless it gives that up.
-    let mut command = Command::new("setpriv");
-    command.args(["--inh-caps=-all", "--bounding-set=-all"]).arg(program().get_program());
-    let mut command = if is_root(&acme.home) { command } else { program() };
-    let ended = command.args(["node", "run", "--config", &config(acme)]).output();
+    let ended = unprivileged_program().args(["node", "run", "--config", &config(acme)]).output();
     let ended = ended.expect("it starts");
     assert_eq!(ended.status.code(), Some(3), "it needs somebody: {ended:?}");
     assert!(text(&ended.stderr).contains("last-signed: Permission denied"), "{ended:?}");

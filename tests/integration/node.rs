@@ -25,6 +25,16 @@ pub(crate) fn program() -> Command {
     program_at(Path::new(PROGRAM))
 }
 
+/// The program under test, without the capabilities with which root overrides owners and modes.
+pub(crate) fn unprivileged_program() -> Command {
+    if !rustix::process::geteuid().is_root() {
+        return program();
+    }
+    let mut command = program_at(Path::new("setpriv"));
+    command.args(["--inh-caps=-all", "--bounding-set=-all", PROGRAM]);
+    command
+}
+
 /// Any version of the program.
 pub(crate) fn program_at(path: &Path) -> Command {
     let mut command = interlock_test_support::program::command(path);
@@ -164,7 +174,8 @@ impl Node {
         self.start_as(command);
     }
 
-    fn start_as(&mut self, mut command: Command) {
+    /// As [`Node::start`], with this command.
+    pub(crate) fn start_as(&mut self, mut command: Command) {
         assert!(self.process.is_none(), "{} runs already", self.name);
         self.process = Some(Process::spawn(command.stdout(Stdio::null()), self.path("node.log")));
     }

@@ -46,7 +46,7 @@ pub fn protect(path: &Path) -> Result<(), StoreError> {
     restrict(path, SecretAccess::Owner)
 }
 
-/// As [`protect`], but a directory whose mode cannot be changed need only satisfy `access`.
+/// As [`protect`], but a directory or file whose mode cannot be changed need only satisfy `access`.
 pub(crate) fn restrict(path: &Path, access: SecretAccess) -> Result<(), StoreError> {
     // A failure shows in the check.
     let _ = std::fs::set_permissions(path, std::fs::Permissions::from_mode(DIRECTORY));
@@ -59,6 +59,7 @@ pub(crate) fn restrict(path: &Path, access: SecretAccess) -> Result<(), StoreErr
         if found.is_file() && !SecretAccess::Owner.allows(found.permissions().mode()) {
             let mode = std::fs::Permissions::from_mode(FILE);
             match std::fs::set_permissions(entry.path(), mode) {
+                Err(_) if access.allows(found.permissions().mode()) => {}
                 Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
                     return Err(failed(error));
                 }

@@ -39,7 +39,12 @@ const options = ["--sso-issuer", provider.url, "--sso-client-id", "interlock", "
 const site = await acme.startConsole([...options, "--sso-ca-file", provider.certificate], { RUST_LOG: "debug" });
 const parameters = ["prompt=login", "response_mode=form_post", "login_hint=a=b&c"].map((it) => `--sso-parameter=${it}`);
 const posting = await acme.startConsole([...options, "--sso-ca-file", provider.certificate, "--sso-prompt=", ...parameters]);
-provider.register(site, posting);
+const [coin] = await startConsortium({
+  members: [{ id: "coin", name: "Coin Finance" }],
+  config: config.replace("[sso]", '[sso]\nbackdating_allowance = "5m"'),
+});
+const withAllowance = await coin.startConsole([...options, "--sso-ca-file", provider.certificate]);
+provider.register(site, posting, withAllowance);
 
 /** In seconds. The console renews such a token five times as often. */
 const SHORT_LIFETIME = 6;
@@ -62,9 +67,9 @@ async function logIn(page, name) {
   await page.waitForLoadState();
 }
 
-async function signInAs(t, name, account) {
+async function signInAs(t, name, account, target = site) {
   provider.accounts.set(name, account);
-  const page = await openSignIn(t);
+  const page = await openSignIn(t, undefined, target);
   await logIn(page, name);
   return page;
 }
@@ -109,6 +114,17 @@ test("a login that is more than five minutes old starts no session", async (t) =
   assert.equal(await status(await signInAs(t, "stale", { groups: ["desk"], loginAge: 301 }), "/"), 303);
   await eventually("the log gives the cause", () => site.log.includes("requires a recent auth_time"));
   await revoked("stale");
+});
+
+test("a token that is dated five minutes back, like Entra's, starts a session only with the allowance", async (t) => {
+  const account = { groups: ["desk"], backdating: 300 };
+  assert.equal(await status(await signInAs(t, "refused", account), "/"), 303);
+  await eventually("the log gives the cause", () => site.log.includes("older than 300 seconds"));
+
+  const page = await signInAs(t, "entra", account, withAllowance);
+  await search(page, idNumber(4));
+  await page.locator("#answer").waitFor();
+  assert.match(await coin.cli(["lookup-log"]), /sso\/entra/);
 });
 
 test("a removed group takes its roles away, and the last one ends the session", async (t) => {
@@ -221,9 +237,7 @@ test("a person whose groups were left out is told so", async (t) => {
 test("extra parameters reach the provider, which may post its answer, and stopping revokes", async (t) => {
   const sent = new URL((await request(posting, "/sso/start")).headers.location).searchParams;
   assert.deepEqual(["prompt", "login_hint", "max_age"].flatMap((it) => sent.getAll(it)), ["login", "a=b&c"]);
-  provider.accounts.set("lin", { groups: ["desk"] });
-  const page = await openSignIn(t, undefined, posting);
-  await logIn(page, "lin");
+  const page = await signInAs(t, "lin", { groups: ["desk"] }, posting);
   assert.equal(await status(page, "/"), 200);
   await page.goto("about:blank");
   assert.equal(await posting.stop(), 0);

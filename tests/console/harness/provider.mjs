@@ -1,7 +1,7 @@
 // A company's identity provider: the certified `oidc-provider`, over TLS, with accounts that a test can change.
 
 import { execFileSync } from "node:child_process";
-import { generateKeyPairSync, randomUUID } from "node:crypto";
+import { generateKeyPairSync, randomUUID, sign } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
@@ -14,11 +14,13 @@ import Provider from "oidc-provider";
 import { temporaryDirectory } from "./process.mjs";
 
 const LOGIN_FORM = '<form method="post"><input name="account"><button>Log in</button></form>';
+const SIGNING_KEY = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
 
 /**
  * Starts a provider on another site than the consoles'. Call `register` with the console before signing in.
- * `accounts` maps names to `{ groups, disabled, lifetime, loginAge, claims, onRenewal }`. The lifetime of ID tokens and
- * the age of their `auth_time` are in seconds. `onRenewal` may change the response to a successful renewal.
+ * `accounts` maps names to `{ groups, disabled, lifetime, loginAge, backdating, claims, onRenewal }`. The lifetime of ID
+ * tokens, the age of their `auth_time` and their backdating are in seconds. `onRenewal` may change the response to a
+ * successful renewal.
  */
 export async function startProvider() {
   const directory = temporaryDirectory();
@@ -63,11 +65,22 @@ export async function startProvider() {
         const token = context.oidc?.entities.RefreshToken;
         if (!token || context.status !== 200) return;
         if (context.oidc.route === "revocation" && !token.consumed) provider.revoked.push(token.accountId);
-        if (context.oidc.params.grant_type === "refresh_token") provider.accounts.get(token.accountId).onRenewal?.(context);
+        const { backdating, onRenewal } = provider.accounts.get(token.accountId);
+        if (backdating && context.oidc.route === "token") context.body.id_token = backdate(context.body.id_token, backdating);
+        if (context.oidc.params.grant_type === "refresh_token") onRenewal?.(context);
       });
     },
   };
   return provider;
+}
+
+/** Moves the start of an ID token back and keeps its expiry, as Microsoft Entra ID does. */
+function backdate(token, seconds) {
+  const [header, payload] = token.split(".");
+  const claims = JSON.parse(Buffer.from(payload, "base64url"));
+  const iat = claims.iat - seconds;
+  const signed = `${header}.${Buffer.from(JSON.stringify({ ...claims, iat, nbf: iat })).toString("base64url")}`;
+  return `${signed}.${sign("sha256", Buffer.from(signed), SIGNING_KEY).toString("base64url")}`;
 }
 
 function configuration(sites, secret, accounts) {
@@ -75,7 +88,7 @@ function configuration(sites, secret, accounts) {
   const client = { client_id: "interlock", client_secret: secret, redirect_uris: callbacks };
   return {
     clients: [{ ...client, grant_types: ["authorization_code", "refresh_token"] }],
-    jwks: { keys: [generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" })] },
+    jwks: { keys: [SIGNING_KEY.export({ format: "jwk" })] },
     cookies: { keys: [randomUUID()] },
     features: { devInteractions: { enabled: false }, revocation: { enabled: true } },
     pkce: { required: () => true },

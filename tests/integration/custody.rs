@@ -352,11 +352,11 @@ async fn what_is_missing_is_made_from_the_store_with_a_warning() {
     consortium.nodes[0].terminate().await;
     let kept = std::fs::read_to_string(consortium.nodes[0].path("last-signed")).expect("text");
     std::fs::remove_file(consortium.nodes[0].path("last-signed")).expect("it is ours");
-    assert!(!consortium.nodes[0].log().contains("nothing was remembered"));
+    assert!(!consortium.nodes[0].log().contains("last-signed is missing"));
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
     let acme = &consortium.nodes[0];
-    assert!(acme.log().contains("nothing was remembered of what this node signed last"));
+    assert!(acme.log().contains("last-signed is missing or empty"));
     let made = std::fs::read_to_string(acme.path("last-signed")).expect("text");
     let line = |text: &str, name: &str| {
         text.lines().find(|line| line.starts_with(name)).map(str::to_owned)

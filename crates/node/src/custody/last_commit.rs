@@ -201,7 +201,7 @@ fn open_and_read(path: &Path) -> io::Result<(File, Option<Slot>)> {
     if slot.is_none() {
         if file.metadata()?.len() > 0 {
             let file = path.display();
-            tracing::warn!(%file, "it is damaged: whether the store has lost commits cannot be told");
+            tracing::warn!(%file, "this file is damaged, so the node cannot check whether the store has lost commits");
         }
         // A new file's name has to outlast a power cut.
         super::sync_parent(path)?;

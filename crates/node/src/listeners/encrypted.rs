@@ -117,7 +117,7 @@ impl ApiCertificate {
                 }
                 Err(error) if changed => {
                     let error = format!("{error:#}");
-                    tracing::warn!(error, "goes on with the API's last certificate");
+                    tracing::warn!(error, "keeping the API's previous certificate");
                 }
                 Err(_) => {}
             }

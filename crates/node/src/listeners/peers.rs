@@ -203,7 +203,7 @@ impl<N: Network> PeerListeners<N> {
                     tracing::warn!(
                         named,
                         listen = configured,
-                        "the charter has moved this node: it goes on listening where its configuration says, and members look for it at the address that is named"
+                        "the charter has moved this node: it still listens on its configured address, but members now dial the charter's"
                     );
                 }
                 () = &mut shutdown => break,

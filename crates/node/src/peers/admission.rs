@@ -258,11 +258,11 @@ impl Admission {
             None => {}
             Some(Penalty::Paused(pause)) => {
                 let pause_ms = u64::try_from(pause.as_millis()).unwrap_or(u64::MAX);
-                tracing::warn!(peer = %member, because, pause_ms, "a peer has spent its budget: it is not read for a while");
+                tracing::warn!(peer = %member, because, pause_ms, "a peer has spent its budget: reading from it is paused");
             }
             Some(Penalty::ShutOut) => {
                 let seconds = SHUT_OUT.as_secs();
-                tracing::warn!(peer = %member, because, seconds, "a peer goes on spending more than its budget: it is shut out");
+                tracing::warn!(peer = %member, because, seconds, "a peer keeps exceeding its budget: it is banned");
             }
         }
     }

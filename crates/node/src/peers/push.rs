@@ -365,7 +365,7 @@ impl PeerEffects {
             Effect::CharterUnreadable(charter) => tracing::error!(
                 version = charter.version,
                 rules = charter.rules,
-                "{charter}; look-ups go on with what this node has"
+                "{charter}; look-ups continue with the records that this node has"
             ),
             // The writer replies to callers, and the destroyer destroys.
             Effect::Written { .. }
@@ -398,7 +398,7 @@ fn log_charter_change(charters: &Charters) {
     if let Some(rivals) = charters.rivals() {
         tracing::error!(
             version = rivals.of + 1,
-            "the charter forked: two versions have a quorum, none holds until one that names both is signed"
+            "the charter forked: two versions have a quorum, and neither applies until a version that names both is signed"
         );
     } else if !charters.unresolved().is_empty() {
         tracing::error!(version, "a conflicting charter version has displaced a signed one");

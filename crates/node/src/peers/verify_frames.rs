@@ -107,7 +107,7 @@ fn unknown_feed(feed: FeedId) -> FrameRefused {
 
 fn unknown_charter(header: &Header) -> FrameRefused {
     let Header { feed, sequence, charter_version, .. } = header;
-    let detail = format!("{feed} #{sequence} goes by charter version {charter_version}");
+    let detail = format!("{feed} #{sequence} was signed under charter version {charter_version}");
     FrameRefused::new("UNKNOWN_CHARTER", &detail)
 }
 

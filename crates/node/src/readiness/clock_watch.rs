@@ -44,7 +44,7 @@ fn log_once(clock: &ClockStatus, logged: &mut Alarm) {
         }
         Alarm::Certain if *logged < alarm => tracing::error!(
             problem,
-            "this node's clock is wrong: until it is corrected, the node signs nothing and goes by the time of the others"
+            "this node's clock is wrong: until it is corrected, the node signs nothing and uses its peers' time"
         ),
         _ => return,
     }

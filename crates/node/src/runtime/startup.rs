@@ -356,7 +356,7 @@ fn warn_of_given_up(replica: &Replica) {
         last = head.sequence,
         record = %head.id,
         shown_by,
-        "gives up these records of its own feed, which its key has signed and its store lacks: it signs their numbers again. If any member has one of them, the feed is forked for good: what the given-up records say is lost, or what this node signs from now on, or both"
+        "the node gives up these records, which it has signed but no longer stores, and reuses their sequence numbers. If any member has one of them, the feed forks permanently: those records, the new ones or both become void"
     );
 }
 
@@ -392,7 +392,7 @@ pub(crate) fn start_of(
     {
         tracing::warn!(
             sequence = head.sequence,
-            "nothing was remembered of what this node signed last: it signs once every active member has reported the head of its feed"
+            "last-signed is missing or empty: the node signs once every active member has reported the head of its feed"
         );
         last_signed.remember(head)?;
     }

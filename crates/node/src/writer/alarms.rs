@@ -52,7 +52,7 @@ pub(super) fn log_alarms(before: CountersRow, after: CountersRow) {
     if after.equivocations > before.equivocations {
         tracing::error!(
             target: TARGET,
-            "a feed has two records in one place: see the journal's EQUIVOCATION entry"
+            "a feed has two records with the same sequence number: see the journal's EQUIVOCATION entry"
         );
     }
 }

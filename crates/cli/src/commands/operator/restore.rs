@@ -69,7 +69,7 @@ impl Restore {
             let keys = self.content_keys.unwrap_or_else(|| content_keys_beside(&self.data));
             if !keys.is_dir() {
                 let message = format!(
-                    "there are no content keys at {}: name them with --content-keys, or say --without-contents if they are lost",
+                    "there are no content keys at {}: name them with --content-keys, or pass --without-contents if they are lost",
                     keys.display()
                 );
                 return Err(Failure::bad_input(message).into());

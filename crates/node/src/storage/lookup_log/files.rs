@@ -148,7 +148,7 @@ impl LogFiles {
             return Err(io::Error::new(io::ErrorKind::InvalidData, why));
         }
         if torn > 0 {
-            tracing::warn!(file = %path.display(), torn, "cuts off what a crash has left of the last look-ups");
+            tracing::warn!(file = %path.display(), torn, "truncating an incomplete end of the look-up log after a crash");
             file.set_len(whole)?;
             file.sync_all()?;
         }

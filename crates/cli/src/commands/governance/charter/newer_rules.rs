@@ -115,7 +115,7 @@ impl NewerRules {
             return Ok(());
         }
         Err(Failure::bad_input(format!(
-            "rules {}: {}. Such a member accepts no record that is made under this version: upgrade its program first, or say --allow-outdated",
+            "rules {}: {}. Such a member accepts no record that is made under this version: upgrade its program first, or pass --allow-outdated",
             self.to,
             self.left_behind().join("; ")
         )))

@@ -20,7 +20,7 @@ use crate::custody::peppers::RequiredPeppers;
 /// of a long step: then the last report is good enough.
 const REPORT_PATIENCE: Duration = Duration::from_secs(1);
 
-/// The read-only part of a [`WriterHandle`](super::WriterHandle). Cheap to clone.
+/// The read-only part of a [`WriterHandle`]. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct WriterView {
     pub(super) queue: QueueSender,

@@ -286,7 +286,7 @@ impl<'a> Cluster<'a> {
             };
             // Each of the three encodings is written by one lender.
             let rows = match *lender as usize {
-                _ if self.target.is_released => "",
+                _ if self.target.is_c1959f6 => "",
                 0 if !self.target.is_release() => "batched_rows = true\n",
                 2 => "",
                 _ => "compact_rows = true\n",

@@ -11,7 +11,7 @@ use crate::process::reserve_address;
 pub(crate) struct Target {
     pub(crate) program: PathBuf,
     /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
-    pub(crate) is_released: bool,
+    pub(crate) is_c1959f6: bool,
     /// Whether it has the calls that came after 0.2.0.
     pub(crate) is_current: bool,
     /// Whether Acme runs three nodes on PostgreSQL.
@@ -27,13 +27,13 @@ pub(crate) struct Target {
 impl Target {
     pub(crate) fn new(program: impl AsRef<Path>) -> Self {
         let program = program.as_ref();
-        let is_released = program.ends_with("interlock-c1959f6");
-        let is_current = !is_released && !program.ends_with("interlock-2d1d4d7f");
+        let is_c1959f6 = program.ends_with("interlock-c1959f6");
+        let is_current = !is_c1959f6 && !program.ends_with("interlock-2d1d4d7f");
         let program = program.canonicalize().expect("the program exists");
         let addresses = LENDERS.map(|_| reserve_address());
         Self {
             program,
-            is_released,
+            is_c1959f6,
             is_current,
             has_siblings: false,
             has_counter: false,
@@ -88,7 +88,7 @@ impl Target {
         {
             return at != Lender::Acme;
         }
-        !(self.is_released
+        !(self.is_c1959f6
             && matches!(
                 op,
                 Op::Rules3

@@ -55,6 +55,10 @@ impl Driver<'_> {
             &(got.days_since_overdue.map(i64::from), windows),
             &(self.model.days_since_overdue(person, at), expected),
         );
+        // No release counts calendar months.
+        if self.cluster.target.is_release() {
+            return;
+        }
         for it in &got.overdue {
             self.compare(
                 Check::PastAttributes,

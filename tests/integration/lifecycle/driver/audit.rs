@@ -8,7 +8,7 @@ use super::{Answer, Check, Driver, Lender, Op};
 impl Driver<'_> {
     pub(super) async fn check_audit(&self, answer: Answer) -> tonic::Result<()> {
         let (lender, act) = match (self.op, answer) {
-            _ if self.cluster.target.is_released => return Ok(()),
+            _ if self.cluster.target.is_c1959f6 => return Ok(()),
             (Op::Prove(at, who), _) => {
                 self.check_last_audit_entry(at, "EXPORT").await?;
                 return self.check_reports(at, who).await;

@@ -189,7 +189,7 @@ impl Driver<'_> {
             }
             let before = PEOPLE.map(|person| self.applied.get(&(lender, person)).copied());
             self.check_views(lender).await?;
-            if !self.cluster.target.is_released {
+            if !self.cluster.target.is_c1959f6 {
                 self.check_casework(lender, before).await?;
             }
             self.check_drafts(lender).await;
@@ -333,7 +333,7 @@ impl Driver<'_> {
     ) -> (Option<v1::Subject>, Option<v1::Borrower>) {
         let by_document =
             self.is_customer(lender, person) && self.model.spelling(lender) != Spelling::Reference;
-        if by_document || self.cluster.target.is_released {
+        if by_document || self.cluster.target.is_c1959f6 {
             (Some(self.document(lender, person).subject()), None)
         } else {
             (None, Some(self.borrower(lender, person)))

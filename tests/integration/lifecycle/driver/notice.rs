@@ -24,7 +24,7 @@ impl Driver<'_> {
         let is_free = response.text.lines().next().is_some_and(|it| it.contains("no restriction"));
         let what = format!("{who} is told \"no restriction\"");
         // Every lender reports that it has locked a borrower in arrears.
-        let has_locked = !self.cluster.target.is_released
+        let has_locked = !self.cluster.target.is_c1959f6
             && self.model.flags(person).any(|(loan, _)| loan.0 == lender);
         // A letter that explains the measure of a check does not open with these words.
         let expected = applied == Measure::None && !has_locked && notice.last_check.is_none();
@@ -33,7 +33,7 @@ impl Driver<'_> {
             self.compare(Check::Notice, what, &is_free, &expected);
         }
         self.check_start(lender, person, &notice);
-        if !self.cluster.target.is_released {
+        if !self.cluster.target.is_c1959f6 {
             self.check_advice(lender, person, &notice);
             if !self.model.split.contains(&person) {
                 self.check_outlook(lender, person, &notice);

@@ -42,7 +42,7 @@ impl Driver<'_> {
     /// Kills the node that was restarted last, if the operation is another lender's report.
     pub(super) fn begin_outage(&mut self) -> Option<Lender> {
         match self.op {
-            Op::Restart(lender) if !self.cluster.target.is_released => {
+            Op::Restart(lender) if !self.cluster.target.is_c1959f6 => {
                 self.unreliable = Some(lender);
                 None
             }

@@ -24,7 +24,7 @@ impl Driver<'_> {
         person: Person,
         action: Action,
     ) -> tonic::Result<Option<Preview>> {
-        if self.cluster.target.is_released {
+        if self.cluster.target.is_c1959f6 {
             return Ok(None);
         }
         let borrower = Some(self.borrower(lender, person));

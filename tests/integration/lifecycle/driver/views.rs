@@ -15,11 +15,10 @@ impl Driver<'_> {
         lender: Lender,
     ) -> tonic::Result<Vec<v1::ApplicantDecision>> {
         let full = self.platform(lender).lookup(self.lookup_request(lender)).await?.into_inner();
-        if (lender == Lender::Acme || self.op.is_maintenance()) && !self.cluster.target.is_released
-        {
+        if (lender == Lender::Acme || self.op.is_maintenance()) && !self.cluster.target.is_c1959f6 {
             self.check_brief(lender, &full.applicants).await?;
         }
-        if !self.cluster.target.is_released {
+        if !self.cluster.target.is_c1959f6 {
             self.check_short_path(lender, &full.applicants).await?;
         }
         Ok(full.applicants)
@@ -99,7 +98,7 @@ impl Driver<'_> {
     pub(super) async fn check_views(&mut self, lender: Lender) -> tonic::Result<()> {
         for (person, decision) in PEOPLE.into_iter().zip(self.look_up(lender).await?) {
             let is_unchanged = self.check_lookup(lender, person, &decision);
-            if !self.cluster.target.is_released {
+            if !self.cluster.target.is_c1959f6 {
                 let loans = (!self.model.uses_counter()).then(|| self.model.counts(person).1);
                 self.check_attributes(lender, person, decision.attributes.as_ref(), loans);
             }
@@ -110,7 +109,7 @@ impl Driver<'_> {
             // Only a customer's document stands for the phone too, and c1959f6 takes one identifier.
             let document_suffices =
                 self.is_customer(lender, person) || self.model.phone_flagged.is_none();
-            let cannot_be_named = self.cluster.target.is_released && !document_suffices;
+            let cannot_be_named = self.cluster.target.is_c1959f6 && !document_suffices;
             // To save time, Acme stands for all lenders that have nothing of their own on the person.
             let is_redundant = lender != Lender::Acme
                 && self.model.between(lender, person) == Relationship::default();
@@ -127,7 +126,7 @@ impl Driver<'_> {
                 self.check_new_watch(lender, person).await?;
             }
         }
-        if lender == Lender::Acme && self.op.is_maintenance() && !self.cluster.target.is_released {
+        if lender == Lender::Acme && self.op.is_maintenance() && !self.cluster.target.is_c1959f6 {
             self.check_policy_preview(lender).await?;
         }
         Ok(())
@@ -246,7 +245,7 @@ impl Driver<'_> {
             }
         }
         let missing = self.cluster.status(lender).await?.missing_old_peppers;
-        if !self.cluster.target.is_released {
+        if !self.cluster.target.is_c1959f6 {
             self.compare(Check::MissingPepper, "the epochs in the status", &missing, &vec![1]);
         }
         Ok(())

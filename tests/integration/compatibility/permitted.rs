@@ -135,6 +135,16 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*APPROVAL_PENDING*",
         extent: Extent::RestOfRun,
     },
+    // Only for seeds with an override below FREEZE. The others compare the rest of the script.
+    Permitted {
+        corrects: "One person could add a stranger's passport to a customer.",
+        run: "customers.strict",
+        call: r#"li AddCustomers *"C-2"*ID_TYPE_PASSPORT*"#,
+        path: "/error",
+        released: "null",
+        today: "*APPROVAL_PENDING*",
+        extent: Extent::RestOfRun,
+    },
     Permitted {
         corrects: "One person could prevent a lock by withdrawing a mild flag as DISPUTE_UPHELD.",
         run: "flags.strict",

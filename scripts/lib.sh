@@ -289,6 +289,10 @@ need_openssl() {
     [ ${#missing[@]} = 0 ] || install_missing "${missing[@]}"
 }
 
+# Every optimised build selects these, whichever programs it needs. Another selection would change the features of their
+# dependencies, and so compile most crates again.
+release_packages=(--package=interlock-{cli,bench,torture})
+
 # Builds interlock-forward into $BUILD_DIR. It selects the same packages as `build`, so its dependencies have the same
 # features.
 build_forward() (
@@ -303,15 +307,16 @@ build_forward() (
         use_linker
         CARGO_TARGET_DIR=${BUILD_DIR%/*}
         own_target
-        cargo build "${options[@]}" --package=interlock-cli --package=interlock-forward >&2 || die "the build failed"
+        cargo build "${options[@]}" "${release_packages[@]}" --package=interlock-forward >&2 || die "the build failed"
     fi
 )
 
 # build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.
 build() {
-    local targets=(--package=interlock-cli "${@/#/--package=}")
+    local targets=("${release_packages[@]}")
     # With an example, cargo resolves features as it does for tests, so scripts/test reuses all of this build.
-    [ $profile = release ] || targets=(--workspace --example=backend --bin=interlock "${@/#/--bin=}")
+    [ $profile = release ] || targets=(--workspace --example=backend)
+    targets+=(--bin=interlock "${@/#/--bin=}")
     say "building (the first build takes several minutes)"
     (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}") >&2 || die "the build failed"
     INTERLOCK=$BUILD_DIR/interlock

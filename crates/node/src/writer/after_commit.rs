@@ -81,20 +81,16 @@ impl EffectRunner {
                 Action::Run(effect) => self.peers.run(effect),
             }
         }
-        let journal = after.journal;
-        // Under one lock, so that a stream that sees either of the two also sees the other.
-        self.freshness.send_if_modified(|last| {
-            self.journal.send_if_modified(|end| std::mem::replace(end, journal) != journal);
-            after.freshness.is_some_and(|fresh| std::mem::replace(last, fresh) != *last)
-        });
+        publish(&self.journal, after.journal, &self.freshness, after.freshness);
         for caller in after.committed {
             reply(Some(caller), ());
         }
         if let Some(report) = after.report {
+            // Before the replies, so that a stream is never behind an earlier status call.
+            self.report.send_replace(report.clone());
             for caller in after.report_callers {
                 reply(Some(caller), report.clone());
             }
-            self.report.send_replace(report);
         }
     }
 
@@ -110,9 +106,60 @@ impl EffectRunner {
     }
 }
 
+/// Publishes under one lock, so that a stream that sees either of the two also sees the other.
+fn publish<F: PartialEq>(
+    journal: &watch::Sender<u64>,
+    position: u64,
+    freshness: &watch::Sender<F>,
+    fresh: Option<F>,
+) {
+    freshness.send_if_modified(|last| {
+        journal.send_if_modified(|end| std::mem::replace(end, position) != position);
+        fresh.is_some_and(|fresh| std::mem::replace(last, fresh) != *last)
+    });
+}
+
 /// Sends a result to its caller. One that has gone away has its write all the same.
 fn reply<T>(caller: Option<oneshot::Sender<T>>, result: T) {
     if let Some(caller) = caller {
         let _ = caller.send(result);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+    use std::sync::{Arc, OnceLock};
+    use std::task::{Context, Wake, Waker};
+
+    use tokio::sync::watch;
+
+    /// Records the state of the freshness channel when it is woken.
+    struct Observer {
+        freshness: watch::Receiver<&'static str>,
+        seen: OnceLock<String>,
+    }
+
+    impl Wake for Observer {
+        fn wake(self: Arc<Self>) {
+            // `borrow` would deadlock. Only `Debug` tries the lock without waiting.
+            self.seen.get_or_init(|| format!("{:?}", self.freshness));
+        }
+    }
+
+    #[test]
+    fn freshness_is_locked_while_the_journal_position_is_published() {
+        let (journal, mut position) = watch::channel(0);
+        let (freshness, receiver) = watch::channel("ready");
+        let observer = Arc::new(Observer { freshness: receiver, seen: OnceLock::new() });
+        let waker = Waker::from(Arc::clone(&observer));
+        let changed = pin!(position.changed());
+        assert!(changed.poll(&mut Context::from_waker(&waker)).is_pending());
+
+        super::publish(&journal, 1, &freshness, Some("degraded"));
+
+        let seen = observer.seen.get().expect("a new position wakes its receivers");
+        assert!(seen.contains("<locked>"), "a stream could see one without the other: {seen}");
+        assert_eq!((*journal.borrow(), *freshness.borrow()), (1, "degraded"));
     }
 }

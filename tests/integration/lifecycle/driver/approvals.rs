@@ -1,5 +1,7 @@
 //! Under four eyes, one clerk can neither impose nor ease a measure of FREEZE or more.
 
+use std::time::{Duration, Instant};
+
 use interlock_wire::v1::approvals_client::ApprovalsClient;
 use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::{self, Measure};
@@ -9,6 +11,9 @@ use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::violation::Check;
 use crate::tokens::with_token;
 
+/// After this long, `ListApprovals` may leave effects unset.
+const EFFECTS_TIMEOUT: Duration = Duration::from_secs(3);
+
 impl Driver<'_> {
     /// The requests that wait for a second person, the newest last.
     pub(super) async fn pending(&self, lender: Lender) -> tonic::Result<Vec<v1::Approval>> {
@@ -17,6 +22,19 @@ impl Driver<'_> {
         let mut pending = client.list_approvals(request).await?.into_inner().approvals;
         pending.sort_by_key(|it| it.id);
         Ok(pending)
+    }
+
+    /// A request that can be approved must be listed with its effect.
+    async fn check_listed_effect(&self, lender: Lender, id: u64) -> tonic::Result<()> {
+        let request = v1::ListApprovalsRequest { with_effects: true, ..Default::default() };
+        let mut client = ApprovalsClient::new(self.channel(lender));
+        let started = Instant::now();
+        let listed = client.list_approvals(request).await?.into_inner().approvals;
+        if started.elapsed() < EFFECTS_TIMEOUT {
+            let has_effect = listed.iter().any(|it| it.id == id && it.effect.is_some());
+            self.compare(Check::FourEyes, "the request has an effect", &has_effect, &true);
+        }
+        Ok(())
     }
 
     /// Runs a manual action as one clerk, and lets a second approve it if it is pending.
@@ -42,6 +60,9 @@ impl Driver<'_> {
         let Some(v1::Approval { id, .. }) = self.pending(lender).await?.pop() else {
             return result;
         };
+        if !self.cluster.target.is_release() {
+            Box::pin(self.check_listed_effect(lender, id)).await?;
+        }
         let approve = format!("review approve {id} --by checker --why checked");
         let is_refused = self.cluster.cli_as(lender, "clerk", &approve).is_err();
         self.compare(

@@ -1,6 +1,7 @@
 //! Restores: losing an acknowledged write raises the alarm, and everything else comes back.
 
-use interlock_wire::v1::{DegradedReason, DerivedKind, LoanResult, Measure};
+use interlock_wire::v1::watch_decisions_response::Kind;
+use interlock_wire::v1::{self, DegradedReason, DerivedKind, LoanResult, Measure};
 
 use super::Driver;
 use super::loans::reporting;
@@ -53,7 +54,27 @@ impl Driver<'_> {
             self.notices.retain(|(_, person), _| *person != report.borrower);
         }
         self.repeat_running_loans(lender).await?;
-        self.cluster.cli(lender, "store acknowledge --reason reviewed").map(drop)
+        self.cluster.cli(lender, "store acknowledge --reason reviewed")?;
+        Box::pin(self.check_acknowledged(lender)).await
+    }
+
+    /// A new stream must report the acknowledgement in place of the loss.
+    async fn check_acknowledged(&self, lender: Lender) -> tonic::Result<()> {
+        if self.cluster.target.is_release() {
+            return Ok(());
+        }
+        // Streams read the writer's periodic report, which this call refreshes.
+        self.cluster.status(lender).await?;
+        let start = v1::WatchStart::Tail.into();
+        let request = v1::WatchDecisionsRequest { start, customers: true, ..Default::default() };
+        let mut stream = self.platform(lender).watch_decisions(request).await?.into_inner();
+        let Some(Kind::CaughtUp(end)) = stream.message().await?.and_then(|it| it.kind) else {
+            return Err(tonic::Status::unknown("the stream did not begin with `caught_up`"));
+        };
+        let got = (end.loss.is_some(), end.loss_acknowledged_at.map(|it| it.seconds));
+        let expected = (false, Some(timestamp(self.model.now).seconds));
+        self.compare(Check::LossAlarm, "the stream's loss and acknowledgement", &got, &expected);
+        Ok(())
     }
 
     /// Only a correction may raise a flag, and arrears that stay without one get a warning.

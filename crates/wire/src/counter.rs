@@ -2,6 +2,7 @@
 
 mod closes;
 mod merge;
+mod replay;
 
 use interlock_record::{FeedId, FeedNumber, Span, Time};
 

@@ -261,6 +261,8 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     rig.start_counter().await;
     let acme = rig.node(0);
     has_copied(acme).await;
+    acme.ask("store acknowledge --why resent").success();
+    all_sent(acme).await;
     for who in 1..=7 {
         assert_eq!(counts(acme, who).await.1, u32::from(who == 6), "person {who}");
     }

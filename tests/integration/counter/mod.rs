@@ -12,6 +12,7 @@ mod members;
 mod naming;
 mod protocol;
 mod redress;
+mod replays;
 mod ring_evidence;
 mod rings;
 mod torture;

@@ -170,6 +170,9 @@ impl Call {
     /// Makes the entries of a loan match its reports, as the engine does with activity in the feeds.
     fn follow_loan(&self, loan: &Loan, rows: &mut Transaction) {
         let (draft, now) = (loan.draft.as_ref().expect("the request was validated"), rows.now);
+        if self.may_be_replay(loan, draft, rows) {
+            return show(draft, rows);
+        }
         self.change(&loan.former_ids, rows, |entry| {
             close(entry, WithdrawCause::Error, now);
             (entry.is_closed_by_report, entry.as_of) = (true, loan.as_of);
@@ -181,11 +184,15 @@ impl Call {
         let has_moved = known.iter().any(|(_, it)| it.id == draft.ids[0] && it.is_reported);
         if known.is_empty() && is_shared {
             if self.may_record(loan, draft, rows) {
-                known.push((draft.subject.clone(), self.new_entry(draft, now)));
+                let was_deleted = loan.version.is_some_and(|it| it.closed_until.is_some())
+                    || draft.ids.iter().any(|id| rows.tombstone(self.member(), id).is_some());
+                let resumed_at = was_deleted.then_some(now);
+                known.push((
+                    draft.subject.clone(),
+                    Entry { resumed_at, ..self.new_entry(draft, now) },
+                ));
             } else {
-                // The node needs the tombstones to warn the sender.
-                let ids = draft.ids.iter().map(|id| (id.clone(), draft.subject.clone()));
-                rows.touched.shown.extend(ids);
+                show(draft, rows);
             }
         }
         for (mut subject, mut entry) in known {
@@ -222,6 +229,18 @@ impl Call {
                 rows.note_loan_version(self.member(), id, version);
             }
         }
+    }
+
+    /// Whether the counter may have replaced this state during the period that its node has lost.
+    fn may_be_replay(&self, loan: &Loan, draft: &Draft, rows: &Transaction) -> bool {
+        // An upheld dispute is final, so no later state can have replaced it.
+        let lost = loan.lost.filter(|_| loan.end() != WithdrawCause::DisputeUpheld);
+        let Some(lost) = lost else { return false };
+        let ids = [&draft.ids[..], &loan.former_ids[..]].concat();
+        let mut left = ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+        let mut entries = self.find(&ids, rows);
+        entries.any(|(_, it)| lost.may_have_applied(loan.as_of, it))
+            || left.any(|it| lost.may_have_deleted(loan.as_of, &it))
     }
 
     /// Whether the tombstones of a loan without an entry let this state record it.
@@ -266,6 +285,11 @@ impl Call {
     }
 }
 
+/// Gives the node the tombstones of an ignored loan, which it needs to warn the sender.
+fn show(draft: &Draft, rows: &mut Transaction) {
+    rows.touched.shown.extend(draft.ids.iter().map(|id| (id.clone(), draft.subject.clone())));
+}
+
 /// Applies a loan's state to its entry. Returns false if the entry has a later one.
 fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     let is_closed_by_call = entry.closed_at.is_some() && !entry.is_closed_by_report;
@@ -285,9 +309,10 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     };
     let is_resent = !has_only_ids && entry.refuses(loan, now);
     if is_resent || (is_older && !overrules) {
-        // A default can be withdrawn or get another date without a new report. One that a resent
-        // report has removed returns with the next.
+        // A default can be withdrawn or get another date without a new report.
+        let precedes_default = is_resent && Some(loan.as_of) < entry.defaulted_at;
         let is_corrected = is_closed_by_call
+            && (loan.overrules || !precedes_default)
             && (is_resent || entry.defaulted_at.is_some())
             && entry.defaulted_at != defaulted_at;
         if is_corrected {
@@ -309,6 +334,7 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     {
         entry.earlier_disputes = latest_disputes(entry);
         (entry.closed_at, entry.cause, entry.dispute) = Default::default();
+        entry.resumed_at = Some(now);
     }
     entry.is_closed_by_report = entry.closed_at.is_some() && !(is_running && is_closed_by_call);
     entry.closed_until = entry.closed_at.and(closed_until);

@@ -94,6 +94,7 @@ use crate::local::{AuditEntry, CounterUse, append_audit};
 use decide::{Decisions, MeasureCounts};
 use member::loans::DefaultWatch;
 use member::mailbox::StoredMailbox;
+use member::outbox::deferred::DeferredItems;
 use member::trim::Trimmer;
 use member::writes::{StepWrites, WriteExecutor, WritePhase, WriteTimers};
 use member::{customers, outbox, trim};
@@ -121,6 +122,7 @@ pub struct Replica {
     returned: ReturnedRecords,
     write_timers: WriteTimers,
     defaults: DefaultWatch,
+    deferred: DeferredItems,
     trimmer: Trimmer,
     mailbox: StoredMailbox,
     counters: CountersRow,
@@ -194,6 +196,7 @@ impl Replica {
         let Self { feeds, decisions, publisher, trimmer, .. } = self;
         if work.uses_counter {
             self.defaults.step(ticks, feeds, &mut work)?;
+            self.deferred.step(self.loss.0, &mut work)?;
         }
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {

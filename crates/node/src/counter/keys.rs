@@ -3,10 +3,10 @@
 use chacha20poly1305::XChaCha20Poly1305;
 use chacha20poly1305::aead::Aead as _;
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use interlock_engine::ledger::rows::ImportRow;
+use interlock_engine::ledger::rows::{ImportRow, LoanRow};
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::IdentifierTags;
-use interlock_engine::replica::FeedActivity;
+use interlock_engine::replica::{CountedLoan, FeedActivity};
 use interlock_record::{Activity, ActivityKind, Digest, MemberId, StatementId, SubjectTag};
 use interlock_wire::counter::{Draft, Entry, Identifier, MAX_IDENTIFIERS, MAX_IDS, Person, Undo};
 use interlock_wire::v1;
@@ -109,6 +109,25 @@ impl CounterKey {
             documents: documents.take(MAX_IDENTIFIERS).map(|tag| self.pseudonym(*tag)).collect(),
             sender: 0,
         }
+    }
+
+    /// The entry for a reported loan, if that is shared.
+    pub(crate) fn loan_draft(
+        &self,
+        member: MemberId,
+        row: &LoanRow,
+        loan: &CountedLoan,
+    ) -> Option<Draft> {
+        let preferred = loan.borrower.first()?;
+        let activity = Activity {
+            subject: preferred.current,
+            id_type: preferred.id_type?,
+            kind: ActivityKind::Granted,
+            observed_at: loan.granted_at?,
+            case_ref: row.number.clone(),
+            journey: None,
+        };
+        Some(self.draft(member, &activity, &loan.borrower, ""))
     }
 
     /// The entry for an activity in the feeds, under the tag that it has there.

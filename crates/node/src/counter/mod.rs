@@ -40,7 +40,7 @@ pub(crate) use self::buffer::{CopyWriter, forward_copies};
 pub(crate) use self::erasures::{NamedLoan, erased_at};
 pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
-pub(crate) use self::outbox::{keep_connected, keep_in_step};
+pub(crate) use self::outbox::{keep_connected, keep_in_step, lost_period};
 pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
 use crate::config::CounterConfig;

@@ -4,14 +4,17 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow};
+use interlock_engine::ledger::rows::{
+    FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
+};
 use interlock_engine::ledger::{Ledger, LedgerError, row};
-use interlock_engine::replica::{EvidenceReader, Input};
-use interlock_record::{Activity, ActivityKind, MemberId, SubjectTag, Time};
+use interlock_engine::replica::{CountedLoan, EvidenceReader, Input};
+use interlock_record::{ActivityKind, MemberId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    Draft, EntryDispute, Loan, LoanVersion, MAX_BATCH, OutboxPosition, Put, Undo, Update,
+    Draft, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put, Undo,
+    Update,
 };
 use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
@@ -285,19 +288,10 @@ impl Counter {
         Ok(updates)
     }
 
-    pub(super) fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
+    fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
         let (counted, kind) = (row.counted(), ActivityKind::Granted);
-        let (borrower, granted_at) = (counted.borrower, counted.granted_at);
-        let shared = borrower.first().zip(granted_at).and_then(|(preferred, observed_at)| {
-            let (subject, id_type, case_ref) =
-                (preferred.current, preferred.id_type?, row.number.clone());
-            Some(self.key.draft(
-                member,
-                &Activity { subject, id_type, kind, observed_at, case_ref, journey: None },
-                &borrower,
-                "",
-            ))
-        });
+        let state = state_of(&counted);
+        let (shared, borrower) = (self.key.loan_draft(member, row, &counted), counted.borrower);
         let known = tags(&borrower).chain(stored(&item.tags).filter(|_| borrower.is_empty()));
         // A later report has named another borrower since an undo left the loan without one.
         let replaced = stored(&item.tags)
@@ -313,21 +307,34 @@ impl Counter {
                 row.number(),
                 stored(&item.former).chain(replaced),
             ),
-            as_of: row.latest.as_of,
             overrules: item.overrules,
             is_correction: item.is_correction,
-            end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
-            has_run: counted.has_run,
-            last_run: counted.last_run,
-            ended_until: counted.ended_until,
-            has_defaulted: counted.has_defaulted,
-            defaulted_at: counted.defaulted_at.map(Time::micros),
-            version: Some(LoanVersion {
-                closed_until: counted.closed_until,
-                reported_at: row.reported_at,
-            }),
+            lost: item.loss.map(lost_period).filter(|it| state.as_of <= it.until),
+            ..state
         }
     }
+}
+
+/// A loan's state in the counter's protocol, without its ids.
+pub(super) fn state_of(counted: &CountedLoan) -> Loan {
+    Loan {
+        as_of: counted.as_of,
+        end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
+        has_run: counted.has_run,
+        last_run: counted.last_run,
+        ended_until: counted.ended_until,
+        has_defaulted: counted.has_defaulted,
+        defaulted_at: counted.defaulted_at.map(Time::micros),
+        version: Some(LoanVersion {
+            closed_until: counted.closed_until,
+            reported_at: counted.reported_at,
+        }),
+        ..Loan::default()
+    }
+}
+
+pub(crate) fn lost_period(loss: LossRow) -> LostPeriod {
+    LostPeriod { since: loss.since.unwrap_or(0), until: loss.found_at }
 }
 
 /// The last item up to the counter's position. One that was queued later only has a reused number.

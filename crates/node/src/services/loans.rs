@@ -115,9 +115,9 @@ impl LoansService {
         }
         let loans = self.counted_loans(&reports);
         self.write.bar_erased_loans(loans.clone()).await?;
-        let (author, previewed) = match action {
-            Action::Report(origin) => (origin.account(), Vec::new()),
-            Action::Preview => (Actor::node(), reports.iter().map(|it| it.state.clone()).collect()),
+        let author = match action {
+            Action::Report(origin) => origin.account(),
+            Action::Preview => Actor::node(),
         };
         let batch = LoanBatch {
             is_backfill,
@@ -141,7 +141,7 @@ impl LoansService {
             }
         };
         if !is_backfill && let Ok(Some(counter)) = self.counter() {
-            Box::pin(counter.warn_of_refusals(self, loans, previewed, &mut outcomes)).await;
+            Box::pin(counter.warn_of_refusals(self, loans, &mut outcomes)).await;
         }
         let groups = self.charters.now().newest().release_k;
         let outcomes = outcomes.into_iter().zip(gaps);

@@ -122,7 +122,7 @@ async fn no_replay_reopens_a_loan_but_a_later_correction_does() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_closed_loan_has_its_default_once_all_reports_are_resent() {
+async fn a_closed_loan_keeps_its_default_while_reports_are_resent() {
     let mut rig = Rig::new(found(1), Backing::Memory).stepped();
     let acme = restart(&mut rig, None).await;
     let send = |as_of, has_defaulted| {
@@ -131,9 +131,9 @@ async fn a_closed_loan_has_its_default_once_all_reports_are_resent() {
     let close = close_at(1, WithdrawCause::Other, 30);
     for operation in [send(20, true), close, send(10, false), send(20, true)] {
         acme.call(operation).await;
+        assert!(acme.entries(1).await[0].defaulted_at.is_some());
     }
-    let entry = acme.entries(1).await.remove(0);
-    assert!(entry.closed_at.is_some() && entry.defaulted_at.is_some(), "{entry:?}");
+    assert!(acme.entries(1).await[0].closed_at.is_some());
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use prost::Message;
 
+use super::LossRow;
 use crate::ledger::{Ledger, LedgerError, row};
 
 /// The extent of the outbox. Items are numbered from 1.
@@ -51,6 +52,9 @@ pub struct OutboxItem {
     /// When it was queued, µs; 0 if 0.3.0 has queued it.
     #[prost(sint64, tag = "10")]
     pub queued_at: i64,
+    /// For a loan, the loss that was unacknowledged at that time. Its state may be part of a replay.
+    #[prost(message, optional, tag = "11")]
+    pub loss: Option<LossRow>,
 }
 
 /// Names an application or loan in this member's feeds.
@@ -124,6 +128,7 @@ pub struct CounterWrite {
 
 /// The change of one entry.
 #[derive(Clone, PartialEq, Eq, Message)]
+#[expect(clippy::struct_excessive_bools, reason = "the fields are independent, and stored")]
 pub struct CounterWriteItem {
     /// The entry's id.
     #[prost(bytes = "vec", tag = "1")]
@@ -155,6 +160,9 @@ pub struct CounterWriteItem {
     /// Whether it closes the entry in a way that leaves only a tombstone.
     #[prost(bool, tag = "13")]
     pub leaves_tombstone: bool,
+    /// Whether it closes a loan only when the node's loss of commits is acknowledged.
+    #[prost(bool, tag = "14")]
+    pub is_deferred: bool,
 }
 
 impl CounterWrite {

@@ -3,6 +3,8 @@
 use interlock_record::Position;
 use prost::Message;
 
+use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+
 /// A restore that is not finished: columns must still be rebuilt from the log.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct RestoreRow {
@@ -166,6 +168,14 @@ impl LossRow {
     /// The loss caused by restoring a backup that was made at `made_at`, in µs.
     pub fn of_restore(made_at: i64, found_at: i64) -> Self {
         Self { found_at, since: Some(made_at), restored: true, ..Self::default() }
+    }
+
+    /// The stored loss, if it degrades the node until the lost writes are resent and it is acknowledged.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn awaiting_replay(ledger: &dyn Ledger) -> Result<Option<Self>, LedgerError> {
+        Ok(row::<Self>(ledger, MetaKey::Loss.bytes())?.filter(|it| it.degrades))
     }
 
     /// Stable names for the kinds of data that may be missing and that peers cannot resend.

@@ -1,11 +1,13 @@
 //! The replica's part in using a counter: it queues writes in the step that accepts them, and keeps a
 //! copy of the disputes that this member must answer there. The node does the sending.
 
+pub(crate) mod deferred;
+
 use std::collections::BTreeMap;
 
 use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, VerifiedRecord};
 
-use crate::ledger::rows::{DisputeRow, OutboxItem, OutboxRow, StoredRow as _};
+use crate::ledger::rows::{DisputeRow, LossRow, OutboxItem, OutboxRow, StoredRow as _};
 use crate::ledger::{Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
@@ -60,7 +62,11 @@ pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
 pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
-    let item = OutboxItem { queued_at: work.now.micros(), ..item.clone() };
+    let loss = if item.loan.is_some() { LossRow::awaiting_replay(&work.draft)? } else { None };
+    let item = OutboxItem { queued_at: work.now.micros(), loss, ..item.clone() };
+    if loss.is_some() {
+        work.draft.put(deferred::key(outbox.last), &item);
+    }
     work.draft.put(OutboxItem::key(outbox.last), &item);
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(())
@@ -71,16 +77,20 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     let (mut outbox, mut undone) = (OutboxRow::read(&work.draft)?, Vec::new());
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
-        let key = OutboxItem::key(outbox.sent);
-        let item = work.draft.row::<OutboxItem>(&key)?.unwrap_or_default();
-        undone.extend(item.undo);
-        if !item.tags.is_empty() || !item.former.is_empty() || item.followed.is_some() {
-            purge(Column::Meta, &key, work);
-        }
-        work.draft.remove(Column::Meta, key);
+        undone.extend(take(OutboxItem::key(outbox.sent), work)?.undo);
     }
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(undone)
+}
+
+/// Removes an item. One with tags also leaves the disk.
+fn take(key: Vec<u8>, work: &mut Work<'_>) -> Result<OutboxItem, LedgerError> {
+    let item = work.draft.row::<OutboxItem>(&key)?.unwrap_or_default();
+    if !item.tags.is_empty() || !item.former.is_empty() || item.followed.is_some() {
+        purge(Column::Meta, &key, work);
+    }
+    work.draft.remove(Column::Meta, key);
+    Ok(item)
 }
 
 /// The counter's disputes in this member's queue, by their keys.

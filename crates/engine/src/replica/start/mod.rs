@@ -13,6 +13,7 @@ use crate::replica::Replica;
 use crate::replica::decide::Decisions;
 use crate::replica::member::loans::DefaultWatch;
 use crate::replica::member::mailbox::StoredMailbox;
+use crate::replica::member::outbox::deferred::DeferredItems;
 use crate::replica::member::trim::Trimmer;
 use crate::replica::member::writes::WriteTimers;
 use crate::replica::publish::returned::ReturnedRecords;
@@ -137,6 +138,7 @@ impl Replica {
             checked_charter,
             returned,
             defaults: DefaultWatch::default(),
+            deferred: DeferredItems::default(),
             write_timers: WriteTimers::default(),
             trimmer: Trimmer::default(),
             mailbox: StoredMailbox::read(ledger)?,

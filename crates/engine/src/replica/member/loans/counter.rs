@@ -29,8 +29,12 @@ const UPHELD: &str = "interlock/upheld/v1\0";
 const RECHECK: (Span, usize) = (Span::from_secs(3_600), 512);
 
 /// What the counter is told about a loan.
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CountedLoan {
+    /// The date of its latest state, µs.
+    pub as_of: i64,
+    /// See [`LoanRow::reported_at`].
+    pub reported_at: i64,
     /// The borrower's identifiers, the preferred one first.
     pub borrower: Vec<IdentifierTags>,
     /// The grant date, if a report has asked to share the loan.
@@ -59,14 +63,17 @@ impl CountedLoan {
 }
 
 impl LoanRow {
-    fn ended_until(&self) -> Option<i64> {
-        let latest = self.latest.status().has_ended().then_some(self.latest.as_of);
-        self.counted.and_then(|it| it.ended_until).max(latest)
+    /// The date of the latest state, if that ends the loan.
+    fn ended_at(&self) -> Option<i64> {
+        self.latest.status().has_ended().then_some(self.latest.as_of)
     }
 
     /// What the counter is told.
     pub fn counted(&self) -> CountedLoan {
-        let counted = self.counted.unwrap_or_default();
+        self.counted_with(self.counted.unwrap_or_default())
+    }
+
+    fn counted_with(&self, counted: CountedLoanRow) -> CountedLoan {
         let CountedLoanRow { has_defaulted, defaulted_at, is_disowned, closed_at, .. } = counted;
         let states =
             self.history.iter().map(|it| &it.state).skip_while(|it| it.granted_at.is_none());
@@ -76,7 +83,9 @@ impl LoanRow {
         let grant = self.grant.filter(|_| last_run.is_some() || self.voided_at.is_none());
         let grant = grant.filter(|_| !counted.is_unshared);
         CountedLoan {
-            ended_until: self.ended_until(),
+            as_of: self.latest.as_of,
+            reported_at: self.reported_at,
+            ended_until: counted.ended_until.max(self.ended_at()),
             borrower: self.borrower(),
             granted_at: grant.map(|it| time(it.granted_at)),
             has_run: grant.is_some() && closed_at < last_run,
@@ -100,6 +109,23 @@ impl MergedLoan {
     pub(super) fn is_unsent(&self) -> bool {
         self.row.grant.is_some()
             && (self.stored.counted.is_none() || self.borrower != self.stored.borrower())
+    }
+
+    /// Remembers the closes and ends that these reports replace.
+    fn note_closes(&self, row: &LoanRow, mut counted: CountedLoanRow) -> CountedLoanRow {
+        counted.closed_until = counted.closed_until.max(counted.closed_at).max(row.voided_at);
+        counted.ended_until =
+            self.stored.counted.and_then(|it| it.ended_until).max(self.stored.ended_at());
+        counted.closed_at.take_if(|_| self.is_correction || self.borrower_corrected);
+        counted
+    }
+
+    /// See [`LoanOutcome::running`](crate::replica::LoanOutcome::running).
+    pub(super) fn running(&self, now: Time) -> Option<Box<CountedLoan>> {
+        let counted = self.note_closes(&self.row, self.row.counted.unwrap_or_default());
+        let reported_at = if self.is_changed() { now.micros() } else { self.row.reported_at };
+        let loan = CountedLoan { reported_at, ..self.row.counted_with(counted) };
+        loan.is_running().then(|| Box::new(loan))
     }
 
     /// The start or the end of the loan's activity, in the form in which an outcome lists it.
@@ -140,10 +166,7 @@ pub(super) fn queue(
         return Ok(());
     }
     loan.lift_bar(number, row, work)?;
-    let mut counted = reader(feeds, work).assess(number, row)?;
-    counted.closed_until = counted.closed_until.max(counted.closed_at).max(row.voided_at);
-    counted.ended_until = stored.ended_until();
-    counted.closed_at.take_if(|_| loan.is_correction || loan.borrower_corrected);
+    let counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };
     let item = OutboxItem {

@@ -77,6 +77,7 @@ pub(super) fn plan(
         imports: Vec::new(),
         standing_flag: None,
         is_already_signed: false,
+        running: None,
     };
     let undo = batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten();
     let mut planner = Planner {
@@ -171,6 +172,7 @@ impl Planner<'_> {
             let outcome = &mut self.plan.outcomes[*index];
             let own = statements.iter().filter(|(owner, _)| owner == index);
             outcome.statements = own.map(|(_, it)| it.clone()).collect();
+            outcome.running = is_counted.then(|| loan.running(self.reader.now)).flatten();
             if is_counted && *index == report {
                 outcome.statements.extend(loan.activity_change());
             }

@@ -11,6 +11,7 @@ use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, OutboxItem};
 use crate::ledger::{Column, LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
 use crate::replica::member::loans::{bar_loan, keep_upheld};
+use crate::replica::member::outbox::deferred::defer_close;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{reader, withdrawal};
 use crate::replica::step::idempotency::{PriorRequest, remember};
@@ -34,13 +35,13 @@ impl WriteExecutor<'_, '_> {
         }
         let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
         for item in &write.items {
-            if item.update.is_some() {
-                enqueue(
-                    &OutboxItem { update: item.update.clone(), ..OutboxItem::default() },
-                    self.work,
-                )?;
+            if !defer_close(item, self.work)? {
+                if item.update.is_some() {
+                    let update = item.update.clone();
+                    enqueue(&OutboxItem { update, ..OutboxItem::default() }, self.work)?;
+                }
+                self.note_in_loan(write, item)?;
             }
-            self.note_in_loan(write, item)?;
             self.note_deletion(write, item)?;
             // A person answers for each borrower. Other callers get one entry for the call.
             if write.is_audited

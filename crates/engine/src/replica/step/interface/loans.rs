@@ -4,6 +4,7 @@ use interlock_record::{Measure, Statement, StatementId, Time};
 
 use crate::ledger::rows::{LoanRow, LoanState};
 use crate::local::{Actor, IdentifierTags};
+use crate::replica::CountedLoan;
 use crate::replica::step::interface::publishing::Seed;
 
 /// A batch of loan reports.
@@ -121,6 +122,8 @@ pub struct LoanOutcome {
     pub standing_flag: Option<StatementId>,
     /// Whether the report was resent after a restore, and the loan's statements already agree with it.
     pub is_already_signed: bool,
+    /// With a counter, the loan after the batch, if it is shared and running. Its borrower and default are not yet updated.
+    pub running: Option<Box<CountedLoan>>,
 }
 
 impl LoanOutcome {

@@ -82,11 +82,13 @@ impl WriteContext {
         })?;
         let is_answered = self.has_answer_from_feeds(counter, &entry, statement).await?;
         let (now, is_loan) = (self.now(), entry.kind() == v1::ActivityKind::Granted);
+        let sharing = CounterSharing { node: self, counter };
         let (action, detail) = match statement {
-            Statement::Withdraw(it) => (
-                Action::Close(v1::WithdrawCause::from(it.cause).into()),
-                format!("cause {}", it.cause),
-            ),
+            Statement::Withdraw(it) => {
+                let lost = sharing.lost_period().await?;
+                write.items.push(sharing.close_item(&entry, it.cause, lost));
+                return Ok(Some(write));
+            }
             Statement::Erase(it) => (Action::Erase(!is_loan), format!("ground {}", it.ground)),
             Statement::Resolve(it) if is_answered => {
                 (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
@@ -110,7 +112,7 @@ impl WriteContext {
                 ));
             }
         };
-        let mut item = CounterSharing { node: self, counter }.item(&entry, action, &detail);
+        let mut item = sharing.item(&entry, action, &detail);
         if matches!(statement, Statement::Erase(_)) {
             let (node, key) = (self.clone(), counter.key.clone());
             item.feed_copies = read_store(move || node.feed_copies(&key, &entry)).await?;

@@ -6,6 +6,7 @@ mod check;
 mod entries;
 mod erased;
 mod person;
+mod replay;
 mod switch;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -115,14 +116,18 @@ impl Sharing for CounterSharing<'_> {
         cases: Vec<OwnCase>,
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
+        let (lost, reported) =
+            (self.lost_period().await?, self.reported_entries(cases.clone()).await?);
         let found = self.find_cases(cases.clone()).await?;
         let is_retry = self.node.is_retry(request.as_ref());
         let public = FeedSharing(self.node)
             .close(origin, None, if is_retry { Vec::new() } else { cases }, cause)
             .await?;
         let (mut items, mut unknown, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for (index, mut entries) in (0..).zip(found) {
+        for ((index, mut entries), reported) in (0..).zip(found).zip(reported) {
             entries.retain(|it| it.is_closed_by(cause.into()));
+            let is_unsent = entries.is_empty();
+            entries.extend(reported.filter(|_| is_unsent));
             if entries.is_empty() && public.unknown.contains(&index) {
                 unknown.push(index);
             } else if entries.is_empty() {
@@ -131,11 +136,8 @@ impl Sharing for CounterSharing<'_> {
             }
             let new = entries.iter().filter(|it| seen.insert(it.id.clone()));
             items.extend(new.map(|it| {
-                self.item(
-                    it,
-                    Action::Close(v1::WithdrawCause::from(cause).into()),
-                    &format!("cause {cause}"),
-                )
+                let item = self.close_item(it, cause, lost);
+                CounterWriteItem { is_deferred: item.is_deferred || is_unsent, ..item }
             }));
         }
         if let Some(request) = &mut request {
@@ -214,9 +216,13 @@ impl Sharing for CounterSharing<'_> {
             }
             ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
         });
-        let found = self.find_cases(cases.collect()).await?;
-        let mut loans = Vec::new();
-        for (borrower, change) in &changes {
+        let cases: Vec<_> = cases.collect();
+        let reported = self.reported_entries(cases.clone()).await?;
+        let (mut found, mut loans) = (self.find_cases(cases).await?, Vec::new());
+        for (((borrower, change), entries), reported) in
+            changes.iter().zip(&mut found).zip(reported)
+        {
+            entries.extend(reported.filter(|_| matches!(change, ActivityChange::Close(..))));
             loans.push(match change {
                 ActivityChange::Record(it) if undo.is_none() => {
                     erased::named_loan(it, borrower.tags().collect())

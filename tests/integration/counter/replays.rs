@@ -214,6 +214,8 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
     send(acme, 6, first, "CURRENT --correction");
     close(acme, 6);
     close(acme, 7);
+    // A correction of the past resumes nothing.
+    send(acme, 7, first.minus(Span::from_secs(60)), "CURRENT --correction --balance 5");
     all_sent(acme).await;
     for (who, loans) in (1..).zip([1, 0, 0, 0, 1, 0, 1]) {
         assert_eq!(counts(acme, who).await.1, loans, "person {who}");

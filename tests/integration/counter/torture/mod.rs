@@ -25,7 +25,9 @@ use self::faults::{DatabaseFault, NodeFault, bring_back, prepare};
 use self::load::{Cohort, ExpectedAnswer, call};
 use self::ring::Ring;
 use super::gaps::confirm;
-use super::{Backing, KEY, Rig, application, check, found, open_disputes, stores, try_check};
+use super::{
+    Backing, KEY, Rig, all_sent, application, check, found, open_disputes, stores, try_check,
+};
 use crate::approvals::owner;
 use crate::backing_up::back_up;
 use crate::cluster::fixture::Cluster;
@@ -87,6 +89,10 @@ async fn run(seeds: &[u64], faults: &[(DatabaseFault, NodeFault)]) {
             println!("SEED={seed} at {}: database {database:?}, node {node:?}", now());
             Box::pin(torture.round(*database, *node)).await;
         }
+        // The restored node now sends its loans again, which must change nothing.
+        torture.rig.node(FAILING).ask("store acknowledge --why reviewed").success();
+        all_sent(torture.rig.node(FAILING)).await;
+        torture.audit(ExpectedAnswer::Right).await;
         torture.assert_private().await;
     }
 }

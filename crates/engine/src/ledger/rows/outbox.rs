@@ -19,7 +19,7 @@ pub struct OutboxRow {
     pub awaits_move: bool,
 }
 
-/// One write. Exactly one of the first five fields is set.
+/// One write. At most one of the first five fields is set, except that a deferred close also names its loan.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct OutboxItem {
     /// An update in the counter's protocol.
@@ -101,6 +101,9 @@ pub struct CountedLoanRow {
     /// The latest `as_of` at which an earlier report had ended the loan. No correction or undo clears it.
     #[prost(sint64, optional, tag = "7")]
     pub ended_until: Option<i64>,
+    /// When a report last resumed it after a call had closed it, µs.
+    #[prost(sint64, optional, tag = "8")]
+    pub resumed_at: Option<i64>,
     /// Whether its entry was erased, and no correction has shared it since.
     #[prost(bool, tag = "4")]
     pub is_unshared: bool,

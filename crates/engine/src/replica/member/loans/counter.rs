@@ -68,6 +68,13 @@ impl LoanRow {
         self.latest.status().has_ended().then_some(self.latest.as_of)
     }
 
+    /// Whether a call has closed it, and no report has resumed it.
+    fn is_closed_by_call(&self) -> bool {
+        self.counted
+            .and_then(|it| it.closed_at)
+            .is_some_and(|at| Some(at) >= self.counted().last_run)
+    }
+
     /// What the counter is told.
     pub fn counted(&self) -> CountedLoan {
         self.counted_with(self.counted.unwrap_or_default())
@@ -168,6 +175,9 @@ pub(super) fn queue(
     loan.lift_bar(number, row, work)?;
     let counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
+    if stored.is_closed_by_call() && !row.is_closed_by_call() {
+        row.counted = Some(CountedLoanRow { resumed_at: Some(work.now.micros()), ..counted });
+    }
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };
     let item = OutboxItem {
         loan: Some(loan_key(number)),

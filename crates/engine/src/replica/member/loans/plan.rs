@@ -118,6 +118,14 @@ struct Planner<'a> {
     budget: Budget<'a>,
 }
 
+/// Of a loan's reports in one batch, the highest-ranked one gets the outcome for the whole loan.
+fn rank(report: Merged) -> u8 {
+    match report.result {
+        LoanResult::Stored => 3 - u8::from(report.is_past),
+        result => u8::from(result == LoanResult::Superseded),
+    }
+}
+
 impl Planner<'_> {
     fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
         let mut loan = MergedLoan::new(
@@ -126,11 +134,7 @@ impl Planner<'_> {
             self.batch.is_backfill,
         );
         let mut accepted = self.merge(&mut loan, reports)?;
-        let rank = |it: &Merged| match it.result {
-            LoanResult::Stored => 3 - u8::from(it.is_past),
-            result => u8::from(result == LoanResult::Superseded),
-        };
-        let report = accepted.iter().max_by_key(|(_, it)| rank(it)).map_or(reports[0], |it| it.0);
+        let report = accepted.iter().max_by_key(|(_, it)| rank(*it)).map_or(reports[0], |it| it.0);
         let history = adopt(number, &mut loan, self.reader)?;
         // After an error report, the loan has no borrower left.
         let mut named: Vec<_> = loan.tags().collect();

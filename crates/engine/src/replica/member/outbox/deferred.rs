@@ -3,7 +3,7 @@
 
 use super::{enqueue, take};
 use crate::ledger::rows::{CounterWriteItem, LoanRow, LossRow, OutboxItem, OutboxRow};
-use crate::ledger::{Column, Ledger as _, LedgerError, loan_key};
+use crate::ledger::{Column, Ledger, LedgerError, loan_key};
 use crate::replica::step::work::Work;
 
 /// How many items one step releases.
@@ -14,12 +14,21 @@ pub(super) fn key(number: u64) -> Vec<u8> {
     [b"outbox-deferred/", &number.to_be_bytes()[..]].concat()
 }
 
-/// Defers a close that asks for it, unless the loss has been acknowledged since. Returns whether it did.
+/// Whether a loss is unacknowledged, or some of its deferred items are not yet in the outbox.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+    Ok(LossRow::awaiting_replay(ledger)?.is_some()
+        || !ledger.range(Column::Meta, &key(0), &key(u64::MAX), 1)?.is_empty())
+}
+
+/// Defers a close that asks for it, unless the replay has ended since. Returns whether it did.
 pub(crate) fn defer_close(
     close: &CounterWriteItem,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
-    if !close.is_deferred || LossRow::awaiting_replay(&work.draft)?.is_none() {
+    if !close.is_deferred || !is_replaying(&work.draft)? {
         return Ok(false);
     }
     // An empty item reserves the close's place among the reports.
@@ -32,6 +41,14 @@ pub(crate) fn defer_close(
     };
     let number = OutboxRow::read(&work.draft)?.last;
     work.draft.put(key(number), &item);
+    if let Some(key) = item.loan
+        && let Some(mut row) = work.draft.row::<LoanRow>(&key)?
+        && let Some(counted) = &mut row.counted
+    {
+        // The time of a resent close is unknown, so it covers only the reports that came before it.
+        counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
+        work.draft.put(key, &row);
+    }
     Ok(true)
 }
 
@@ -70,16 +87,14 @@ impl DeferredItems {
 fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let row = item.loan.as_ref().map(|key| work.draft.row::<LoanRow>(key)).transpose()?;
     let row = row.flatten().unwrap_or_default();
-    let is_superseded = row.reported_at > item.queued_at;
     if item.update.is_some() {
-        // The report that followed this close has resumed the loan.
-        if is_superseded {
+        if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) {
             return Ok(());
         }
         item.loan = None;
     }
     // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
-    item.is_correction &= !is_superseded;
+    item.is_correction &= row.reported_at <= item.queued_at;
     item.former.retain(|tag| row.identifiers.iter().all(|it| !it.tags.contains(tag)));
     enqueue(&item, work)
 }

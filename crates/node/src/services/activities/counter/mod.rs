@@ -136,7 +136,9 @@ impl Sharing for CounterSharing<'_> {
             }
             let new = entries.iter().filter(|it| seen.insert(it.id.clone()));
             items.extend(new.map(|it| {
-                let item = self.close_item(it, cause, lost);
+                let mut item = self.close_item(it, cause, lost);
+                // No later report of the loan may cancel it.
+                item.loan.take_if(|_| is_unsent && cause == WithdrawCause::DisputeUpheld);
                 CounterWriteItem { is_deferred: item.is_deferred || is_unsent, ..item }
             }));
         }

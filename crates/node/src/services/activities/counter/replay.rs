@@ -2,6 +2,8 @@
 
 use interlock_engine::ledger::rows::{CounterWriteItem, LoanRow, LossRow};
 use interlock_engine::ledger::{LedgerError, loan_key, row};
+use interlock_engine::local::Mode;
+use interlock_engine::replica::is_replaying;
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Entry, LostPeriod};
@@ -34,14 +36,14 @@ impl CounterSharing<'_> {
         }
     }
 
-    /// During a replay, the entry that each case's reports call for. The counter may get it only afterwards.
+    /// During a replay, the entry that each case will have once its deferred reports are sent.
     pub(super) async fn reported_entries(
         &self,
         cases: Vec<OwnCase>,
     ) -> Result<Vec<Option<Entry>>, Status> {
         let (node, key) = (self.node.clone(), self.counter.key.clone());
         read_store(move || {
-            let is_replaying = LossRow::awaiting_replay(&node.store)?.is_some();
+            let is_replaying = node.settings.mode != Mode::Simulated && is_replaying(&node.store)?;
             let entry = |case: OwnCase| -> Result<Option<Entry>, LedgerError> {
                 if !is_replaying || case.kind == Some(ActivityKind::Applied) {
                     return Ok(None);

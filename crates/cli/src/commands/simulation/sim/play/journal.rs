@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_client::{Client, Start, decisions_from};
+use interlock_client::{Backlog, Client, Start, decisions_from};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{DecisionChange, DecisionEvent, Scope, WatchDecisionsRequest};
@@ -54,9 +54,8 @@ pub(super) async fn read(node: Client, cursor: String) -> Result<Journal, Failur
     let request = decisions_from(Start::After(cursor), WatchDecisionsRequest::default());
     let mut follower = node.follow(request).await?;
     let mut journal = Journal::new();
-    let mut pauses = 0;
-    // The first word says where it begins; the next pause, that there is no more.
-    while pauses < 2 {
+    let mut backlog = Backlog::default();
+    loop {
         match next_message(&mut follower).await?.kind {
             Some(Kind::Event(event)) => {
                 let account = journal.entry(event.subject.clone()).or_default();
@@ -65,11 +64,10 @@ pub(super) async fn read(node: Client, cursor: String) -> Result<Journal, Failur
                     Failure::new(Exit::Failed, message)
                 })?;
             }
-            Some(Kind::CaughtUp(_)) => pauses += 1,
-            Some(Kind::State(_)) | None => {}
+            Some(Kind::CaughtUp(end)) if backlog.ends_at(&end) => return Ok(journal),
+            _ => {}
         }
     }
-    Ok(journal)
 }
 
 impl Account {

@@ -309,11 +309,10 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     };
     let is_resent = !has_only_ids && entry.refuses(loan, now);
     if is_resent || (is_older && !overrules) {
-        // A default can be withdrawn or get another date without a new report.
+        // A close says nothing about a default, which may be reported, dated or withdrawn after it.
         let precedes_default = is_resent && Some(loan.as_of) < entry.defaulted_at;
         let is_corrected = is_closed_by_call
             && (loan.overrules || !precedes_default)
-            && (is_resent || entry.defaulted_at.is_some())
             && entry.defaulted_at != defaulted_at;
         if is_corrected {
             entry.defaulted_at = defaulted_at;

@@ -136,6 +136,18 @@ async fn a_closed_loan_keeps_its_default_while_reports_are_resent() {
     assert!(acme.entries(1).await[0].closed_at.is_some());
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_default_counts_even_if_a_close_overtakes_its_report() {
+    let mut rig = Rig::new(found(1), Backing::Memory).stepped();
+    let acme = restart(&mut rig, None).await;
+    acme.call(put(1, Action::Loan(running(&[1], 10, None)), None)).await;
+    acme.call(close_at(1, WithdrawCause::Other, 30)).await;
+    let late = Loan { has_defaulted: true, has_run: false, ..running(&[1], 20, Some(30)) };
+    acme.call(put(1, Action::Loan(late), None)).await;
+    let entry = acme.entries(1).await.remove(0);
+    assert!(entry.closed_at.is_some() && entry.defaulted_at.is_some(), "{entry:?}");
+}
+
 #[test]
 fn a_close_that_the_released_counter_stored_is_dated_by_its_arrival() {
     let entry = Entry { is_reported: true, closed_at: Some(HOUR), as_of: HOUR, ..Entry::default() };

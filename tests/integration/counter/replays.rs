@@ -209,6 +209,9 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
     send(acme, 2, during_outage, "SETTLED");
     report(acme, 3, "SETTLED");
     close(acme, 4);
+    let late = format!("--as-of {during_outage} --record-activity --granted-at {}", day(5));
+    let answer = about(acme, 4, &format!("loan report L-4 --status CURRENT {late}")).to_string();
+    assert!(answer.contains("not counted"), "{answer}");
     send(acme, 5, first, "CURRENT");
     // One close follows a correction that waits, and the other might be a repeat.
     send(acme, 6, first, "CURRENT --correction");

@@ -26,7 +26,7 @@ pub use evidence::known::{EvidenceReader, is_case, is_history_of};
 pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
-pub use member::loans::{CountedLoan, FeedActivity, LoanReplay, ReplayError, StoredLoan};
+pub use member::loans::{FeedActivity, LoanReplay, ReplayError, StoredLoan};
 pub use member::outbox::counter_disputes;
 pub use member::outbox::deferred::is_replaying;
 pub use member::trim::MAX_TRIMMED_PER_STEP;
@@ -67,13 +67,13 @@ pub(crate) use step::heads::on_line;
 pub use step::heads::{frontier_digest, head_of, record_at};
 pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
-    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
-    EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause, Ending,
-    FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome,
-    LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent, MissingHead,
-    NoEffect, OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions,
-    PublishRefused, Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated,
-    RequestedRange, RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step,
+    CountedLoan, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction,
+    Effect, EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause,
+    Ending, FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat,
+    LoanOutcome, LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent,
+    MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview,
+    PublishOptions, PublishRefused, Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES,
+    Repeated, RequestedRange, RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step,
     UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
     WriteWarning, WrongfulMeasure,
 };

@@ -11,7 +11,6 @@ use crate::ledger::rows::{
 use crate::ledger::{
     Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
 };
-use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::{is_disproved, own_activities};
@@ -21,46 +20,13 @@ use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::activity_kept;
+use crate::replica::step::interface::CountedLoan;
 use crate::replica::step::work::Work;
 use crate::timeline::scored_arrears;
 
 const UPHELD: &str = "interlock/upheld/v1\0";
 /// How often all defaults are checked, and how many loans in one tick.
 const RECHECK: (Span, usize) = (Span::from_secs(3_600), 512);
-
-/// What the counter is told about a loan.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CountedLoan {
-    /// The date of its latest state, µs.
-    pub as_of: i64,
-    /// See [`LoanRow::reported_at`].
-    pub reported_at: i64,
-    /// The borrower's identifiers, the preferred one first.
-    pub borrower: Vec<IdentifierTags>,
-    /// The grant date, if a report has asked to share the loan.
-    pub granted_at: Option<Time>,
-    /// Whether the counter should have an entry for it.
-    pub has_run: bool,
-    /// The `as_of` of the latest state in which it was shared and running, µs.
-    pub last_run: Option<i64>,
-    /// The latest `as_of` that a close has ever covered, or that was reported in error, µs.
-    pub closed_until: Option<i64>,
-    /// The latest `as_of` at which a report has ever ended it, µs.
-    pub ended_until: Option<i64>,
-    /// Why it has ended.
-    pub end: Option<WithdrawCause>,
-    /// See [`CountedLoanRow::has_defaulted`].
-    pub has_defaulted: bool,
-    /// See [`CountedLoanRow::defaulted_at`].
-    pub defaulted_at: Option<Time>,
-}
-
-impl CountedLoan {
-    /// Whether other members count it as running, as far as this node knows.
-    pub const fn is_running(&self) -> bool {
-        self.has_run && self.end.is_none()
-    }
-}
 
 impl LoanRow {
     /// The date of the latest state, if that ends the loan.
@@ -127,7 +93,13 @@ impl MergedLoan {
         counted
     }
 
-    /// See [`LoanOutcome::running`](crate::replica::LoanOutcome::running).
+    /// Whether the latest report shares a running loan, but is dated before a call closed it.
+    pub(super) fn stays_closed(&self) -> bool {
+        let is_shared = self.row.latest.granted_at.is_some() && self.row.ended_at().is_none();
+        is_shared && !self.is_correction && !self.borrower_corrected && self.row.is_closed_by_call()
+    }
+
+    /// The loan after these reports, if it is shared and running.
     pub(super) fn running(&self, now: Time) -> Option<Box<CountedLoan>> {
         let counted = self.note_closes(&self.row, self.row.counted.unwrap_or_default());
         let reported_at = if self.is_changed() { now.micros() } else { self.row.reported_at };

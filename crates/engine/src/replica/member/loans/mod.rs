@@ -28,7 +28,6 @@ mod undo;
 mod waiting;
 
 pub(crate) use copies::store_copies;
-pub use counter::CountedLoan;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use erased::bar_loan;
 pub(crate) use recovery::LossRecovery;

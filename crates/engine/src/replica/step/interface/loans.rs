@@ -1,10 +1,9 @@
 //! Loan reports and their outcomes.
 
-use interlock_record::{Measure, Statement, StatementId, Time};
+use interlock_record::{Measure, Statement, StatementId, Time, WithdrawCause};
 
 use crate::ledger::rows::{LoanRow, LoanState};
 use crate::local::{Actor, IdentifierTags};
-use crate::replica::CountedLoan;
 use crate::replica::step::interface::publishing::Seed;
 
 /// A batch of loan reports.
@@ -130,6 +129,40 @@ impl LoanOutcome {
     /// The warnings other than the caveat.
     pub fn further_warnings(&self) -> impl Iterator<Item = LoanCaveat> {
         self.warnings.iter().copied().filter(|it| Some(*it) != self.caveat)
+    }
+}
+
+/// What the counter is told about a loan.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CountedLoan {
+    /// The date of its latest state, µs.
+    pub as_of: i64,
+    /// See [`LoanRow::reported_at`].
+    pub reported_at: i64,
+    /// The borrower's identifiers, the preferred one first.
+    pub borrower: Vec<IdentifierTags>,
+    /// The grant date, if a report has asked to share the loan.
+    pub granted_at: Option<Time>,
+    /// Whether the counter should have an entry for it.
+    pub has_run: bool,
+    /// The `as_of` of the latest state in which it was shared and running, µs.
+    pub last_run: Option<i64>,
+    /// The latest `as_of` that a close has ever covered, or that was reported in error, µs.
+    pub closed_until: Option<i64>,
+    /// The latest `as_of` at which a report has ever ended it, µs.
+    pub ended_until: Option<i64>,
+    /// Why it has ended.
+    pub end: Option<WithdrawCause>,
+    /// Whether it has a default that counts.
+    pub has_defaulted: bool,
+    /// When that default began.
+    pub defaulted_at: Option<Time>,
+}
+
+impl CountedLoan {
+    /// Whether other members count it as running, as far as this node knows.
+    pub const fn is_running(&self) -> bool {
+        self.has_run && self.end.is_none()
     }
 }
 

@@ -28,7 +28,9 @@ pub use ending::{EndCause, Ending, WrongfulMeasure};
 pub use input::{ContentAnswer, Input, PullEnd};
 pub(crate) use limits::CONTENT_PULL_INTERVAL;
 pub use limits::{BatchLimits, PULLS_PER_SECOND};
-pub use loans::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported};
+pub use loans::{
+    CountedLoan, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
+};
 pub use outcome::{NoEffect, StatementOutcome, WriteWarning};
 pub use publishing::{
     IdempotencyKey, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishOptions,

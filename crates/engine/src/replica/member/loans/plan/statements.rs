@@ -71,7 +71,10 @@ impl Planner<'_> {
         if self.settings.uses_counter {
             let erased = loan.follow_erasure(number, self.reader.ledger)?;
             derived.caveat.take_if(|it| erased.is_some() && *it == LoanCaveat::NotCounted);
-            derived.caveat = derived.caveat.or(erased);
+            // A resent close is dated by its arrival, so it also covers the report that resumed the loan.
+            let is_closed = self.recovery.is_pending() && loan.stays_closed();
+            derived.caveat =
+                derived.caveat.or(erased).or(is_closed.then_some(LoanCaveat::NotCounted));
             derived.erased = erased;
         }
         Ok((derived, simulated))

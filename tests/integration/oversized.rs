@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use interlock_test_support::wait::{MAX_POLL, retry};
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 
 use crate::DEADLINE;
@@ -203,6 +204,9 @@ async fn assert_large_input_works(placeholders_bytes: u64) {
         write_sparse(&node.path("list"), b"# Ours\nPHONE 13912345678\n#", placeholders_bytes);
         node.configure("acme", &format!("#{}\nplaceholders = \"list\"\n", "-".repeat(1 << 20)));
         node.start_program(&path);
+        // Reading gibibytes on a busy machine takes longer than the usual deadline.
+        let listens = async || fs::metadata(node.path("interlock.sock"));
+        drop(retry(DEADLINE * 10, MAX_POLL, listens).await);
         node.answers().await;
 
         let entries = "{},".repeat(70_000) + "{}";

@@ -7,8 +7,12 @@ use interlock_torture::cluster::deployment::Reads;
 use interlock_torture::cluster::procedures::Procedure;
 use interlock_torture::cluster::schedule::KINDS;
 use interlock_torture::cluster::{self, exceeded_limits, writers};
+use tokio::sync::Mutex;
 
 const SEED: u64 = 20;
+
+/// A cluster under load can keep two cores busy, so several at once would miss their deadlines.
+pub(crate) static ONE_CLUSTER: Mutex<()> = Mutex::const_new(());
 
 /// Runs a cluster through so many faults, and panics unless `is_expected` accepts the violations.
 async fn torture_cluster(
@@ -17,6 +21,7 @@ async fn torture_cluster(
     reads: Reads,
     is_expected: impl Fn(&[String]) -> bool,
 ) {
+    let _turn = ONE_CLUSTER.lock().await;
     let dir = tempfile::tempdir().expect("a temporary directory");
     let round = cluster::Round {
         seed: SEED,

@@ -13,6 +13,7 @@ test_each_release!(programs_since_0_2: no_call_fails_and_nothing_is_lost);
 
 async fn no_call_fails_and_nothing_is_lost(release: &Release) {
     let Some(released) = release.program() else { return };
+    let _turn = crate::torture::ONE_CLUSTER.lock().await;
     let dir = tempfile::tempdir().expect("a temporary directory");
     let round = Round {
         seed: 1,

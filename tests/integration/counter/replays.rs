@@ -219,6 +219,11 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
     close(acme, 7);
     // A correction of the past resumes nothing.
     send(acme, 7, first.minus(Span::from_secs(60)), "CURRENT --correction --balance 5");
+    // A correction resumes this loan, although another old report follows it.
+    send(acme, 8, first.minus(Span::from_secs(60)), "CURRENT");
+    close(acme, 8);
+    send(acme, 8, first, "CURRENT --correction");
+    send(acme, 8, during_outage, "CURRENT");
     all_sent(acme).await;
     for (who, loans) in (1..).zip([1, 0, 0, 0, 1, 0, 1]) {
         assert_eq!(counts(acme, who).await.1, loans, "person {who}");
@@ -226,7 +231,7 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
     acme.restart().await;
     acme.ask("store acknowledge --why resent").success();
     all_sent(acme).await;
-    for (who, loans) in (1..).zip([0, 0, 0, 0, 1, 0, 0]) {
+    for (who, loans) in (1..).zip([0, 0, 0, 0, 1, 0, 0, 1]) {
         assert_eq!(counts(acme, who).await.1, loans, "person {who}");
     }
 }

@@ -295,9 +295,16 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     let is_closed_by_call = entry.closed_at.is_some() && !entry.is_closed_by_report;
     let is_running = loan.end() == WithdrawCause::Unspecified;
     let is_older = loan.as_of < entry.as_of || (is_closed_by_call && loan.as_of == entry.as_of);
-    let closed_until = entry.close_time().max(loan.version.and_then(|it| it.closed_until));
-    let overrules =
-        if is_closed_by_call { loan.is_correction || !is_running } else { loan.overrules };
+    let known = loan.version.and_then(|it| it.closed_until);
+    let closed_until = entry.close_time().max(known);
+    // A deferred correction arrives with the loan's final state, which may be an ordinary report.
+    let is_resumed =
+        loan.overrules && is_shared && entry.closed_until.is_some_and(|at| Some(at) <= known);
+    let overrules = if is_closed_by_call {
+        loan.is_correction || is_resumed || !is_running
+    } else {
+        loan.overrules
+    };
     // Nodes of 0.3.0 send no date.
     let date = loan.defaulted_at.map(|at| at.max(0).min(now)).or(entry.defaulted_at);
     // A node that was restored from a backup may have forgotten the request to share the loan.

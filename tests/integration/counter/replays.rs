@@ -9,7 +9,7 @@ use interlock_wire::v1::{self, IdType, LoanStatus, WithdrawCause};
 use super::loan_checks::restore;
 use super::losses::has_copied;
 use super::{Backing, Rig, about, all_sent, counts, document, found, identifier, report};
-use crate::backing_up::back_up;
+use crate::backing_up::{back_up, start_from_backup};
 use crate::importing::day;
 use crate::node::Node;
 
@@ -154,7 +154,10 @@ async fn no_replay_of_four_calls_changes_where_a_loan_counts() {
     let expected = running(acme, &loans).await;
     assert!((0..3).all(|document| expected.iter().any(|it| it[document])));
 
-    restore(acme, &backup).await;
+    // A clean stop would wait for the purge of the corrected loans, which may take two minutes.
+    acme.kill();
+    start_from_backup(acme, &backup).await;
+    acme.signs().await;
     let mut wrong = Vec::new();
     for index in 0..=rounds.len() {
         match rounds.get(index) {

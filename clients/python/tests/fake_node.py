@@ -150,6 +150,7 @@ class Decisions:
     def watch(self, request: platform_pb2.WatchDecisionsRequest, context: Any) -> Iterator[Message]:
         """WatchDecisions, as docs/reference/api.md describes it."""
         assert request.customers
+        assert request.early_warnings
         generation = self._generation
         if request.cursor:
             store, _, number = request.cursor.partition(".")

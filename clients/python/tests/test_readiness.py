@@ -175,6 +175,25 @@ def test_events_ease_nothing_until_a_loss_is_acknowledged(
 
 
 @one_database
+def test_an_early_warning_does_not_renew_the_mirror(
+    client: Client, decisions: Decisions, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def as_of() -> object:
+        with closing(connect()) as connection:
+            return Mirror().lookup(connection, "A-1").as_of
+
+    monkeypatch.setattr("interlock_client.follower._WAITED", -1)
+    # The fake repeats its heartbeat, so only the snapshot may date the mirror.
+    decisions.announce(readiness={"ready": True}, early=True)
+    with Follower(client, connect, Accounts(connect).handle):
+        until(lambda: stored(connect).readiness == Readiness(), "the snapshot is applied")
+        before = as_of()
+        decisions.announce(readiness={"reasons": [1]}, early=True)
+        until(lambda: stored(connect).readiness == BEHIND, "the warning is stored")
+        assert as_of() == before
+
+
+@one_database
 def test_the_mirror_is_degraded_while_a_rebuilt_node_withholds_its_snapshot(
     node: FakeNode, client: Client, decisions: Decisions, connect: Connect
 ) -> None:

@@ -45,6 +45,11 @@ pub trait Watch: Rpc<Response = Streaming<<Self as Watch>::Message>> {
         false
     }
 
+    /// Whether the message is a connection's greeting, or a heartbeat that follows all pending events.
+    fn is_heartbeat(_message: &Self::Message) -> bool {
+        false
+    }
+
     /// Whether the message says that the node is degraded, and another node might not be.
     fn reports_degraded(_message: &Self::Message) -> bool {
         false
@@ -63,6 +68,10 @@ impl Watch for WatchDecisionsRequest {
 
     fn starts_heartbeats(message: &WatchDecisionsResponse) -> bool {
         !message.cursor.is_empty()
+    }
+
+    fn is_heartbeat(message: &WatchDecisionsResponse) -> bool {
+        matches!(&message.kind, Some(Kind::CaughtUp(it)) if !it.early())
     }
 
     fn reports_degraded(message: &WatchDecisionsResponse) -> bool {
@@ -100,6 +109,9 @@ pub struct Follower<W: Watch> {
     heartbeat_due: Option<Instant>,
     /// Whether the next read leaves a degraded node for a better one.
     is_moving: bool,
+    /// Whether this connection has sent its first `caught_up`, which precedes the missed events.
+    has_greeted: bool,
+    is_caught_up: bool,
 }
 
 /// What happened next on a followed stream.
@@ -119,7 +131,8 @@ impl Client {
     ///
     /// It passes on every message, and stores no measures. If you enforce them, ease none while the last
     /// `caught_up` says that the node is degraded, and read a snapshot once it is ready: a restored node
-    /// may lack an override. On every connection, `caught_up` precedes the first event.
+    /// may lack an override. On every connection, `caught_up` precedes the first event. Set the request's
+    /// `early_warnings`, so that a later fault is also reported before the events that it affects.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
@@ -131,9 +144,19 @@ impl Client {
             node: 0,
             heartbeat_due: None,
             is_moving: false,
+            has_greeted: false,
+            is_caught_up: false,
         };
         follower.connect().await?;
         Ok(follower)
+    }
+}
+
+impl Follower<WatchDecisionsRequest> {
+    /// Whether the last read returned the end of the backlog: a `caught_up` that follows all the events
+    /// that the node had. Neither the first one of a connection nor an early warning does.
+    pub const fn is_caught_up(&self) -> bool {
+        self.is_caught_up
     }
 }
 
@@ -148,6 +171,7 @@ impl<W: Watch> Follower<W> {
     /// # Errors
     /// When the node refuses to continue, for example because the cursor is too old.
     pub async fn next(&mut self) -> Result<Followed<W::Message>, Error> {
+        self.is_caught_up = false;
         if std::mem::take(&mut self.is_moving) {
             (self.stream, self.heartbeat_due) = (None, None);
             return Ok(Followed::Disconnected);
@@ -167,6 +191,8 @@ impl<W: Watch> Follower<W> {
                 }
                 self.is_moving = W::reports_degraded(&message)
                     && self.client.nodes.leave_degraded(self.node, AVOID_DEGRADED_STREAM);
+                self.is_caught_up =
+                    W::is_heartbeat(&message) && std::mem::replace(&mut self.has_greeted, true);
                 self.request.resume_after(&message);
                 Ok(Followed::Message(message))
             }
@@ -186,6 +212,7 @@ impl<W: Watch> Follower<W> {
             (0, self.client.send(0, &self.request).await?)
         };
         (self.node, self.stream) = (node, Some(Box::new(stream)));
+        self.has_greeted = false;
         Ok(())
     }
 

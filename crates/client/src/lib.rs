@@ -21,7 +21,6 @@
 //! time zone are arguments. It needs a Tokio runtime, and its futures are `Send`.
 
 mod address;
-mod backlog;
 mod borrower;
 mod client;
 mod error;
@@ -40,7 +39,6 @@ pub mod term;
 pub mod view;
 
 pub use address::NodeAddress;
-pub use backlog::Backlog;
 pub use borrower::Borrower;
 pub use client::{Client, Messages, Options};
 pub use error::{Error, Refusal};

@@ -113,12 +113,18 @@ impl<'a> Stream<'a> {
         let max_silence = if start == Start::State { MAX_SNAPSHOT_SILENCE } else { MAX_SILENCE };
         let request = v1::WatchDecisionsRequest {
             customers: true,
+            early_warnings: true,
             changes: vec![v1::DecisionChange::Applied.into()],
             ..Default::default()
         };
         let opening = Box::pin(client.follow(decisions_from(start, request)));
         let follower = within(client, MAX_SILENCE, opening).await?;
         Ok(Self { client, follower, max_silence })
+    }
+
+    /// Whether the last message ended the backlog.
+    pub(crate) const fn is_caught_up(&self) -> bool {
+        self.follower.is_caught_up()
     }
 
     /// The next message and its cursor.

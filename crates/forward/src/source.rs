@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use interlock_client::v1::watch_decisions_response::Kind;
 use interlock_client::view::ErrorReason;
-use interlock_client::{Backlog, Error, Start, v1};
+use interlock_client::{Error, Start, v1};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -109,17 +109,16 @@ impl<'a> Source<'a> {
         let (Kind::CaughtUp(greeting), _) = stream.next().await? else {
             return Err(out_of_order());
         };
-        // The backlog is replayed before a resync, because only events say why a measure ended.
-        let mut backlog = Backlog::default();
-        let mut has_caught_up = backlog.ends_at(&greeting);
         self.set_health(Health::read(client, greeting)?);
+        // The backlog is replayed before a resync, because only events say why a measure ended.
+        let mut has_caught_up = false;
         loop {
             let (message, cursor) = stream.next().await?;
             match message {
                 Kind::State(_) => return Err(out_of_order()),
                 Kind::CaughtUp(heartbeat) => {
-                    has_caught_up |= backlog.ends_at(&heartbeat);
                     self.set_health(Health::read(client, heartbeat)?);
+                    has_caught_up |= stream.is_caught_up();
                 }
                 Kind::Event(event) => {
                     has_caught_up |= event.recorded_at.is_some_and(|at| at.seconds > connected_at);

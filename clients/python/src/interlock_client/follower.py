@@ -202,8 +202,8 @@ class Follower:
                 # Others may wait behind it.
                 as_of = min(datetime.now(timezone.utc), from_micros(message.event.recorded_at.ToMicroseconds()))
             else:
-                # The node begins with a greeting, before what happened since the cursor.
-                as_of = from_micros(0) if is_greeting else arrived
+                # A greeting and an early warning come before pending events.
+                as_of = from_micros(0) if is_greeting or message.caught_up.early else arrived
             with store.step(place, message.cursor, to_micros(as_of), self._status(), self._idle_timeout) as step:
                 if mirror is not None:
                     store.check_unchanged(mirror)
@@ -317,7 +317,7 @@ class Follower:
         """The node's messages, each with the last time at which none waited to be read. They end early if
         the node is degraded and the client knows a better one.
         """
-        request = platform_pb2.WatchDecisionsRequest(cursor=cursor, customers=True)
+        request = platform_pb2.WatchDecisionsRequest(cursor=cursor, customers=True, early_warnings=True)
         request.changes.append(_APPLIED)  # type: ignore[arg-type]
         self._client.check_customers()
         watch = self._watch = self._client._watch(request)  # noqa: SLF001

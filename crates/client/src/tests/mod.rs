@@ -146,6 +146,28 @@ async fn a_follower_resumes_after_its_last_cursor_until_it_is_refused() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn neither_a_greeting_nor_a_warning_ends_the_backlog_on_any_connection() {
+    use prost::Message as _;
+    use v1::watch_decisions_response::Kind;
+
+    let encode = |kind| {
+        v1::WatchDecisionsResponse { kind: Some(kind), cursor: "c".to_owned() }.encode_to_vec()
+    };
+    let caught_up = |early| encode(Kind::CaughtUp(v1::StateEnd { early, ..Default::default() }));
+    let event = encode(Kind::Event(v1::DecisionEvent::default()));
+    let messages = vec![caught_up(None), caught_up(Some(true)), event, caught_up(None)];
+    let (_node, client) =
+        Node::start([Reply::Messages(messages.clone()), Reply::Messages(messages)]);
+    let request = v1::WatchDecisionsRequest { early_warnings: true, ..Default::default() };
+    let mut follower = client.follow(request).await.expect("open");
+    // Four messages, `Disconnected`, `Reconnected`, and the same four again.
+    for read in 1..=10 {
+        let followed = follower.next().await.expect("it continues");
+        assert_eq!(follower.is_caught_up(), matches!(read, 4 | 10), "{read}: {followed:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn replaced_flags_are_restored_in_batches_after_the_recall() {
     let preview = v1::PreviewRecallResponse {
         replaced: vec![v1::FlagDraft::default(); MAX_SUBJECTS + 1],

@@ -25,14 +25,14 @@ use crate::{Client, NodeAddress, Options};
 
 /// The answer to one call.
 pub(super) enum Reply {
-    Message(Vec<u8>),
+    Messages(Vec<Vec<u8>>),
     Error(Status),
     /// While this is next, health checks get no answer either.
     Silence,
 }
 
 pub(super) fn reply(message: &impl Message) -> Reply {
-    Reply::Message(message.encode_to_vec())
+    Reply::Messages(vec![message.encode_to_vec()])
 }
 
 #[derive(Clone)]
@@ -79,8 +79,14 @@ impl Node {
         let served = node.clone();
         let service = service_fn(move |request: http::Request<Body>| {
             let (node, path) = (served.clone(), request.uri().path().to_owned());
-            let method = service_fn(move |request| node.clone().answer(path.clone(), request));
-            async move { Ok::<_, Infallible>(Grpc::new(Raw).unary(method, request).await) }
+            let method = service_fn(move |request| {
+                let answer = node.clone().answer(path.clone(), request);
+                async move {
+                    let messages = answer.await?.into_iter().map(Ok::<_, Status>);
+                    Ok::<_, Status>(Response::new(tokio_stream::iter(messages)))
+                }
+            });
+            async move { Ok::<_, Infallible>(Grpc::new(Raw).server_streaming(method, request).await) }
         });
         let incoming = tokio_stream::once(io::Result::Ok(far)).chain(tokio_stream::pending());
         tokio::spawn(Server::builder().serve_with_incoming(service, incoming));
@@ -96,17 +102,13 @@ impl Node {
         self.calls.lock().expect("not poisoned").clone()
     }
 
-    async fn answer(
-        self,
-        path: String,
-        request: Request<Vec<u8>>,
-    ) -> Result<Response<Vec<u8>>, Status> {
+    async fn answer(self, path: String, request: Request<Vec<u8>>) -> Result<Vec<Vec<u8>>, Status> {
         if path.starts_with("/grpc.health") {
             if matches!(self.script.lock().expect("not poisoned").front(), Some(Reply::Silence)) {
                 future::pending::<()>().await;
             }
             let status = ServingStatus::Serving.into();
-            return Ok(Response::new(HealthCheckResponse { status }.encode_to_vec()));
+            return Ok(vec![HealthCheckResponse { status }.encode_to_vec()]);
         }
         let header = request.metadata().get("authorization");
         let authorization = header.map(|value| value.to_str().expect("ASCII").to_owned());
@@ -114,7 +116,7 @@ impl Node {
         self.calls.lock().expect("not poisoned").push(call);
         let reply = self.script.lock().expect("not poisoned").pop_front();
         match reply {
-            Some(Reply::Message(message)) => Ok(Response::new(message)),
+            Some(Reply::Messages(messages)) => Ok(messages),
             Some(Reply::Error(status)) => Err(status),
             Some(Reply::Silence) => future::pending().await,
             None => Err(Status::unimplemented("the script has ended")),

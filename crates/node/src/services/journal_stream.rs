@@ -100,12 +100,13 @@ impl JournalRange {
     }
 }
 
-/// What a stream sends when it is idle, and when the readiness verdict changes. A new fault is
-/// reported before the pending entries, and a recovery after them.
+/// What a stream sends when it is idle, and when the readiness verdict changes.
 pub(super) struct Heartbeat<F> {
     /// The verdict that the client already has.
     pub verdict: Verdict,
-    /// Makes the message from the number of the last entry.
+    /// Whether a new fault is reported before the pending entries. A recovery always follows them.
+    pub early_warnings: bool,
+    /// Makes the message from the number of the last entry, the verdict, and whether it is an early warning.
     pub message: F,
 }
 
@@ -117,7 +118,7 @@ pub(super) async fn send_journal<M: Send + 'static>(
     range: JournalRange,
     sender: &MessageSender<M>,
     message: impl Fn(&JournalEntry) -> Option<M> + Send + Sync,
-    heartbeat: Heartbeat<impl Fn(u64, Verdict) -> Option<M> + Send + Sync>,
+    heartbeat: Heartbeat<impl Fn(u64, Verdict, bool) -> Option<M> + Send + Sync>,
 ) -> Option<Status> {
     let messages = |page: Arc<JournalPage>| {
         let messages = page.entries.iter().filter_map(&message).collect();
@@ -132,7 +133,7 @@ pub(super) async fn send_journal_pages<M: Send + 'static, F>(
     JournalRange { after, entries, through: last }: JournalRange,
     sender: &MessageSender<M>,
     messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
-    heartbeat: Heartbeat<impl Fn(u64, Verdict) -> Option<M> + Send + Sync>,
+    heartbeat: Heartbeat<impl Fn(u64, Verdict, bool) -> Option<M> + Send + Sync>,
 ) -> Option<Status>
 where
     F: Future<Output = Result<Vec<M>, Status>> + Send,
@@ -170,11 +171,11 @@ where
                 Err(status) => return Some(status),
             }
             let mut warning = None;
-            if verdict.reasons.iter().any(|reason| !told.contains(reason)) {
+            if heartbeat.early_warnings && verdict.reasons.iter().any(|it| !told.contains(it)) {
                 let mut degraded = verdict.clone();
                 degraded.add_reasons(&told);
                 told.clone_from(&degraded.reasons);
-                warning = (heartbeat.message)(sent, degraded);
+                warning = (heartbeat.message)(sent, degraded, true);
             }
             for message in warning.into_iter().chain(messages) {
                 if sender.send(Ok(message)).await.is_err() {
@@ -190,7 +191,7 @@ where
         if last_message.elapsed() >= HEARTBEAT || verdict.reasons != told {
             told.clone_from(&verdict.reasons);
             last_message = Instant::now();
-            if let Some(message) = (heartbeat.message)(sent, verdict)
+            if let Some(message) = (heartbeat.message)(sent, verdict, false)
                 && sender.send(Ok(message)).await.is_err()
             {
                 return None;

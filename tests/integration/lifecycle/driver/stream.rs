@@ -93,6 +93,7 @@ impl Driver<'_> {
             cursor: follower.cursor.clone(),
             changes: vec![v1::DecisionChange::Applied.into()],
             customers: true,
+            early_warnings: true,
             ..Default::default()
         };
         let mut stream = self.platform(lender).watch_decisions(request).await?.into_inner();

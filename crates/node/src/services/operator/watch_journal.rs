@@ -68,7 +68,8 @@ pub(super) async fn watch_journal(
                     .collect()
             })
         };
-        let heartbeat = Heartbeat { verdict: context.readiness.verdict(), message: |_, _| None };
+        let verdict = context.readiness.verdict();
+        let heartbeat = Heartbeat { verdict, early_warnings: false, message: |_, _, _| None };
         send_journal_pages(&context, range, &sender, messages, heartbeat).await
     }))
 }

@@ -49,6 +49,8 @@ pub(super) struct Filter {
     customers: bool,
     /// The people of a watch by raw identifiers, in place of `subjects`.
     people: Option<Arc<WatchedPeople>>,
+    /// Whether a new fault is reported before the pending events.
+    early_warnings: bool,
 }
 
 impl Filter {
@@ -73,13 +75,13 @@ pub(super) async fn watch_decisions(
     let begin = violations.check("start", begin);
     let (at_least, begin) = violations.finish(at_least.zip(begin))?;
     let changes = request.changes.clone();
-    let customers = request.customers;
+    let (customers, early_warnings) = (request.customers, request.early_warnings);
     let (subjects, people) = if customers || subjects.iter().all(|it| it.by_tag) {
         (subjects.iter().flat_map(Borrower::tags).collect(), None)
     } else {
         (BTreeSet::new(), Some(Arc::new(WatchedPeople::new(subjects))))
     };
-    let filter = Filter { at_least, subjects, changes, customers, people };
+    let filter = Filter { at_least, subjects, changes, customers, people, early_warnings };
     let end = *context.writer.watch_journal().borrow();
     let (start, with_state) = if request.cursor.is_empty() {
         (end, begin != v1::WatchStart::Tail)
@@ -122,20 +124,23 @@ async fn send_decisions(
         }
     }
     let cursor = |number| Cursor::new(&context.store, number).to_string();
-    let caught_up = |number, subjects, verdict| {
-        let end = state_end(context, &filter, subjects, verdict);
+    let caught_up = |number, subjects, verdict, is_early| {
+        let end = state_end(context, &filter, subjects, verdict, is_early);
         let kind = Some(v1::watch_decisions_response::Kind::CaughtUp(end));
         Message { kind, cursor: cursor(number) }
     };
-    if sender.send(Ok(caught_up(start, subjects, verdict.clone()))).await.is_err() {
+    if sender.send(Ok(caught_up(start, subjects, verdict.clone(), false))).await.is_err() {
         return None;
     }
     let message = |(number, event)| {
         let kind = Some(v1::watch_decisions_response::Kind::Event(event));
         Message { kind, cursor: cursor(number) }
     };
-    let heartbeat =
-        Heartbeat { verdict, message: |number, verdict| Some(caught_up(number, 0, verdict)) };
+    let heartbeat = Heartbeat {
+        verdict,
+        early_warnings: filter.early_warnings,
+        message: |number, verdict, is_early| Some(caught_up(number, 0, verdict, is_early)),
+    };
     let changes = JournalRange::after(start, EntryFilter::Changes);
     if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {
@@ -160,6 +165,7 @@ fn state_end(
     filter: &Filter,
     subjects: u64,
     verdict: Verdict,
+    is_early: bool,
 ) -> v1::StateEnd {
     // One report has either a loss or its acknowledgement, so the client cannot miss both.
     let report = context.writer.last_report();
@@ -169,6 +175,7 @@ fn state_end(
         readiness: Some(verdict.into()),
         loss: report.loss.as_ref().map(super::super::operator::loss),
         loss_acknowledged_at: acknowledged_at.map(timestamp),
+        early: is_early.then_some(true),
         outdated_customers: if filter.customers {
             context.writer.outdated_customers(&context.required_peppers())
         } else {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use interlock_client::{Backlog, Client, Follower, Start, decisions_from};
+use interlock_client::{Client, Follower, Start, decisions_from};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, DecisionEvent, WatchDecisionsRequest, WatchDecisionsResponse};
@@ -44,7 +44,6 @@ struct Seen {
     locks: Locks,
     last_message_at: Instant,
     caught_up_at: Instant,
-    backlog: Backlog,
     refused: Option<String>,
 }
 
@@ -58,14 +57,9 @@ impl Observer {
         let request = WatchDecisionsRequest { at_least: wire(LOCKED), ..Default::default() };
         let mut follower = node.follow(decisions_from(Start::State, request)).await?;
         let address = node.address().clone();
-        let mut backlog = Backlog::default();
         let caught_up = async {
-            loop {
-                if let Some(Kind::CaughtUp(end)) = next_message(&mut follower).await?.kind {
-                    backlog.ends_at(&end);
-                    return Ok::<(), Failure>(());
-                }
-            }
+            while !matches!(next_message(&mut follower).await?.kind, Some(Kind::CaughtUp(_))) {}
+            Ok::<(), Failure>(())
         };
         tokio::time::timeout(STATE_LIMIT, caught_up).await.map_err(|_| {
             let message =
@@ -73,13 +67,8 @@ impl Observer {
             Failure::new(Exit::Unreachable, message)
         })??;
         let now = Instant::now();
-        let seen = Seen {
-            locks: Locks::new(),
-            last_message_at: now,
-            caught_up_at: now,
-            backlog,
-            refused: None,
-        };
+        let seen =
+            Seen { locks: Locks::new(), last_message_at: now, caught_up_at: now, refused: None };
         let seen = Arc::new(Mutex::new(seen));
         let task = tokio::spawn(observe(follower, Arc::clone(&seen)));
         Ok(Self { node, member: status.member, consortium: status.consortium, seen, task })
@@ -113,7 +102,7 @@ impl Drop for Observer {
 async fn observe(mut follower: Follower<WatchDecisionsRequest>, seen: Arc<Mutex<Seen>>) {
     loop {
         match next_message(&mut follower).await {
-            Ok(message) => lock(&seen).take(message, Instant::now()),
+            Ok(message) => lock(&seen).take(message, follower.is_caught_up(), Instant::now()),
             Err(failure) => {
                 lock(&seen).refused = Some(failure.to_string());
                 return;
@@ -128,10 +117,10 @@ fn lock(seen: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
 }
 
 impl Seen {
-    fn take(&mut self, message: WatchDecisionsResponse, now: Instant) {
+    fn take(&mut self, message: WatchDecisionsResponse, is_caught_up: bool, now: Instant) {
         self.last_message_at = now;
         match message.kind {
-            Some(Kind::CaughtUp(end)) if self.backlog.ends_at(&end) => self.caught_up_at = now,
+            Some(Kind::CaughtUp(_)) if is_caught_up => self.caught_up_at = now,
             Some(Kind::Event(event)) => {
                 if let Some((key, recorded_at)) = lock_of(event) {
                     // The same message may come twice, and a revision may say it again.

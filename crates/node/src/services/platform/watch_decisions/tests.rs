@@ -38,6 +38,7 @@ fn everything() -> Arc<Filter> {
         changes: Vec::new(),
         customers: false,
         people: None,
+        early_warnings: false,
     })
 }
 
@@ -63,22 +64,25 @@ fn with_loss_switch(
 }
 
 #[tokio::test]
-async fn a_fault_is_reported_before_pending_events_and_a_recovery_after_them() {
+async fn only_a_requested_warning_precedes_pending_events() {
     let directory = tempfile::tempdir().expect("a directory");
     let (context, set_loss) = with_loss_switch(&context(directory.path(), 0), directory.path());
     // Whether data is lost at the last heartbeat, before the page is read, and after that.
-    for ([told, before, after], expected) in [
-        ([false, true, true], ["lost at 0", "event"]),
-        ([false, false, true], ["lost at 0", "event"]),
-        ([false, true, false], ["lost at 0", "event"]),
-        ([true, false, false], ["event", "intact at 1"]),
+    for (early_warnings, [told, before, after], expected) in [
+        (true, [false, true, true], ["early: lost at 0", "event"]),
+        (true, [false, false, true], ["early: lost at 0", "event"]),
+        (true, [false, true, false], ["early: lost at 0", "event"]),
+        (true, [true, false, false], ["event", "intact at 1"]),
+        (false, [false, true, true], ["event", "lost at 1"]),
+        (false, [false, false, true], ["event", "lost at 1"]),
     ] {
         set_loss(told);
-        let message = |number: u64, verdict: Verdict| {
+        let message = |number: u64, verdict: Verdict, is_early: bool| {
+            let prefix = if is_early { "early: " } else { "" };
             let is_lost = verdict.reasons.contains(&DataLoss);
-            Some(format!("{} at {number}", if is_lost { "lost" } else { "intact" }))
+            Some(format!("{prefix}{} at {number}", if is_lost { "lost" } else { "intact" }))
         };
-        let heartbeat = Heartbeat { verdict: context.readiness.verdict(), message };
+        let heartbeat = Heartbeat { verdict: context.readiness.verdict(), early_warnings, message };
         set_loss(before);
         let events = |_: Arc<JournalPage>| {
             set_loss(after);
@@ -89,7 +93,7 @@ async fn a_fault_is_reported_before_pending_events_and_a_recovery_after_them() {
         let range = JournalRange::after(0, EntryFilter::Changes);
         send_journal_pages(&context, range, &sender, events, heartbeat).await;
         let sent: Vec<String> = std::iter::from_fn(|| messages.try_recv().ok()?.ok()).collect();
-        assert_eq!(sent, expected, "{told} {before} {after}");
+        assert_eq!(sent, expected, "{early_warnings} {told} {before} {after}");
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_client::{Backlog, Client, Start, decisions_from};
+use interlock_client::{Client, Start, decisions_from};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{DecisionChange, DecisionEvent, Scope, WatchDecisionsRequest};
@@ -54,20 +54,16 @@ pub(super) async fn read(node: Client, cursor: String) -> Result<Journal, Failur
     let request = decisions_from(Start::After(cursor), WatchDecisionsRequest::default());
     let mut follower = node.follow(request).await?;
     let mut journal = Journal::new();
-    let mut backlog = Backlog::default();
-    loop {
-        match next_message(&mut follower).await?.kind {
-            Some(Kind::Event(event)) => {
-                let account = journal.entry(event.subject.clone()).or_default();
-                account.take(&event).ok_or_else(|| {
-                    let message = format!("entry {} is not understood", event.number);
-                    Failure::new(Exit::Failed, message)
-                })?;
-            }
-            Some(Kind::CaughtUp(end)) if backlog.ends_at(&end) => return Ok(journal),
-            _ => {}
+    while !follower.is_caught_up() {
+        if let Some(Kind::Event(event)) = next_message(&mut follower).await?.kind {
+            let account = journal.entry(event.subject.clone()).or_default();
+            account.take(&event).ok_or_else(|| {
+                let message = format!("entry {} is not understood", event.number);
+                Failure::new(Exit::Failed, message)
+            })?;
         }
     }
+    Ok(journal)
 }
 
 impl Account {

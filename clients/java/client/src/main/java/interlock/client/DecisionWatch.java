@@ -43,6 +43,7 @@ final class DecisionWatch implements AutoCloseable {
     call.sendMessage(
         WatchDecisionsRequest.newBuilder()
             .setCustomers(true)
+            .setEarlyWarnings(true)
             .setCursor(cursor == null ? "" : cursor)
             .addChanges(DecisionChange.DECISION_CHANGE_APPLIED)
             .build());

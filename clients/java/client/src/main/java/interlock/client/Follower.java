@@ -172,9 +172,9 @@ public final class Follower implements AutoCloseable {
           snapshot = null;
           hasLostPlace = false;
         } else if (message.hasCaughtUp()) {
-          // The first one after a cursor comes before what was missed.
-          store.advance(
-              place, () -> next, isCaughtUp ? arrival.at : Instant.EPOCH, connection -> {});
+          // The first one after a cursor comes before what was missed, as does an early warning.
+          boolean hasAll = isCaughtUp && !message.getCaughtUp().getEarly();
+          store.advance(place, () -> next, hasAll ? arrival.at : Instant.EPOCH, connection -> {});
           if (hasOwnFailure && !isCaughtUp) {
             isCaughtUp = true;
             continue;

@@ -209,6 +209,9 @@ final class FakeNode implements AutoCloseable {
     public void watchDecisions(
         WatchDecisionsRequest request, StreamObserver<WatchDecisionsResponse> watcher) {
       synchronized (FakeNode.this) {
+        if (!request.getEarlyWarnings()) {
+          throw new IllegalArgumentException("a follower must ask for early warnings");
+        }
         String cursor = request.getCursor();
         if (!cursor.isEmpty() && !cursor.startsWith(store + ".")) {
           watcher.onError(refusal(Status.Code.FAILED_PRECONDITION, "CURSOR_OF_OTHER_STORE"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import interlock.client.FollowerStatus.State;
 import interlock.v1.DecisionOuterClass.SubjectDecision;
+import interlock.v1.PlatformOuterClass.StateEnd;
 import interlock.v1.PlatformOuterClass.WatchDecisionsResponse;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -368,7 +369,10 @@ class FollowerTest {
       assertFalse(mirror().lookup("A-2").isStale());
       Instant first = mirror().asOf();
       assertTrue(first.isAfter(before.minusSeconds(1)));
-      node.sendCaughtUp();
+      node.setHeartbeat(StateEnd.newBuilder().setEarly(true).setOutdatedCustomers(1).build());
+      Eventually.holds("the warning is stored", () -> mirror().status().outdatedCustomers() == 1);
+      assertEquals(first, mirror().asOf());
+      node.setHeartbeat(StateEnd.getDefaultInstance());
       Eventually.holds("it is renewed", () -> mirror().asOf().isAfter(first));
     }
     Mirror old = mirror().maxAge(Duration.ZERO).onStale(Measure.REVIEW);

@@ -16,7 +16,7 @@ use rocksdb::{
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::files::{Damage, find_damage};
-use crate::purge::{Family, Prefixes, Purged, purge};
+use crate::purge::{Cancellation, Family, Prefixes, Purged, purge};
 use crate::{StoreError, database_options, private};
 
 /// The length of a content key.
@@ -54,6 +54,7 @@ pub struct ContentKeys {
     name: [u8; NAME_BYTES],
     /// Locked while keys are made or destroyed, so that a destroyed key cannot be made again.
     changing: Arc<Mutex<()>>,
+    cancellation: Cancellation,
 }
 
 impl ContentKeys {
@@ -115,7 +116,8 @@ impl ContentKeys {
             });
         }
         let name = name.try_into().map_err(|_| damaged("its name has the wrong length"))?;
-        Ok(Self { db: Arc::new(db), name, changing: Arc::default() })
+        let (changing, cancellation) = Default::default();
+        Ok(Self { db: Arc::new(db), name, changing, cancellation })
     }
 
     /// The random name of this set of keys. A backup contains the name of the set that it needs.
@@ -206,7 +208,11 @@ impl ContentKeys {
     pub(crate) fn purge(&self, rows: Prefixes) -> Result<Purged, StoreError> {
         let name = DEFAULT_COLUMN_FAMILY_NAME;
         let handle = self.db.cf_handle(name).expect("it was opened by name");
-        purge(&self.db, &[handle], &[Family { name, handle, rows }])
+        purge(&self.db, &[handle], &[Family { name, handle, rows }], &self.cancellation)
+    }
+
+    pub(crate) fn cancel_purges(&self) {
+        self.cancellation.cancel(&self.db);
     }
 }
 

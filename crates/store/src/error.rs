@@ -149,6 +149,9 @@ pub enum StoreError {
         /// How many files.
         files: usize,
     },
+    /// The store is being closed.
+    #[error("the purge was cancelled: it is repeated after the next start")]
+    PurgeCancelled,
     /// A row cannot be read.
     #[error(transparent)]
     Unreadable(LedgerError),
@@ -170,7 +173,10 @@ impl StoreError {
             Self::Open { source, .. } => self.is_damage() || is_forbidden(source),
             Self::List { source, .. } => source.kind() == IoErrorKind::PermissionDenied,
             Self::Write(source) => is_forbidden(source),
-            Self::InUse { .. } | Self::NotDestroyed { .. } | Self::NoRandomness(_) => false,
+            Self::InUse { .. }
+            | Self::NotDestroyed { .. }
+            | Self::PurgeCancelled
+            | Self::NoRandomness(_) => false,
             _ => true,
         }
     }

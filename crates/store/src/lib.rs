@@ -78,6 +78,7 @@ pub struct Store {
     snapshots: Arc<RwLock<()>>,
     /// Locked for reading by [`Self::with_snapshot`], which must not wait for a purge to end.
     brief_snapshots: Arc<RwLock<()>>,
+    cancellation: purge::Cancellation,
     filter: Arc<TagFilter>,
     /// See [`Self::with_changes`].
     preview: Option<Arc<Layers<Self>>>,
@@ -116,12 +117,13 @@ impl Store {
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         options.set_max_file_opening_threads(open_files::opening_threads(path));
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
-        let (snapshots, brief_snapshots, filter) = Default::default();
+        let (snapshots, brief_snapshots, cancellation, filter) = Default::default();
         let mut store = Self {
             db: Arc::new(db),
             id: fresh_id,
             snapshots,
             brief_snapshots,
+            cancellation,
             filter,
             preview: None,
         };

@@ -3,13 +3,11 @@
 //! That file logs every table file that was ever added, with its first and last key, and many keys
 //! are tags. By default it is only rewritten at a start, or once it has reached a gigabyte.
 
-use std::time::Instant;
-
 use interlock_engine::ledger::Column;
 use rocksdb::{BottommostLevelCompaction, CompactOptions, Options};
 
 use crate::files::{is_manifest, names};
-use crate::purge::{GONE_WITHIN, POLL};
+use crate::purge::wait_until_gone;
 use crate::{Store, StoreError};
 
 /// Has every flush and compaction write a new `MANIFEST`: the live table files, then its own change.
@@ -30,21 +28,11 @@ impl Store {
         let path = self.db.path();
         let listed =
             names(path).map_err(|source| StoreError::List { path: path.to_owned(), source });
-        let mut old: Vec<_> = listed?.into_iter().filter(|name| is_manifest(name)).collect();
+        let old = listed?.into_iter().filter(|name| is_manifest(name));
         let mut options = CompactOptions::default();
         options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
         let (meta, all) = (self.handle(Column::Meta), None::<&[u8]>);
         self.db.compact_range_cf_opt(meta, all, all, &options);
-        let deadline = Instant::now() + GONE_WITHIN;
-        loop {
-            old.retain(|name| path.join(name).exists());
-            if old.is_empty() {
-                return Ok(());
-            }
-            if Instant::now() > deadline {
-                return Err(StoreError::NotDestroyed { files: old.len() });
-            }
-            std::thread::sleep(POLL);
-        }
+        wait_until_gone(&self.db, old.map(|name| path.join(name)).collect(), &self.cancellation)
     }
 }

@@ -7,6 +7,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use interlock_engine::ledger::{APPLICANT_ROWS, Column, Ledger as _, end_of_prefix};
@@ -15,14 +17,16 @@ use rocksdb::{
     BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile, WriteBatch,
 };
 
-use crate::{Store, StoreError};
+use crate::{ContentKeys, Store, StoreError};
 
 mod queue;
 
 /// How long obsolete files may take to disappear. A reader keeps the files that it reads.
-pub(crate) const GONE_WITHIN: Duration = Duration::from_secs(120);
-/// How often the directory is checked for them.
-pub(crate) const POLL: Duration = Duration::from_millis(20);
+const GONE_WITHIN: Duration = Duration::from_secs(120);
+/// The first pause between two checks for them. It doubles, because RocksDB lists the directory each time.
+const MIN_PAUSE: Duration = Duration::from_millis(20);
+/// The longest such pause.
+const MAX_PAUSE: Duration = Duration::from_millis(500);
 /// How often a range is compacted before the purge fails.
 const MAX_ATTEMPTS: usize = 3;
 
@@ -39,6 +43,22 @@ impl std::ops::AddAssign for Purged {
     fn add_assign(&mut self, other: Self) {
         self.tables += other.tables;
         self.logs += other.logs;
+    }
+}
+
+/// Whether the purges of a database were cancelled. All clones are the same.
+#[derive(Clone, Default)]
+pub(crate) struct Cancellation(Arc<AtomicBool>);
+
+impl Cancellation {
+    pub(crate) fn cancel(&self, db: &DB) {
+        // First, because a cancelled compaction reports no failure.
+        self.0.store(true, Ordering::SeqCst);
+        db.cancel_all_background_work(false);
+    }
+
+    fn check(&self) -> Result<(), StoreError> {
+        if self.0.load(Ordering::SeqCst) { Err(StoreError::PurgeCancelled) } else { Ok(()) }
     }
 }
 
@@ -83,6 +103,13 @@ impl Store {
             by_column.entry(*column).or_default().0.insert(key.clone());
         }
         self.purge(by_column)
+    }
+
+    /// Makes running and later purges fail, until the store and the keys are opened again. Their
+    /// entries stay in the queue. Call it after the last commit: it ends all flushes and compactions.
+    pub fn cancel_purges(&self, keys: &ContentKeys) {
+        self.cancellation.cancel(&self.db);
+        keys.cancel_purges();
     }
 
     /// Destroys all [`APPLICANT_ROWS`], and returns their number. No node may be using the store.
@@ -170,7 +197,7 @@ impl Store {
             .into_iter()
             .map(|(column, rows)| Family { name: column.name(), handle: self.handle(column), rows })
             .collect();
-        let purged = purge(&self.db, &all, &rows)?;
+        let purged = purge(&self.db, &all, &rows, &self.cancellation)?;
         if purged.tables > 0 {
             self.rewrite_manifest()?;
         }
@@ -193,7 +220,9 @@ pub(crate) fn purge(
     db: &DB,
     all: &[&ColumnFamily],
     families: &[Family<'_>],
+    cancellation: &Cancellation,
 ) -> Result<Purged, StoreError> {
+    cancellation.check()?;
     if families.is_empty() {
         return Ok(Purged::default());
     }
@@ -216,19 +245,38 @@ pub(crate) fn purge(
     let held = tables(db, families)?;
     for family in families {
         compact(db, family, &held, &options)?;
+        cancellation.check()?;
     }
-    let still = tables(db, families)?;
-    let mut waits: BTreeSet<PathBuf> = held.union(&logs).cloned().collect();
-    let deadline = Instant::now() + GONE_WITHIN;
+    let files = tables(db, families)?.intersection(&held).count();
+    if files > 0 {
+        return Err(StoreError::NotDestroyed { files });
+    }
+    wait_until_gone(db, held.union(&logs).cloned().collect(), cancellation)?;
+    Ok(Purged { tables: held.len(), logs: logs.len() })
+}
+
+/// Waits until RocksDB has deleted these obsolete files.
+pub(crate) fn wait_until_gone(
+    db: &DB,
+    mut files: Vec<PathBuf>,
+    cancellation: &Cancellation,
+) -> Result<(), StoreError> {
+    let (deadline, mut pause) = (Instant::now() + GONE_WITHIN, MIN_PAUSE);
     loop {
-        waits.retain(|file| file.exists());
-        if waits.is_empty() {
-            return Ok(Purged { tables: held.len(), logs: logs.len() });
+        cancellation.check()?;
+        files.retain(|file| file.exists());
+        if files.is_empty() {
+            return Ok(());
         }
-        if Instant::now() > deadline || waits.iter().any(|file| still.contains(file)) {
-            return Err(StoreError::NotDestroyed { files: waits.len() });
+        if Instant::now() > deadline {
+            return Err(StoreError::NotDestroyed { files: files.len() });
         }
-        std::thread::sleep(POLL);
+        std::thread::sleep(pause);
+        pause = MAX_PAUSE.min(pause * 2);
+        // If a read by key was the last user of a table file, RocksDB keeps the file until the next
+        // flush or compaction, which may be hours away. Enabling deletions makes it look at once.
+        db.disable_file_deletions().map_err(StoreError::Write)?;
+        db.enable_file_deletions().map_err(StoreError::Write)?;
     }
 }
 

@@ -132,6 +132,8 @@ pub(crate) async fn run<N: Network>(
     };
     close(tasks, "the node's tasks").await;
     background.shutdown().await;
+    // Aborting the destroyer does not end its thread, for which the process would wait.
+    handles.read.store.cancel_purges(&handles.content_keys);
     served.and(ended.context("the task that follows the log panicked")?)
 }
 

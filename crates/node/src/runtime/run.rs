@@ -99,7 +99,10 @@ pub async fn run(
 
     let stop = handles.read.readiness.drain_after(stop, config.api.drain);
     let tasks = Tasks { listeners, read: handles.read.clone(), peers, writer, writer_ended };
-    tasks.run_until(stop, &shutdown_trigger).await
+    let ended = tasks.run_until(stop, &shutdown_trigger).await;
+    // Aborting the destroyer does not end its thread, for which the process would wait.
+    handles.read.store.cancel_purges(&handles.content_keys);
+    ended
 }
 
 /// What runs as long as the node does.

@@ -93,9 +93,10 @@ impl Store {
             if failed.is_none() && erased.len() >= PAGE_ROWS {
                 failed = keys.overwrite_existing(&std::mem::take(&mut erased)).err();
             }
-            failed.is_none()
+            failed.is_none() && self.cancellation.check().is_ok()
         });
         scanned.map_err(StoreError::Unreadable).and(failed.map_or(Ok(()), Err))?;
+        self.cancellation.check()?;
         keys.overwrite_existing(&erased)?;
         keys.purge(Prefixes([Vec::new()].into()))?;
         let mut purged = self.destroy_all()?;

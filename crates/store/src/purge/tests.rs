@@ -1,12 +1,14 @@
 #![allow(clippy::unwrap_used)]
 
 use std::path::Path;
+use std::sync::Barrier;
 
 use interlock_engine::ledger::{Changes, Draft, Ledger, rows::ForkRow, rows::LogRow};
 
 use interlock_engine::ledger::PURGES;
 use interlock_engine::ledger::rows::{PurgeRow, PurgedColumnRow};
 use interlock_record::StatementId;
+use rocksdb::{MergeOperands, Options};
 
 use super::*;
 use crate::{ContentKeys, STORE_ID_BYTES};
@@ -134,11 +136,11 @@ fn commits_go_on_while_it_is_destroyed() {
     commit(&store, |draft| draft.put(key(0), &log_row(canary(0))));
     commit(&store, |draft| draft.put(key(0), &log_row(Vec::new())));
     let writer = store.clone();
-    let done = std::sync::atomic::AtomicBool::new(false);
+    let done = AtomicBool::new(false);
     std::thread::scope(|scope| {
         scope.spawn(|| {
             let mut number = 1;
-            while !done.load(std::sync::atomic::Ordering::Relaxed) {
+            while !done.load(Ordering::Relaxed) {
                 commit(&writer, |draft| draft.put(key(number), &log_row(canary(number))));
                 number += 1;
             }
@@ -146,7 +148,7 @@ fn commits_go_on_while_it_is_destroyed() {
         for _ in 0..5 {
             store.destroy(&[(Column::Log, key(0))]).unwrap();
         }
-        done.store(true, std::sync::atomic::Ordering::Relaxed);
+        done.store(true, Ordering::Relaxed);
     });
     assert!(files_with(dir.path(), &canary(0)).is_empty());
 }
@@ -275,4 +277,76 @@ fn a_purge_waits_for_a_snapshot_that_still_shows_the_row() {
         });
     });
     assert_eq!(files_with(dir.path(), &canary(1)), Vec::<String>::new());
+}
+
+#[test]
+fn a_file_that_a_read_held_during_its_compaction_leaves_an_idle_store() {
+    let dir = tempfile::tempdir().unwrap();
+    // The first call of the merge operator pauses a read inside RocksDB.
+    let barrier = Arc::new(Barrier::new(2));
+    let is_armed = Arc::new(AtomicBool::new(false));
+    let merge = {
+        let (barrier, is_armed) = (barrier.clone(), is_armed.clone());
+        move |_: &[u8], _: Option<&[u8]>, _: &MergeOperands| {
+            if is_armed.swap(false, Ordering::SeqCst) {
+                barrier.wait();
+                barrier.wait();
+            }
+            Some(vec![1_u8])
+        }
+    };
+    let mut options = Options::default();
+    options.create_if_missing(true);
+    options.set_merge_operator_associative("pause", merge);
+    let db = DB::open(&options, dir.path()).unwrap();
+    for number in 0..2 {
+        db.merge(key(0), canary(number)).unwrap();
+        db.flush().unwrap();
+    }
+    let old: Vec<_> = db.live_files().unwrap().iter().map(|file| path_of(&db, file)).collect();
+    is_armed.store(true, Ordering::SeqCst);
+    std::thread::scope(|scope| {
+        scope.spawn(|| db.get(key(0)).unwrap());
+        barrier.wait();
+        db.compact_range(None::<&[u8]>, None::<&[u8]>);
+        barrier.wait();
+    });
+    assert!(old.iter().all(|file| file.exists()), "else this test sees nothing");
+    wait_until_gone(&db, old.clone(), &Cancellation::default()).unwrap();
+    assert!(!old.iter().any(|file| file.exists()));
+}
+
+#[test]
+fn a_cancelled_purge_stops_waiting_and_is_repeated_after_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let open = || {
+        let store = Store::open(&dir.path().join("data"), ID).unwrap();
+        (store, ContentKeys::open(&dir.path().join("keys")).unwrap())
+    };
+    let (store, keys) = open();
+    commit(&store, |draft| draft.put(key(0), &log_row(canary(0))));
+    store.compact().unwrap();
+    let old = files_of(&store.db, "log").unwrap().remove(0).name;
+    let is_live = || files_of(&store.db, "log").unwrap().iter().any(|file| file.name == old);
+    // It keeps the old file, so the purge cannot finish.
+    let reader = store.db.raw_iterator_cf(store.handle(Column::Log));
+    commit(&store, |draft| {
+        draft.put(key(0), &log_row(Vec::new()));
+        queue(draft, 0, &[], vec![key(0)]);
+    });
+    let result = std::thread::scope(|scope| {
+        let purge = scope.spawn(|| store.destroy_queued(&keys));
+        while !purge.is_finished() && is_live() {
+            std::thread::yield_now();
+        }
+        store.cancel_purges(&keys);
+        purge.join().unwrap()
+    });
+    assert!(matches!(result, Err(StoreError::PurgeCancelled)), "{result:?}");
+    drop(reader);
+    drop((store, keys));
+
+    let (store, keys) = open();
+    assert!(store.destroy_queued(&keys).unwrap().is_some());
+    assert_eq!(files_with(dir.path(), &canary(0)), Vec::<String>::new());
 }

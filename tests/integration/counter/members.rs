@@ -199,7 +199,7 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
     };
     let list = |of| Operation::List(List { of: Some(of), from: Vec::new() });
     for operation in [
-        Operation::Get(Ids { ids: vec![id.clone()] }),
+        Operation::Get(Ids { ids: vec![id.clone()], with_tombstones: true }),
         list(Of::Prefix(Vec::new())),
         list(Of::Disputed(true)),
         list(Of::Opened(true)),
@@ -246,7 +246,7 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
         }),
         Operation::Dispute(counter::Dispute::default()),
         Operation::Read(counter::Person::default()),
-        Operation::Get(Ids { ids: vec![Vec::new()] }),
+        Operation::Get(Ids { ids: vec![Vec::new()], with_tombstones: false }),
         Operation::List(List::default()),
         Operation::Offer("{".into()),
         put(vec![Action::Record(counter::Draft::default())]),

@@ -7,10 +7,13 @@ use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::{self, IdType, LoanStatus, WithdrawCause};
 
 use super::loan_checks::restore;
-use super::losses::has_copied;
-use super::{Backing, Rig, about, all_sent, counts, document, found, identifier, report};
+use super::losses::{database, erase, has_copied};
+use super::{
+    Backing, Rig, about, all_sent, counts, document, found, identifier, open_disputes, report,
+};
 use crate::backing_up::{back_up, start_from_backup};
-use crate::importing::day;
+use crate::governed::word;
+use crate::importing::{day, person};
 use crate::node::Node;
 
 #[derive(Debug, Clone, Copy)]
@@ -20,10 +23,12 @@ enum Step {
     Correct(LoanStatus),
     AddDocument,
     SwapBorrower,
+    /// `RecordActivity`, unless the loan is reported as settled.
+    Record,
     Close(WithdrawCause),
 }
 
-const STEPS: [Step; 9] = [
+const STEPS: [Step; 10] = [
     Step::Report(LoanStatus::Current),
     Step::Report(LoanStatus::Settled),
     Step::Report(LoanStatus::ReportedInError),
@@ -31,6 +36,7 @@ const STEPS: [Step; 9] = [
     Step::Correct(LoanStatus::Settled),
     Step::AddDocument,
     Step::SwapBorrower,
+    Step::Record,
     Step::Close(WithdrawCause::Repaid),
     Step::Close(WithdrawCause::Error),
 ];
@@ -43,27 +49,30 @@ struct Loan {
     documents: [v1::Subject; 3],
     named: &'static [usize],
     as_of: Time,
+    is_settled: bool,
 }
 
 /// One step of each loan.
 #[derive(Default)]
 struct Round {
     reports: Vec<v1::LoanReport>,
+    records: Vec<v1::ActivityDraft>,
     closes: Vec<(WithdrawCause, v1::ActivityCase)>,
 }
 
 impl Loan {
-    /// The digits of `index` select the three steps after the first report.
-    fn new(index: usize) -> Self {
+    /// The digits of `index` select the three steps after the first.
+    fn new(first: Step, index: usize) -> Self {
         let step = |digit| STEPS[index / STEPS.len().pow(digit) % STEPS.len()];
         let passport =
             |letter: char| identifier(IdType::Passport, &format!("DE:C{letter}1X0{index:04}"));
         Self {
             number: format!("L-{index}"),
-            steps: [STEPS[0], step(2), step(1), step(0)],
+            steps: [first, step(2), step(1), step(0)],
             documents: [passport('F'), document(index), passport('G')],
             named: &[0],
             as_of: now(),
+            is_settled: false,
         }
     }
 
@@ -84,9 +93,19 @@ impl Loan {
                     .push((cause, v1::ActivityCase { case_ref, borrower, ..Default::default() }));
                 return;
             }
+            Step::Record => {
+                round.records.extend((!self.is_settled).then(|| v1::ActivityDraft {
+                    kind: v1::ActivityKind::Granted.into(),
+                    case_ref: self.number.clone(),
+                    borrower,
+                    ..Default::default()
+                }));
+                return;
+            }
             Step::Report(status) | Step::Correct(status) => status,
             Step::AddDocument | Step::SwapBorrower => LoanStatus::Current,
         };
+        self.is_settled = status == LoanStatus::Settled;
         round.reports.push(v1::LoanReport {
             loan: self.number.clone(),
             borrower,
@@ -100,21 +119,30 @@ impl Loan {
     }
 }
 
-async fn send(node: &Node, round: &Round) {
-    let request = v1::ReportLoansRequest { loans: round.reports.clone(), ..Default::default() };
-    LoansClient::new(node.channel().await.expect("it runs"))
-        .report_loans(request)
-        .await
-        .expect("it answers");
+/// Returns the numbers of the loans whose close has found nothing.
+async fn send(node: &Node, round: &Round) -> Vec<String> {
+    if !round.reports.is_empty() {
+        let request = v1::ReportLoansRequest { loans: round.reports.clone(), ..Default::default() };
+        let mut loans = LoansClient::new(node.channel().await.expect("it runs"));
+        loans.report_loans(request).await.expect("it answers");
+    }
+    let (mut client, mut unknown) = (node.activities().await, Vec::new());
+    if !round.records.is_empty() {
+        let request =
+            v1::RecordActivityRequest { activities: round.records.clone(), ..Default::default() };
+        client.record_activity(request).await.expect("it answers");
+    }
     for cause in [WithdrawCause::Repaid, WithdrawCause::Error] {
         let closes = round.closes.iter().filter(|it| it.0 == cause);
-        let activities: Vec<_> = closes.map(|it| it.1.clone()).collect();
-        if !activities.is_empty() {
-            let request =
-                v1::CloseActivityRequest { activities, cause: cause.into(), ..Default::default() };
-            node.activities().await.close_activity(request).await.expect("it answers");
+        let cases: Vec<_> = closes.map(|it| it.1.clone()).collect();
+        if !cases.is_empty() {
+            let (activities, cause) = (cases.clone(), cause.into());
+            let request = v1::CloseActivityRequest { activities, cause, ..Default::default() };
+            let answer = client.close_activity(request).await.expect("it answers").into_inner();
+            unknown.extend(answer.unknown.iter().map(|it| cases[*it as usize].case_ref.clone()));
         }
     }
+    unknown
 }
 
 /// Under which of its documents each loan is running at the counter.
@@ -138,30 +166,43 @@ async fn running(node: &Node, loans: &[Loan]) -> Vec<[bool; 3]> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn no_replay_of_four_calls_changes_where_a_loan_counts() {
+async fn no_replay_of_four_calls_changes_where_a_reported_loan_counts() {
+    replay_all_histories(Step::Report(LoanStatus::Current)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_replay_of_four_calls_changes_where_a_recorded_loan_counts() {
+    replay_all_histories(Step::Record).await;
+}
+
+/// The acknowledgement releases several pages of deferred items.
+async fn replay_all_histories(first: Step) {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = &mut rig.consortium.nodes[0];
     let (backup, granted_at) = (back_up(acme, "backup"), now().minus(Span::from_secs(86_400)));
-    let mut loans: Vec<_> = (0..STEPS.len().pow(3)).map(Loan::new).collect();
+    let mut loans: Vec<_> = (0..STEPS.len().pow(3)).map(|it| Loan::new(first, it)).collect();
     let mut rounds: [Round; 4] = Default::default();
     for (index, round) in rounds.iter_mut().enumerate() {
         for loan in &mut loans {
             loan.add_to(round, loan.steps[index], granted_at);
         }
-        send(acme, round).await;
+        let unknown = send(acme, round).await;
+        // Such a close would end the loan that is recorded later, so the manual says to omit it.
+        let is_recorded =
+            |it: &&Loan| it.steps[index..].iter().any(|it| matches!(it, Step::Record));
+        for loan in loans.iter().filter(is_recorded).filter(|it| unknown.contains(&it.number)) {
+            round.closes.retain(|it| it.1.case_ref != loan.number);
+        }
         all_sent(acme).await;
     }
     let expected = running(acme, &loans).await;
     assert!((0..3).all(|document| expected.iter().any(|it| it[document])));
 
-    // A clean stop would wait for the purge of the corrected loans, which may take two minutes.
-    acme.kill();
-    start_from_backup(acme, &backup).await;
-    acme.signs().await;
+    restore(acme, &backup).await;
     let mut wrong = Vec::new();
     for index in 0..=rounds.len() {
         match rounds.get(index) {
-            Some(round) => send(acme, round).await,
+            Some(round) => drop(send(acme, round).await),
             None => drop(acme.ask("store acknowledge --why resent").success()),
         }
         for ((loan, got), expected) in loans.iter().zip(running(acme, &loans).await).zip(&expected)
@@ -197,7 +238,7 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
         for who in 1..=4 {
             send(node, who, first, "CURRENT");
         }
-        for who in [6, 7] {
+        for who in [6, 7, 9] {
             send(node, who, first.minus(Span::from_secs(60)), "CURRENT");
             send(node, who, first, "SETTLED");
         }
@@ -220,6 +261,8 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
     send(acme, 6, first, "CURRENT --correction");
     close(acme, 6);
     close(acme, 7);
+    send(acme, 9, first, "CURRENT --correction");
+    about(acme, 9, "activity close --case-ref L-9 --cause DISPUTE_UPHELD");
     // A correction of the past resumes nothing.
     send(acme, 7, first.minus(Span::from_secs(60)), "CURRENT --correction --balance 5");
     // A correction resumes this loan, although another old report follows it.
@@ -227,14 +270,105 @@ async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {
     close(acme, 8);
     send(acme, 8, first, "CURRENT --correction");
     send(acme, 8, during_outage, "CURRENT");
-    all_sent(acme).await;
-    for (who, loans) in (1..).zip([1, 0, 0, 0, 1, 0, 1]) {
-        assert_eq!(counts(acme, who).await.1, loans, "person {who}");
-    }
+    assert_eq!(counted(acme).await, [1, 0, 0, 0, 1, 0, 1]);
     acme.restart().await;
     acme.ask("store acknowledge --why resent").success();
-    all_sent(acme).await;
-    for (who, loans) in (1..).zip([0, 0, 0, 0, 1, 0, 0, 1]) {
-        assert_eq!(counts(acme, who).await.1, loans, "person {who}");
+    assert_eq!(counted(acme).await, [0, 0, 0, 0, 1, 0, 0, 1, 0]);
+}
+
+/// How many loans count for each of the first people.
+async fn counted<const N: usize>(node: &Node) -> [u32; N] {
+    all_sent(node).await;
+    let mut found = [0; N];
+    for (who, loans) in (1..).zip(&mut found) {
+        *loans = counts(node, who).await.1;
     }
+    found
+}
+
+/// Imports a list with one person's loan, and returns the command that undoes it.
+fn import(node: &Node, who: usize, command: &str) -> String {
+    let (file, row) = (node.path("book.csv"), format!("L-{who},{},{}", person(who), day(5)));
+    std::fs::write(&file, format!("loan,id_number,granted_at,status\n{row},CURRENT\n"))
+        .expect("it is writable");
+    format!("imports undo {}", node.ask(&format!("{command} {}", word(&file))).success()["import"])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recorded_loan_that_waits_can_be_closed_erased_or_undone() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = &mut rig.consortium.nodes[0];
+    let record = |node: &Node, who: usize| {
+        let answer =
+            about(node, who, &format!("activity record --kind GRANTED --case-ref L-{who}"));
+        answer["statements"][0].as_str().expect("an id").to_owned()
+    };
+    let lost_calls = |node: &Node| {
+        for who in 1..=7 {
+            record(node, who);
+            about(node, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+        }
+        record(node, 1);
+        record(node, 2);
+        import(node, 3, "activity import");
+        node.ask(&import(node, 8, "activity import")).success();
+    };
+    let backup = back_up(acme, "backup");
+    lost_calls(acme);
+    about(acme, 1, "activity dispute");
+    let dispute = open_disputes(acme).await.remove(0);
+    restore(acme, &backup).await;
+    lost_calls(acme);
+
+    for who in [2, 4] {
+        acme.ask(&format!("flag withdraw {} --cause REPAID", record(acme, who))).success();
+    }
+    record(acme, 5);
+    let case = v1::ActivityCase {
+        subject: Some(document(5)),
+        case_ref: "L-5".into(),
+        ..Default::default()
+    };
+    let request = v1::PreviewActivityRequest { close: vec![case], ..Default::default() };
+    let preview = acme.activities().await.preview_activity(request).await.expect("it answers");
+    assert_eq!(preview.get_ref().previews[0].state(), v1::ActivityState::Open);
+    erase(acme, 6, "LAW").await;
+    record(acme, 7);
+    about(acme, 7, "activity close --case-ref L-7 --cause DISPUTE_UPHELD");
+    record(acme, 9);
+    assert_eq!(counted(acme).await, [1, 1, 1, 0, 0, 0, 0, 0, 1]);
+    acme.ask("store acknowledge --why resent").success();
+    assert_eq!(counted(acme).await, [1, 0, 1, 0, 1, 0, 0, 0, 1]);
+    assert_eq!(open_disputes(acme).await[0].deadline, dispute.deadline);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn corrections_that_the_node_and_the_counter_have_both_lost_can_be_repeated() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let (database, as_of) = (database(&rig), now());
+    let acme = &mut rig.consortium.nodes[0];
+    let shared = format!("--record-activity --as-of {as_of}");
+    let report = format!("loan report L-1 {shared} --granted-at {} --status CURRENT", day(5));
+    let mistakes = |node: &Node| {
+        about(node, 1, &report);
+        import(node, 3, &format!("loan import {shared}"))
+    };
+    let correct = |node: &Node, undo: &str| {
+        about(node, 2, &format!("{report} --correction"));
+        node.ask(undo).success();
+    };
+    let undo = mistakes(acme);
+    has_copied(acme).await;
+    let (backup, dump) = (back_up(acme, "backup"), database.dump());
+    correct(acme, &undo);
+    assert_eq!(counted(acme).await, [0, 1, 0]);
+
+    acme.terminate().await;
+    database.restore(&dump);
+    start_from_backup(acme, &backup).await;
+    acme.signs().await;
+    // The corrections have destroyed the keys of both loans, so the node needs their first reports too.
+    correct(acme, &mistakes(acme));
+    acme.ask("store acknowledge --why resent").success();
+    assert_eq!(counted(acme).await, [0, 1, 0]);
 }

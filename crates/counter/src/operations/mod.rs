@@ -25,10 +25,10 @@ use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
 use self::restore::HeldCopies;
-use crate::index;
 use crate::options::Options;
 use crate::store::{Pseudonym, Query, Question, SHARED_SUFFIX};
 use crate::transaction::Transaction;
+use crate::{index, tombstones};
 
 /// A validated call.
 pub(crate) struct Call {
@@ -98,7 +98,11 @@ impl Call {
                 query.ranges.extend(put.updates.is_empty().then(|| self.position_row()));
                 put.updates.iter().for_each(|it| self.want_update(it, rows, query));
             }
-            Operation::Get(get) => self.want_entries(&get.ids, rows, query),
+            Operation::Get(get) => {
+                self.want_entries(&get.ids, rows, query);
+                let ids = get.ids.iter().filter(|_| get.with_tombstones);
+                query.ranges.extend(ids.map(|id| tombstones::of_entry(self.member(), id)));
+            }
             Operation::List(list) => list::want(self.page(list), rows, query),
             Operation::Undo(undo) => list::want(self.imported(undo.sender), rows, query),
             Operation::Sync(sync) if rows.consortium.keeps_history() => {
@@ -130,6 +134,8 @@ impl Call {
             }
             Operation::Get(get) => {
                 response.entries.extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
+                let ids = get.ids.iter().filter(|_| get.with_tombstones);
+                response.tombstones.extend(ids.filter_map(|id| rows.tombstone(self.member(), id)));
             }
             Operation::List(list) => self.list(list, rows, &mut response),
             Operation::Undo(undo) => self.undo(undo, rows, &mut response),

@@ -141,6 +141,10 @@ impl Call {
                 });
             }
         }
+        let is_new_loan = !is_known && draft.kind() == ActivityKind::Granted;
+        if is_new_loan && (!same.is_empty() || self.was_deleted(draft, rows)) {
+            entry.resumed_at = Some(rows.now);
+        }
         if !entry.senders.iter().any(|it| [0, draft.sender].contains(it)) {
             entry.senders.push(draft.sender);
             if draft.sender == 0 || entry.senders.len() > MAX_SENDERS {
@@ -185,7 +189,7 @@ impl Call {
         if known.is_empty() && is_shared {
             if self.may_record(loan, draft, rows) {
                 let was_deleted = loan.version.is_some_and(|it| it.closed_until.is_some())
-                    || draft.ids.iter().any(|id| rows.tombstone(self.member(), id).is_some());
+                    || self.was_deleted(draft, rows);
                 let resumed_at = was_deleted.then_some(now);
                 known.push((
                     draft.subject.clone(),
@@ -256,6 +260,10 @@ impl Call {
         let found = ranges.filter(|_| loan.has_defaulted).flat_map(|it| rows.range(&it));
         let others = found.map(|(_, it)| it.to_vec()).filter(|it| !documents.contains(it));
         others.collect::<BTreeSet<_>>().into_iter().collect()
+    }
+
+    fn was_deleted(&self, draft: &Draft, rows: &Transaction) -> bool {
+        draft.ids.iter().any(|id| rows.tombstone(self.member(), id).is_some())
     }
 
     fn barred_since(&self, draft: &Draft, rows: &Transaction) -> Option<i64> {

@@ -29,7 +29,8 @@ impl Counter {
         node: &ReadContext,
         ids: &[Vec<u8>],
     ) -> Result<Vec<Entry>, Status> {
-        let (held, get) = (self.held(node, ids).await?, Operation::Get(Ids { ids: ids.to_vec() }));
+        let held = self.held(node, ids).await?;
+        let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: false });
         let found = self.call(node, get.clone()).await?.entries;
         let outdated = outdated(ids, &found, &held);
         if outdated.is_empty() || !self.keeps_history(node).await? {

@@ -23,6 +23,11 @@ impl LostPeriod {
 
     /// Whether the loan ran again in this period, so that a resent close may no longer apply.
     pub fn has_resumed(self, entry: &Entry) -> bool {
-        entry.resumed_at.is_some_and(|at| (self.since..=self.until).contains(&at))
+        entry.resumed_at.is_some_and(|at| self.contains(at))
+    }
+
+    /// Whether the node has forgotten what happened at this time.
+    pub fn contains(self, at: i64) -> bool {
+        (self.since..=self.until).contains(&at)
     }
 }

@@ -55,6 +55,12 @@ pub struct OutboxItem {
     /// For a loan, the loss that was unacknowledged at that time. Its state may be part of a replay.
     #[prost(message, optional, tag = "11")]
     pub loss: Option<LossRow>,
+    /// For a deferred update, the id of its entry.
+    #[prost(bytes = "vec", tag = "12")]
+    pub entry: Vec<u8>,
+    /// For a deferred update that records a loan, the import that has sent it.
+    #[prost(uint64, optional, tag = "13")]
+    pub import: Option<u64>,
 }
 
 /// Names an application or loan in this member's feeds.
@@ -101,7 +107,7 @@ pub struct CountedLoanRow {
     /// The latest `as_of` at which an earlier report had ended the loan. No correction or undo clears it.
     #[prost(sint64, optional, tag = "7")]
     pub ended_until: Option<i64>,
-    /// When a report last resumed it after a call had closed it, µs.
+    /// When a report last started or resumed it during a replay, µs.
     #[prost(sint64, optional, tag = "8")]
     pub resumed_at: Option<i64>,
     /// Whether its entry was erased, and no correction has shared it since.
@@ -163,9 +169,15 @@ pub struct CounterWriteItem {
     /// Whether it closes the entry in a way that leaves only a tombstone.
     #[prost(bool, tag = "13")]
     pub leaves_tombstone: bool,
-    /// Whether it closes a loan only when the node's loss of commits is acknowledged.
+    /// Whether it records or closes a loan only when the node's loss of commits is acknowledged.
     #[prost(bool, tag = "14")]
     pub is_deferred: bool,
+    /// Whether it cancels the entry's earlier deferred updates.
+    #[prost(bool, tag = "15")]
+    pub cancels_deferred: bool,
+    /// Whether the entry belongs to a reported loan.
+    #[prost(bool, tag = "16")]
+    pub is_reported: bool,
 }
 
 impl CounterWrite {

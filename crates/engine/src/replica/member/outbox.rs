@@ -65,7 +65,7 @@ pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), Ledg
     let loss = if item.loan.is_some() { LossRow::awaiting_replay(&work.draft)? } else { None };
     let item = OutboxItem { queued_at: work.now.micros(), loss, ..item.clone() };
     if loss.is_some() {
-        work.draft.put(deferred::key(outbox.last), &item);
+        deferred::store(outbox.last, &item, work);
     }
     work.draft.put(OutboxItem::key(outbox.last), &item);
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);

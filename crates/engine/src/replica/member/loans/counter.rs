@@ -16,6 +16,7 @@ use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::{is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::switch::follow_activity;
+use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
@@ -147,7 +148,8 @@ pub(super) fn queue(
     loan.lift_bar(number, row, work)?;
     let counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
     (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
-    if stored.is_closed_by_call() && !row.is_closed_by_call() {
+    let had_run = stored.counted.is_some() && stored.counted().has_run;
+    if !had_run && row.counted().has_run && is_replaying(&work.draft)? {
         row.counted = Some(CountedLoanRow { resumed_at: Some(work.now.micros()), ..counted });
     }
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };

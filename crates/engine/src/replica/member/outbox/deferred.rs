@@ -1,17 +1,27 @@
 //! The writes that go to the counter when a loss of commits is acknowledged. Until then a backend may be
-//! resending old reports and closes, so the node does not know a loan's final state.
+//! resending old calls, so the node does not know a loan's final state.
+
+use std::collections::BTreeSet;
 
 use super::{enqueue, take};
-use crate::ledger::rows::{CounterWriteItem, LoanRow, LossRow, OutboxItem, OutboxRow};
-use crate::ledger::{Column, Ledger, LedgerError, loan_key};
+use crate::ledger::rows::{
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
+};
+use crate::ledger::{Column, Ledger, LedgerError, loan_key, row};
 use crate::replica::step::work::Work;
 
 /// How many items one step releases.
-const PAGE: usize = 4_096;
+const PAGE: usize = 1_024;
+/// This key exists while there are deferred items, which follow it. All keys are in the column `meta`.
+const ITEMS: &[u8] = b"outbox-deferred/";
 
-/// The key of a deferred item, in the column `meta`.
-pub(super) fn key(number: u64) -> Vec<u8> {
-    [b"outbox-deferred/", &number.to_be_bytes()[..]].concat()
+fn key(number: u64) -> Vec<u8> {
+    [ITEMS, &number.to_be_bytes()].concat()
+}
+
+/// The key by which an entry's deferred update is found. Its value is the item's key.
+fn index_key(entry: &[u8], item_key: &[u8]) -> Vec<u8> {
+    [b"outbox-deferred-entry/", entry, &item_key[ITEMS.len()..]].concat()
 }
 
 /// Whether a loss is unacknowledged, or some of its deferred items are not yet in the outbox.
@@ -19,36 +29,78 @@ pub(super) fn key(number: u64) -> Vec<u8> {
 /// # Errors
 /// [`LedgerError`].
 pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
-    Ok(LossRow::awaiting_replay(ledger)?.is_some()
-        || !ledger.range(Column::Meta, &key(0), &key(u64::MAX), 1)?.is_empty())
+    Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || LossRow::awaiting_replay(ledger)?.is_some())
 }
 
-/// Defers a close that asks for it, unless the replay has ended since. Returns whether it did.
-pub(crate) fn defer_close(
-    close: &CounterWriteItem,
+/// An entry's deferred updates in the counter's protocol, the oldest first.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
+    let mut updates = Vec::new();
+    for (_, key) in ledger.prefix(Column::Meta, &index_key(entry, ITEMS))? {
+        updates.extend(row::<OutboxItem>(ledger, &key)?.and_then(|it| it.update));
+    }
+    Ok(updates)
+}
+
+pub(super) fn store(number: u64, item: &OutboxItem, work: &mut Work<'_>) {
+    let key = key(number);
+    if !item.entry.is_empty() {
+        work.draft.put_bytes(Column::Meta, index_key(&item.entry, &key), key.clone());
+    }
+    work.draft.put_key(Column::Meta, ITEMS.to_vec());
+    work.draft.put(key, item);
+}
+
+fn remove(key: &[u8], work: &mut Work<'_>) -> Result<OutboxItem, LedgerError> {
+    let item = take(key.to_vec(), work)?;
+    if !item.entry.is_empty() {
+        work.draft.remove(Column::Meta, index_key(&item.entry, key));
+    }
+    Ok(item)
+}
+
+/// Defers an update that asks for it, unless the replay has ended since. Returns whether it did.
+pub(crate) fn defer(
+    write: &CounterWrite,
+    change: &CounterWriteItem,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
-    if !close.is_deferred || !is_replaying(&work.draft)? {
+    if change.cancels_deferred && is_replaying(&work.draft)? {
+        for (_, key) in work.draft.prefix(Column::Meta, &index_key(&change.id, ITEMS))? {
+            remove(&key, work)?;
+        }
+    }
+    if !change.is_deferred || !is_replaying(&work.draft)? {
         return Ok(false);
     }
-    // An empty item reserves the close's place among the reports.
-    enqueue(&OutboxItem::default(), work)?;
-    let item = OutboxItem {
-        update: close.update.clone(),
-        loan: close.loan.as_deref().map(loan_key),
-        queued_at: work.now.micros(),
-        ..OutboxItem::default()
-    };
-    let number = OutboxRow::read(&work.draft)?.last;
-    work.draft.put(key(number), &item);
-    if let Some(key) = item.loan
+    let mut loan = change.loan.as_deref().map(loan_key);
+    if let Some(key) = loan.clone()
         && let Some(mut row) = work.draft.row::<LoanRow>(&key)?
         && let Some(counted) = &mut row.counted
     {
-        // The time of a resent close is unknown, so it covers only the reports that came before it.
-        counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
-        work.draft.put(key, &row);
+        let is_named = row.identifiers.iter().any(|it| it.tags.contains(&change.subject));
+        if is_named || change.is_reported || row.identifiers.is_empty() {
+            // The time of a resent close is unknown, so it covers only the reports that came before it.
+            counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
+            work.draft.put(key, &row);
+        } else {
+            // The same loan number is recorded for another person, such as a co-borrower.
+            loan = None;
+        }
     }
+    // An empty item reserves the update's place among the reports.
+    enqueue(&OutboxItem::default(), work)?;
+    let item = OutboxItem {
+        update: change.update.clone(),
+        entry: change.id.clone(),
+        loan,
+        import: work.import.as_ref().filter(|_| !write.closes).map(|it| it.id),
+        queued_at: work.now.micros(),
+        ..OutboxItem::default()
+    };
+    store(OutboxRow::read(&work.draft)?.last, &item, work);
     Ok(true)
 }
 
@@ -76,12 +128,27 @@ impl DeferredItems {
         } else if let Some(from) = self.from.take() {
             let mut rows = work.draft.range(Column::Meta, &from, &key(u64::MAX), PAGE + 1)?;
             self.from = rows.drain(PAGE.min(rows.len())..).next().map(|(key, _)| key);
-            for (key, _) in rows {
-                release(take(key, work)?, work)?;
+            let items = rows.iter().map(|(key, _)| remove(key, work));
+            let mut items = items.collect::<Result<Vec<_>, _>>()?;
+            for import in items.iter().filter_map(|it| it.import).collect::<BTreeSet<_>>() {
+                if is_undone(import, &work.draft)? {
+                    items.retain(|it| it.import != Some(import));
+                }
+            }
+            for item in items {
+                release(item, work)?;
+            }
+            if self.from.is_none() && is_replaying(&work.draft)? {
+                work.draft.remove(Column::Meta, ITEMS.to_vec());
             }
         }
         Ok(())
     }
+}
+
+fn is_undone(import: u64, ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+    let Some(import) = ImportRow::find(ledger, import)? else { return Ok(false) };
+    Ok(import.undo.is_some() || import.repeats_an_undone_import(ledger)?)
 }
 
 fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
@@ -91,7 +158,7 @@ fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError>
         if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) {
             return Ok(());
         }
-        item.loan = None;
+        return enqueue(&OutboxItem { update: item.update, ..OutboxItem::default() }, work);
     }
     // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
     item.is_correction &= row.reported_at <= item.queued_at;

@@ -11,7 +11,7 @@ use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, OutboxItem};
 use crate::ledger::{Column, LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
 use crate::replica::member::loans::{bar_loan, keep_upheld};
-use crate::replica::member::outbox::deferred::defer_close;
+use crate::replica::member::outbox::deferred::defer;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{reader, withdrawal};
 use crate::replica::step::idempotency::{PriorRequest, remember};
@@ -35,7 +35,7 @@ impl WriteExecutor<'_, '_> {
         }
         let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
         for item in &write.items {
-            if !defer_close(item, self.work)? {
+            if !defer(write, item, self.work)? {
                 if item.update.is_some() {
                     let update = item.update.clone();
                     enqueue(&OutboxItem { update, ..OutboxItem::default() }, self.work)?;

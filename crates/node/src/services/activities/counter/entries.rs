@@ -39,6 +39,8 @@ impl CounterSharing<'_> {
         };
         CounterWriteItem {
             id: entry.id.clone(),
+            cancels_deferred: deletes,
+            is_reported: entry.is_reported,
             leaves_tombstone: deletes
                 && matches!(action, Action::Close(_))
                 && entry.dispute_results().all(|it| it.outcome() == v1::Outcome::Rejected),
@@ -73,7 +75,12 @@ impl WriteContext {
         if self.is_retry(request) {
             return Ok(Some(write));
         }
-        let entry = counter.get(self, &[id.0.to_vec()]).await?.pop();
+        let (sharing, ids) = (CounterSharing { node: self, counter }, [id.0.to_vec()]);
+        let replay = sharing.replay(&[(String::new(), ids.to_vec())]).await?;
+        let mut found = counter.get(self, &ids).await?;
+        let unsent = replay.unsent(&ids, &[]).pop().filter(|_| write.closes);
+        found.retain(|it| unsent.is_none() || it.closed_at.is_none());
+        let entry = found.first().cloned().or(unsent);
         let entry = entry.ok_or_else(|| {
             refusal(
                 ErrorReason::UnknownStatement,
@@ -82,11 +89,9 @@ impl WriteContext {
         })?;
         let is_answered = self.has_answer_from_feeds(counter, &entry, statement).await?;
         let (now, is_loan) = (self.now(), entry.kind() == v1::ActivityKind::Granted);
-        let sharing = CounterSharing { node: self, counter };
         let (action, detail) = match statement {
             Statement::Withdraw(it) => {
-                let lost = sharing.lost_period().await?;
-                write.items.push(sharing.close_item(&entry, it.cause, lost));
+                write.items = sharing.close_items((&ids, &found), it.cause, &replay);
                 return Ok(Some(write));
             }
             Statement::Erase(it) => (Action::Erase(!is_loan), format!("ground {}", it.ground)),

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::local::{Actor, Mode};
 use interlock_engine::replica::{ActivityChange, IdempotencyKey, Published, Repeated, Write};
-use interlock_record::{ActivityKind, IdType, Statement, WithdrawCause, hex, unhex};
+use interlock_record::{ActivityKind, Statement, WithdrawCause, hex, unhex};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
@@ -25,6 +25,7 @@ use tonic::Status;
 
 use self::entries::encoded;
 pub(in crate::services) use self::person::CountedPerson;
+use self::replay::CaseIds;
 use super::check::Application;
 use super::feeds::FeedSharing;
 use super::in_effect;
@@ -81,6 +82,10 @@ impl Sharing for CounterSharing<'_> {
                 counter.key.draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
             entries.push((activity, counter::Draft { sender, ..draft }));
         }
+        let loans = entries.iter().filter(|(it, _)| it.kind == ActivityKind::Granted);
+        let loans = loans.filter_map(|(it, draft)| Some((it.case_ref.clone()?, draft.ids.clone())));
+        let loans: Vec<_> = loans.collect();
+        let replay = self.replay_with_deletions(&loans).await?;
         let found = self.find(entries.iter().map(|(_, it)| it.ids.clone()).collect()).await?;
         let (mut items, mut added) = (Vec::new(), BTreeSet::new());
         let barred = self.barred(&drafts).await?;
@@ -89,18 +94,22 @@ impl Sharing for CounterSharing<'_> {
                 items.push(item);
                 continue;
             }
-            let known = recorded(&same, activity.id_type);
+            let known = recorded(&same, draft.id_type());
             let id = known.map_or(&draft.ids[0], |it| &it.id).clone();
             let is_news =
                 known.is_none_or(|it| !it.senders.contains(&0) && !it.senders.contains(&sender));
-            items.push(CounterWriteItem {
+            let mut item = CounterWriteItem {
                 is_repeat: known.is_some() || !added.insert(id.clone()),
                 detail: format!("{}, entry {}", activity.kind, hex(&id)),
                 id,
                 subject: activity.subject.0.to_vec(),
-                update: is_news.then(|| encoded(Vec::new(), Action::Record(draft))),
+                update: is_news.then(|| encoded(Vec::new(), Action::Record(draft.clone()))),
                 ..CounterWriteItem::default()
-            });
+            };
+            if let Some(number) = &activity.case_ref {
+                replay.defer_record((number, draft), &same, &mut item);
+            }
+            items.push(item);
         }
         let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
         let (published, _) = node
@@ -116,31 +125,23 @@ impl Sharing for CounterSharing<'_> {
         cases: Vec<OwnCase>,
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
-        let (lost, reported) =
-            (self.lost_period().await?, self.reported_entries(cases.clone()).await?);
-        let found = self.find_cases(cases.clone()).await?;
+        let named = self.case_ids(cases.clone()).await?;
+        let (replay, found) = (self.replay(&named).await?, self.find_cases(&named).await?);
         let is_retry = self.node.is_retry(request.as_ref());
         let public = FeedSharing(self.node)
             .close(origin, None, if is_retry { Vec::new() } else { cases }, cause)
             .await?;
         let (mut items, mut unknown, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for ((index, mut entries), reported) in (0..).zip(found).zip(reported) {
+        for ((index, mut entries), (_, ids)) in (0..).zip(found).zip(&named) {
             entries.retain(|it| it.is_closed_by(cause.into()));
-            let is_unsent = entries.is_empty();
-            entries.extend(reported.filter(|_| is_unsent));
-            if entries.is_empty() && public.unknown.contains(&index) {
+            let closes = self.close_items((ids, &entries), cause, &replay);
+            if closes.is_empty() && public.unknown.contains(&index) {
                 unknown.push(index);
-            } else if entries.is_empty() {
+            } else if closes.is_empty() {
                 // Only the feed or a stored check had it. The item makes a retry report the same number.
                 items.push(CounterWriteItem { is_repeat: true, ..CounterWriteItem::default() });
             }
-            let new = entries.iter().filter(|it| seen.insert(it.id.clone()));
-            items.extend(new.map(|it| {
-                let mut item = self.close_item(it, cause, lost);
-                // No later report of the loan may cancel it.
-                item.loan.take_if(|_| is_unsent && cause == WithdrawCause::DisputeUpheld);
-                CounterWriteItem { is_deferred: item.is_deferred || is_unsent, ..item }
-            }));
+            items.extend(closes.into_iter().filter(|it| seen.insert(it.id.clone())));
         }
         if let Some(request) = &mut request {
             request.unknown.clone_from(&unknown);
@@ -219,12 +220,14 @@ impl Sharing for CounterSharing<'_> {
             ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
         });
         let cases: Vec<_> = cases.collect();
-        let reported = self.reported_entries(cases.clone()).await?;
-        let (mut found, mut loans) = (self.find_cases(cases).await?, Vec::new());
-        for (((borrower, change), entries), reported) in
-            changes.iter().zip(&mut found).zip(reported)
+        let named = self.case_ids(cases).await?;
+        let replay = self.replay(&named).await?;
+        let (mut found, mut loans) = (self.find_cases(&named).await?, Vec::new());
+        for (((borrower, change), entries), (_, ids)) in changes.iter().zip(&mut found).zip(&named)
         {
-            entries.extend(reported.filter(|_| matches!(change, ActivityChange::Close(..))));
+            if matches!(change, ActivityChange::Close(..)) {
+                entries.extend(replay.unsent(ids, &[]));
+            }
             loans.push(match change {
                 ActivityChange::Record(it) if undo.is_none() => {
                     erased::named_loan(it, borrower.tags().collect())
@@ -247,7 +250,7 @@ impl Sharing for CounterSharing<'_> {
                 match change {
                     _ if is_erased => erased::preview(),
                     ActivityChange::Record(it) => {
-                        preview_of(recorded(&same, it.id_type).or(closed), undone.as_ref())
+                        preview_of(recorded(&same, it.id_type.into()).or(closed), undone.as_ref())
                     }
                     ActivityChange::Close(..) if same.is_empty() => public,
                     ActivityChange::Close(..) => preview_of(open.or(closed), undone.as_ref()),
@@ -302,20 +305,26 @@ impl CounterSharing<'_> {
             .collect())
     }
 
-    async fn find_cases(&self, cases: Vec<OwnCase>) -> Result<Vec<Vec<Entry>>, Status> {
+    async fn find_cases(&self, cases: &[CaseIds]) -> Result<Vec<Vec<Entry>>, Status> {
+        self.find(cases.iter().map(|(_, ids)| ids.clone()).collect()).await
+    }
+
+    async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
         let (node, key) = (self.node.clone(), self.counter.key.clone());
         let ids = move |OwnCase { borrower, kind, case_ref }| {
             let borrower = node.expand(borrower)?;
             let kinds = ActivityKind::ALL.iter().filter(|it| kind.is_none_or(|kind| kind == **it));
-            Ok(kinds.flat_map(|kind| key.ids(node.me, *kind, &case_ref, borrower.tags())).collect())
+            let ids = kinds.flat_map(|kind| key.ids(node.me, *kind, &case_ref, borrower.tags()));
+            let ids = ids.collect();
+            Ok((case_ref, ids))
         };
-        self.find(read_store(move || cases.into_iter().map(ids).collect()).await?).await
+        read_store(move || cases.into_iter().map(ids).collect()).await
     }
 }
 
 /// The entry that stands for an activity under an identifier of this type.
-fn recorded(same: &[Entry], id_type: IdType) -> Option<&Entry> {
-    same.iter().find(|it| it.stands_for(id_type.into()))
+fn recorded(same: &[Entry], id_type: v1::IdType) -> Option<&Entry> {
+    same.iter().find(|it| it.stands_for(id_type))
 }
 
 fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::ActivityPreview {

@@ -1,70 +1,154 @@
-//! Finds the closes that must wait while a backend resends the reports that this node has lost.
+//! Finds the updates of loans that must wait while a backend resends the calls that this node has lost.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CounterWriteItem, LoanRow, LossRow};
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
-use interlock_engine::replica::is_replaying;
+use interlock_engine::replica::{deferred_updates, is_replaying};
 use interlock_record::{ActivityKind, WithdrawCause};
+use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Entry, LostPeriod};
+use interlock_wire::counter::{Draft, Entry, Ids, LostPeriod, MAX_IDS, Update};
 use interlock_wire::v1;
+use prost::Message as _;
 use tonic::Status;
 
-use super::{CounterSharing, OwnCase};
+use super::entries::encoded;
+use super::{CounterSharing, recorded};
 use crate::counter::lost_period;
 use crate::services::read_store;
 
-impl CounterSharing<'_> {
-    /// The period whose reports and closes may still be resent.
-    pub(super) async fn lost_period(&self) -> Result<Option<LostPeriod>, Status> {
-        let store = self.node.store.clone();
-        Ok(read_store(move || LossRow::awaiting_replay(&store)).await?.map(lost_period))
+/// A case number, and the ids that its entries may have.
+pub(super) type CaseIds = (String, Vec<Vec<u8>>);
+
+/// What a replay means for some cases. It is empty at other times.
+#[derive(Default)]
+pub(super) struct Replay {
+    /// The period whose calls may still be resent.
+    lost: Option<LostPeriod>,
+    /// The deferred updates, by the id of their entry.
+    updates: BTreeMap<Vec<u8>, Vec<Action>>,
+    /// The numbers of the loans whose reports go to the counter.
+    reported: BTreeSet<String>,
+    /// The entries that running loans will have once their deferred reports are sent, under all their ids.
+    running: BTreeMap<Vec<u8>, Entry>,
+    /// The ids of the entries that were deleted in the lost period.
+    deleted: BTreeSet<Vec<u8>>,
+}
+
+impl Replay {
+    /// The entries with these ids that deferred writes may add to those `found` at the counter.
+    pub(super) fn unsent(&self, ids: &[Vec<u8>], found: &[Entry]) -> Vec<Entry> {
+        let reported = ids.iter().find_map(|id| self.running.get(id)).filter(|_| found.is_empty());
+        let missing = ids.iter().filter(|id| found.iter().all(|it| it.id != **id));
+        let recorded = missing.filter_map(|id| {
+            self.updates.get(id)?.iter().find_map(|it| match it {
+                Action::Record(draft) => Some(entry_of(id, draft, draft.observed_at)),
+                _ => None,
+            })
+        });
+        reported.cloned().into_iter().chain(recorded).collect()
     }
 
-    /// Closes an entry. If the loan has resumed, only the rest of the replay shows whether the close is new.
-    pub(super) fn close_item(
+    /// Whether only the rest of the replay shows what becomes of this entry.
+    fn is_undecided(&self, entry: &Entry) -> bool {
+        self.updates.contains_key(&entry.id) || self.lost.is_some_and(|it| it.has_resumed(entry))
+    }
+
+    /// Defers the recording of a loan if a lost call has ended it, or a deferred write may end it.
+    pub(super) fn defer_record(
         &self,
-        entry: &Entry,
-        cause: WithdrawCause,
-        lost: Option<LostPeriod>,
-    ) -> CounterWriteItem {
-        let is_final = cause == WithdrawCause::DisputeUpheld;
-        let action = Action::Close(v1::WithdrawCause::from(cause).into());
-        CounterWriteItem {
-            is_deferred: !is_final && lost.is_some_and(|it| it.has_resumed(entry)),
-            ..self.item(entry, action, &format!("cause {cause}"))
+        (number, draft): (&str, Draft),
+        same: &[Entry],
+        item: &mut CounterWriteItem,
+    ) {
+        let (known, is_reported) =
+            (recorded(same, draft.id_type()), self.reported.contains(number));
+        let is_lost = |at| self.lost.is_some_and(|it| it.contains(at));
+        let has_ended = draft.ids.iter().any(|id| self.deleted.contains(id))
+            || same.iter().filter_map(|it| it.closed_at).any(is_lost);
+        let updates = self.updates.get(&item.id);
+        let waits =
+            is_reported || updates.is_some() || known.map_or(has_ended, |it| self.is_undecided(it));
+        if waits && draft.kind() == v1::ActivityKind::Granted {
+            // Replacing the entry once more would end its dispute.
+            let deletion = Action::Close(v1::WithdrawCause::Error.into());
+            item.cancels_deferred = updates.is_some_and(|it| it.last() == Some(&deletion))
+                && known.is_some_and(|it| it.dispute.is_some() && it.closed_at.is_none());
+            item.is_deferred = true;
+            item.update = Some(encoded(Vec::new(), Action::Record(draft)));
         }
     }
+}
 
-    /// During a replay, the entry that each case will have once its deferred reports are sent.
-    pub(super) async fn reported_entries(
-        &self,
-        cases: Vec<OwnCase>,
-    ) -> Result<Vec<Option<Entry>>, Status> {
-        let (node, key) = (self.node.clone(), self.counter.key.clone());
-        read_store(move || {
-            let is_replaying = node.settings.mode != Mode::Simulated && is_replaying(&node.store)?;
-            let entry = |case: OwnCase| -> Result<Option<Entry>, LedgerError> {
-                if !is_replaying || case.kind == Some(ActivityKind::Applied) {
-                    return Ok(None);
+fn entry_of(id: &[u8], draft: &Draft, recorded_at: i64) -> Entry {
+    let (kind, sealed) = (draft.kind, draft.sealed.clone());
+    Entry { id: id.to_vec(), kind, sealed, recorded_at, ..Entry::default() }
+}
+
+impl CounterSharing<'_> {
+    pub(super) async fn replay(&self, cases: &[CaseIds]) -> Result<Replay, Status> {
+        let (node, key, cases) = (self.node.clone(), self.counter.key.clone(), cases.to_vec());
+        read_store(move || -> Result<Replay, LedgerError> {
+            let (store, mut replay) = (&node.store, Replay::default());
+            if node.settings.mode == Mode::Simulated || !is_replaying(store)? {
+                return Ok(replay);
+            }
+            replay.lost = LossRow::awaiting_replay(store)?.map(lost_period);
+            for (number, ids) in cases {
+                for id in ids {
+                    for update in deferred_updates(store, &id)? {
+                        let action = Update::decode(&*update).ok().and_then(|it| it.action);
+                        replay.updates.entry(id.clone()).or_default().extend(action);
+                    }
                 }
-                let row = row::<LoanRow>(&node.store, &loan_key(&case.case_ref))?;
-                let Some(row) = row.filter(|it| it.counted.is_some()) else { return Ok(None) };
-                let (loan, borrower) = (row.counted(), node.expand(case.borrower)?);
-                let is_named =
-                    borrower.tags().any(|tag| loan.borrower.iter().any(|it| it.all.contains(&tag)));
-                let draft =
-                    key.loan_draft(node.me, &row, &loan).filter(|_| is_named && loan.is_running());
-                Ok(draft.map(|it| Entry {
-                    id: it.ids[0].clone(),
-                    kind: it.kind,
-                    sealed: it.sealed,
-                    recorded_at: loan.reported_at,
-                    ..Entry::default()
-                }))
-            };
-            cases.into_iter().map(entry).collect()
+                let row = row::<LoanRow>(store, &loan_key(&number))?;
+                let Some(row) = row.filter(|it| it.counted.is_some()) else { continue };
+                let loan = row.counted();
+                let draft = key.loan_draft(node.me, &row, &loan).filter(|_| loan.is_running());
+                if let Some(draft) = draft {
+                    let entry = entry_of(&draft.ids[0], &draft, loan.reported_at);
+                    let tags = loan.borrower.iter().flat_map(|it| it.all.iter().copied());
+                    let ids = key.ids(node.me, ActivityKind::Granted, &number, tags);
+                    replay.running.extend(ids.into_iter().map(|id| (id, entry.clone())));
+                }
+                replay.reported.insert(number);
+            }
+            Ok(replay)
         })
         .await
+    }
+
+    /// Also asks the counter for the deletions, which a restored node may not have copied yet.
+    pub(super) async fn replay_with_deletions(&self, cases: &[CaseIds]) -> Result<Replay, Status> {
+        let mut replay = self.replay(cases).await?;
+        let Some(lost) = replay.lost else { return Ok(replay) };
+        let ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
+        for ids in ids.chunks(MAX_IDS) {
+            let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });
+            let tombstones = self.counter.call(self.node, get).await?.tombstones.into_iter();
+            replay.deleted.extend(tombstones.filter(|it| lost.contains(it.at)).map(|it| it.id));
+        }
+        Ok(replay)
+    }
+
+    /// Closes the entries `found` at the counter, and those with these ids that are not yet there.
+    pub(super) fn close_items(
+        &self,
+        (ids, found): (&[Vec<u8>], &[Entry]),
+        cause: WithdrawCause,
+        replay: &Replay,
+    ) -> Vec<CounterWriteItem> {
+        let is_final = cause == WithdrawCause::DisputeUpheld;
+        let close = |entry: &Entry, is_deferred: bool| {
+            let action = Action::Close(v1::WithdrawCause::from(cause).into());
+            let mut item = self.item(entry, action, &format!("cause {cause}"));
+            // No later report of the loan may cancel it.
+            item.loan.take_if(|_| is_deferred && is_final);
+            CounterWriteItem { is_deferred, ..item }
+        };
+        let sent = found.iter().map(|it| close(it, !is_final && replay.is_undecided(it)));
+        sent.chain(replay.unsent(ids, found).iter().map(|it| close(it, true))).collect()
     }
 }

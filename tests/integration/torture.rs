@@ -10,6 +10,8 @@ use interlock_torture::cluster::{self, exceeded_limits, writers};
 use tokio::sync::Mutex;
 
 const SEED: u64 = 20;
+/// A local read is stale only if it overtakes replication, which may not happen in one round.
+const STALE_READ_ROUNDS: usize = 10;
 
 /// A cluster under load can keep two cores busy, so several at once would miss their deadlines.
 pub(crate) static ONE_CLUSTER: Mutex<()> = Mutex::const_new(());
@@ -19,7 +21,7 @@ async fn torture_cluster(
     faults: usize,
     procedures: &'static [Procedure],
     reads: Reads,
-    is_expected: impl Fn(&[String]) -> bool,
+    is_expected: impl FnOnce(&[String]) -> bool,
 ) {
     let _turn = ONE_CLUSTER.lock().await;
     let dir = tempfile::tempdir().expect("a temporary directory");
@@ -44,10 +46,17 @@ async fn torture_cluster(
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
 async fn the_checks_find_stale_local_reads() {
-    torture_cluster(1, &[], Reads::Local, |wrong| {
-        wrong.iter().any(|it| it.contains(writers::STALE))
-    })
-    .await;
+    for round in 1..=STALE_READ_ROUNDS {
+        let mut is_found = false;
+        torture_cluster(1, &[], Reads::Local, |wrong| {
+            is_found = wrong.iter().any(|it| it.contains(writers::STALE));
+            is_found || (wrong.is_empty() && round < STALE_READ_ROUNDS)
+        })
+        .await;
+        if is_found {
+            break;
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -111,13 +111,7 @@ impl Health {
 impl<'a> Stream<'a> {
     pub(crate) async fn open(client: &'a Client, start: Start) -> Result<Self, Error> {
         let max_silence = if start == Start::State { MAX_SNAPSHOT_SILENCE } else { MAX_SILENCE };
-        let request = v1::WatchDecisionsRequest {
-            customers: true,
-            early_warnings: true,
-            changes: vec![v1::DecisionChange::Applied.into()],
-            ..Default::default()
-        };
-        let opening = Box::pin(client.follow(decisions_from(start, request)));
+        let opening = Box::pin(client.follow(watch_request(start)));
         let follower = within(client, MAX_SILENCE, opening).await?;
         Ok(Self { client, follower, max_silence })
     }
@@ -143,6 +137,16 @@ impl<'a> Stream<'a> {
     }
 }
 
+fn watch_request(start: Start) -> v1::WatchDecisionsRequest {
+    let request = v1::WatchDecisionsRequest {
+        customers: true,
+        early_warnings: true,
+        changes: vec![v1::DecisionChange::Applied.into()],
+        ..Default::default()
+    };
+    decisions_from(start, request)
+}
+
 async fn within<T>(
     client: &Client,
     limit: Duration,
@@ -150,4 +154,17 @@ async fn within<T>(
 ) -> Result<T, Error> {
     let timed_out = |_| Error::TimedOut { address: client.address().clone(), timeout: limit };
     timeout(limit, call).await.map_err(timed_out)?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_stream_asks_for_early_warnings() {
+        for start in [Start::State, Start::Tail, Start::After("cursor".to_owned())] {
+            let request = watch_request(start);
+            assert!(request.early_warnings, "{request:?}");
+        }
+    }
 }

@@ -6,12 +6,15 @@ use interlock_engine::ledger::{Draft, MetaKey};
 use interlock_store::Store;
 use interlock_wire::v1::DegradedReason::DataLoss;
 use tokio::sync::mpsc;
+use tokio_stream::StreamExt as _;
 
 use super::super::super::tests::StoppedNode;
 use super::*;
+use crate::access::Caller;
 use crate::readiness::Readiness;
 use crate::readiness::disk_space::DiskWatch;
 use crate::services::ReadState;
+use crate::system::shutdown::Shutdown;
 use crate::writer::{Freshness, Report, WriterSide, WriterView, mirror};
 
 /// The read context of a node that has decided about so many subjects.
@@ -94,6 +97,28 @@ async fn only_a_requested_warning_precedes_pending_events() {
         send_journal_pages(&context, range, &sender, events, heartbeat).await;
         let sent: Vec<String> = std::iter::from_fn(|| messages.try_recv().ok()?.ok()).collect();
         assert_eq!(sent, expected, "{early_warnings} {told} {before} {after}");
+    }
+}
+
+#[tokio::test]
+async fn the_request_decides_whether_a_fault_is_reported_early() {
+    for early_warnings in [false, true] {
+        let directory = tempfile::tempdir().expect("a directory");
+        let (context, set_loss) = with_loss_switch(&context(directory.path(), 0), directory.path());
+        // The trigger keeps the idle stream open.
+        let (_trigger, shutdown) = Shutdown::channel();
+        let context: ReadContext = ReadState { shutdown, ..ReadState::clone(&context) }.into();
+        let request = v1::WatchDecisionsRequest { early_warnings, ..Default::default() };
+        let opening = Caller::Anonymous.scope(watch_decisions(&context, &request, Vec::new()));
+        let mut messages = Box::pin(opening.await.expect("it opens"));
+        messages.next().await.expect("a greeting").expect("it can be read");
+        set_loss(true);
+        let kind = messages.next().await.expect("a message").expect("it can be read").kind;
+        let Some(v1::watch_decisions_response::Kind::CaughtUp(end)) = kind else {
+            panic!("expected a verdict, got {kind:?}");
+        };
+        assert_eq!(end.early, early_warnings.then_some(true));
+        assert!(end.readiness.expect("a verdict").reasons.contains(&i32::from(DataLoss)));
     }
 }
 

@@ -46,7 +46,7 @@ impl std::ops::AddAssign for Purged {
     }
 }
 
-/// Whether the purges of a database were cancelled. All clones are the same.
+/// Whether the purges of a database were cancelled. Clones share the flag.
 #[derive(Clone, Default)]
 pub(crate) struct Cancellation(Arc<AtomicBool>);
 

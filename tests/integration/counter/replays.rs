@@ -187,9 +187,8 @@ async fn replay_all_histories(first: Step) {
             loan.add_to(round, loan.steps[index], granted_at);
         }
         let unknown = send(acme, round).await;
-        // Such a close would end the loan that is recorded later, so the manual says to omit it.
-        let is_recorded =
-            |it: &&Loan| it.steps[index..].iter().any(|it| matches!(it, Step::Record));
+        // Such a close could end a recorded loan, so the manual says to omit it.
+        let is_recorded = |it: &&Loan| it.steps.iter().any(|it| matches!(it, Step::Record));
         for loan in loans.iter().filter(is_recorded).filter(|it| unknown.contains(&it.number)) {
             round.closes.retain(|it| it.1.case_ref != loan.number);
         }
@@ -336,6 +335,9 @@ async fn a_recorded_loan_that_waits_can_be_closed_erased_or_undone() {
     record(acme, 7);
     about(acme, 7, "activity close --case-ref L-7 --cause DISPUTE_UPHELD");
     record(acme, 9);
+    // The first report of that number is for a co-borrower, so it does not cancel the close.
+    let shared = format!("--record-activity --granted-at {}", day(5));
+    about(acme, 10, &format!("loan report L-2 --status CURRENT {shared}"));
     assert_eq!(counted(acme).await, [1, 1, 1, 0, 0, 0, 0, 0, 1]);
     acme.ask("store acknowledge --why resent").success();
     assert_eq!(counted(acme).await, [1, 0, 1, 0, 1, 0, 0, 0, 1]);

@@ -184,6 +184,7 @@ impl Call {
                 entry.closed_until.max(loan.version.and_then(|it| it.closed_until));
         });
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
+        remove_duplicates(draft, &mut known, rows);
         let is_shared = !draft.subject.is_empty() && loan.has_run;
         let has_moved = known.iter().any(|(_, it)| it.id == draft.ids[0] && it.is_reported);
         if known.is_empty() && is_shared {
@@ -290,6 +291,29 @@ impl Call {
             sealed: draft.sealed.clone(),
             ..Entry::default()
         }
+    }
+}
+
+/// Removes the entries of a loan that were recorded again under an id from which it has moved.
+fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows: &mut Transaction) {
+    let standing = entries.iter().filter(|(_, it)| it.stands_for(it.id_type()));
+    let Some(first) = standing.min_by_key(|(_, it)| it.recorded_at).map(|(_, it)| it.id.clone())
+    else {
+        return;
+    };
+    let is_duplicate = |it: &Entry| {
+        let is_unchanged = !it.is_reported && it.closed_at.is_none() && it.dispute.is_none();
+        it.id != first && it.id != draft.ids[0] && it.resumed_at.is_some() && is_unchanged
+    };
+    let duplicates: Vec<_> = entries.extract_if(.., |(_, it)| is_duplicate(it)).collect();
+    for (subject, mut duplicate) in duplicates {
+        let kept = entries.iter_mut().find(|(_, it)| it.id == first && it.senders.is_empty());
+        if let Some((subject, kept)) = kept {
+            kept.senders.clone_from(&duplicate.senders);
+            rows.put(subject, kept);
+        }
+        close(&mut duplicate, WithdrawCause::Error, rows.now);
+        rows.put(&subject, &duplicate);
     }
 }
 

@@ -75,33 +75,35 @@ pub(crate) fn defer(
     if !change.is_deferred || !is_replaying(&work.draft)? {
         return Ok(false);
     }
-    let mut loan = change.loan.as_deref().map(loan_key);
-    if let Some(key) = loan.clone()
-        && let Some(mut row) = work.draft.row::<LoanRow>(&key)?
-        && let Some(counted) = &mut row.counted
-    {
-        let is_named = row.identifiers.iter().any(|it| it.tags.contains(&change.subject));
-        if is_named || change.is_reported || row.identifiers.is_empty() {
-            // The time of a resent close is unknown, so it covers only the reports that came before it.
-            counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
-            work.draft.put(key, &row);
-        } else {
-            // The same loan number is recorded for another person, such as a co-borrower.
-            loan = None;
-        }
-    }
-    // An empty item reserves the update's place among the reports.
-    enqueue(&OutboxItem::default(), work)?;
+    let loan = change.loan.as_deref().map(loan_key);
+    let subject = (loan.is_some() && !change.is_reported).then(|| change.subject.clone());
     let item = OutboxItem {
         update: change.update.clone(),
         entry: change.id.clone(),
         loan,
+        tags: subject.into_iter().collect(),
         import: work.import.as_ref().filter(|_| !write.closes).map(|it| it.id),
         queued_at: work.now.micros(),
         ..OutboxItem::default()
     };
+    if let Some(key) = item.loan.clone()
+        && let Some(mut row) = work.draft.row::<LoanRow>(&key)?.filter(|it| closes(&item, it))
+        && let Some(counted) = &mut row.counted
+    {
+        // The time of a resent close is unknown, so it covers only the reports that came before it.
+        counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
+        work.draft.put(key, &row);
+    }
+    // An empty item reserves the update's place among the reports.
+    enqueue(&OutboxItem::default(), work)?;
     store(OutboxRow::read(&work.draft)?.last, &item, work);
     Ok(true)
+}
+
+/// Whether a deferred close is for the reported loan, and not for a co-borrower's entry with its number.
+fn closes(item: &OutboxItem, loan: &LoanRow) -> bool {
+    let is_named = |tag| loan.identifiers.iter().any(|it| it.tags.contains(tag));
+    loan.identifiers.is_empty() || item.tags.iter().all(is_named)
 }
 
 /// Moves the deferred items to the outbox, in order.
@@ -155,7 +157,7 @@ fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError>
     let row = item.loan.as_ref().map(|key| work.draft.row::<LoanRow>(key)).transpose()?;
     let row = row.flatten().unwrap_or_default();
     if item.update.is_some() {
-        if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) {
+        if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) && closes(&item, &row) {
             return Ok(());
         }
         return enqueue(&OutboxItem { update: item.update, ..OutboxItem::default() }, work);

@@ -31,6 +31,8 @@ pub(super) struct Replay {
     updates: BTreeMap<Vec<u8>, Vec<Action>>,
     /// The numbers of the loans whose reports go to the counter.
     reported: BTreeSet<String>,
+    /// Those of them that were last reported in error.
+    voided: BTreeSet<String>,
     /// The entries that running loans will have once their deferred reports are sent, under all their ids.
     running: BTreeMap<Vec<u8>, Entry>,
     /// The ids of the entries that were deleted in the lost period.
@@ -72,10 +74,16 @@ impl Replay {
         let waits =
             is_reported || updates.is_some() || known.map_or(has_ended, |it| self.is_undecided(it));
         if waits && draft.kind() == v1::ActivityKind::Granted {
-            // Replacing the entry once more would end its dispute.
-            let deletion = Action::Close(v1::WithdrawCause::Error.into());
-            item.cancels_deferred = updates.is_some_and(|it| it.last() == Some(&deletion))
-                && known.is_some_and(|it| it.dispute.is_some() && it.closed_at.is_none());
+            let open = known.filter(|it| it.closed_at.is_none());
+            item.cancels_deferred = open.zip(updates).is_some_and(|(entry, updates)| {
+                // Replacing the entry once more would end its dispute.
+                let deletion = Action::Close(v1::WithdrawCause::Error.into());
+                let keeps_dispute = entry.dispute.is_some() && updates.last() == Some(&deletion);
+                // These closes were meant for the entry that the report has deleted.
+                let are_void = self.voided.contains(number)
+                    && updates.iter().all(|it| matches!(it, Action::Close(_)));
+                keeps_dispute || are_void
+            });
             item.is_deferred = true;
             item.update = Some(encoded(Vec::new(), Action::Record(draft)));
         }
@@ -113,6 +121,7 @@ impl CounterSharing<'_> {
                     let ids = key.ids(node.me, ActivityKind::Granted, &number, tags);
                     replay.running.extend(ids.into_iter().map(|id| (id, entry.clone())));
                 }
+                replay.voided.extend(row.identifiers.is_empty().then(|| number.clone()));
                 replay.reported.insert(number);
             }
             Ok(replay)

@@ -12,6 +12,7 @@ use super::{
     Backing, Rig, about, all_sent, counts, document, found, identifier, open_disputes, report,
 };
 use crate::backing_up::{back_up, start_from_backup};
+use crate::eventually;
 use crate::governed::word;
 use crate::importing::{day, person};
 use crate::node::Node;
@@ -336,7 +337,7 @@ async fn a_recorded_loan_that_waits_can_be_closed_erased_or_undone() {
     about(acme, 7, "activity close --case-ref L-7 --cause DISPUTE_UPHELD");
     record(acme, 9);
     // The first report of that number is for a co-borrower, so it does not cancel the close.
-    let shared = format!("--record-activity --granted-at {}", day(5));
+    let shared = format!("--as-of {} --record-activity --granted-at {}", now(), day(5));
     about(acme, 10, &format!("loan report L-2 --status CURRENT {shared}"));
     assert_eq!(counted(acme).await, [1, 1, 1, 0, 0, 0, 0, 0, 1]);
     acme.ask("store acknowledge --why resent").success();
@@ -355,22 +356,25 @@ async fn corrections_that_the_node_and_the_counter_have_both_lost_can_be_repeate
         about(node, 1, &report);
         import(node, 3, &format!("loan import {shared}"))
     };
-    let correct = |node: &Node, undo: &str| {
-        about(node, 2, &format!("{report} --correction"));
-        node.ask(undo).success();
-    };
+    let correction = format!("{report} --correction");
     let undo = mistakes(acme);
     has_copied(acme).await;
     let (backup, dump) = (back_up(acme, "backup"), database.dump());
-    correct(acme, &undo);
+    acme.ask(&undo).success();
+    eventually("the undone loan's key is destroyed", async || {
+        acme.log().contains("destroyed erased content").then_some(()).ok_or_else(|| acme.log())
+    })
+    .await;
+    about(acme, 2, &correction);
     assert_eq!(counted(acme).await, [0, 1, 0]);
 
     acme.terminate().await;
     database.restore(&dump);
     start_from_backup(acme, &backup).await;
     acme.signs().await;
-    // The corrections have destroyed the keys of both loans, so the node needs their first reports too.
-    correct(acme, &mistakes(acme));
+    // A loan whose key is destroyed is missing from the backup, so the node needs its first report too.
+    acme.ask(&mistakes(acme)).success();
+    about(acme, 2, &correction);
     acme.ask("store acknowledge --why resent").success();
     assert_eq!(counted(acme).await, [0, 1, 0]);
 }

@@ -129,6 +129,7 @@ fn draft(draft: &Draft) -> Checked {
         draft.kind() != ActivityKind::Unspecified && draft.id_type() != v1::IdType::Unspecified,
         "a kind and a type",
     )?;
+    require(draft.lost_senders.len() <= MAX_IDS, "fewer lost senders")?;
     require(draft.observed_at >= 0, "a time after 1970")?;
     require(
         draft.journey.len() <= HASH_BYTES && draft.sealed.len() <= MAX_SEALED_BYTES,

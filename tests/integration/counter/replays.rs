@@ -346,6 +346,33 @@ async fn a_recorded_loan_that_waits_can_be_closed_erased_or_undone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_resent_import_takes_the_place_of_the_lost_one() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = &mut rig.consortium.nodes[0];
+    // An import that the node still knows keeps its entry.
+    import(acme, 5, "activity import");
+    let lost_calls = |node: &Node| {
+        for who in [2, 3, 4] {
+            node.ask(&import(node, who, "activity import")).success();
+        }
+        [1, 2, 3, 4, 5].map(|who| import(node, who, "activity import"))
+    };
+    let backup = back_up(acme, "backup");
+    lost_calls(acme);
+    acme.ask(&import(acme, 6, "activity import")).success();
+    all_sent(acme).await;
+    restore(acme, &backup).await;
+    let [first, second, third, _, fifth] = lost_calls(acme);
+    let undone = acme.ask(&import(acme, 6, "activity import")).success();
+    assert_eq!((&undone["items"], &undone["kept"]), (&1.into(), &0.into()), "{undone}");
+    assert_eq!(counted(acme).await, [1, 1, 1, 1, 1, 0]);
+    for command in [&*first, &second, &fifth, "store acknowledge --why resent", &third] {
+        acme.ask(command).success();
+    }
+    assert_eq!(counted(acme).await, [0, 0, 0, 1, 1, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn corrections_that_the_node_and_the_counter_have_both_lost_can_be_repeated() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     let (database, as_of) = (database(&rig), now());

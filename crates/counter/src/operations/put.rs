@@ -84,6 +84,7 @@ impl Call {
                     }
                 }
             }
+            Some(Action::Record(draft)) if draft.is_undone => self.undo_lost_imports(draft, rows),
             Some(Action::Record(draft)) if self.barred_since(draft, rows).is_none() => {
                 // An application's documents decide who counts as one person, so only a logged check sets them.
                 let documents = if draft.kind() == ActivityKind::Applied {
@@ -145,6 +146,7 @@ impl Call {
         if is_new_loan && (!same.is_empty() || self.was_deleted(draft, rows)) {
             entry.resumed_at = Some(rows.now);
         }
+        entry.senders.retain(|it| !draft.lost_senders.contains(it));
         if !entry.senders.iter().any(|it| [0, draft.sender].contains(it)) {
             entry.senders.push(draft.sender);
             if draft.sender == 0 || entry.senders.len() > MAX_SENDERS {
@@ -169,6 +171,17 @@ impl Call {
             entry.senders.retain(|it| *it != undo.sender && !undo.repeats.contains(it));
             rows.put(&subject, &entry);
         }
+    }
+
+    fn undo_lost_imports(&self, draft: &Draft, rows: &mut Transaction) {
+        let Some((sender, others)) = draft.lost_senders.split_first() else { return };
+        let (undo, now) = (Undo { sender: *sender, repeats: others.to_vec() }, rows.now);
+        self.change(&draft.ids, rows, |entry| {
+            // A later import of the replay may record it again, which would end its dispute.
+            if entry.is_undone_by(&undo) && entry.open_dispute(now).is_none() {
+                close(entry, WithdrawCause::Error, now);
+            }
+        });
     }
 
     /// Makes the entries of a loan match its reports, as the engine does with activity in the feeds.

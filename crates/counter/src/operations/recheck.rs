@@ -86,7 +86,7 @@ impl Call {
             journey: check.journey.clone(),
             sealed: stale.sealed.clone(),
             documents: stale.documents.clone(),
-            sender: 0,
+            ..Draft::default()
         };
         let same = merged.map(|it| (subject.to_vec(), it));
         let (_, recorded, _) = self.record(&draft, same.as_slice(), rows);

@@ -107,7 +107,7 @@ impl CounterKey {
                 .unwrap_or_default(),
             sealed: self.seal(member, *subject, case_ref.as_deref().unwrap_or_default()),
             documents: documents.take(MAX_IDENTIFIERS).map(|tag| self.pseudonym(*tag)).collect(),
-            sender: 0,
+            ..Draft::default()
         }
     }
 

@@ -209,8 +209,7 @@ impl Counter {
         while last < outbox.last && updates.len() < MAX_BATCH && undo.is_none() {
             last += 1;
             let item = row::<OutboxItem>(store, &OutboxItem::key(last))?.unwrap_or_default();
-            let update = item.update.as_deref().and_then(|it| Update::decode(it).ok());
-            updates.extend(update.map(|it| Update { queued_at: item.queued_at, ..it }));
+            updates.extend(stored_update(&item));
             if let Some(loan) =
                 item.loan.as_ref().map(|key| row::<LoanRow>(store, key)).transpose()?.flatten()
             {
@@ -313,6 +312,18 @@ impl Counter {
             ..state
         }
     }
+}
+
+/// An item's own update. A recording whose import was undone while it waited only undoes the lost imports.
+fn stored_update(item: &OutboxItem) -> Option<Update> {
+    let mut update = Update::decode(item.update.as_deref()?).ok()?;
+    if let (Some(_), Some(Action::Record(draft))) = (item.import, &mut update.action) {
+        if draft.lost_senders.is_empty() {
+            return None;
+        }
+        draft.is_undone = true;
+    }
+    Some(Update { queued_at: item.queued_at, ..update })
 }
 
 /// A loan's state in the counter's protocol, without its ids.

@@ -58,9 +58,13 @@ pub struct OutboxItem {
     /// For a deferred update, the id of its entry.
     #[prost(bytes = "vec", tag = "12")]
     pub entry: Vec<u8>,
-    /// For a deferred update that records a loan, the import that has sent it.
+    /// For a deferred update that records a loan, the import that has sent it. Once the update is in the
+    /// outbox, this is set only if that import was undone.
     #[prost(uint64, optional, tag = "13")]
     pub import: Option<u64>,
+    /// For a deferred update, whether its entry was in that state already.
+    #[prost(bool, tag = "14")]
+    pub is_repeat: bool,
 }
 
 /// Names an application or loan in this member's feeds.

@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 use super::{enqueue, take};
 use crate::ledger::rows::{
     CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
+    StoredRow as _,
 };
-use crate::ledger::{Column, Ledger, LedgerError, loan_key, row};
+use crate::ledger::{Column, Ledger, LedgerError, Row, loan_key, row};
 use crate::replica::step::work::Work;
 
 /// How many items one step releases.
@@ -42,6 +43,29 @@ pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<Vec<u8>
         updates.extend(row::<OutboxItem>(ledger, &key)?.and_then(|it| it.update));
     }
     Ok(updates)
+}
+
+/// How many entries an import's deferred updates will create.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn deferred_entries(ledger: &dyn Ledger, import: u64) -> Result<u64, LedgerError> {
+    let (mut from, mut count) = (Some(key(0)), 0);
+    while from.is_some() {
+        for (_, value) in next_page(ledger, &mut from)? {
+            let item = OutboxItem::decode(&value)?;
+            count += u64::from(item.import == Some(import) && !item.is_repeat);
+        }
+    }
+    Ok(count)
+}
+
+/// Reads a page of items, and sets `from` to the key of the next one.
+fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>, LedgerError> {
+    let Some(first) = from.take() else { return Ok(Vec::new()) };
+    let mut rows = ledger.range(Column::Meta, &first, &key(u64::MAX), PAGE + 1)?;
+    *from = rows.drain(PAGE.min(rows.len())..).next().map(|(key, _)| key);
+    Ok(rows)
 }
 
 pub(super) fn store(number: u64, item: &OutboxItem, work: &mut Work<'_>) {
@@ -83,6 +107,7 @@ pub(crate) fn defer(
         loan,
         tags: subject.into_iter().collect(),
         import: work.import.as_ref().filter(|_| !write.closes).map(|it| it.id),
+        is_repeat: change.is_repeat,
         queued_at: work.now.micros(),
         ..OutboxItem::default()
     };
@@ -127,14 +152,15 @@ impl DeferredItems {
     ) -> Result<(), LedgerError> {
         if loss.is_some_and(|it| it.degrades) {
             *self = Self::default();
-        } else if let Some(from) = self.from.take() {
-            let mut rows = work.draft.range(Column::Meta, &from, &key(u64::MAX), PAGE + 1)?;
-            self.from = rows.drain(PAGE.min(rows.len())..).next().map(|(key, _)| key);
+        } else if self.from.is_some() {
+            let rows = next_page(&work.draft, &mut self.from)?;
             let items = rows.iter().map(|(key, _)| remove(key, work));
             let mut items = items.collect::<Result<Vec<_>, _>>()?;
             for import in items.iter().filter_map(|it| it.import).collect::<BTreeSet<_>>() {
-                if is_undone(import, &work.draft)? {
-                    items.retain(|it| it.import != Some(import));
+                if !is_undone(import, &work.draft)? {
+                    for item in &mut items {
+                        item.import.take_if(|it| *it == import);
+                    }
                 }
             }
             for item in items {
@@ -160,7 +186,8 @@ fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError>
         if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) && closes(&item, &row) {
             return Ok(());
         }
-        return enqueue(&OutboxItem { update: item.update, ..OutboxItem::default() }, work);
+        let OutboxItem { update, import, .. } = item;
+        return enqueue(&OutboxItem { update, import, ..OutboxItem::default() }, work);
     }
     // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
     item.is_correction &= row.reported_at <= item.queued_at;

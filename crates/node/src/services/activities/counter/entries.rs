@@ -4,7 +4,9 @@
 use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::replica::{IdempotencyKey, activities_of_case, subject_evidence};
+use interlock_engine::replica::{
+    IdempotencyKey, activities_of_case, deferred_entries, subject_evidence,
+};
 use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag, hex};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
@@ -230,8 +232,10 @@ impl ReadContext {
             return Ok((0, true));
         };
         counter.flush(self).await?;
-        let (undo, mut count, mut from) =
-            (self.undo_at_counter(import.clone()).await?, 0, Vec::new());
+        let (store, id, can_undo) = (self.store.clone(), import.id, import.can_undo());
+        let deferred = move || if can_undo { deferred_entries(&store, id) } else { Ok(0) };
+        let mut count = read_store(deferred).await?;
+        let (undo, mut from) = (self.undo_at_counter(import.clone()).await?, Vec::new());
         loop {
             let page = counter.list(self, Of::Sender(undo.sender), from, 1).await?;
             count += page.entries.iter().filter(|it| it.is_undone_by(&undo)).count() as u64;

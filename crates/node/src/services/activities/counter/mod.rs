@@ -85,16 +85,17 @@ impl Sharing for CounterSharing<'_> {
         let loans = entries.iter().filter(|(it, _)| it.kind == ActivityKind::Granted);
         let loans = loans.filter_map(|(it, draft)| Some((it.case_ref.clone()?, draft.ids.clone())));
         let loans: Vec<_> = loans.collect();
-        let replay = self.replay_with_deletions(&loans).await?;
+        let replay = self.replay_for_records(&loans).await?;
         let found = self.find(entries.iter().map(|(_, it)| it.ids.clone()).collect()).await?;
         let (mut items, mut added) = (Vec::new(), BTreeSet::new());
         let barred = self.barred(&drafts).await?;
-        for (((activity, draft), same), barred) in entries.into_iter().zip(found).zip(barred) {
+        for (((activity, mut draft), same), barred) in entries.into_iter().zip(found).zip(barred) {
             if let Some(item) = barred {
                 items.push(item);
                 continue;
             }
             let known = recorded(&same, draft.id_type());
+            draft.lost_senders = known.map(|it| replay.lost_senders(it)).unwrap_or_default();
             let id = known.map_or(&draft.ids[0], |it| &it.id).clone();
             let is_news =
                 known.is_none_or(|it| !it.senders.contains(&0) && !it.senders.contains(&sender));

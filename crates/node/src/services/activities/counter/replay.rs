@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::rows::{CounterWriteItem, LoanRow, LossRow};
+use interlock_engine::ledger::rows::{CounterWriteItem, ImportRow, LoanRow, LossRow};
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{deferred_updates, is_replaying};
@@ -16,7 +16,7 @@ use tonic::Status;
 
 use super::entries::encoded;
 use super::{CounterSharing, recorded};
-use crate::counter::lost_period;
+use crate::counter::{lost_period, sender_of};
 use crate::services::read_store;
 
 /// A case number, and the ids that its entries may have.
@@ -37,6 +37,8 @@ pub(super) struct Replay {
     running: BTreeMap<Vec<u8>, Entry>,
     /// The ids of the entries that were deleted in the lost period.
     deleted: BTreeSet<Vec<u8>>,
+    /// The senders of all imports that this node knows.
+    imports: BTreeSet<u64>,
 }
 
 impl Replay {
@@ -56,6 +58,14 @@ impl Replay {
     /// Whether only the rest of the replay shows what becomes of this entry.
     fn is_undecided(&self, entry: &Entry) -> bool {
         self.updates.contains_key(&entry.id) || self.lost.is_some_and(|it| it.has_resumed(entry))
+    }
+
+    /// The imports that have sent an entry, and that this node has lost.
+    pub(super) fn lost_senders(&self, entry: &Entry) -> Vec<u64> {
+        // A counter of 0.3.0 dates no changes, and would ignore `Draft::is_undone`.
+        let is_changed = self.lost.is_some_and(|it| entry.changed_at >= it.since.max(1));
+        let senders = entry.senders.iter().copied();
+        senders.filter(|it| is_changed && *it != 0 && !self.imports.contains(it)).collect()
     }
 
     /// Defers the recording of a loan if a lost call has ended it, or a deferred write may end it.
@@ -129,10 +139,13 @@ impl CounterSharing<'_> {
         .await
     }
 
-    /// Also asks the counter for the deletions, which a restored node may not have copied yet.
-    pub(super) async fn replay_with_deletions(&self, cases: &[CaseIds]) -> Result<Replay, Status> {
+    /// Also reads the imports, and asks the counter for the tombstones, which may not be copied yet.
+    pub(super) async fn replay_for_records(&self, cases: &[CaseIds]) -> Result<Replay, Status> {
         let mut replay = self.replay(cases).await?;
         let Some(lost) = replay.lost else { return Ok(replay) };
+        let store = self.node.store.clone();
+        let imports = read_store(move || ImportRow::list(&store, u64::MAX, usize::MAX)).await?;
+        replay.imports = imports.iter().map(sender_of).collect();
         let ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
         for ids in ids.chunks(MAX_IDS) {
             let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });

@@ -363,7 +363,7 @@ async fn a_resent_import_takes_the_place_of_the_lost_one() {
     all_sent(acme).await;
     restore(acme, &backup).await;
     let [first, second, third, _, fifth] = lost_calls(acme);
-    let undone = acme.ask(&import(acme, 6, "activity import")).success();
+    let undone = acme.ask(&import(acme, 6, "activity import")).success()["effect"].take();
     assert_eq!((&undone["items"], &undone["kept"]), (&1.into(), &0.into()), "{undone}");
     assert_eq!(counted(acme).await, [1, 1, 1, 1, 1, 0]);
     for command in [&*first, &second, &fifth, "store acknowledge --why resent", &third] {

@@ -155,7 +155,7 @@ impl PeriodArgs {
 
 impl ExportArgs {
     async fn export(&self, request: Request, output: &mut Output) -> anyhow::Result<Exit> {
-        let path = self.out.as_deref().filter(|path| *path != "-");
+        let path = self.out.as_deref().filter(|path| path.as_os_str() != "-");
         let format = self.format(path, output)?;
         let file = path.map(PrivateFile::create).transpose()?;
         let node = self.node.connect().await?;

@@ -129,7 +129,11 @@ impl ReportArgs {
         if self.out.is_none() && !output.is_json() && io::stdout().is_terminal() {
             return Err(Failure::usage("the report is an HTML page: name a file with --out").into());
         }
-        self.out.as_deref().filter(|path| *path != "-").map(PrivateFile::create).transpose()
+        self.out
+            .as_deref()
+            .filter(|path| path.as_os_str() != "-")
+            .map(PrivateFile::create)
+            .transpose()
     }
 
     fn write<R: Serialize>(

@@ -174,7 +174,8 @@ impl ImportArgs {
         changes: impl Serialize,
     ) -> anyhow::Result<Exit> {
         if output.is_json() {
-            let summary = Summary { input, measures: Some(&Measures::default()), changes };
+            let measures = Measures::default();
+            let summary = Summary { input, measures: Some(&measures), changes };
             output.json(&Outcome::of(&summary, self.dry_run))?;
             output.flush()?;
         }

@@ -360,16 +360,42 @@ async fn a_resent_import_takes_the_place_of_the_lost_one() {
     let backup = back_up(acme, "backup");
     lost_calls(acme);
     acme.ask(&import(acme, 6, "activity import")).success();
+    let applications = |node: &Node| {
+        node.ask(&import(node, 7, "activity import --kind APPLIED")).success();
+        import(node, 7, "activity import --kind APPLIED");
+    };
+    applications(acme);
+    for who in [2, 4, 7] {
+        about(acme, who, "activity dispute");
+    }
     all_sent(acme).await;
     restore(acme, &backup).await;
     let [first, second, third, _, fifth] = lost_calls(acme);
-    let undone = acme.ask(&import(acme, 6, "activity import")).success()["effect"].take();
-    assert_eq!((&undone["items"], &undone["kept"]), (&1.into(), &0.into()), "{undone}");
+    applications(acme);
+    for undo in [second, import(acme, 6, "activity import")] {
+        let undone = acme.ask(&undo).success()["effect"].take();
+        assert_eq!((&undone["items"], &undone["kept"]), (&1.into(), &0.into()), "{undone}");
+    }
     assert_eq!(counted(acme).await, [1, 1, 1, 1, 1, 0]);
-    for command in [&*first, &second, &fifth, "store acknowledge --why resent", &third] {
+    for command in [&*first, &fifth, "store acknowledge --why resent", &third] {
         acme.ask(command).success();
     }
     assert_eq!(counted(acme).await, [0, 0, 0, 1, 1, 0]);
+    let disputed: Vec<_> = open_disputes(acme).await.into_iter().map(|it| it.case_ref).collect();
+    assert_eq!(disputed, ["L-4", "L-7"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_under_a_document_is_no_duplicate_of_one_under_a_phone() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let (acme, phone) = (rig.node(0), "--phone 13912345678");
+    let (record, both) =
+        ("record --kind GRANTED --case-ref L-1", format!("{phone} --passport DE:CF1X00001"));
+    for (command, named) in [(record, phone), ("dispute", phone), (record, &both)] {
+        acme.ask(&format!("activity {command} {named}")).success();
+    }
+    report(acme, 1, &format!("CURRENT {both}"));
+    assert_eq!(counted(acme).await, [1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -177,8 +177,7 @@ impl Call {
         let Some((sender, others)) = draft.lost_senders.split_first() else { return };
         let (undo, now) = (Undo { sender: *sender, repeats: others.to_vec() }, rows.now);
         self.change(&draft.ids, rows, |entry| {
-            // A later import of the replay may record it again, which would end its dispute.
-            if entry.is_undone_by(&undo) && entry.open_dispute(now).is_none() {
+            if entry.is_undone_by(&undo) {
                 close(entry, WithdrawCause::Error, now);
             }
         });
@@ -310,17 +309,18 @@ impl Call {
 /// Removes the entries of a loan that were recorded again under an id from which it has moved.
 fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows: &mut Transaction) {
     let standing = entries.iter().filter(|(_, it)| it.stands_for(it.id_type()));
-    let Some(first) = standing.min_by_key(|(_, it)| it.recorded_at).map(|(_, it)| it.id.clone())
+    let Some(first) = standing.min_by_key(|(_, it)| it.recorded_at).map(|(_, it)| it.clone())
     else {
         return;
     };
     let is_duplicate = |it: &Entry| {
         let is_unchanged = !it.is_reported && it.closed_at.is_none() && it.dispute.is_none();
-        it.id != first && it.id != draft.ids[0] && it.resumed_at.is_some() && is_unchanged
+        let is_former = it.id != first.id && it.id != draft.ids[0] && it.resumed_at.is_some();
+        is_former && is_unchanged && first.stands_for(it.id_type())
     };
     let duplicates: Vec<_> = entries.extract_if(.., |(_, it)| is_duplicate(it)).collect();
     for (subject, mut duplicate) in duplicates {
-        let kept = entries.iter_mut().find(|(_, it)| it.id == first && it.senders.is_empty());
+        let kept = entries.iter_mut().find(|(_, it)| it.id == first.id && it.senders.is_empty());
         if let Some((subject, kept)) = kept {
             kept.senders.clone_from(&duplicate.senders);
             rows.put(subject, kept);

@@ -37,8 +37,8 @@ pub(super) struct Replay {
     running: BTreeMap<Vec<u8>, Entry>,
     /// The ids of the entries that were deleted in the lost period.
     deleted: BTreeSet<Vec<u8>>,
-    /// The senders of all imports that this node knows.
-    imports: BTreeSet<u64>,
+    /// The senders of all imports that this node knows, and whether each was undone.
+    imports: BTreeMap<u64, bool>,
 }
 
 impl Replay {
@@ -64,8 +64,14 @@ impl Replay {
     pub(super) fn lost_senders(&self, entry: &Entry) -> Vec<u64> {
         // A counter of 0.3.0 dates no changes, and would ignore `Draft::is_undone`.
         let is_changed = self.lost.is_some_and(|it| entry.changed_at >= it.since.max(1));
-        let senders = entry.senders.iter().copied();
-        senders.filter(|it| is_changed && *it != 0 && !self.imports.contains(it)).collect()
+        // Applications never wait, so a resent undo would end the dispute of a later import's entry.
+        let is_kept = entry.kind() == v1::ActivityKind::Applied && entry.dispute.is_some();
+        let senders = entry.senders.iter().copied().filter(|_| !is_kept);
+        senders.filter(|it| is_changed && *it != 0 && !self.imports.contains_key(it)).collect()
+    }
+
+    fn is_undone(&self, update: &Action) -> bool {
+        matches!(update, Action::Record(it) if self.imports.get(&it.sender) == Some(&true))
     }
 
     /// Defers the recording of a loan if a lost call has ended it, or a deferred write may end it.
@@ -94,6 +100,11 @@ impl Replay {
                     && updates.iter().all(|it| matches!(it, Action::Close(_)));
                 keeps_dispute || are_void
             });
+            // This recording takes over the entry in place of those whose imports were undone.
+            let is_first = updates.into_iter().flatten().all(|it| self.is_undone(it));
+            item.cancels_deferred |= is_first;
+            let takes_over = |it: &Entry| !it.is_reported && it.senders == draft.lost_senders;
+            item.is_repeat &= !(is_first && known.is_some_and(takes_over));
             item.is_deferred = true;
             item.update = Some(encoded(Vec::new(), Action::Record(draft)));
         }
@@ -145,7 +156,7 @@ impl CounterSharing<'_> {
         let Some(lost) = replay.lost else { return Ok(replay) };
         let store = self.node.store.clone();
         let imports = read_store(move || ImportRow::list(&store, u64::MAX, usize::MAX)).await?;
-        replay.imports = imports.iter().map(sender_of).collect();
+        replay.imports = imports.iter().map(|it| (sender_of(it), it.undo.is_some())).collect();
         let ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
         for ids in ids.chunks(MAX_IDS) {
             let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });

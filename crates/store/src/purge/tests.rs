@@ -304,11 +304,14 @@ fn a_file_that_a_read_held_during_its_compaction_leaves_an_idle_store() {
         db.flush().unwrap();
     }
     let old: Vec<_> = db.live_files().unwrap().iter().map(|file| path_of(&db, file)).collect();
+    // Otherwise RocksDB only moves the files to another level.
+    let mut rewrite = CompactOptions::default();
+    rewrite.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
     is_armed.store(true, Ordering::SeqCst);
     std::thread::scope(|scope| {
         scope.spawn(|| db.get(key(0)).unwrap());
         barrier.wait();
-        db.compact_range(None::<&[u8]>, None::<&[u8]>);
+        db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &rewrite);
         barrier.wait();
     });
     assert!(old.iter().all(|file| file.exists()), "else this test sees nothing");

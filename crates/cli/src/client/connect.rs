@@ -31,22 +31,35 @@ pub(crate) async fn next_message<W: Watch>(
     follower: &mut Follower<W>,
 ) -> Result<W::Message, Failure> {
     loop {
-        let before = follower.address().clone();
-        let next = follower.next().await?;
-        let address = follower.address();
-        say(&match next {
-            Followed::Message(message) => return Ok(message),
-            Followed::Disconnected => {
-                // The runtime's shutdown also closes the connection. A cancelled task ends here.
-                tokio::task::yield_now().await;
-                format!("interlock: lost the node at {address}, trying until it is back")
-            }
-            Followed::Reconnected if *address != before => {
-                format!("interlock: continuing with the node at {address}")
-            }
-            Followed::Reconnected => format!("interlock: the node at {address} is back"),
-        });
+        if let Some(message) = next_or_outage(follower).await? {
+            return Ok(message);
+        }
     }
+}
+
+/// Like [`next_message`], but returns `None` when an outage begins or ends.
+///
+/// # Errors
+/// [`Failure`] when the node refuses to continue.
+pub(crate) async fn next_or_outage<W: Watch>(
+    follower: &mut Follower<W>,
+) -> Result<Option<W::Message>, Failure> {
+    let before = follower.address().clone();
+    let next = follower.next().await?;
+    let address = follower.address();
+    say(&match next {
+        Followed::Message(message) => return Ok(Some(message)),
+        Followed::Disconnected => {
+            // The runtime's shutdown also closes the connection. A cancelled task ends here.
+            tokio::task::yield_now().await;
+            format!("interlock: lost the node at {address}, trying until it is back")
+        }
+        Followed::Reconnected if *address != before => {
+            format!("interlock: continuing with the node at {address}")
+        }
+        Followed::Reconnected => format!("interlock: the node at {address} is back"),
+    });
+    Ok(None)
 }
 
 /// The certificates that the environment trusts for this address.

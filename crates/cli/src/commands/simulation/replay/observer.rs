@@ -11,7 +11,7 @@ use interlock_wire::v1::{self, DecisionEvent, WatchDecisionsRequest, WatchDecisi
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
-use crate::client::next_message;
+use crate::client::{next_message, next_or_outage};
 use crate::exit::{Exit, Failure};
 use crate::term::wire;
 use crate::view;
@@ -43,7 +43,8 @@ pub(super) struct Observer {
 struct Seen {
     locks: Locks,
     last_message_at: Instant,
-    caught_up_at: Instant,
+    /// `None` after an outage, until the missed events have arrived.
+    caught_up_at: Option<Instant>,
     refused: Option<String>,
 }
 
@@ -66,10 +67,7 @@ impl Observer {
                 format!("the node at {address} did not report its state within {STATE_LIMIT:?}");
             Failure::new(Exit::Unreachable, message)
         })??;
-        let now = Instant::now();
-        let seen =
-            Seen { locks: Locks::new(), last_message_at: now, caught_up_at: now, refused: None };
-        let seen = Arc::new(Mutex::new(seen));
+        let seen = Arc::new(Mutex::new(Seen::new(Instant::now())));
         let task = tokio::spawn(observe(follower, Arc::clone(&seen)));
         Ok(Self { node, member: status.member, consortium: status.consortium, seen, task })
     }
@@ -84,7 +82,7 @@ impl Observer {
         if let Some(refused) = &seen.refused {
             return Err(Failure::new(Exit::Refused, refused.clone()));
         }
-        Ok(seen.caught_up_at > since || seen.last_message_at.max(since).elapsed() >= quiet)
+        Ok(seen.has_all(since, quiet))
     }
 
     /// The locks that the node put in force since the watch began.
@@ -101,7 +99,7 @@ impl Drop for Observer {
 
 async fn observe(mut follower: Follower<WatchDecisionsRequest>, seen: Arc<Mutex<Seen>>) {
     loop {
-        match next_message(&mut follower).await {
+        match next_or_outage(&mut follower).await {
             Ok(message) => lock(&seen).take(message, follower.is_caught_up(), Instant::now()),
             Err(failure) => {
                 lock(&seen).refused = Some(failure.to_string());
@@ -117,10 +115,23 @@ fn lock(seen: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
 }
 
 impl Seen {
-    fn take(&mut self, message: WatchDecisionsResponse, is_caught_up: bool, now: Instant) {
+    const fn new(now: Instant) -> Self {
+        Self { locks: Locks::new(), last_message_at: now, caught_up_at: Some(now), refused: None }
+    }
+
+    fn has_all(&self, since: Instant, quiet: Duration) -> bool {
+        self.caught_up_at
+            .is_some_and(|at| at > since || self.last_message_at.max(since).elapsed() >= quiet)
+    }
+
+    fn take(&mut self, message: Option<WatchDecisionsResponse>, is_caught_up: bool, now: Instant) {
+        let Some(message) = message else {
+            self.caught_up_at = None;
+            return;
+        };
         self.last_message_at = now;
         match message.kind {
-            Some(Kind::CaughtUp(_)) if is_caught_up => self.caught_up_at = now,
+            Some(Kind::CaughtUp(_)) if is_caught_up => self.caught_up_at = Some(now),
             Some(Kind::Event(event)) => {
                 if let Some((key, recorded_at)) = lock_of(event) {
                     // The same message may come twice, and a revision may say it again.
@@ -157,6 +168,23 @@ mod tests {
             at: at(1),
             recorded_at: at(2),
             ..Default::default()
+        }
+    }
+
+    #[test]
+    fn silence_ends_no_backlog_after_an_outage() {
+        let now = Instant::now();
+        let mut seen = Seen::new(now);
+        assert!(seen.has_all(now, Duration::ZERO));
+        let end = || {
+            Some(WatchDecisionsResponse {
+                kind: Some(Kind::CaughtUp(v1::StateEnd::default())),
+                cursor: String::new(),
+            })
+        };
+        for (message, is_caught_up) in [(None, false), (end(), false), (end(), true)] {
+            seen.take(message, is_caught_up, now);
+            assert_eq!(seen.has_all(now, Duration::ZERO), is_caught_up);
         }
     }
 

@@ -343,6 +343,24 @@ impl Ledger for Store {
         }
         self.read_range(column, (from, to), most, ReadOptions::default())
     }
+
+    fn count(&self, column: Column, from: &[u8], to: &[u8]) -> Result<u64, LedgerError> {
+        if let Some(layers) = &self.preview {
+            return layers.count(column, from, to);
+        }
+        if from >= to {
+            return Ok(0);
+        }
+        let (mut options, mut count) = (ReadOptions::default(), 0);
+        options.set_iterate_upper_bound(to);
+        let mut rows = self.db.raw_iterator_cf_opt(self.handle(column), options);
+        rows.seek(from);
+        while rows.valid() {
+            count += 1;
+            rows.next();
+        }
+        rows.status().map(|()| count).map_err(fault)
+    }
 }
 
 impl Store {

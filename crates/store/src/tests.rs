@@ -204,6 +204,10 @@ proptest! {
                 memory.range(Column::Timers, &from, &to, most).unwrap()
             );
             prop_assert_eq!(
+                store.count(Column::Timers, &from, &to).unwrap(),
+                memory.count(Column::Timers, &from, &to).unwrap()
+            );
+            prop_assert_eq!(
                 on_disk.get(Column::Timers, &from).unwrap(),
                 in_memory.get(Column::Timers, &from).unwrap()
             );

@@ -250,6 +250,14 @@ pub trait Ledger {
         most: usize,
     ) -> Result<Vec<Row>, LedgerError>;
 
+    /// The number of rows with `from <= key < to`.
+    ///
+    /// # Errors
+    /// [`LedgerError::Storage`].
+    fn count(&self, column: Column, from: &[u8], to: &[u8]) -> Result<u64, LedgerError> {
+        Ok(self.range(column, from, to, usize::MAX)?.len() as u64)
+    }
+
     /// At most `most` rows of a column from the key `from` on, ascending.
     ///
     /// # Errors

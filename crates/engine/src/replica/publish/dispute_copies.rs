@@ -34,7 +34,7 @@ struct Part<'a> {
     named: KnownFlag<'a>,
 }
 
-impl EvidenceReader<'_> {
+impl<'r> EvidenceReader<'r> {
     /// The roles of the disputes on one person's tags, by the positions of the statements that opened
     /// them. Only these tags are searched for originals. `at` defaults to the present.
     ///
@@ -67,11 +67,16 @@ impl EvidenceReader<'_> {
         tag: SubjectTag,
         opened_by: Position,
     ) -> Result<DisputeRole, LedgerError> {
-        let on = self.tag(tag)?;
+        self.role_on(self.tag(tag)?, opened_by)
+    }
+
+    fn role_on(self, on: TagHistory<'r>, opened_by: Position) -> Result<DisputeRole, LedgerError> {
         let Some(part) = self.parts(&on).into_iter().find(|it| it.position() == opened_by) else {
             return Ok(DisputeRole::default());
         };
-        let history = self.history(self.tags_of_loan(&part.named)?.into_iter().chain([tag]))?;
+        let others = self.tags_of_loan(&part.named)?;
+        let mut history = History { reader: self, tags: vec![on] };
+        history.extend(others)?;
         let role = groups(&history)?.iter().find_map(|group| {
             let index = group.iter().position(|it| it.position() == opened_by)?;
             Some(DisputeRole {
@@ -93,7 +98,8 @@ impl EvidenceReader<'_> {
     ) -> Result<DisputeRole, LedgerError> {
         let on = self.tag(tag)?;
         let open = on.flags().find(|it| it.placed.id == flag).and_then(|it| it.open_dispute());
-        open.map_or(Ok(DisputeRole::default()), |it| self.dispute_role(tag, it.opened_by.position))
+        let opened_by = open.map(|it| it.opened_by.position);
+        opened_by.map_or(Ok(DisputeRole::default()), |it| self.role_on(on, it))
     }
 
     fn parts<'a>(self, on: &'a TagHistory<'a>) -> Vec<Part<'a>> {

@@ -138,6 +138,11 @@ impl<'a> Eligibility<'a> {
     /// Checks the daily limit of the dispute's member.
     fn check_dispute(&mut self, at: Position) -> Result<Option<Ineligible>, LedgerError> {
         let most = self.charters.limits_at(at.time).disputes_a_day;
+        // Counting the rows is much cheaper than checking each, and gives an upper bound.
+        let (from, _) = dispute_day(at.member, at.time);
+        if self.ledger.count(Column::DisputeDays, &from, &dispute_day_key(at))? < most {
+            return Ok(None);
+        }
         Ok((self.disputes_before(at)? >= most).then_some(Ineligible::TooManyDisputes))
     }
 

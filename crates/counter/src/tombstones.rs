@@ -25,13 +25,14 @@ pub(crate) fn of_entry(member: &str, id: &[u8]) -> Range {
 }
 
 pub(crate) fn read((key, value): (&[u8], &[u8])) -> Tombstone {
+    let mut rest = value.get(size_of::<i64>() + 1..).unwrap_or_default();
+    let loan = LoanVersion::decode_length_delimited(&mut rest).ok();
     Tombstone {
         id: index::id_of(key).to_vec(),
         at: time_in(value),
         bars_loan: value.get(size_of::<i64>()) == Some(&1),
-        loan: value
-            .get(size_of::<i64>() + 1..)
-            .and_then(|it| LoanVersion::decode_length_delimited(it).ok()),
+        loan,
+        moved_to: rest.to_vec(),
     }
 }
 
@@ -42,13 +43,12 @@ impl Transaction {
     }
 
     pub(crate) fn put_tombstone(&mut self, member: &str, tombstone: &Tombstone) {
-        let Tombstone { id, at, bars_loan, loan } = tombstone;
-        let version = loan.map(|it| it.encode_length_delimited_to_vec()).unwrap_or_default();
+        let Tombstone { id, at, bars_loan, loan, moved_to } = tombstone;
+        let version = loan.map(|it| it.encode_length_delimited_to_vec());
+        let loan = version.map(|it| [&it[..], moved_to].concat()).unwrap_or_default();
         let (key, time) = (key(member, id), at.to_be_bytes());
         self.commit.index.insert([BY_TIME, &time, &key].concat(), Some(key.clone()));
-        self.commit
-            .index
-            .insert(key, Some([&time[..], &[u8::from(*bars_loan)], &version].concat()));
+        self.commit.index.insert(key, Some([&time[..], &[u8::from(*bars_loan)], &loan].concat()));
         self.touched.deleted.insert((member.to_owned(), id.clone()), tombstone.clone());
     }
 
@@ -66,6 +66,14 @@ impl Transaction {
         let new = Tombstone { loan, ..old.clone() };
         if new.supersedes(&old) {
             self.put_tombstone(member, &new);
+        }
+    }
+
+    /// Adds a loan's current id to the tombstone of a former one.
+    pub(crate) fn note_move(&mut self, member: &str, from: &[u8], to: &[u8]) {
+        if let Some(old) = self.tombstone(member, from).filter(|it| from != to && it.moved_to != to)
+        {
+            self.put_tombstone(member, &Tombstone { moved_to: to.to_vec(), ..old });
         }
     }
 

@@ -66,6 +66,8 @@ fn copies(Copies { entries, tombstones }: &Copies, member: &str) -> Checked {
     require(tombstones.len() <= MAX_TOMBSTONES, "fewer tombstones")?;
     let are_valid = tombstones.iter().all(|it| it.id.len() == HASH_BYTES && it.at >= 0);
     require(are_valid, "tombstones with an id and a time")?;
+    let are_valid = tombstones.iter().all(|it| [0, HASH_BYTES].contains(&it.moved_to.len()));
+    require(are_valid, "an id in moved_to")?;
     let are_own = entries.iter().all(|copy| {
         copy.subject.len() == HASH_BYTES
             && copy.read().is_some_and(|it| it.member == member && is_well_formed(&it))

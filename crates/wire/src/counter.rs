@@ -127,6 +127,24 @@ impl Entry {
         self.closed_at.is_none() || (cause.retracts() && (!self.is_retracted() || ends_device_use))
     }
 
+    /// Whether an import is among its senders.
+    pub fn is_imported(&self) -> bool {
+        self.senders.iter().any(|it| *it != 0)
+    }
+
+    /// Notes who has recorded it, in place of the senders that its owner has `lost`.
+    pub fn add_sender(&mut self, sender: u64, lost: &[u64]) {
+        /// An entry that more imports than this have sent stays when they are undone.
+        const MAX_SENDERS: usize = 8;
+        self.senders.retain(|it| !lost.contains(it));
+        if !self.senders.iter().any(|it| [0, sender].contains(it)) {
+            self.senders.push(sender);
+            if sender == 0 || self.senders.len() > MAX_SENDERS {
+                self.senders = vec![0];
+            }
+        }
+    }
+
     /// Whether the undo of an import removes it.
     pub fn is_undone_by(&self, Undo { sender, repeats }: &Undo) -> bool {
         self.senders.contains(sender)

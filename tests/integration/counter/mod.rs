@@ -13,6 +13,7 @@ mod naming;
 mod protocol;
 mod redress;
 mod replays;
+mod resent_imports;
 mod ring_evidence;
 mod rings;
 mod torture;

@@ -18,9 +18,6 @@ use crate::store::{Pseudonym, Query};
 use crate::transaction::Transaction;
 use crate::{index, tombstones};
 
-/// An entry that more imports than this have sent stays when they are undone.
-const MAX_SENDERS: usize = 8;
-
 impl Call {
     pub(super) fn want_update(&self, update: &Update, rows: &Transaction, query: &mut Query) {
         let (draft, ids) = match &update.action {
@@ -84,7 +81,13 @@ impl Call {
                     }
                 }
             }
-            Some(Action::Record(draft)) if draft.is_undone => self.undo_lost_imports(draft, rows),
+            Some(Action::Record(draft)) if draft.update_only => {
+                self.change(&draft.ids, rows, |entry| {
+                    if entry.stands_for(draft.id_type()) {
+                        entry.add_sender(draft.sender, &draft.lost_senders);
+                    }
+                });
+            }
             Some(Action::Record(draft)) if self.barred_since(draft, rows).is_none() => {
                 // An application's documents decide who counts as one person, so only a logged check sets them.
                 let documents = if draft.kind() == ActivityKind::Applied {
@@ -146,13 +149,7 @@ impl Call {
         if is_new_loan && (!same.is_empty() || self.was_deleted(draft, rows)) {
             entry.resumed_at = Some(rows.now);
         }
-        entry.senders.retain(|it| !draft.lost_senders.contains(it));
-        if !entry.senders.iter().any(|it| [0, draft.sender].contains(it)) {
-            entry.senders.push(draft.sender);
-            if draft.sender == 0 || entry.senders.len() > MAX_SENDERS {
-                entry.senders = vec![0];
-            }
-        }
+        entry.add_sender(draft.sender, &draft.lost_senders);
         if !entry.is_reported && entry.documents.iter().all(|it| draft.documents.contains(it)) {
             entry.documents.clone_from(&draft.documents);
         }
@@ -171,16 +168,6 @@ impl Call {
             entry.senders.retain(|it| *it != undo.sender && !undo.repeats.contains(it));
             rows.put(&subject, &entry);
         }
-    }
-
-    fn undo_lost_imports(&self, draft: &Draft, rows: &mut Transaction) {
-        let Some((sender, others)) = draft.lost_senders.split_first() else { return };
-        let (undo, now) = (Undo { sender: *sender, repeats: others.to_vec() }, rows.now);
-        self.change(&draft.ids, rows, |entry| {
-            if entry.is_undone_by(&undo) {
-                close(entry, WithdrawCause::Error, now);
-            }
-        });
     }
 
     /// Makes the entries of a loan match its reports, as the engine does with activity in the feeds.
@@ -212,6 +199,7 @@ impl Call {
                 show(draft, rows);
             }
         }
+        let mut current = None;
         for (mut subject, mut entry) in known {
             if !follow(&mut entry, loan, is_shared, now) {
                 continue;
@@ -240,10 +228,18 @@ impl Call {
                 }
             }
             rows.put(&subject, &entry);
+            if entry.is_imported() {
+                current = Some(entry.id);
+            }
         }
         if let Some(version) = loan.version {
             for id in draft.ids.iter().chain(&loan.former_ids) {
                 rows.note_loan_version(self.member(), id, version);
+            }
+            if let Some(current) = current {
+                for id in &draft.ids {
+                    rows.note_move(self.member(), id, &current);
+                }
             }
         }
     }
@@ -308,6 +304,9 @@ impl Call {
 
 /// Removes the entries of a loan that were recorded again under an id from which it has moved.
 fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows: &mut Transaction) {
+    if entries.len() < 2 {
+        return;
+    }
     let standing = entries.iter().filter(|(_, it)| it.stands_for(it.id_type()));
     let Some(first) = standing.min_by_key(|(_, it)| it.recorded_at).map(|(_, it)| it.clone())
     else {
@@ -320,9 +319,10 @@ fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows:
     };
     let duplicates: Vec<_> = entries.extract_if(.., |(_, it)| is_duplicate(it)).collect();
     for (subject, mut duplicate) in duplicates {
-        let kept = entries.iter_mut().find(|(_, it)| it.id == first.id && it.senders.is_empty());
-        if let Some((subject, kept)) = kept {
-            kept.senders.clone_from(&duplicate.senders);
+        if let Some((subject, kept)) = entries.iter_mut().find(|(_, it)| it.id == first.id) {
+            for sender in &duplicate.senders {
+                kept.add_sender(*sender, &[]);
+            }
             rows.put(subject, kept);
         }
         close(&mut duplicate, WithdrawCause::Error, rows.now);

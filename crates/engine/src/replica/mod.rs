@@ -28,7 +28,7 @@ pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
 pub use member::loans::{FeedActivity, LoanReplay, ReplayError, StoredLoan};
 pub use member::outbox::counter_disputes;
-pub use member::outbox::deferred::{deferred_entries, deferred_updates, is_replaying};
+pub use member::outbox::deferred::{deferred_items, deferred_updates, is_replaying};
 pub use member::trim::MAX_TRIMMED_PER_STEP;
 pub use member::writes::UndoPage;
 pub use publish::import_claims::UndoScope;

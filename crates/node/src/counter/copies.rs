@@ -87,7 +87,7 @@ impl<'a> CopyDraft<'a> {
         }
         self.put(
             &CopyKey::Tombstone.of(&tombstone.id),
-            &Tombstone { id: Vec::new(), ..*tombstone },
+            &Tombstone { id: Vec::new(), ..tombstone.clone() },
         );
         if let Some(subject) = self.subject(&tombstone.id)? {
             let row = self.row(&subject)?;

@@ -23,7 +23,7 @@ use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
-use super::{Counter, ReconcileStage, SLOW_TIMEOUT, unavailable, undo_of};
+use super::{Counter, ReconcileStage, SLOW_TIMEOUT, sender_of, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
 use crate::services::{ReadContext, read_for_stream, shutting_down};
 
@@ -209,7 +209,7 @@ impl Counter {
         while last < outbox.last && updates.len() < MAX_BATCH && undo.is_none() {
             last += 1;
             let item = row::<OutboxItem>(store, &OutboxItem::key(last))?.unwrap_or_default();
-            updates.extend(stored_update(&item));
+            updates.extend(stored_update(&item, store)?);
             if let Some(loan) =
                 item.loan.as_ref().map(|key| row::<LoanRow>(store, key)).transpose()?.flatten()
             {
@@ -314,16 +314,16 @@ impl Counter {
     }
 }
 
-/// An item's own update. A recording whose import was undone while it waited only undoes the lost imports.
-fn stored_update(item: &OutboxItem) -> Option<Update> {
-    let mut update = Update::decode(item.update.as_deref()?).ok()?;
-    if let (Some(_), Some(Action::Record(draft))) = (item.import, &mut update.action) {
-        if draft.lost_senders.is_empty() {
-            return None;
-        }
-        draft.is_undone = true;
+/// An item's own update. A recording whose import was undone while it waited creates no entry. It still
+/// takes over that of a lost import, which the deferred undo then removes.
+fn stored_update(item: &OutboxItem, ledger: &dyn Ledger) -> Result<Option<Update>, LedgerError> {
+    let Some(Ok(mut update)) = item.update.as_deref().map(Update::decode) else { return Ok(None) };
+    if let (Some(undone), Some(Action::Record(draft))) = (item.import, &mut update.action) {
+        let undone = ImportRow::find(ledger, undone)?.filter(|_| !draft.lost_senders.is_empty());
+        let Some(undone) = undone else { return Ok(None) };
+        (draft.update_only, draft.sender) = (true, sender_of(&undone));
     }
-    Some(Update { queued_at: item.queued_at, ..update })
+    Ok(Some(Update { queued_at: item.queued_at, ..update }))
 }
 
 /// A loan's state in the counter's protocol, without its ids.

@@ -225,7 +225,11 @@ impl ImportRow {
         ledger: &dyn Ledger,
     ) -> Result<bool, LedgerError> {
         let earlier = Self::list(ledger, self.id.saturating_sub(1), usize::MAX)?;
-        Ok(earlier.iter().any(|it| self.is_repeat_of(it) && it.undo > Some(self.id)))
+        Ok(earlier.iter().any(|it| self.is_undone_with(it)))
+    }
+
+    pub(super) fn is_undone_with(&self, original: &Self) -> bool {
+        original.undo > Some(self.id) && self.is_repeat_of(original)
     }
 
     /// Whether an undo can start.

@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-use super::LossRow;
+use super::{ImportRow, LossRow};
 use crate::ledger::{Ledger, LedgerError, row};
 
 /// The extent of the outbox. Items are numbered from 1.
@@ -58,8 +58,8 @@ pub struct OutboxItem {
     /// For a deferred update, the id of its entry.
     #[prost(bytes = "vec", tag = "12")]
     pub entry: Vec<u8>,
-    /// For a deferred update that records a loan, the import that has sent it. Once the update is in the
-    /// outbox, this is set only if that import was undone.
+    /// For a deferred recording or undo, its import. Once the item is in the outbox, this is the import
+    /// whose undo covers it, if any.
     #[prost(uint64, optional, tag = "13")]
     pub import: Option<u64>,
     /// For a deferred update, whether its entry was in that state already.
@@ -202,6 +202,13 @@ impl OutboxRow {
 }
 
 impl OutboxItem {
+    /// The import whose undo covers this deferred item: its own, or one that it only repeats.
+    pub fn undone_by(&self, imports: &[ImportRow]) -> Option<u64> {
+        let own = imports.iter().find(|it| Some(it.id) == self.import)?;
+        let original = imports.iter().find(|it| self.is_repeat && own.is_undone_with(it));
+        own.undo.map(|_| own).or(original).map(|it| it.id)
+    }
+
     /// The key of an item, in the column `meta`.
     pub fn key(number: u64) -> Vec<u8> {
         [b"outbox/", &number.to_be_bytes()[..]].concat()

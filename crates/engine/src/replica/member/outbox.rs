@@ -77,7 +77,9 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     let (mut outbox, mut undone) = (OutboxRow::read(&work.draft)?, Vec::new());
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
-        undone.extend(take(OutboxItem::key(outbox.sent), work)?.undo);
+        let item = take(OutboxItem::key(outbox.sent), work)?;
+        // A deferred undo only repeats the counter's part.
+        undone.extend(item.undo.filter(|_| item.import.is_none()));
     }
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(undone)

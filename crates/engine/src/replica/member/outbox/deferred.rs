@@ -1,8 +1,6 @@
 //! The writes that go to the counter when a loss of commits is acknowledged. Until then a backend may be
 //! resending old calls, so the node does not know a loan's final state.
 
-use std::collections::BTreeSet;
-
 use super::{enqueue, take};
 use crate::ledger::rows::{
     CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
@@ -33,37 +31,33 @@ pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || LossRow::awaiting_replay(ledger)?.is_some())
 }
 
-/// An entry's deferred updates in the counter's protocol, the oldest first.
+/// An entry's deferred updates, the oldest first.
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
+pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<OutboxItem>, LedgerError> {
     let mut updates = Vec::new();
     for (_, key) in ledger.prefix(Column::Meta, &index_key(entry, ITEMS))? {
-        updates.extend(row::<OutboxItem>(ledger, &key)?.and_then(|it| it.update));
+        updates.extend(row::<OutboxItem>(ledger, &key)?);
     }
     Ok(updates)
 }
 
-/// How many entries an import's deferred updates will create.
+/// A page of the deferred items. `from` is empty at first, and `None` after the last page.
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn deferred_entries(ledger: &dyn Ledger, import: u64) -> Result<u64, LedgerError> {
-    let (mut from, mut count) = (Some(key(0)), 0);
-    while from.is_some() {
-        for (_, value) in next_page(ledger, &mut from)? {
-            let item = OutboxItem::decode(&value)?;
-            count += u64::from(item.import == Some(import) && !item.is_repeat);
-        }
-    }
-    Ok(count)
+pub fn deferred_items(
+    ledger: &dyn Ledger,
+    from: &mut Option<Vec<u8>>,
+) -> Result<Vec<OutboxItem>, LedgerError> {
+    next_page(ledger, from)?.iter().map(|(_, value)| OutboxItem::decode(value)).collect()
 }
 
 /// Reads a page of items, and sets `from` to the key of the next one.
 fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>, LedgerError> {
     let Some(first) = from.take() else { return Ok(Vec::new()) };
-    let mut rows = ledger.range(Column::Meta, &first, &key(u64::MAX), PAGE + 1)?;
+    let mut rows = ledger.range(Column::Meta, &first.max(key(0)), &key(u64::MAX), PAGE + 1)?;
     *from = rows.drain(PAGE.min(rows.len())..).next().map(|(key, _)| key);
     Ok(rows)
 }
@@ -119,10 +113,23 @@ pub(crate) fn defer(
         counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
         work.draft.put(key, &row);
     }
-    // An empty item reserves the update's place among the reports.
-    enqueue(&OutboxItem::default(), work)?;
-    store(OutboxRow::read(&work.draft)?.last, &item, work);
+    append(&item, work)?;
     Ok(true)
+}
+
+/// Repeats an undo after the recordings that wait, which may take over the entries of lost imports.
+pub(crate) fn defer_undo(id: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    if is_replaying(&work.draft)? {
+        append(&OutboxItem { undo: Some(id), import: Some(id), ..OutboxItem::default() }, work)?;
+    }
+    Ok(())
+}
+
+fn append(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    // An empty item reserves its place among the reports.
+    enqueue(&OutboxItem::default(), work)?;
+    store(OutboxRow::read(&work.draft)?.last, item, work);
+    Ok(())
 }
 
 /// Whether a deferred close is for the reported loan, and not for a co-borrower's entry with its number.
@@ -155,15 +162,15 @@ impl DeferredItems {
         } else if self.from.is_some() {
             let rows = next_page(&work.draft, &mut self.from)?;
             let items = rows.iter().map(|(key, _)| remove(key, work));
-            let mut items = items.collect::<Result<Vec<_>, _>>()?;
-            for import in items.iter().filter_map(|it| it.import).collect::<BTreeSet<_>>() {
-                if !is_undone(import, &work.draft)? {
-                    for item in &mut items {
-                        item.import.take_if(|it| *it == import);
-                    }
-                }
-            }
-            for item in items {
+            let items = items.collect::<Result<Vec<_>, _>>()?;
+            let has_imports = items.iter().any(|it| it.import.is_some());
+            let imports = if has_imports {
+                ImportRow::list(&work.draft, u64::MAX, usize::MAX)?
+            } else {
+                Vec::new()
+            };
+            for mut item in items {
+                item.import = item.undone_by(&imports);
                 release(item, work)?;
             }
             if self.from.is_none() && is_replaying(&work.draft)? {
@@ -172,11 +179,6 @@ impl DeferredItems {
         }
         Ok(())
     }
-}
-
-fn is_undone(import: u64, ledger: &dyn Ledger) -> Result<bool, LedgerError> {
-    let Some(import) = ImportRow::find(ledger, import)? else { return Ok(false) };
-    Ok(import.undo.is_some() || import.repeats_an_undone_import(ledger)?)
 }
 
 fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {

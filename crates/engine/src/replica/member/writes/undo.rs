@@ -12,6 +12,7 @@ use crate::ledger::{
 };
 use crate::local::{ActionError, Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::member::outbox::deferred::defer_undo;
 use crate::replica::member::outbox::{acknowledge, enqueue};
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::{reader, withdrawal};
@@ -164,6 +165,7 @@ impl WriteExecutor<'_, '_> {
                 });
                 if import.is_at_counter {
                     enqueue(&OutboxItem { undo: Some(id), ..OutboxItem::default() }, self.work)?;
+                    defer_undo(id, self.work)?;
                     return Ok(Ok(WriteOutcome::Import(id)));
                 }
                 self.work.draft.put_key(Column::Meta, queue_key(id));

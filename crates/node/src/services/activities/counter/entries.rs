@@ -1,12 +1,12 @@
 //! What other services need of this member's entries at the counter: writes that name one by its id,
 //! its place in the queue of disputes, whether a loan runs, and what an undo removes.
 
+use std::collections::BTreeSet;
+
 use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::replica::{
-    IdempotencyKey, activities_of_case, deferred_entries, subject_evidence,
-};
+use interlock_engine::replica::{IdempotencyKey, activities_of_case, subject_evidence};
 use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag, hex};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
@@ -17,6 +17,7 @@ use tokio::time::{Instant, timeout};
 use tonic::Status;
 
 use super::CounterSharing;
+use super::replay::ReplayState;
 use crate::counter::{Counter, UnsealedEntry, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
@@ -78,7 +79,7 @@ impl WriteContext {
             return Ok(Some(write));
         }
         let (sharing, ids) = (CounterSharing { node: self, counter }, [id.0.to_vec()]);
-        let replay = sharing.replay(&[(String::new(), ids.to_vec())]).await?;
+        let replay = self.replay(counter, &[(String::new(), ids.to_vec())]).await?;
         let mut found = counter.get(self, &ids).await?;
         let unsent = replay.unsent(&ids, &[]).pop().filter(|_| write.closes);
         found.retain(|it| unsent.is_none() || it.closed_at.is_none());
@@ -232,13 +233,33 @@ impl ReadContext {
             return Ok((0, true));
         };
         counter.flush(self).await?;
-        let (store, id, can_undo) = (self.store.clone(), import.id, import.can_undo());
-        let deferred = move || if can_undo { deferred_entries(&store, id) } else { Ok(0) };
-        let mut count = read_store(deferred).await?;
-        let (undo, mut from) = (self.undo_at_counter(import.clone()).await?, Vec::new());
+        let undo = self.undo_at_counter(import.clone()).await?;
+        let removed = |replay: ReplayState, ids: &[Vec<u8>], mut found: Vec<Entry>| {
+            replay.apply(ids, &mut found);
+            found.iter().filter(|it| it.is_undone_by(&undo)).count() as u64
+        };
+        let (mut count, mut deferred, mut next) =
+            (0, BTreeSet::new(), import.can_undo().then(Vec::new));
+        while let Some(from) = next {
+            let (cases, following) = self.deferred_cases(counter, import.id, from).await?;
+            let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
+            ids.retain(|id| deferred.insert(id.clone()));
+            count +=
+                removed(self.replay(counter, &cases).await?, &ids, counter.get(self, &ids).await?);
+            next = following;
+            if next.is_some() && Instant::now() >= deadline {
+                return Ok((count, false));
+            }
+        }
+        let mut from = Vec::new();
         loop {
-            let page = counter.list(self, Of::Sender(undo.sender), from, 1).await?;
-            count += page.entries.iter().filter(|it| it.is_undone_by(&undo)).count() as u64;
+            let mut page = counter.list(self, Of::Sender(undo.sender), from, 1).await?;
+            page.entries.retain(|it| !deferred.contains(&it.id));
+            let case =
+                |it: &Entry| Some((counter.key.open(self.me, it)?.case_ref, vec![it.id.clone()]));
+            let cases: Vec<_> = page.entries.iter().filter_map(case).collect();
+            let ids: Vec<_> = page.entries.iter().map(|it| it.id.clone()).collect();
+            count += removed(self.replay(counter, &cases).await?, &ids, page.entries);
             from = page.next;
             if from.is_empty() || Instant::now() >= deadline {
                 return Ok((count, from.is_empty()));

@@ -82,10 +82,14 @@ impl Sharing for CounterSharing<'_> {
                 counter.key.draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
             entries.push((activity, counter::Draft { sender, ..draft }));
         }
-        let loans = entries.iter().filter(|(it, _)| it.kind == ActivityKind::Granted);
-        let loans = loans.filter_map(|(it, draft)| Some((it.case_ref.clone()?, draft.ids.clone())));
-        let loans: Vec<_> = loans.collect();
-        let replay = self.replay_for_records(&loans).await?;
+        let cases = entries
+            .iter()
+            .filter_map(|(it, draft)| Some((it.case_ref.clone()?, draft.ids.clone())));
+        let cases: Vec<_> = cases.collect();
+        let replay = self.replay_with_tombstones(&cases).await?;
+        for (_, draft) in &mut entries {
+            replay.follow_move(&mut draft.ids);
+        }
         let found = self.find(entries.iter().map(|(_, it)| it.ids.clone()).collect()).await?;
         let (mut items, mut added) = (Vec::new(), BTreeSet::new());
         let barred = self.barred(&drafts).await?;
@@ -126,8 +130,12 @@ impl Sharing for CounterSharing<'_> {
         cases: Vec<OwnCase>,
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
-        let named = self.case_ids(cases.clone()).await?;
-        let (replay, found) = (self.replay(&named).await?, self.find_cases(&named).await?);
+        let mut named = self.case_ids(cases.clone()).await?;
+        let replay = self.replay_with_tombstones(&named).await?;
+        for (_, ids) in &mut named {
+            replay.follow_deferred_move(ids);
+        }
+        let found = self.find_cases(&named).await?;
         let is_retry = self.node.is_retry(request.as_ref());
         let public = FeedSharing(self.node)
             .close(origin, None, if is_retry { Vec::new() } else { cases }, cause)
@@ -221,12 +229,20 @@ impl Sharing for CounterSharing<'_> {
             ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
         });
         let cases: Vec<_> = cases.collect();
-        let named = self.case_ids(cases).await?;
-        let replay = self.replay(&named).await?;
+        let mut named = self.case_ids(cases).await?;
+        let replay = self.replay_with_tombstones(&named).await?;
+        for ((_, change), (_, ids)) in changes.iter().zip(&mut named) {
+            match change {
+                ActivityChange::Record(_) => replay.follow_move(ids),
+                ActivityChange::Close(..) => replay.follow_deferred_move(ids),
+            }
+        }
         let (mut found, mut loans) = (self.find_cases(&named).await?, Vec::new());
         for (((borrower, change), entries), (_, ids)) in changes.iter().zip(&mut found).zip(&named)
         {
-            if matches!(change, ActivityChange::Close(..)) {
+            if undo.is_some() {
+                replay.apply(ids, entries);
+            } else if matches!(change, ActivityChange::Close(..)) {
                 entries.extend(replay.unsent(ids, &[]));
             }
             loans.push(match change {

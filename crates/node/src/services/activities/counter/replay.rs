@@ -1,34 +1,38 @@
-//! Finds the updates of loans that must wait while a backend resends the calls that this node has lost.
+//! Finds the updates that must wait while a backend resends the calls that this node has lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::rows::{CounterWriteItem, ImportRow, LoanRow, LossRow};
+use interlock_engine::ledger::rows::{CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem};
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
-use interlock_engine::replica::{deferred_updates, is_replaying};
+use interlock_engine::replica::{deferred_items, deferred_updates, is_replaying};
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Draft, Entry, Ids, LostPeriod, MAX_IDS, Update};
+use interlock_wire::counter::{Draft, Entry, Ids, LostPeriod, MAX_IDS, Tombstone, Update};
 use interlock_wire::v1;
 use prost::Message as _;
 use tonic::Status;
 
 use super::entries::encoded;
 use super::{CounterSharing, recorded};
-use crate::counter::{lost_period, sender_of};
-use crate::services::read_store;
+use crate::counter::{Counter, lost_period, sender_of};
+use crate::services::{ReadContext, read_store};
 
 /// A case number, and the ids that its entries may have.
 pub(super) type CaseIds = (String, Vec<Vec<u8>>);
 
 /// What a replay means for some cases. It is empty at other times.
 #[derive(Default)]
-pub(super) struct Replay {
+pub(super) struct ReplayState {
     /// The period whose calls may still be resent.
     lost: Option<LostPeriod>,
-    /// The deferred updates, by the id of their entry.
+    /// The deferred updates, by the id of their entry, without the recordings of undone imports.
     updates: BTreeMap<Vec<u8>, Vec<Action>>,
+    /// The lost senders that those recordings take over, and that their undos will therefore remove.
+    undone: BTreeMap<Vec<u8>, Vec<u64>>,
+    /// The ids of the loans whose reports no longer ask for an entry.
+    unshared: BTreeSet<Vec<u8>>,
     /// The numbers of the loans whose reports go to the counter.
     reported: BTreeSet<String>,
     /// Those of them that were last reported in error.
@@ -37,47 +41,107 @@ pub(super) struct Replay {
     running: BTreeMap<Vec<u8>, Entry>,
     /// The ids of the entries that were deleted in the lost period.
     deleted: BTreeSet<Vec<u8>>,
-    /// The senders of all imports that this node knows, and whether each was undone.
-    imports: BTreeMap<u64, bool>,
+    /// The new ids of those that belong to imported loans and have only moved.
+    moved: BTreeMap<Vec<u8>, Vec<u8>>,
+    /// The senders of all imports that this node knows.
+    imports: BTreeSet<u64>,
 }
 
-impl Replay {
+impl ReplayState {
+    fn add(&mut self, item: &OutboxItem, imports: &[ImportRow]) {
+        let updates = self.updates.entry(item.entry.clone()).or_default();
+        match action_of(item) {
+            Some(Action::Record(draft)) if item.undone_by(imports).is_some() => {
+                self.undone.entry(item.entry.clone()).or_default().extend(draft.lost_senders);
+            }
+            action => updates.extend(action),
+        }
+    }
+
     /// The entries with these ids that deferred writes may add to those `found` at the counter.
     pub(super) fn unsent(&self, ids: &[Vec<u8>], found: &[Entry]) -> Vec<Entry> {
         let reported = ids.iter().find_map(|id| self.running.get(id)).filter(|_| found.is_empty());
         let missing = ids.iter().filter(|id| found.iter().all(|it| it.id != **id));
         let recorded = missing.filter_map(|id| {
             self.updates.get(id)?.iter().find_map(|it| match it {
-                Action::Record(draft) => Some(entry_of(id, draft, draft.observed_at)),
+                Action::Record(draft) if !draft.update_only => {
+                    Some(entry_of(id, draft, draft.observed_at))
+                }
                 _ => None,
             })
         });
         reported.cloned().into_iter().chain(recorded).collect()
     }
 
-    /// Whether only the rest of the replay shows what becomes of this entry.
+    /// Gives the entries `found` for these ids the senders that they will have after the deferred writes.
+    pub(super) fn apply(&self, ids: &[Vec<u8>], found: &mut Vec<Entry>) {
+        for entry in &mut *found {
+            let undone = self.undone.get(&entry.id);
+            entry.senders.retain(|sender| undone.is_none_or(|it| !it.contains(sender)));
+            entry.is_reported &= !self.unshared.contains(&entry.id);
+        }
+        for (id, updates) in ids.iter().filter_map(|id| self.updates.get_key_value(id)) {
+            let mut entry = found.iter().position(|it| it.id == *id).map(|at| found.remove(at));
+            for update in updates {
+                match update {
+                    Action::Record(draft) => {
+                        let new = || entry_of(id, draft, draft.observed_at);
+                        if !draft.update_only {
+                            entry = Some(
+                                entry
+                                    .filter(|it| it.stands_for(draft.id_type()))
+                                    .unwrap_or_else(new),
+                            );
+                        }
+                        if let Some(entry) = &mut entry {
+                            entry.add_sender(draft.sender, &draft.lost_senders);
+                            entry.is_reported |= self.running.contains_key(id);
+                        }
+                    }
+                    Action::Close(cause) => entry = entry.map(|it| Entry { cause: *cause, ..it }),
+                    _ => {}
+                }
+            }
+            found.extend(entry);
+        }
+    }
+
+    /// Adds the id to which a lost report has moved an imported loan.
+    pub(super) fn follow_move(&self, ids: &mut Vec<Vec<u8>>) {
+        let moved = ids.iter().find_map(|id| self.moved.get(id)).filter(|it| !ids.contains(it));
+        ids.extend(moved.cloned());
+    }
+
+    /// The same for a close, which may be old, and so follows only a recording that waits.
+    pub(super) fn follow_deferred_move(&self, ids: &mut Vec<Vec<u8>>) {
+        if ids
+            .iter()
+            .find_map(|id| self.moved.get(id))
+            .is_some_and(|it| self.updates.contains_key(it))
+        {
+            self.follow_move(ids);
+        }
+    }
+
+    /// Whether only the rest of the replay shows what becomes of this loan.
     fn is_undecided(&self, entry: &Entry) -> bool {
-        self.updates.contains_key(&entry.id) || self.lost.is_some_and(|it| it.has_resumed(entry))
+        entry.kind() == v1::ActivityKind::Granted
+            && (self.updates.contains_key(&entry.id)
+                || self.lost.is_some_and(|it| it.has_resumed(entry)))
     }
 
     /// The imports that have sent an entry, and that this node has lost.
     pub(super) fn lost_senders(&self, entry: &Entry) -> Vec<u64> {
-        // A counter of 0.3.0 dates no changes, and would ignore `Draft::is_undone`.
+        // A counter of 0.3.0 dates no changes, and would ignore `Draft::update_only`.
         let is_changed = self.lost.is_some_and(|it| entry.changed_at >= it.since.max(1));
-        // Applications never wait, so a resent undo would end the dispute of a later import's entry.
-        let is_kept = entry.kind() == v1::ActivityKind::Applied && entry.dispute.is_some();
-        let senders = entry.senders.iter().copied().filter(|_| !is_kept);
-        senders.filter(|it| is_changed && *it != 0 && !self.imports.contains_key(it)).collect()
+        let senders = entry.senders.iter().copied();
+        senders.filter(|it| is_changed && *it != 0 && !self.imports.contains(it)).collect()
     }
 
-    fn is_undone(&self, update: &Action) -> bool {
-        matches!(update, Action::Record(it) if self.imports.get(&it.sender) == Some(&true))
-    }
-
-    /// Defers the recording of a loan if a lost call has ended it, or a deferred write may end it.
+    /// Defers a recording if a lost call has ended its entry, or a resent one may end it.
     pub(super) fn defer_record(
         &self,
-        (number, draft): (&str, Draft),
+        (number, mut draft): (&str, Draft),
         same: &[Entry],
         item: &mut CounterWriteItem,
     ) {
@@ -87,9 +151,15 @@ impl Replay {
         let has_ended = draft.ids.iter().any(|id| self.deleted.contains(id))
             || same.iter().filter_map(|it| it.closed_at).any(is_lost);
         let updates = self.updates.get(&item.id);
-        let waits =
-            is_reported || updates.is_some() || known.map_or(has_ended, |it| self.is_undecided(it));
-        if waits && draft.kind() == v1::ActivityKind::Granted {
+        let waits = if draft.kind() == v1::ActivityKind::Granted {
+            is_reported || updates.is_some() || known.map_or(has_ended, |it| self.is_undecided(it))
+        } else {
+            // A resent undo would end the dispute. Only the change of senders waits, because checks cannot.
+            draft.update_only = true;
+            known.is_some_and(|it| it.dispute.is_some())
+                && (updates.is_some() || !draft.lost_senders.is_empty())
+        };
+        if waits {
             let open = known.filter(|it| it.closed_at.is_none());
             item.cancels_deferred = open.zip(updates).is_some_and(|(entry, updates)| {
                 // Replacing the entry once more would end its dispute.
@@ -101,42 +171,59 @@ impl Replay {
                 keeps_dispute || are_void
             });
             // This recording takes over the entry in place of those whose imports were undone.
-            let is_first = updates.into_iter().flatten().all(|it| self.is_undone(it));
-            item.cancels_deferred |= is_first;
-            let takes_over = |it: &Entry| !it.is_reported && it.senders == draft.lost_senders;
-            item.is_repeat &= !(is_first && known.is_some_and(takes_over));
+            item.cancels_deferred |= updates.is_some_and(Vec::is_empty);
+            if updates.is_some() || known.is_some() {
+                let mut expected = same.to_vec();
+                self.apply(&draft.ids, &mut expected);
+                item.is_repeat = recorded(&expected, draft.id_type()).is_some_and(|entry| {
+                    entry.is_reported
+                        || entry.senders.iter().any(|it| !draft.lost_senders.contains(it))
+                });
+            }
             item.is_deferred = true;
             item.update = Some(encoded(Vec::new(), Action::Record(draft)));
         }
     }
 }
 
-fn entry_of(id: &[u8], draft: &Draft, recorded_at: i64) -> Entry {
-    let (kind, sealed) = (draft.kind, draft.sealed.clone());
-    Entry { id: id.to_vec(), kind, sealed, recorded_at, ..Entry::default() }
+fn action_of(item: &OutboxItem) -> Option<Action> {
+    Update::decode(item.update.as_deref()?).ok()?.action
 }
 
-impl CounterSharing<'_> {
-    pub(super) async fn replay(&self, cases: &[CaseIds]) -> Result<Replay, Status> {
-        let (node, key, cases) = (self.node.clone(), self.counter.key.clone(), cases.to_vec());
-        read_store(move || -> Result<Replay, LedgerError> {
-            let (store, mut replay) = (&node.store, Replay::default());
+fn entry_of(id: &[u8], draft: &Draft, recorded_at: i64) -> Entry {
+    let (kind, id_type, sealed) = (draft.kind, draft.id_type, draft.sealed.clone());
+    Entry { id: id.to_vec(), kind, id_type, sealed, recorded_at, ..Entry::default() }
+}
+
+impl ReadContext {
+    pub(super) async fn replay(
+        &self,
+        counter: &Counter,
+        cases: &[CaseIds],
+    ) -> Result<ReplayState, Status> {
+        let (node, key, cases) = (self.clone(), counter.key.clone(), cases.to_vec());
+        read_store(move || -> Result<ReplayState, LedgerError> {
+            let (store, mut replay) = (&node.store, ReplayState::default());
             if node.settings.mode == Mode::Simulated || !is_replaying(store)? {
                 return Ok(replay);
             }
             replay.lost = LossRow::awaiting_replay(store)?.map(lost_period);
+            let imports = ImportRow::list(store, u64::MAX, usize::MAX)?;
+            replay.imports = imports.iter().map(sender_of).collect();
             for (number, ids) in cases {
-                for id in ids {
-                    for update in deferred_updates(store, &id)? {
-                        let action = Update::decode(&*update).ok().and_then(|it| it.action);
-                        replay.updates.entry(id.clone()).or_default().extend(action);
+                for id in &ids {
+                    for item in deferred_updates(store, id)? {
+                        replay.add(&item, &imports);
                     }
                 }
                 let row = row::<LoanRow>(store, &loan_key(&number))?;
                 let Some(row) = row.filter(|it| it.counted.is_some()) else { continue };
                 let loan = row.counted();
-                let draft = key.loan_draft(node.me, &row, &loan).filter(|_| loan.is_running());
-                if let Some(draft) = draft {
+                let draft = key.loan_draft(node.me, &row, &loan);
+                if draft.is_none() {
+                    replay.unshared.extend(ids);
+                }
+                if let Some(draft) = draft.filter(|_| loan.is_running()) {
                     let entry = entry_of(&draft.ids[0], &draft, loan.reported_at);
                     let tags = loan.borrower.iter().flat_map(|it| it.all.iter().copied());
                     let ids = key.ids(node.me, ActivityKind::Granted, &number, tags);
@@ -150,20 +237,59 @@ impl CounterSharing<'_> {
         .await
     }
 
-    /// Also reads the imports, and asks the counter for the tombstones, which may not be copied yet.
-    pub(super) async fn replay_for_records(&self, cases: &[CaseIds]) -> Result<Replay, Status> {
-        let mut replay = self.replay(cases).await?;
+    /// The cases that an import has recorded among a page of the deferred items, and the next page.
+    pub(super) async fn deferred_cases(
+        &self,
+        counter: &Counter,
+        import: u64,
+        from: Vec<u8>,
+    ) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
+        let (node, key, mut from) = (self.clone(), counter.key.clone(), Some(from));
+        read_store(move || -> Result<_, LedgerError> {
+            let items = deferred_items(&node.store, &mut from)?.into_iter();
+            let cases = items.filter(|it| it.import == Some(import)).filter_map(|item| {
+                let Action::Record(draft) = action_of(&item)? else {
+                    return None;
+                };
+                let owned = key.open(node.me, &entry_of(&draft.ids[0], &draft, 0))?;
+                Some((owned.case_ref, vec![item.entry]))
+            });
+            Ok((cases.collect(), from))
+        })
+        .await
+    }
+}
+
+impl CounterSharing<'_> {
+    /// Also asks the counter for the tombstones, which may not be copied yet.
+    pub(super) async fn replay_with_tombstones(
+        &self,
+        cases: &[CaseIds],
+    ) -> Result<ReplayState, Status> {
+        let Self { node, counter } = self;
+        let mut replay = node.replay(counter, cases).await?;
         let Some(lost) = replay.lost else { return Ok(replay) };
-        let store = self.node.store.clone();
-        let imports = read_store(move || ImportRow::list(&store, u64::MAX, usize::MAX)).await?;
-        replay.imports = imports.iter().map(|it| (sender_of(it), it.undo.is_some())).collect();
         let ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
         for ids in ids.chunks(MAX_IDS) {
             let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });
-            let tombstones = self.counter.call(self.node, get).await?.tombstones.into_iter();
-            replay.deleted.extend(tombstones.filter(|it| lost.contains(it.at)).map(|it| it.id));
+            let tombstones = counter.call(node, get).await?.tombstones.into_iter();
+            for Tombstone { id, moved_to, .. } in tombstones.filter(|it| lost.contains(it.at)) {
+                replay.moved.extend((!moved_to.is_empty()).then(|| (id.clone(), moved_to)));
+                replay.deleted.insert(id);
+            }
         }
-        Ok(replay)
+        if replay.moved.is_empty() {
+            return Ok(replay);
+        }
+        let mut cases = cases.to_vec();
+        for (_, ids) in &mut cases {
+            replay.follow_move(ids);
+        }
+        Ok(ReplayState {
+            deleted: replay.deleted,
+            moved: replay.moved,
+            ..node.replay(counter, &cases).await?
+        })
     }
 
     /// Closes the entries `found` at the counter, and those with these ids that are not yet there.
@@ -171,7 +297,7 @@ impl CounterSharing<'_> {
         &self,
         (ids, found): (&[Vec<u8>], &[Entry]),
         cause: WithdrawCause,
-        replay: &Replay,
+        replay: &ReplayState,
     ) -> Vec<CounterWriteItem> {
         let is_final = cause == WithdrawCause::DisputeUpheld;
         let close = |entry: &Entry, is_deferred: bool| {

@@ -2,15 +2,14 @@
 
 use interlock_wire::v1::{self, IdType};
 
-use super::loan_checks::restore;
 use super::{Backing, Rig, all_sent, document, found, identifier, open_disputes};
-use crate::backing_up::back_up;
+use crate::backing_up::{back_up, start_from_backup};
 use crate::eventually;
 use crate::governed::word;
 use crate::importing::{day, person};
 use crate::node::Node;
 
-/// The imports of one person's case, each of which is remembered until it is undone.
+/// The imports of one person's case that are not undone.
 struct Imports {
     who: usize,
     kind: v1::ActivityKind,
@@ -27,12 +26,11 @@ impl Imports {
     /// Returns what the undos and their previews have answered.
     async fn run(&mut self, node: &Node, steps: &str) -> Vec<String> {
         let (who, passport, mut answers) = (self.who, self.passport(), Vec::new());
+        // An import without any news has no id.
         let import = |command: &str, rows: String| {
             let file = node.path("rows.csv");
             std::fs::write(&file, rows).expect("it is writable");
-            node.ask(&format!("{command} {}", word(&file))).success()["import"]
-                .as_u64()
-                .expect("an id")
+            node.ask(&format!("{command} {}", word(&file))).success()["import"].as_u64()
         };
         let ask = |command: &str| {
             node.ask(&format!("activity {command} --passport {passport}")).success();
@@ -42,7 +40,7 @@ impl Imports {
                 'f' | 'l' => {
                     let id = self.ids.remove(if step == 'f' { 0 } else { self.ids.len() - 1 });
                     let effect = node.ask(&format!("imports undo {id}")).success()["effect"].take();
-                    answers.push(format!("{} removed", effect["items"]));
+                    answers.push(format!("{} removed, {} kept", effect["items"], effect["kept"]));
                     eventually("the undo ends", async || {
                         let list = node.ask("imports list").success().to_string();
                         (!list.contains("UNDOING")).then_some(()).ok_or(list)
@@ -59,12 +57,12 @@ impl Imports {
                     let row = format!("L-{who},{passport},{},{},CURRENT", person(who), day(5));
                     let rows = format!("loan,passport,id_number,granted_at,status\n{row}\n");
                     let command = format!("loan import --record-activity --as-of {}", day(1));
-                    self.ids.push(import(&command, rows));
+                    self.ids.extend(import(&command, rows));
                 }
                 _ => {
                     let kind = self.kind.as_str_name().trim_start_matches("ACTIVITY_KIND_");
                     let date = if step == '1' { day(5) } else { day(4) };
-                    self.ids.push(import(
+                    self.ids.extend(import(
                         &format!("activity import --kind {kind}"),
                         format!("loan,passport,granted_at\nL-{who},{passport},{date}\n"),
                     ));
@@ -102,6 +100,7 @@ impl Imports {
 async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
     use v1::ActivityKind::{Applied, Granted};
     let histories = [
+        (Granted, ["m", "mf", "", ""]),
         (Applied, ["", "1d", "pl", ""]),
         (Applied, ["", "1l1d", "", "pl"]),
         (Applied, ["", "1l1d", "2pf", ""]),
@@ -109,6 +108,11 @@ async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
         (Applied, ["1", "1d", "pf", ""]),
         (Applied, ["", "1d", "e2", "l"]),
         (Applied, ["1", "2d", "lpf", ""]),
+        (Applied, ["", "1e1d", "", ""]),
+        (Applied, ["", "1d", "l1", ""]),
+        (Applied, ["", "1e", "", ""]),
+        (Applied, ["1", "1f", "", ""]),
+        (Granted, ["1", "1f", "", ""]),
         (Granted, ["1e", "1f", "", ""]),
         (Granted, ["", "1e1m", "", "fl"]),
         (Granted, ["", "1m", "lpf", ""]),
@@ -136,7 +140,16 @@ async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
             for (imports, steps, _) in &cases {
                 Imports { ids: imports.ids.clone(), ..*imports }.run(acme, steps[1]).await;
             }
-            restore(acme, &backup).await;
+            eventually("an undone loan's key is destroyed", async || {
+                acme.log()
+                    .contains("destroyed erased content")
+                    .then_some(())
+                    .ok_or_else(|| acme.log())
+            })
+            .await;
+            acme.terminate().await;
+            start_from_backup(acme, &backup).await;
+            acme.signs().await;
         }
         for (imports, steps, answers) in &mut cases {
             imports.run(acme, steps[1].trim_end_matches(|it| is_restored && it == 'd')).await;

@@ -145,8 +145,8 @@ impl Call {
                 });
             }
         }
-        let is_new_loan = !is_known && draft.kind() == ActivityKind::Granted;
-        if is_new_loan && (!same.is_empty() || self.was_deleted(draft, rows)) {
+        let may_be_resent = draft.kind() == ActivityKind::Granted || draft.sender != 0;
+        if !is_known && may_be_resent && (!same.is_empty() || self.was_deleted(draft, rows)) {
             entry.resumed_at = Some(rows.now);
         }
         entry.add_sender(draft.sender, &draft.lost_senders);

@@ -8,7 +8,7 @@ use std::collections::btree_map::Entry;
 
 use interlock_record::{MAX_STATEMENTS, Position};
 
-use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow, ReturnedRow};
+use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow, LossRow, ReturnedRow};
 use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
 use crate::replica::step::work::Work;
 
@@ -40,12 +40,14 @@ pub struct UndoScope<'a> {
     pub(crate) import: &'a ImportRow,
     /// The results of [`Self::keeps`].
     others: BTreeMap<(u64, Claim), bool>,
+    /// The result of [`Self::resent_repeats`].
+    resent: Option<Vec<u64>>,
 }
 
 impl<'a> UndoScope<'a> {
     /// The scope of this import's undo.
     pub const fn new(ledger: &'a dyn Ledger, import: &'a ImportRow) -> Self {
-        Self { ledger, import, others: BTreeMap::new() }
+        Self { ledger, import, others: BTreeMap::new(), resent: None }
     }
 
     /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
@@ -66,10 +68,27 @@ impl<'a> UndoScope<'a> {
         })
     }
 
+    /// The repeats that were resent after a restore. A lost undo has destroyed the keys of this import's
+    /// loans, so they were not restored, and a repeat has created them again.
+    fn resent_repeats(&mut self) -> Result<Vec<u64>, LedgerError> {
+        if self.resent.is_none() {
+            let mut resent = Vec::new();
+            if let Some(loss) = LossRow::awaiting_replay(self.ledger)?
+                && self.import.started_at < loss.found_at
+            {
+                let repeats = self.import.repeats(self.ledger)?.into_iter();
+                resent.extend(repeats.filter(|it| it.started_at >= loss.found_at).map(|it| it.id));
+            }
+            self.resent = Some(resent);
+        }
+        Ok(self.resent.clone().unwrap_or_default())
+    }
+
     /// The `as_of` times of a loan's states that the undo removes.
     pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>, LedgerError> {
-        let (mut removed, id) = (Vec::new(), self.import.id);
-        for dated in row.history.iter().filter(|it| it.imports().any(|it| it == id)) {
+        let (mut removed, id, resent) = (Vec::new(), self.import.id, self.resent_repeats()?);
+        let is_own = |import| import == id || resent.contains(&import);
+        for dated in row.history.iter().filter(|it| it.imports().any(is_own)) {
             let mut is_kept = false;
             for (place, import) in dated.imports().enumerate() {
                 is_kept |=

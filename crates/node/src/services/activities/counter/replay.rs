@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem};
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
@@ -45,6 +46,8 @@ pub(super) struct ReplayState {
     moved: BTreeMap<Vec<u8>, Vec<u8>>,
     /// The senders of all imports that this node knows.
     imports: BTreeSet<u64>,
+    /// Those that repeat an import from before the loss, which is still in effect.
+    repeats: BTreeSet<u64>,
 }
 
 impl ReplayState {
@@ -64,9 +67,7 @@ impl ReplayState {
         let missing = ids.iter().filter(|id| found.iter().all(|it| it.id != **id));
         let recorded = missing.filter_map(|id| {
             self.updates.get(id)?.iter().find_map(|it| match it {
-                Action::Record(draft) if !draft.update_only => {
-                    Some(entry_of(id, draft, draft.observed_at))
-                }
+                Action::Record(draft) => Some(entry_of(id, draft, draft.observed_at)),
                 _ => None,
             })
         });
@@ -85,18 +86,11 @@ impl ReplayState {
             for update in updates {
                 match update {
                     Action::Record(draft) => {
-                        let new = || entry_of(id, draft, draft.observed_at);
-                        if !draft.update_only {
-                            entry = Some(
-                                entry
-                                    .filter(|it| it.stands_for(draft.id_type()))
-                                    .unwrap_or_else(new),
-                            );
-                        }
-                        if let Some(entry) = &mut entry {
-                            entry.add_sender(draft.sender, &draft.lost_senders);
-                            entry.is_reported |= self.running.contains_key(id);
-                        }
+                        entry.take_if(|it| !it.stands_for(draft.id_type()));
+                        let entry =
+                            entry.get_or_insert_with(|| entry_of(id, draft, draft.observed_at));
+                        entry.add_sender(draft.sender, &draft.lost_senders);
+                        entry.is_reported |= self.running.contains_key(id);
                     }
                     Action::Close(cause) => entry = entry.map(|it| Entry { cause: *cause, ..it }),
                     _ => {}
@@ -123,9 +117,9 @@ impl ReplayState {
         }
     }
 
-    /// Whether only the rest of the replay shows what becomes of this loan.
+    /// Whether only the rest of the replay shows what becomes of this entry.
     fn is_undecided(&self, entry: &Entry) -> bool {
-        entry.kind() == v1::ActivityKind::Granted
+        (entry.kind() == v1::ActivityKind::Granted || entry.is_imported())
             && (self.updates.contains_key(&entry.id)
                 || self.lost.is_some_and(|it| it.has_resumed(entry)))
     }
@@ -141,25 +135,31 @@ impl ReplayState {
     /// Defers a recording if a lost call has ended its entry, or a resent one may end it.
     pub(super) fn defer_record(
         &self,
-        (number, mut draft): (&str, Draft),
+        (number, draft): (&str, Draft),
         same: &[Entry],
         item: &mut CounterWriteItem,
     ) {
+        let is_loan = draft.kind() == v1::ActivityKind::Granted;
         let (known, is_reported) =
-            (recorded(same, draft.id_type()), self.reported.contains(number));
+            (recorded(same, draft.id_type()), is_loan && self.reported.contains(number));
         let is_lost = |at| self.lost.is_some_and(|it| it.contains(at));
         let has_ended = draft.ids.iter().any(|id| self.deleted.contains(id))
             || same.iter().filter_map(|it| it.closed_at).any(is_lost);
         let updates = self.updates.get(&item.id);
-        let waits = if draft.kind() == v1::ActivityKind::Granted {
-            is_reported || updates.is_some() || known.map_or(has_ended, |it| self.is_undecided(it))
+        // Whether the entry exists at this point of the replay.
+        if updates.is_some() || !draft.lost_senders.is_empty() {
+            let mut expected = same.to_vec();
+            self.apply(&draft.ids, &mut expected);
+            item.is_repeat = recorded(&expected, draft.id_type()).is_some_and(|entry| {
+                (is_reported && entry.is_reported)
+                    || entry.senders.iter().any(|it| !draft.lost_senders.contains(it))
+            });
         } else {
-            // A resent undo would end the dispute. Only the change of senders waits, because checks cannot.
-            draft.update_only = true;
-            known.is_some_and(|it| it.dispute.is_some())
-                && (updates.is_some() || !draft.lost_senders.is_empty())
-        };
-        if waits {
+            item.is_repeat |= has_ended && self.repeats.contains(&draft.sender);
+        }
+        let is_ambiguous =
+            (is_loan || draft.sender != 0) && known.map_or(has_ended, |it| self.is_undecided(it));
+        if is_ambiguous || is_reported || updates.is_some() {
             let open = known.filter(|it| it.closed_at.is_none());
             item.cancels_deferred = open.zip(updates).is_some_and(|(entry, updates)| {
                 // Replacing the entry once more would end its dispute.
@@ -172,14 +172,6 @@ impl ReplayState {
             });
             // This recording takes over the entry in place of those whose imports were undone.
             item.cancels_deferred |= updates.is_some_and(Vec::is_empty);
-            if updates.is_some() || known.is_some() {
-                let mut expected = same.to_vec();
-                self.apply(&draft.ids, &mut expected);
-                item.is_repeat = recorded(&expected, draft.id_type()).is_some_and(|entry| {
-                    entry.is_reported
-                        || entry.senders.iter().any(|it| !draft.lost_senders.contains(it))
-                });
-            }
             item.is_deferred = true;
             item.update = Some(encoded(Vec::new(), Action::Record(draft)));
         }
@@ -210,6 +202,13 @@ impl ReadContext {
             replay.lost = LossRow::awaiting_replay(store)?.map(lost_period);
             let imports = ImportRow::list(store, u64::MAX, usize::MAX)?;
             replay.imports = imports.iter().map(sender_of).collect();
+            let is_old =
+                |it: &ImportRow| replay.lost.is_some_and(|lost| it.started_at < lost.until);
+            let old = imports.iter().filter(|it| is_old(it) && it.can_undo());
+            let old: BTreeSet<_> = old.map(|it| &it.file.items_digest).collect();
+            let repeats =
+                imports.iter().filter(|it| !is_old(it) && old.contains(&it.file.items_digest));
+            replay.repeats = repeats.map(sender_of).collect();
             for (number, ids) in cases {
                 for id in &ids {
                     for item in deferred_updates(store, id)? {
@@ -308,6 +307,8 @@ impl CounterSharing<'_> {
             CounterWriteItem { is_deferred, ..item }
         };
         let sent = found.iter().map(|it| close(it, !is_final && replay.is_undecided(it)));
-        sent.chain(replay.unsent(ids, found).iter().map(|it| close(it, true))).collect()
+        // Deleting an application only cancels its recording, because a new check of it would not wait.
+        let waits = |it: &Entry| it.kind() == v1::ActivityKind::Granted || !is_mistake(cause);
+        sent.chain(replay.unsent(ids, found).iter().map(|it| close(it, waits(it)))).collect()
     }
 }

@@ -20,7 +20,9 @@ use interlock_wire::v1::Severity;
 use crate::calls::{flag, tag};
 use crate::consortium::{Consortium, run};
 use crate::eventually;
+use crate::importing::person;
 use crate::needles::{contains, files};
+use crate::node::Node;
 
 const SUBJECT: SubjectTag = SubjectTag([0x5a; 32]);
 const SALT: [u8; 16] = *b"\xd1\x0c\x97\x3e\x55\xa2\xf8\x61\x0b\xee\x42\x9d\x7c\x38\xc4\x1f";
@@ -291,4 +293,37 @@ async fn an_erasure_that_is_final_leaves_nothing_at_any_node() {
     })
     .await;
     assert_eq!(holders(&consortium.nodes[1].home, CASE.as_bytes()), Vec::<PathBuf>::new());
+}
+
+/// Stops a node whose purge waits for a file that RocksDB never deletes. The next start repeats the purge.
+pub(crate) async fn stop_during_a_purge(node: &mut Node) {
+    let held = node.path("data/0-held.log");
+    std::fs::write(&held, "").expect("it is writable");
+    let logs = || {
+        let files = std::fs::read_dir(node.path("data")).expect("it exists").flatten();
+        files.map(|it| it.path()).filter(|it| it.extension() == held.extension()).max()
+    };
+    let (before, as_of) = (logs(), crate::importing::day(1));
+    for (who, more) in [(1, ""), (2, " --correction")] {
+        let report = format!("loan report L-1 --status CURRENT --as-of {as_of}{more}");
+        node.ask(&format!("{report} --id-number {}", person(who))).success();
+    }
+    eventually("the purge has flushed the store", async || {
+        (logs() != before).then_some(()).ok_or_else(|| node.log())
+    })
+    .await;
+    assert!(node.terminate().await.success());
+    assert!(!node.log().contains("destroyed erased content"), "{}", node.log());
+    std::fs::remove_file(held).expect("it exists");
+    node.start();
+    eventually("the purge is repeated", async || {
+        node.log().contains("destroyed erased content").then_some(()).ok_or_else(|| node.log())
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stalled_purge_does_not_delay_a_shutdown() {
+    let mut consortium = Consortium::found_with(&["acme"], crate::loans::POLICY).run(1).await;
+    stop_during_a_purge(&mut consortium.nodes[0]).await;
 }

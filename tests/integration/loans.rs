@@ -10,7 +10,7 @@ use crate::needles::{contains, files};
 use crate::node::Node;
 use crate::stepping::step;
 
-const POLICY: &str = include_str!("../../node-config/policy.toml");
+pub(crate) const POLICY: &str = include_str!("../../node-config/policy.toml");
 const ID: &str = "--id-number 11010519491231002X";
 const OVERDUE: &str = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
 const FLAG: &str =

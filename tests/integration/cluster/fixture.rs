@@ -1,5 +1,7 @@
 //! A member with three nodes, made with the program's own commands.
 
+use std::path::Path;
+
 use interlock_test_support::haproxy::{self, Backend};
 use interlock_test_support::postgres::Postgres;
 use interlock_wire::v1;
@@ -251,6 +253,25 @@ impl Cluster {
 
     pub(crate) fn sql(&self, query: &str) -> String {
         self.postgres.sql(DATABASE, query).expect("the query succeeds")
+    }
+
+    /// Rebuilds all nodes from one's backup, and returns the leader. The loss is not yet acknowledged.
+    pub(crate) async fn restore(&mut self, first: usize, backup: &Path) -> usize {
+        for node in &mut self.nodes {
+            node.kill();
+            std::fs::remove_dir_all(node.path("data")).expect("the store exists");
+        }
+        let node = &mut self.nodes[first];
+        crate::backing_up::restored(backup, node, &[]);
+        assert!(node.refused().await.stderr.contains("--replace"));
+        node.offline(&["cluster", "init", "--replace"]).success();
+        node.start();
+        self.settled_except(&[first], &[v1::DegradedReason::DataLoss]).await;
+        for index in (0..3).filter(|it| *it != first) {
+            self.nodes[index].offline(&["cluster", "join", "--replace"]).success();
+            self.nodes[index].start();
+        }
+        self.settled_except(&[0, 1, 2], &[v1::DegradedReason::DataLoss]).await
     }
 
     pub(crate) fn dump(&self) -> String {

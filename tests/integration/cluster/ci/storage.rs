@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
+use interlock_wire::v1::{self, Measure, Severity};
 
 use crate::calls::{flag, tag};
 use crate::cluster::fixture::Cluster;
@@ -43,21 +43,7 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
     cluster.nodes[leader].raise(flag(tag(2), Severity::High)).await;
     decides(&consortium.nodes[0], 2, Measure::Review).await;
 
-    for node in &mut cluster.nodes {
-        node.kill();
-        std::fs::remove_dir_all(node.path("data")).expect("the store exists");
-    }
-    let node = &mut cluster.nodes[standby];
-    said(&["restore", "--from", word(&backup), "--data", word(&node.path("data"))]);
-    assert!(node.refused().await.stderr.contains("--replace"));
-    node.offline(&["cluster", "init", "--replace"]).success();
-    node.start();
-    cluster.settled_except(&[standby], &[DegradedReason::DataLoss]).await;
-    for index in [leader, other] {
-        cluster.nodes[index].offline(&["cluster", "join", "--replace"]).success();
-        cluster.nodes[index].start();
-    }
-    cluster.settled_except(&[0, 1, 2], &[DegradedReason::DataLoss]).await;
+    cluster.restore(standby, &backup).await;
     cluster.nodes[other].ask("store acknowledge --reason restored").success();
     cluster.roles().await;
     cluster.nodes[other].raise(flag(tag(3), Severity::High)).await;
@@ -125,4 +111,13 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
         })
         .await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn a_stalled_purge_does_not_delay_a_shutdown() {
+    let mut consortium = Consortium::found_with(&["acme"], crate::loans::POLICY);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let (leader, _) = cluster.roles().await;
+    crate::erasing::stop_during_a_purge(&mut cluster.nodes[leader]).await;
 }

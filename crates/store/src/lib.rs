@@ -5,6 +5,7 @@
 
 mod backup;
 mod content_keys;
+mod counts;
 mod error;
 mod files;
 mod log_file;
@@ -80,6 +81,7 @@ pub struct Store {
     brief_snapshots: Arc<RwLock<()>>,
     cancellation: purge::Cancellation,
     filter: Arc<TagFilter>,
+    counts: Arc<counts::CountCache>,
     /// See [`Self::with_changes`].
     preview: Option<Arc<Layers<Self>>>,
 }
@@ -117,7 +119,7 @@ impl Store {
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         options.set_max_file_opening_threads(open_files::opening_threads(path));
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
-        let (snapshots, brief_snapshots, cancellation, filter) = Default::default();
+        let (snapshots, brief_snapshots, cancellation, filter, counts) = Default::default();
         let mut store = Self {
             db: Arc::new(db),
             id: fresh_id,
@@ -125,6 +127,7 @@ impl Store {
             brief_snapshots,
             cancellation,
             filter,
+            counts,
             preview: None,
         };
         store.check_format(path)?;
@@ -351,15 +354,19 @@ impl Ledger for Store {
         if from >= to {
             return Ok(0);
         }
-        let (mut options, mut count) = (ReadOptions::default(), 0);
-        options.set_iterate_upper_bound(to);
-        let mut rows = self.db.raw_iterator_cf_opt(self.handle(column), options);
-        rows.seek(from);
-        while rows.valid() {
-            count += 1;
-            rows.next();
-        }
-        rows.status().map(|()| count).map_err(fault)
+        // Read first, so that a write during the count makes it outdated.
+        let sequence = self.db.latest_sequence_number();
+        self.counts.get_or_count(sequence, (column, from, to), |from| {
+            let (mut options, mut count) = (ReadOptions::default(), 0);
+            options.set_iterate_upper_bound(to);
+            let mut rows = self.db.raw_iterator_cf_opt(self.handle(column), options);
+            rows.seek(from);
+            while rows.valid() {
+                count += 1;
+                rows.next();
+            }
+            rows.status().map(|()| count).map_err(fault)
+        })
     }
 }
 

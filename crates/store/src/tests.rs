@@ -203,10 +203,12 @@ proptest! {
                 store.range(Column::Timers, &from, &to, most).unwrap(),
                 memory.range(Column::Timers, &from, &to, most).unwrap()
             );
-            prop_assert_eq!(
-                store.count(Column::Timers, &from, &to).unwrap(),
-                memory.count(Column::Timers, &from, &to).unwrap()
-            );
+            for to in [[2], to, [1], [3], to] {
+                prop_assert_eq!(
+                    store.count(Column::Timers, &from, &to).unwrap(),
+                    memory.count(Column::Timers, &from, &to).unwrap()
+                );
+            }
             prop_assert_eq!(
                 on_disk.get(Column::Timers, &from).unwrap(),
                 in_memory.get(Column::Timers, &from).unwrap()

@@ -54,6 +54,7 @@ pub use outbox::{
     CountedLoanRow, CounterWrite, CounterWriteItem, FeedActivityRef, MovedActivity, OutboxItem,
     OutboxRow,
 };
+pub(crate) use records::EncodedLogRow;
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
 pub use trust::{

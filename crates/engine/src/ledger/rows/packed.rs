@@ -5,7 +5,6 @@ use super::compact::{Reader, Writer};
 
 /// The shortest run that is packed: the digest of an activity's case number.
 const MIN_DIGITS: usize = 32;
-const DIGITS: &[u8; 16] = b"0123456789abcdef";
 
 /// `prefix`, then `bytes` as pairs of a literal and a packed run; none if there is no run.
 pub(super) fn pack(prefix: &[u8], mut bytes: &[u8]) -> Option<Vec<u8>> {
@@ -32,8 +31,11 @@ pub(super) fn unpack(packed: &[u8]) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(2 * packed.len());
     while !from.is_empty() {
         bytes.extend_from_slice(from.bytes()?);
-        let digits = |byte: &u8| [byte >> 4, byte & 15].map(|digit| DIGITS[usize::from(digit)]);
-        bytes.extend(from.bytes()?.iter().flat_map(digits));
+        let (run, start) = (from.bytes()?, bytes.len());
+        bytes.resize(start + 2 * run.len(), 0);
+        for (digits, byte) in bytes[start..].as_chunks_mut().0.iter_mut().zip(run) {
+            *digits = [digit(byte >> 4), digit(byte & 15)];
+        }
     }
     Some(bytes)
 }
@@ -54,6 +56,10 @@ fn is_digit(byte: u8) -> bool {
     (byte.wrapping_sub(b'0') < 10) | (byte.wrapping_sub(b'a') < 6)
 }
 
+const fn digit(value: u8) -> u8 {
+    value + if value < 10 { b'0' } else { b'a' - 10 }
+}
+
 const fn value(digit: u8) -> u8 {
     (digit & 15) + 9 * (digit >> 6)
 }
@@ -72,7 +78,7 @@ mod tests {
             let parts = parts.iter().flat_map(|(run, near, other)| [run.as_bytes(), near.as_bytes(), other]);
             let bytes = parts.collect::<Vec<_>>().concat();
             let packed = pack(&[], &bytes);
-            let has_run = bytes.windows(MIN_DIGITS).any(|run| run.iter().all(|it| DIGITS.contains(it)));
+            let has_run = bytes.windows(MIN_DIGITS).any(|run| run.iter().all(|it| b"0123456789abcdef".contains(it)));
             prop_assert_eq!(packed.is_some(), has_run);
             if let Some(packed) = packed {
                 prop_assert!(packed.len() < bytes.len());

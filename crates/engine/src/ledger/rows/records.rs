@@ -2,8 +2,9 @@
 
 use interlock_record::{SignedRecord, StoredEntry, VerifiedRecord};
 use prost::Message;
+use prost::encoding::{DecodeContext, decode_key, decode_varint, skip_field};
 
-use super::corrupt;
+use super::{COMPACT, corrupt, packed};
 use crate::ledger::{Column, LedgerError};
 
 /// A record as it arrived.
@@ -44,11 +45,40 @@ impl LogRow {
             .and_then(VerifiedRecord::from_trusted_store)
             .map_err(|error| corrupt(Column::Log, &error))
     }
+}
 
-    /// One entry of the record, which is much quicker to read than all of them.
-    pub(crate) fn entry(&self, index: u32) -> Result<Option<StoredEntry>, LedgerError> {
-        StoredEntry::from_trusted_store(&self.record, index)
-            .map_err(|error| corrupt(Column::Log, &error))
+/// An encoded [`LogRow`], of which one statement is much quicker to read than the whole row.
+pub(crate) struct EncodedLogRow(Vec<u8>);
+
+impl EncodedLogRow {
+    pub(crate) fn new(stored: Vec<u8>) -> Result<Self, LedgerError> {
+        let [COMPACT, rest @ ..] = &stored[..] else { return Ok(Self(stored)) };
+        packed::unpack(rest)
+            .map(Self)
+            .ok_or_else(|| corrupt(Column::Log, &"a malformed compact row"))
+    }
+
+    /// A statement's entry, and its element of [`LogRow::cases`], which is empty if there is none.
+    pub(crate) fn entry(&self, index: u32) -> Result<Option<(StoredEntry, Vec<u8>)>, LedgerError> {
+        let damaged = |error| corrupt(Column::Log, &error);
+        let (mut rest, mut record, mut case, mut cases) = (&self.0[..], &[][..], &[][..], 0..);
+        while !rest.is_empty() {
+            let (number, wire_type) = decode_key(&mut rest).map_err(damaged)?;
+            let mut value = rest;
+            skip_field(wire_type, number, &mut rest, DecodeContext::default()).map_err(damaged)?;
+            // Field 1 is `record`, and field 7 is `cases`.
+            if number == 1 || (number == 7 && cases.next() == Some(index)) {
+                value = &value[..value.len() - rest.len()];
+                decode_varint(&mut value).map_err(damaged)?;
+                *if number == 1 { &mut record } else { &mut case } = value;
+            }
+        }
+        let entry = StoredEntry::from_trusted_store(record, index);
+        Ok(entry.map_err(|error| corrupt(Column::Log, &error))?.map(|it| (it, case.to_vec())))
+    }
+
+    pub(crate) fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
+        LogRow::decode(&self.0[..]).map_err(|error| corrupt(Column::Log, &error))?.verified()
     }
 }
 

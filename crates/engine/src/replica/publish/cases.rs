@@ -137,11 +137,11 @@ pub fn case_number(
 pub(super) fn flag_case_number(known: &KnownStatement, local: &LocalRow) -> Option<String> {
     let (salt, statement) = known.kept()?;
     let Statement::Flag(flag) = Statement::reread(statement)? else { return None };
-    if known.sealed_case().is_empty() {
+    if known.sealed_case.is_empty() {
         let row = local.cases.iter().find(|it| Some(&it.digest) == flag.case_ref.as_ref())?;
         return open_under(&case_key(&salt), &row.sealed);
     }
-    let case = String::from_utf8(sealed(&salt, known.sealed_case())).ok()?;
+    let case = String::from_utf8(sealed(&salt, &known.sealed_case)).ok()?;
     let member = known.position.member;
     (is_case(&flag, member, Some(&case)) || is_history_of(&flag, member, &case)).then_some(case)
 }

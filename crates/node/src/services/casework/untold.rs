@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::replica::subject_evidence;
+use interlock_engine::timeline::Disputes;
 use interlock_record::{Outcome, Span, SubjectTag, Time, hex};
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, Violations, refusal_for_now, time, v1};
@@ -145,10 +146,19 @@ fn disputes(
 ) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
     let charters = context.charters.now();
     let known = subject_evidence(&context.store, &charters, subject)?;
-    let role = |opened_by| context.evidence_reader(&charters).dispute_role(subject, opened_by);
-    let all = context.dispute_histories(subject, &known, role)?.into_iter();
     let counted =
         context.configured_counter.as_ref().and_then(|it| opened?.get(&it.key.pseudonym(subject)));
+    // Describing a dispute reads its flag's record, and an open one has no result yet.
+    let (of_flags, now) = (Disputes::new(charters.policies(), &known.evidence), context.now());
+    if counted.is_none()
+        && known.evidence.activities.iter().all(|it| it.disputes.is_empty())
+        && of_flags.all().all(|it| it.is_open(now))
+    {
+        // A placeholder without a closing time keeps the case from being forgotten.
+        return Ok(of_flags.all().map(|_| Default::default()).collect());
+    }
+    let role = |opened_by| context.evidence_reader(&charters).dispute_role(subject, opened_by);
+    let all = context.dispute_histories(subject, &known, role)?.into_iter();
     let all = all.map(|(_, it)| it).chain(counted.into_iter().flatten().cloned());
     let results = all.filter(|it| it.opened_here).map(|mut dispute| {
         dispute.subject = subject.0.to_vec();

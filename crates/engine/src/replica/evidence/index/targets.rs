@@ -6,7 +6,7 @@ use interlock_record::{
     SubjectTag,
 };
 
-use crate::ledger::rows::{LogRow, MissingContentRow};
+use crate::ledger::rows::{EncodedLogRow, MissingContentRow};
 use crate::ledger::{
     Column, Ledger, LedgerError, hole_key, number_key, place_of_target, row, target_key,
     target_prefix,
@@ -81,7 +81,9 @@ pub(crate) struct KnownStatement {
     pub value: Vec<u8>,
     pub position: Position,
     entry: Entry,
-    pub log: LogRow,
+    /// Its sealed case number; empty if its record has none.
+    pub sealed_case: Vec<u8>,
+    pub log: EncodedLogRow,
 }
 
 impl KnownStatement {
@@ -92,11 +94,6 @@ impl KnownStatement {
             Entry::Erased { .. } => None,
         }
     }
-
-    /// Its element of [`LogRow::cases`]; empty if there is none.
-    pub(crate) fn sealed_case(&self) -> &[u8] {
-        self.log.cases.get(self.position.index as usize).map_or(&[], Vec::as_slice)
-    }
 }
 
 /// Finds a statement by its id, if its record has arrived.
@@ -106,11 +103,15 @@ pub(crate) fn known_statement(
 ) -> Result<Option<KnownStatement>, LedgerError> {
     for (key, value) in ledger.prefix(Column::Targets, target_prefix(&id))? {
         let Some((arrival, index)) = place_of_target(&key) else { continue };
-        let Some(log) = row::<LogRow>(ledger, &number_key(arrival))? else { continue };
-        let Some(StoredEntry { id: found, position, entry }) = log.entry(index)? else { continue };
+        let Some(stored) = ledger.get(Column::Log, &number_key(arrival))? else { continue };
+        let log = EncodedLogRow::new(stored)?;
+        let Some((StoredEntry { id: found, position, entry }, sealed_case)) = log.entry(index)?
+        else {
+            continue;
+        };
         // Another statement may have an id with the same prefix.
         if found == id {
-            return Ok(Some(KnownStatement { key, value, position, entry, log }));
+            return Ok(Some(KnownStatement { key, value, position, entry, sealed_case, log }));
         }
     }
     Ok(None)

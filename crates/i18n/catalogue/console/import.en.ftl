@@ -562,6 +562,7 @@ ui_import_cause =
         [BEFORE_RESTORE] Not flagged: this report dates from before the node lost data, and may have been corrected or erased since. If the arrears are true, mark the list as a correction, or use today's list.
         [RECALL_INCOMPLETE] This node has lost data since, so the recall may miss loan flags that waited for the quota and were sent after its period. Recall by rule version alone, or correct those loans.
         [REPAYMENT_LEFT] A loan stays cleared by a repayment or sale from a separate entry, or from a report that this node has lost. If that is wrong too, report the arrears with a later date.
+        [REPEAT_LEFT] This import may have been incomplete, and its list was imported again after a restore. The loans that the later import added stay until you undo that import too.
         [RETURNED_FLAGS_LEFT] Flags and repayments of this date that other members returned after a loss of data may stay. If the list was not imported again in full, import it and undo that import too.
         [FLAG_LEFT] A loan stays flagged by a separate entry, or by a report that this node has lost. If that flag is wrong too, report the loan as reported in error.
         [DISPUTE_MOOT] The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.

@@ -1,7 +1,7 @@
 //! Reports and imports that are resent after the store was lost.
 
 use interlock_engine::ledger::rows::LoanStatus::{Current, Sold};
-use interlock_engine::ledger::rows::{ImportFile, ImportKind, LossRow};
+use interlock_engine::ledger::rows::{ImportFile, ImportKind, ImportRow, ImportState, LossRow};
 use interlock_engine::ledger::{Draft, MetaKey};
 use interlock_engine::local::{Actor, LoanSettings};
 use interlock_engine::replica::LoanResult::NotInEffect;
@@ -243,5 +243,36 @@ fn a_recall_of_a_period_before_the_loss_warns_that_it_may_miss_late_flags() {
         let Input::Write { request, .. } = lender.request(1, recall) else { unreachable!() };
         let warnings = lender.previewed(*request).effect.expect("a preview has one").warnings;
         assert_eq!(warnings.contains(&EffectWarning::Loan(LoanCaveat::RecallIncomplete)), warns);
+    }
+}
+
+/// A lost undo has destroyed the keys of an import's loans, so the backup does not say which they were.
+#[test]
+fn an_undo_takes_over_a_resent_repeat_only_if_its_import_was_complete() {
+    let list = [overdue(95, 22), numbered("L-2", of_other(overdue(95, 22)))];
+    for (applied, expected) in [(2, 0), (1, 1)] {
+        let mut lender = restored(&Lender::new(3), LoanSettings::default());
+        let file = ImportFile { changes: 2, ..ImportFile::default() };
+        let WriteOutcome::Import(id) = lender.unsupervised(Write::StartImport(file), Actor::node())
+        else {
+            unreachable!()
+        };
+        let stored = ImportRow::find(&lender.lone.ledger, id).expect("memory").expect("it exists");
+        let (started_at, state) = (day(0).micros(), ImportState::Finished.into());
+        let mut draft = Draft::new(&lender.lone.ledger);
+        let key = [&b"import/"[..], &(!id).to_be_bytes()].concat();
+        draft.put(key, &ImportRow { started_at, state, applied, ..stored });
+        let loss = LossRow::of_restore(day(0).micros(), day(21).micros());
+        draft.put(MetaKey::Loss.bytes().to_vec(), &LossRow { degrades: true, ..loss });
+        let changes = draft.into_changes();
+        lender.lone.ledger.take(changes);
+        lender.now = day(23);
+        let repeat = lender.import(list.to_vec());
+        let warnings = undo_warnings(&mut lender, id);
+        lender.undo(id);
+        assert_eq!([1, 2].map(|tag| lender.flags(tag).len()), [expected; 2]);
+        assert_eq!(warnings, vec![EffectWarning::Loan(LoanCaveat::RepeatLeft(repeat)); expected]);
+        lender.undo(repeat);
+        assert_eq!([1, 2].map(|tag| lender.flags(tag).len()), [0; 2]);
     }
 }

@@ -8,8 +8,9 @@ use std::collections::btree_map::Entry;
 
 use interlock_record::{MAX_STATEMENTS, Position};
 
-use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow, LossRow, ReturnedRow};
+use crate::ledger::rows::{ImportKind, ImportRow, ImportedRecord, LoanRow, LossRow, ReturnedRow};
 use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
+use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;
 
 const PREFIX: &[u8] = b"import-claim/";
@@ -40,14 +41,14 @@ pub struct UndoScope<'a> {
     pub(crate) import: &'a ImportRow,
     /// The results of [`Self::keeps`].
     others: BTreeMap<(u64, Claim), bool>,
-    /// The result of [`Self::resent_repeats`].
-    resent: Option<Vec<u64>>,
+    /// The imports whose loan states count as this import's own.
+    own: Option<Vec<u64>>,
 }
 
 impl<'a> UndoScope<'a> {
     /// The scope of this import's undo.
     pub const fn new(ledger: &'a dyn Ledger, import: &'a ImportRow) -> Self {
-        Self { ledger, import, others: BTreeMap::new(), resent: None }
+        Self { ledger, import, others: BTreeMap::new(), own: None }
     }
 
     /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
@@ -68,26 +69,31 @@ impl<'a> UndoScope<'a> {
         })
     }
 
-    /// The repeats that were resent after a restore. A lost undo has destroyed the keys of this import's
-    /// loans, so they were not restored, and a repeat has created them again.
-    fn resent_repeats(&mut self) -> Result<Vec<u64>, LedgerError> {
-        if self.resent.is_none() {
-            let mut resent = Vec::new();
-            if let Some(loss) = LossRow::awaiting_replay(self.ledger)?
-                && self.import.started_at < loss.found_at
-            {
-                let repeats = self.import.repeats(self.ledger)?.into_iter();
-                resent.extend(repeats.filter(|it| it.started_at >= loss.found_at).map(|it| it.id));
-            }
-            self.resent = Some(resent);
+    /// A repeat stands in for this import only if it cannot have added loans of its own.
+    fn own_imports(&mut self) -> Result<Vec<u64>, LedgerError> {
+        if self.own.is_none() {
+            let resent = resent_repeats(self.import, self.ledger)?.into_iter();
+            let resent = resent.filter(|_| is_complete(self.import)).map(|it| it.id);
+            self.own = Some(resent.chain([self.import.id]).collect());
         }
-        Ok(self.resent.clone().unwrap_or_default())
+        Ok(self.own.clone().unwrap_or_default())
+    }
+
+    /// The warning about a resent repeat whose loans stay, although this import may have added some of them.
+    pub(crate) fn repeat_left(&self) -> Result<Option<LoanCaveat>, LedgerError> {
+        if self.import.file.kind() != ImportKind::Loans || is_complete(self.import) {
+            return Ok(None);
+        }
+        let mut resent = resent_repeats(self.import, self.ledger)?.into_iter();
+        Ok(resent
+            .rfind(|it| it.is_in_effect() && it.applied > 0)
+            .map(|it| LoanCaveat::RepeatLeft(it.id)))
     }
 
     /// The `as_of` times of a loan's states that the undo removes.
     pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>, LedgerError> {
-        let (mut removed, id, resent) = (Vec::new(), self.import.id, self.resent_repeats()?);
-        let is_own = |import| import == id || resent.contains(&import);
+        let (mut removed, own) = (Vec::new(), self.own_imports()?);
+        let is_own = |import| own.contains(&import);
         for dated in row.history.iter().filter(|it| it.imports().any(is_own)) {
             let mut is_kept = false;
             for (place, import) in dated.imports().enumerate() {
@@ -122,6 +128,21 @@ impl<'a> UndoScope<'a> {
         }
         Ok(claims)
     }
+}
+
+/// The repeats that were resent after a restore, the newest first. A lost undo has destroyed the keys of
+/// the import's loans, so they were not restored, and a repeat has created them again.
+fn resent_repeats(import: &ImportRow, ledger: &dyn Ledger) -> Result<Vec<ImportRow>, LedgerError> {
+    let loss = LossRow::awaiting_replay(ledger)?;
+    let Some(loss) = loss.filter(|it| it.restored && import.started_at < it.found_at) else {
+        return Ok(Vec::new());
+    };
+    Ok(import.repeats(ledger)?.into_iter().filter(|it| it.started_at >= loss.found_at).collect())
+}
+
+/// Whether an import has made all the changes that it had planned. A backend need not say how many.
+const fn is_complete(import: &ImportRow) -> bool {
+    import.file.changes > 0 && import.applied >= import.file.changes
 }
 
 /// Notes that an import has written a record of activities.

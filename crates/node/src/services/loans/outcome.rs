@@ -281,6 +281,10 @@ pub(in crate::services) fn describe(
             Code::LoanReturnedFlagsLeft.with("at", at),
             format!("flags and repayments as of {at} that peers returned after a loss of data may stay: if rows of this list were not imported again since, import the whole list and undo that import too"),
         ),
+        LoanCaveat::RepeatLeft(import) => (
+            Code::LoanRepeatLeft.with("import", import),
+            format!("the loans that import {import} has added since the restore stay, because the node cannot tell which of them this import had sent: undo import {import} to remove them"),
+        ),
         LoanCaveat::RecallIncomplete => (
             Code::LoanRecallIncomplete.into(),
             "this node has lost data since, so the recall may miss loan flags that waited for the quota and were signed after its period: recall by rule_version alone, or report those loans again as corrections".into(),

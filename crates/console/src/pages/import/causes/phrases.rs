@@ -74,6 +74,7 @@ pub(super) const PHRASES: &[(&str, &[&str])] = &[
     ("RECALL_INCOMPLETE", &["so the recall may miss loan flags"]),
     ("REPAYMENT_LEFT", &["a loan stays cleared by"]),
     ("RETURNED_FLAGS_LEFT", &["that peers returned after a loss of data"]),
+    ("REPEAT_LEFT", &["which of them this import had sent"]),
     ("FLAG_LEFT", &["a loan stays flagged as of"]),
     ("BAD_ROLE", &["expected a role such as"]),
     ("BAD_MARK", &["expected yes or no"]),

@@ -180,6 +180,7 @@ fn the_nodes_remarks_on_renewals_corrections_and_restores_are_recognised() {
         ("RecallIncomplete", "RECALL_INCOMPLETE"),
         ("RepaymentLeft(at)", "REPAYMENT_LEFT"),
         ("ReturnedFlagsLeft(at)", "RETURNED_FLAGS_LEFT"),
+        ("RepeatLeft(import)", "REPEAT_LEFT"),
         ("FlagLeft(at)", "FLAG_LEFT"),
     ] {
         let (_, arm) = source.split_once(&format!("::{caveat} => (")).expect(caveat);

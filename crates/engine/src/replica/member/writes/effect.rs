@@ -6,6 +6,7 @@ use super::comparison::TrialComparison;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
+use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::step::interface::{
     Action, EffectSummary, EffectWarning, LoanOutcome, LoanResult, SaltedDraft, StatementOutcome,
     Write, WriteOutcome, WriteWarning,
@@ -138,12 +139,9 @@ impl EffectNotes {
             && let Some(import) = ImportRow::find(after.ledger, id)?
         {
             is_partial |= import.state() == ImportState::Undoing;
-            for left in after
-                .returned_statements_left(&import)?
-                .into_iter()
-                .flatten()
-                .map(EffectWarning::Loan)
-            {
+            let returned = after.returned_statements_left(&import)?.into_iter().flatten();
+            let repeat = UndoScope::new(after.ledger, &import).repeat_left()?;
+            for left in returned.chain(repeat).map(EffectWarning::Loan) {
                 if !self.warnings.contains(&left) {
                     self.warnings.push(left);
                 }

@@ -292,6 +292,8 @@ pub enum LoanCaveat {
     RepaymentLeft(Time),
     /// An undo may leave flags that peers have returned, and that have this date of its list.
     ReturnedFlagsLeft(Time),
+    /// An undo leaves the loans of this resent import, which repeats the incomplete one that is undone.
+    RepeatLeft(u64),
     /// The node has lost track of which flags waited for the quota during a recall's period.
     RecallIncomplete,
 }

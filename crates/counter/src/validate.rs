@@ -104,6 +104,11 @@ fn update(update: &Update) -> Checked {
         Some(Action::Record(record)) => return draft(record),
         Some(Action::Loan(loan)) => {
             hashes(&loan.former_ids, MAX_IDS)?;
+            if let Some(recorded) = &loan.recorded {
+                draft(recorded)?;
+                let is_named = loan.draft.iter().any(|it| it.ids.contains(&recorded.ids[0]));
+                require(is_named, "one of the loan's ids")?;
+            }
             return match &loan.draft {
                 Some(only_ids) if only_ids.subject.is_empty() && only_ids.documents.is_empty() => {
                     hashes(&only_ids.ids, MAX_IDS)

@@ -36,6 +36,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     std::fs::write(out.join("lists.rs"), lists::generate(&descriptors)?)?;
     let rare = ".interlock.v1.SubjectDecision.attributes";
     let builder = tonic_prost_build::configure().codec_path("crate::codec::SmallBufferCodec");
-    builder.btree_map(".").boxed(rare).compile_fds(descriptors)?;
+    let builder = builder.boxed(rare).boxed(".interlock.counter.v1.Loan.recorded");
+    builder.btree_map(".").compile_fds(descriptors)?;
     Ok(())
 }

@@ -1,13 +1,40 @@
 //! After a node's restore, a resent import can be undone like the lost one.
 
+use std::sync::LazyLock;
+
 use interlock_wire::v1::{self, IdType};
 
-use super::{Backing, Rig, all_sent, document, found, identifier, open_disputes};
+use super::loan_checks::restore;
+use super::losses::{database, has_copied};
+use super::{
+    Backing, Rig, all_sent, counts, document, found, identifier, open_disputes, try_check,
+};
 use crate::backing_up::{back_up, start_from_backup};
 use crate::eventually;
 use crate::governed::word;
 use crate::importing::{day, person};
 use crate::node::Node;
+
+/// The dates of the last days, by their age. Midnight must not change a file that is resent.
+static DAYS: LazyLock<[String; 10]> = LazyLock::new(|| [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].map(day));
+
+/// An import without any news has no id.
+fn import(node: &Node, command: &str, rows: &str) -> Option<u64> {
+    let file = node.path("rows.csv");
+    std::fs::write(&file, rows).expect("it is writable");
+    node.ask(&format!("{command} {}", word(&file))).success()["import"].as_u64()
+}
+
+/// Returns the undo's effect.
+async fn undo(node: &Node, id: u64) -> serde_json::Value {
+    let effect = node.ask(&format!("imports undo {id}")).success()["effect"].take();
+    eventually("the undo ends", async || {
+        let list = node.ask("imports list").success().to_string();
+        (!list.contains("UNDOING")).then_some(()).ok_or(list)
+    })
+    .await;
+    effect
+}
 
 /// The imports of one person's case that are not undone.
 struct Imports {
@@ -22,16 +49,10 @@ impl Imports {
     }
 
     /// A digit imports the file of that number. `f` undoes the first import, and `l` the last. `e` closes
-    /// the case as an error, `d` disputes it, `m` moves it to an identity number, and `p` only previews an undo.
-    /// Returns what the undos and their previews have answered.
+    /// the case as an error, `d` disputes it, `c` checks it, `m` moves it to an identity number, and `p` only
+    /// previews an undo. Returns what the checks, the undos and their previews have answered.
     async fn run(&mut self, node: &Node, steps: &str) -> Vec<String> {
         let (who, passport, mut answers) = (self.who, self.passport(), Vec::new());
-        // An import without any news has no id.
-        let import = |command: &str, rows: String| {
-            let file = node.path("rows.csv");
-            std::fs::write(&file, rows).expect("it is writable");
-            node.ask(&format!("{command} {}", word(&file))).success()["import"].as_u64()
-        };
         let ask = |command: &str| {
             node.ask(&format!("activity {command} --passport {passport}")).success();
         };
@@ -39,38 +60,48 @@ impl Imports {
             match step {
                 'f' | 'l' => {
                     let id = self.ids.remove(if step == 'f' { 0 } else { self.ids.len() - 1 });
-                    let effect = node.ask(&format!("imports undo {id}")).success()["effect"].take();
+                    let effect = undo(node, id).await;
                     answers.push(format!("{} removed, {} kept", effect["items"], effect["kept"]));
-                    eventually("the undo ends", async || {
-                        let list = node.ask("imports list").success().to_string();
-                        (!list.contains("UNDOING")).then_some(()).ok_or(list)
-                    })
-                    .await;
                 }
                 'p' => {
                     let kept = self.preview(node, self.ids[0]).await.kept;
                     answers.push(format!("kept: {kept}"));
                 }
                 'e' => ask(&format!("close --case-ref L-{who} --cause ERROR")),
+                'c' => answers.push(self.check(node).await),
                 'd' => ask("dispute"),
                 'm' => {
-                    let row = format!("L-{who},{passport},{},{},CURRENT", person(who), day(5));
+                    let row = format!("L-{who},{passport},{},{},CURRENT", person(who), DAYS[5]);
                     let rows = format!("loan,passport,id_number,granted_at,status\n{row}\n");
-                    let command = format!("loan import --record-activity --as-of {}", day(1));
-                    self.ids.extend(import(&command, rows));
+                    let command = format!("loan import --record-activity --as-of {}", DAYS[1]);
+                    self.ids.extend(import(node, &command, &rows));
                 }
                 _ => {
                     let kind = self.kind.as_str_name().trim_start_matches("ACTIVITY_KIND_");
-                    let date = if step == '1' { day(5) } else { day(4) };
+                    let date = &DAYS[if step == '1' { 5 } else { 4 }];
                     self.ids.extend(import(
+                        node,
                         &format!("activity import --kind {kind}"),
-                        format!("loan,passport,granted_at\nL-{who},{passport},{date}\n"),
+                        &format!("loan,passport,granted_at\nL-{who},{passport},{date}\n"),
                     ));
                 }
             }
             all_sent(node).await;
         }
         answers
+    }
+
+    /// The counts by window show which date the application has.
+    async fn check(&self, node: &Node) -> String {
+        let identifiers = vec![identifier(IdType::Passport, &self.passport())];
+        let request = v1::CheckApplicationRequest {
+            applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+            case_ref: format!("L-{}", self.who),
+            attributes: true,
+            ..Default::default()
+        };
+        let answer = try_check(node, request).await.expect("it is answered");
+        format!("known: {}, {:?}", answer.known, answer.attributes.map(|it| it.applied))
     }
 
     async fn preview(&self, node: &Node, undo_import: u64) -> v1::ActivityPreview {
@@ -110,6 +141,11 @@ async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
         (Applied, ["1", "2d", "lpf", ""]),
         (Applied, ["", "1e1d", "", ""]),
         (Applied, ["", "1d", "l1", ""]),
+        (Applied, ["", "1e1", "ec", "c"]),
+        (Applied, ["", "1e1", "e2c", "lc"]),
+        (Applied, ["", "1e1d", "c", "l"]),
+        (Applied, ["", "1", "lc", "c"]),
+        (Applied, ["1", "1f", "c", "c"]),
         (Applied, ["", "1e", "", ""]),
         (Applied, ["1", "1f", "", ""]),
         (Granted, ["1", "1f", "", ""]),
@@ -174,4 +210,110 @@ async fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
     let wrong: Vec<_> =
         expected.iter().zip(restored).filter(|(expected, got)| expected != got).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+/// Imports a loan under a phone, or reports it with further documents, to which its entry then moves.
+fn import_with(node: &Node, identifiers: usize) -> u64 {
+    let titles = ["phone", "passport", "id_number"][..identifiers].join(",");
+    let values = ["13912345678", "DE:CF1X00001", &person(1)][..identifiers].join(",");
+    let rows = format!("loan,{titles},granted_at,status\nL-1,{values},{},CURRENT\n", DAYS[9]);
+    let command = match identifiers {
+        1 => "activity import".to_owned(),
+        _ => format!("loan import --record-activity --as-of {}", DAYS[5 - identifiers]),
+    };
+    import(node, &command, &rows).expect("it has news")
+}
+
+/// How many entries the loan has after each undo.
+async fn entries_after_undos(node: &Node, imports: [u64; 3]) -> Vec<usize> {
+    let mut entries = Vec::new();
+    for id in imports {
+        undo(node, id).await;
+        let listed =
+            node.activities().await.list_activity(v1::ListActivityRequest::default()).await;
+        let listed = listed.expect("it answers").into_inner().activities;
+        entries.push(listed.iter().filter(|it| it.case_ref == "L-1").count());
+    }
+    entries
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_is_undone() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    for (who, has_report) in [(1, true), (2, false)] {
+        let (loan, passport) = (format!("L-{who}"), format!("DE:CF1X0000{who}"));
+        let ask = |command: &str| acme.ask(&format!("{command} --passport {passport}")).success();
+        ask(&format!("activity record --kind GRANTED --case-ref {loan}"));
+        if has_report {
+            ask(&format!("loan report {loan} --status CURRENT --as-of {}", DAYS[4]));
+        }
+        let row = format!("{loan},{passport},{},{},CURRENT", person(who), DAYS[9]);
+        let command = format!("loan import --record-activity --as-of {}", DAYS[2]);
+        let id =
+            import(acme, &command, &format!("loan,passport,id_number,granted_at,status\n{row}\n"));
+        assert_eq!(counts(acme, who).await.1, 1);
+        undo(acme, id.expect("it has news")).await;
+        all_sent(acme).await;
+        let own = ask("activity check --case-ref A-0")["seen"]["loans"].take();
+        assert_eq!((counts(acme, who).await.1, own), (0, 1.into()), "{loan}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_imported_loan_stays_when_the_reports_that_moved_it_are_undone() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let [first, second, third] = [1, 2, 3].map(|it| import_with(rig.node(0), it));
+    assert_eq!(entries_after_undos(rig.node(0), [third, second, first]).await, [1, 1, 0]);
+}
+
+/// The counter's backup knows the first move, so only a chain of tombstones leads to the entry.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_resent_import_finds_a_loan_that_has_moved_twice() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let (database, acme) = (database(&rig), &mut rig.consortium.nodes[0]);
+    let backup = back_up(acme, "backup");
+    import_with(acme, 1);
+    import_with(acme, 2);
+    has_copied(acme).await;
+    let dump = database.dump();
+    import_with(acme, 3);
+    has_copied(acme).await;
+    database.restore(&dump);
+    acme.ask("activity switch").success();
+    assert_eq!(counts(acme, 1).await.1, 1);
+
+    restore(acme, &backup).await;
+    let imports = [1, 2, 3].map(|it| import_with(acme, it));
+    acme.ask("store acknowledge --why resent").success();
+    assert_eq!(entries_after_undos(acme, imports).await, [1, 1, 0]);
+}
+
+mod ci {
+    use super::*;
+    use crate::cluster::fixture::Cluster;
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and HAProxy"]
+    async fn a_check_at_a_standby_follows_the_close_that_waits() {
+        let mut rig = Rig::new(found(2), Backing::Memory);
+        rig.start_counter().await;
+        let mut cluster = Cluster::start(&mut rig.consortium).await;
+        let (leader, _) = cluster.roles().await;
+        let backup = back_up(&cluster.nodes[leader], "backup");
+        let mut case = Imports { who: 1, kind: v1::ActivityKind::Applied, ids: Vec::new() };
+        case.run(&cluster.nodes[leader], "1e1").await;
+        let leader = cluster.restore(leader, &backup).await;
+        let standby = &cluster.nodes[(leader + 1) % 3];
+        case.run(standby, "1e1e").await;
+        // Neither attempt of a hedged check may overtake the close.
+        let attempts = tokio::join!(case.check(standby), case.check(&cluster.nodes[leader]));
+        let mut attempts = <[String; 2]>::from(attempts);
+        attempts.sort();
+        assert_eq!(attempts[0].replace("known: false", "known: true"), attempts[1]);
+        assert!(attempts[0].starts_with("known: false"), "{attempts:?}");
+        standby.ask("store acknowledge --why resent").success();
+        all_sent(&cluster.nodes[leader]).await;
+        assert_eq!(case.state(standby).await, "Open, disputed: false");
+    }
 }

@@ -33,7 +33,9 @@ impl Call {
             query
                 .subjects
                 .extend(documents.iter().chain([subject]).filter(|it| !it.is_empty()).cloned());
-            if matches!(&update.action, Some(Action::Loan(loan)) if loan.has_defaulted) {
+            let Some(Action::Loan(loan)) = &update.action else { return };
+            query.subjects.extend(loan.recorded.iter().map(|it| it.subject.clone()));
+            if loan.has_defaulted {
                 for document in documents {
                     list::want(index::joined(self.member(), document), rows, query);
                 }
@@ -176,6 +178,7 @@ impl Call {
         if self.may_be_replay(loan, draft, rows) {
             return show(draft, rows);
         }
+        self.move_back(loan, draft, rows);
         self.change(&loan.former_ids, rows, |entry| {
             close(entry, WithdrawCause::Error, now);
             (entry.is_closed_by_report, entry.as_of) = (true, loan.as_of);
@@ -241,6 +244,29 @@ impl Call {
                     rows.note_move(self.member(), id, &current);
                 }
             }
+        }
+    }
+
+    /// Keeps a recorded loan whose entry has moved to a document that its reports no longer name.
+    fn move_back(&self, loan: &Loan, draft: &Draft, rows: &mut Transaction) {
+        let home = loan.recorded.as_deref().unwrap_or(draft);
+        let moved = self.find(&loan.former_ids, rows).map(|(_, it)| it).find(|entry| {
+            let is_same_person = entry.documents.iter().any(|it| home.documents.contains(it));
+            let mut left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+            let has_moved = loan.recorded.is_some()
+                || left.any(|it| !it.bars_loan && (is_same_person || it.moved_to == entry.id));
+            has_moved && !entry.senders.is_empty() && entry.is_true(rows.now)
+        });
+        if let Some(moved) = moved.filter(|_| !home.subject.is_empty())
+            && self.find(&draft.ids, rows).next().is_none()
+        {
+            let Draft { ids, id_type, sealed, documents, .. } = home.clone();
+            let mut entry =
+                Entry { id: ids[0].clone(), id_type, sealed, documents, ..moved.clone() };
+            // These were about the removed document, or follow from the loan's state.
+            (entry.dispute, entry.earlier_disputes) = Default::default();
+            (entry.defaulted_at, entry.joined) = Default::default();
+            rows.put(&home.subject, &entry);
         }
     }
 

@@ -35,6 +35,7 @@ use std::time::{Duration, Instant};
 
 pub use interlock_cluster::DatabaseChecks;
 use interlock_cluster::{Database, Keys, Roster};
+use interlock_store::Store;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::operator_server::Operator as _;
 use interlock_wire::{ErrorReason, first_violation, refusal, v1};
@@ -76,6 +77,7 @@ pub(crate) struct Cluster {
     registration: PathBuf,
     keys: Keys,
     database: Database,
+    store: Store,
     reads: Reads,
     read_timeout: Duration,
     view: RwLock<View>,
@@ -141,6 +143,7 @@ impl Cluster {
         keys: Keys,
         database: Database,
         siblings: Siblings,
+        store: Store,
         step: u64,
     ) -> anyhow::Result<Arc<Self>> {
         let config = node.cluster_config()?;
@@ -153,6 +156,7 @@ impl Cluster {
             labels: fitness::labels(node.feed, &node.peppers, &node.config.time_zone()?),
             keys,
             database,
+            store,
             reads: config.reads,
             read_timeout: config.read_timeout(),
             view: RwLock::new(view),

@@ -9,6 +9,7 @@ use hyper::body::{Body as _, Bytes, Frame};
 use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Request, Response};
+use interlock_engine::replica::is_replaying;
 use interlock_wire::methods::{Method, Placement};
 use interlock_wire::{ErrorReason, REASON_HEADER, WARNING_HEADER};
 use tokio::time::{Instant, sleep};
@@ -98,11 +99,12 @@ pub(crate) async fn route(
             }
             Placement::OnlyCurrent => cluster.require_current().await?,
             Placement::Leader => return at_leader(&cluster, &Buffered::read(request).await?).await,
-            // With a counter, a check needs the leader only for an audit entry.
+            // With a counter, a check needs the leader only for an audit entry, or to send deferred writes.
             Placement::LeaderOrLocal
                 if cluster.counter.as_ref().is_some_and(|it| it.is_active())
                     && Caller::require()?.person().is_none()
-                    && !request.headers().contains_key(REASON_HEADER) =>
+                    && !request.headers().contains_key(REASON_HEADER)
+                    && matches!(is_replaying(&cluster.store), Ok(false)) =>
             {
                 return read_here(&cluster, local, request).await;
             }

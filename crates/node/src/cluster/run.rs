@@ -212,7 +212,8 @@ fn open(
         "cluster.keys and the store belong to different clusters: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
     );
     database.note_position(applied.position);
-    let cluster = Cluster::new(node, keys, database, siblings, applied.position.step)?;
+    let cluster =
+        Cluster::new(node, keys, database, siblings, store.clone(), applied.position.step)?;
     cluster.view_mut().discarded = Discarded::find(node, &store)?;
     let mut charters = with_stored(&Charters::first(node.first.clone()), &store)?;
     // Other versions in this node's charter file count once a leader has logged them.

@@ -10,6 +10,7 @@ mod held;
 mod keys;
 mod mode;
 pub(crate) mod monitor;
+mod moves;
 mod outbox;
 mod progress;
 mod reconcile;

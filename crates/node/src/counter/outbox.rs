@@ -213,11 +213,9 @@ impl Counter {
             if let Some(loan) =
                 item.loan.as_ref().map(|key| row::<LoanRow>(store, key)).transpose()?.flatten()
             {
-                updates.push(Update {
-                    id: Vec::new(),
-                    action: Some(Action::Loan(self.loan(node.me, &loan, &item))),
-                    queued_at: 0,
-                });
+                let mut state = self.loan(node.me, &loan, &item);
+                self.move_back(node, (&loan, &item), &mut state)?;
+                updates.push(Update { action: Some(Action::Loan(state)), ..Update::default() });
             }
             if let Some(number) = &item.disowned {
                 let ids = ActivityKind::ALL

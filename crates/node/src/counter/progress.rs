@@ -177,7 +177,7 @@ mod tests {
                 ..ReconcileProgress::default()
             };
             assert_eq!(
-                progress.is_settled(OutboxRow { awaits_move: false, sent: 5, last: 9 }),
+                progress.is_settled(OutboxRow { sent: 5, last: 9, ..OutboxRow::default() }),
                 expected
             );
         }

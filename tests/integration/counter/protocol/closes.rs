@@ -3,7 +3,7 @@
 use interlock_record::Span;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Draft, Entry, Loan, LoanVersion, Put, Update};
+use interlock_wire::counter::{Copies, Draft, Entry, Loan, LoanVersion, Put, Tombstone, Update};
 use interlock_wire::v1::{ActivityKind, WithdrawCause};
 
 use super::{Dump, draft, hash, put, restart};
@@ -159,4 +159,25 @@ fn a_close_that_the_released_counter_stored_is_dated_by_its_arrival() {
 fn a_close_covers_a_report_from_the_future_but_not_one_that_overtook_it() {
     let entry = Entry { is_reported: true, as_of: 20, ..Entry::default() };
     assert_eq!([15, 25].map(|now| entry.date_close(10, now)), [Some(20), Some(10)]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_that_is_recorded_again_under_its_former_id_keeps_both_senders() {
+    let mut rig = Rig::new(found(1), Backing::Memory).stepped();
+    let acme = restart(&mut rig, None).await;
+    let record = |sender| Action::Record(Draft { sender, ..draft(1, 1, ActivityKind::Granted) });
+    let moved = |as_of| Action::Loan(running(&[2, 1], as_of, None));
+    for action in [record(7), moved(10), record(8), moved(20)] {
+        acme.call(put(1, action, None)).await;
+        rig.wait_days(1);
+    }
+    let entries: Vec<_> = acme.entries(1).await.into_iter().map(|it| (it.id, it.senders)).collect();
+    assert_eq!(entries, [(hash(2), vec![7, 8])]);
+
+    let tombstone = acme.tombstones().await.remove(0);
+    assert_eq!((&tombstone.id, &tombstone.moved_to), (&hash(1), &hash(2)));
+    let tombstones = vec![Tombstone { moved_to: vec![2], ..tombstone }];
+    let refused =
+        acme.try_call(Operation::Resend(Copies { tombstones, entries: Vec::new() })).await;
+    assert!(refused.is_err_and(|it| it.message().contains("moved_to")));
 }

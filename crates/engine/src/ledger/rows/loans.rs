@@ -325,7 +325,8 @@ pub struct LoanIdentifierRow {
 }
 
 impl LoanIdentifierRow {
-    pub(crate) fn identifier(&self) -> Option<IdentifierTags> {
+    /// The identifier, unless the row is damaged.
+    pub fn identifier(&self) -> Option<IdentifierTags> {
         let all: Vec<_> = self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
         let current = *all.get(self.current as usize)?;
         Some(IdentifierTags { id_type: IdType::from_number(self.id_type), current, all })

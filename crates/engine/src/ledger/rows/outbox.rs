@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-use super::{ImportRow, LossRow};
+use super::{ImportRow, LoanIdentifierRow, LossRow};
 use crate::ledger::{Ledger, LedgerError, row};
 
 /// The extent of the outbox. Items are numbered from 1.
@@ -17,6 +17,9 @@ pub struct OutboxRow {
     /// Whether the member's feeds may have activity that it has yet to move to the counter.
     #[prost(bool, tag = "9")]
     pub awaits_move: bool,
+    /// The last item that an application check has released early. No check may overtake it.
+    #[prost(uint64, tag = "10")]
+    pub released: u64,
 }
 
 /// One write. At most one of the first five fields is set, except that a deferred close also names its loan.
@@ -65,6 +68,9 @@ pub struct OutboxItem {
     /// For a deferred update, whether its entry was in that state already.
     #[prost(bool, tag = "14")]
     pub is_repeat: bool,
+    /// The identifiers of `tags`, if an undo has removed all of the loan's reports.
+    #[prost(message, repeated, tag = "15")]
+    pub undone: Vec<LoanIdentifierRow>,
 }
 
 /// Names an application or loan in this member's feeds.
@@ -182,6 +188,9 @@ pub struct CounterWriteItem {
     /// Whether the entry belongs to a reported loan.
     #[prost(bool, tag = "16")]
     pub is_reported: bool,
+    /// Whether it moves the entry's deferred updates to the outbox now.
+    #[prost(bool, tag = "17")]
+    pub releases_deferred: bool,
 }
 
 impl CounterWrite {

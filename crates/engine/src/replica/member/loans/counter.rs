@@ -156,6 +156,7 @@ pub(super) fn queue(
     let item = OutboxItem {
         loan: Some(loan_key(number)),
         tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
+        undone: if loan.undone.is_empty() { Vec::new() } else { lost.to_vec() },
         former: bytes(loan.retracted.iter().copied()),
         overrules: loan.is_correction
             || !loan.undone.is_empty()

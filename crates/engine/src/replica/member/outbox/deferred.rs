@@ -1,6 +1,8 @@
 //! The writes that go to the counter when a loss of commits is acknowledged. Until then a backend may be
 //! resending old calls, so the node does not know a loan's final state.
 
+use std::collections::BTreeSet;
+
 use super::{enqueue, take};
 use crate::ledger::rows::{
     CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
@@ -85,9 +87,15 @@ pub(crate) fn defer(
     change: &CounterWriteItem,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
-    if change.cancels_deferred && is_replaying(&work.draft)? {
-        for (_, key) in work.draft.prefix(Column::Meta, &index_key(&change.id, ITEMS))? {
-            remove(&key, work)?;
+    if (change.cancels_deferred || change.releases_deferred) && is_replaying(&work.draft)? {
+        let rows = work.draft.prefix(Column::Meta, &index_key(&change.id, ITEMS))?;
+        let items = rows.iter().map(|(_, key)| remove(key, work)).collect::<Result<_, _>>()?;
+        if change.releases_deferred {
+            for id in release_all(items, work)? {
+                enqueue(&repeated_undo(id), work)?;
+            }
+            let outbox = OutboxRow::read(&work.draft)?;
+            work.draft.put(OutboxRow::KEY.to_vec(), &OutboxRow { released: outbox.last, ..outbox });
         }
     }
     if !change.is_deferred || !is_replaying(&work.draft)? {
@@ -120,9 +128,13 @@ pub(crate) fn defer(
 /// Repeats an undo after the recordings that wait, which may take over the entries of lost imports.
 pub(crate) fn defer_undo(id: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if is_replaying(&work.draft)? {
-        append(&OutboxItem { undo: Some(id), import: Some(id), ..OutboxItem::default() }, work)?;
+        append(&repeated_undo(id), work)?;
     }
     Ok(())
+}
+
+fn repeated_undo(id: u64) -> OutboxItem {
+    OutboxItem { undo: Some(id), import: Some(id), ..OutboxItem::default() }
 }
 
 fn append(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
@@ -162,23 +174,27 @@ impl DeferredItems {
         } else if self.from.is_some() {
             let rows = next_page(&work.draft, &mut self.from)?;
             let items = rows.iter().map(|(key, _)| remove(key, work));
-            let items = items.collect::<Result<Vec<_>, _>>()?;
-            let has_imports = items.iter().any(|it| it.import.is_some());
-            let imports = if has_imports {
-                ImportRow::list(&work.draft, u64::MAX, usize::MAX)?
-            } else {
-                Vec::new()
-            };
-            for mut item in items {
-                item.import = item.undone_by(&imports);
-                release(item, work)?;
-            }
+            release_all(items.collect::<Result<_, _>>()?, work)?;
             if self.from.is_none() && is_replaying(&work.draft)? {
                 work.draft.remove(Column::Meta, ITEMS.to_vec());
             }
         }
         Ok(())
     }
+}
+
+/// Moves these items to the outbox, and returns the undone imports that have sent some of them.
+fn release_all(items: Vec<OutboxItem>, work: &mut Work<'_>) -> Result<BTreeSet<u64>, LedgerError> {
+    let has_imports = items.iter().any(|it| it.import.is_some());
+    let imports =
+        if has_imports { ImportRow::list(&work.draft, u64::MAX, usize::MAX)? } else { Vec::new() };
+    let mut undone = BTreeSet::new();
+    for mut item in items {
+        item.import = item.undone_by(&imports);
+        undone.extend(item.import);
+        release(item, work)?;
+    }
+    Ok(undone)
 }
 
 fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {

@@ -180,13 +180,19 @@ impl CounterSharing<'_> {
             }
         }
         let borrower = [recorded, &profile.identifiers[profile.given..]].concat();
-        let application = Some(counter.key.draft(node.me, activity, &borrower, ""));
+        let draft = counter.key.draft(node.me, activity, &borrower, "");
+        Box::pin(self.send_deferred(origin, &draft.ids)).await?;
         let (at, mut exempt) = (node.now(), shared.clone());
         exempt.retain(|index| {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);
             own.min(most_for_person) < Measure::Review
         });
-        let check = Check { person: Some(person), application, shared, exempt: exempt.clone() };
+        let check = Check {
+            person: Some(person),
+            application: Some(draft),
+            shared,
+            exempt: exempt.clone(),
+        };
         let mut response = counter.call(node, Operation::Check(check)).await?;
         let answer =
             response.answer.take().filter(|it| it.counts.is_some() && it.attributes.is_some());

@@ -3,21 +3,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::is_mistake;
-use interlock_engine::ledger::rows::{CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem};
+use interlock_engine::ledger::rows::{
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
+};
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
-use interlock_engine::replica::{deferred_items, deferred_updates, is_replaying};
+use interlock_engine::replica::{Published, Write, deferred_items, deferred_updates, is_replaying};
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Draft, Entry, Ids, LostPeriod, MAX_IDS, Tombstone, Update};
-use interlock_wire::v1;
+use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
 use tonic::Status;
 
 use super::entries::encoded;
 use super::{CounterSharing, recorded};
 use crate::counter::{Counter, lost_period, sender_of};
+use crate::services::person::Origin;
 use crate::services::{ReadContext, read_store};
 
 /// A case number, and the ids that its entries may have.
@@ -100,20 +103,21 @@ impl ReplayState {
         }
     }
 
-    /// Adds the id to which a lost report has moved an imported loan.
+    /// Adds the ids through which lost reports have moved an imported loan.
     pub(super) fn follow_move(&self, ids: &mut Vec<Vec<u8>>) {
-        let moved = ids.iter().find_map(|id| self.moved.get(id)).filter(|it| !ids.contains(it));
-        ids.extend(moved.cloned());
+        while let Some(moved) =
+            ids.iter().filter_map(|id| self.moved.get(id)).find(|it| !ids.contains(it))
+        {
+            ids.push(moved.clone());
+        }
     }
 
     /// The same for a close, which may be old, and so follows only a recording that waits.
     pub(super) fn follow_deferred_move(&self, ids: &mut Vec<Vec<u8>>) {
-        if ids
-            .iter()
-            .find_map(|id| self.moved.get(id))
-            .is_some_and(|it| self.updates.contains_key(it))
-        {
-            self.follow_move(ids);
+        let named = ids.len();
+        self.follow_move(ids);
+        if !ids[named..].iter().any(|id| self.updates.contains_key(id)) {
+            ids.truncate(named);
         }
     }
 
@@ -268,13 +272,17 @@ impl CounterSharing<'_> {
         let Self { node, counter } = self;
         let mut replay = node.replay(counter, cases).await?;
         let Some(lost) = replay.lost else { return Ok(replay) };
-        let ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
-        for ids in ids.chunks(MAX_IDS) {
-            let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });
+        let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
+        while !ids.is_empty() {
+            let page = ids.split_off(ids.len().saturating_sub(MAX_IDS));
+            let get = Operation::Get(Ids { ids: page, with_tombstones: true });
             let tombstones = counter.call(node, get).await?.tombstones.into_iter();
             for Tombstone { id, moved_to, .. } in tombstones.filter(|it| lost.contains(it.at)) {
-                replay.moved.extend((!moved_to.is_empty()).then(|| (id.clone(), moved_to)));
-                replay.deleted.insert(id);
+                if replay.deleted.insert(id.clone()) && !moved_to.is_empty() {
+                    // It may have moved again.
+                    ids.push(moved_to.clone());
+                    replay.moved.insert(id, moved_to);
+                }
             }
         }
         if replay.moved.is_empty() {
@@ -289,6 +297,30 @@ impl CounterSharing<'_> {
             moved: replay.moved,
             ..node.replay(counter, &cases).await?
         })
+    }
+
+    /// Sends the deferred writes of an application, which a check would otherwise overtake.
+    pub(super) async fn send_deferred(
+        &self,
+        origin: &Origin,
+        ids: &[Vec<u8>],
+    ) -> Result<(), Status> {
+        let Self { node, counter } = self;
+        let failed = |error| refusal(ErrorReason::StoreFailed, error);
+        if !is_replaying(&node.store).map_err(failed)? {
+            return Ok(());
+        }
+        let waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
+        if waiting.is_empty() {
+            // An earlier attempt of this check may have released them.
+            let outbox = OutboxRow::read(&node.store).map_err(failed)?;
+            return if outbox.sent < outbox.released { counter.flush(node).await } else { Ok(()) };
+        }
+        let release =
+            |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };
+        let items = waiting.into_keys().map(release).collect();
+        let write = CounterWrite { items, closes: true, ..CounterWrite::default() };
+        node.commit::<Published>(origin, Write::Counter(write)).await.map(drop)
     }
 
     /// Closes the entries `found` at the counter, and those with these ids that are not yet there.

@@ -239,24 +239,41 @@ async fn entries_after_undos(node: &Node, imports: [u64; 3]) -> Vec<usize> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_is_undone() {
-    let rig = Rig::new(found(1), Backing::Memory).run().await;
-    let acme = rig.node(0);
-    for (who, has_report) in [(1, true), (2, false)] {
-        let (loan, passport) = (format!("L-{who}"), format!("DE:CF1X0000{who}"));
-        let ask = |command: &str| acme.ask(&format!("{command} --passport {passport}")).success();
-        ask(&format!("activity record --kind GRANTED --case-ref {loan}"));
-        if has_report {
-            ask(&format!("loan report {loan} --status CURRENT --as-of {}", DAYS[4]));
-        }
-        let row = format!("{loan},{passport},{},{},CURRENT", person(who), DAYS[9]);
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = &mut rig.consortium.nodes[0];
+    let ask = |node: &Node, who: usize, command: &str| {
+        node.ask(&format!("{command} --passport DE:CF1X0000{who}")).success()
+    };
+    // The loans under the passport, and under the stranger's identity number.
+    let loans = async |node: &Node, who: usize| {
+        all_sent(node).await;
+        let own = ask(node, who, "activity check --case-ref A-0")["seen"]["loans"].as_u64();
+        (own, counts(node, who).await.1)
+    };
+    let mistake = |node: &Node, who: usize| {
+        let row = format!("L-{who},DE:CF1X0000{who},{},{},CURRENT", person(who), DAYS[9]);
+        let rows = format!("loan,passport,id_number,granted_at,status\n{row}\n");
         let command = format!("loan import --record-activity --as-of {}", DAYS[2]);
-        let id =
-            import(acme, &command, &format!("loan,passport,id_number,granted_at,status\n{row}\n"));
-        assert_eq!(counts(acme, who).await.1, 1);
-        undo(acme, id.expect("it has news")).await;
-        all_sent(acme).await;
-        let own = ask("activity check --case-ref A-0")["seen"]["loans"].take();
-        assert_eq!((counts(acme, who).await.1, own), (0, 1.into()), "{loan}");
+        import(node, &command, &rows).expect("it has news")
+    };
+    for who in [1, 2] {
+        ask(acme, who, &format!("activity record --kind GRANTED --case-ref L-{who}"));
+    }
+    let backup = back_up(acme, "backup");
+    for is_replay in [false, true] {
+        ask(acme, 1, &format!("loan report L-1 --status CURRENT --as-of {}", DAYS[4]));
+        for who in [1, 2] {
+            let id = mistake(acme, who);
+            assert_eq!(loans(acme, who).await, if is_replay { (Some(1), 0) } else { (Some(0), 1) });
+            undo(acme, id).await;
+        }
+        if is_replay {
+            acme.ask("store acknowledge --why resent").success();
+        }
+        assert_eq!([loans(acme, 1).await, loans(acme, 2).await], [(Some(1), 0); 2]);
+        if !is_replay {
+            restore(acme, &backup).await;
+        }
     }
 }
 

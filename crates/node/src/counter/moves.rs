@@ -32,16 +32,19 @@ impl Counter {
             is_misplaced && !it.senders.is_empty() && it.is_true(node.now().micros())
         });
         let Some(moved) = moved else { return Ok(()) };
+        let ids_of = |it: &IdentifierTags| {
+            self.key.ids(node.me, ActivityKind::Granted, row.number(), it.all.iter().copied())
+        };
         // When the entry moved away from an identifier.
         let left_at = |identifier: &IdentifierTags| {
-            let tags = identifier.all.iter().copied();
-            let ids = self.key.ids(node.me, ActivityKind::Granted, row.number(), tags);
+            let ids = ids_of(identifier);
             let left = tombstones.iter().filter(|it| ids.contains(&it.id) && !it.bars_loan);
-            let first = left.map(|it| it.at).filter(|at| *at > moved.recorded_at).min();
-            first.filter(|_| !ids.contains(&moved.id))
+            left.map(|it| it.at).filter(|at| *at > moved.recorded_at).min()
         };
+        // Reports move an entry only to a preferred identifier, so one that has moved back stays.
         let identifiers = if is_undone { &item.undone } else { &row.identifiers };
-        let identifiers = identifiers.iter().filter_map(LoanIdentifierRow::identifier);
+        let identifiers = identifiers.iter().rev().filter_map(LoanIdentifierRow::identifier);
+        let identifiers = identifiers.take_while(|it| !ids_of(it).contains(&moved.id));
         let home = identifiers.filter_map(|it| Some((left_at(&it)?, it))).min_by_key(|(at, _)| *at);
         let borrower = home.into_iter().map(|(_, it)| it).collect();
         // The entry keeps its own date.

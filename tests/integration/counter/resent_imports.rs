@@ -278,6 +278,21 @@ async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_recorded_loan_outlasts_a_correction_of_its_identity_number() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    let ask = |command: &str| acme.ask(&format!("{command} --passport DE:CF1X00001")).success();
+    let report = format!("loan report L-1 --status CURRENT --as-of {}", DAYS[2]);
+    ask("activity record --kind GRANTED --case-ref L-1");
+    ask(&format!("{report} --id-number {} --record-activity --granted-at {}", person(1), DAYS[9]));
+    assert_eq!(counts(acme, 1).await.1, 1);
+    ask(&format!("{report} --id-number {} --correction", person(2)));
+    all_sent(acme).await;
+    let own = ask("activity check --case-ref A-0")["seen"]["loans"].as_u64();
+    assert_eq!((own, counts(acme, 1).await.1, counts(acme, 2).await.1), (Some(1), 0, 0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_imported_loan_stays_when_the_reports_that_moved_it_are_undone() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
     let [first, second, third] = [1, 2, 3].map(|it| import_with(rig.node(0), it));

@@ -178,13 +178,18 @@ impl Call {
         if self.may_be_replay(loan, draft, rows) {
             return show(draft, rows);
         }
-        self.move_back(loan, draft, rows);
+        let returned = self.returning_entry(loan, draft, rows);
         self.change(&loan.former_ids, rows, |entry| {
             close(entry, WithdrawCause::Error, now);
             (entry.is_closed_by_report, entry.as_of) = (true, loan.as_of);
             entry.closed_until =
                 entry.closed_until.max(loan.version.and_then(|it| it.closed_until));
         });
+        if let Some((subject, entry)) = returned
+            && self.find(&draft.ids, rows).next().is_none()
+        {
+            rows.put(&subject, &entry);
+        }
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
         remove_duplicates(draft, &mut known, rows);
         let is_shared = !draft.subject.is_empty() && loan.has_run;
@@ -247,27 +252,28 @@ impl Call {
         }
     }
 
-    /// Keeps a recorded loan whose entry has moved to a document that its reports no longer name.
-    fn move_back(&self, loan: &Loan, draft: &Draft, rows: &mut Transaction) {
-        let home = loan.recorded.as_deref().unwrap_or(draft);
+    /// The new entry of a recorded loan that has moved to a document which its reports no longer name.
+    fn returning_entry(
+        &self,
+        loan: &Loan,
+        draft: &Draft,
+        rows: &Transaction,
+    ) -> Option<(Pseudonym, Entry)> {
+        let home =
+            Some(loan.recorded.as_deref().unwrap_or(draft)).filter(|it| !it.subject.is_empty())?;
         let moved = self.find(&loan.former_ids, rows).map(|(_, it)| it).find(|entry| {
             let is_same_person = entry.documents.iter().any(|it| home.documents.contains(it));
             let mut left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
             let has_moved = loan.recorded.is_some()
                 || left.any(|it| !it.bars_loan && (is_same_person || it.moved_to == entry.id));
             has_moved && !entry.senders.is_empty() && entry.is_true(rows.now)
-        });
-        if let Some(moved) = moved.filter(|_| !home.subject.is_empty())
-            && self.find(&draft.ids, rows).next().is_none()
-        {
-            let Draft { ids, id_type, sealed, documents, .. } = home.clone();
-            let mut entry =
-                Entry { id: ids[0].clone(), id_type, sealed, documents, ..moved.clone() };
-            // These were about the removed document, or follow from the loan's state.
-            (entry.dispute, entry.earlier_disputes) = Default::default();
-            (entry.defaulted_at, entry.joined) = Default::default();
-            rows.put(&home.subject, &entry);
-        }
+        })?;
+        let Draft { ids, subject, id_type, sealed, documents, .. } = home.clone();
+        let mut entry = Entry { id: ids[0].clone(), id_type, sealed, documents, ..moved.clone() };
+        // These were about the removed document, or follow from the loan's state.
+        (entry.dispute, entry.earlier_disputes) = Default::default();
+        (entry.defaulted_at, entry.joined) = Default::default();
+        Some((subject, entry))
     }
 
     /// Whether the counter may have replaced this state during the period that its node has lost.

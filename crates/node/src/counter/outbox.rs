@@ -18,7 +18,7 @@ use interlock_wire::counter::{
 };
 use interlock_wire::{ErrorReason, refusal, v1};
 use prost::Message as _;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
@@ -30,6 +30,9 @@ use crate::services::{ReadContext, read_for_stream, shutting_down};
 pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.
 const SEND_EVERY: Duration = Duration::from_millis(250);
+/// How often a check looks whether the writes that it must not overtake have been sent.
+const RELEASED_POLL: Duration = Duration::from_millis(5);
+const STILL_SENDING: &str = "earlier writes are still being sent to the counter";
 
 /// The calls for some consecutive items of the outbox.
 struct Batch {
@@ -139,9 +142,22 @@ impl Counter {
             Ok(())
         };
         let waited = timeout(SLOW_TIMEOUT.max(self.config.timeout()), wait).await;
-        waited.unwrap_or_else(|_| {
-            Err(unavailable("earlier writes are still being sent to the counter"))
-        })
+        waited.unwrap_or_else(|_| Err(unavailable(STILL_SENDING)))
+    }
+
+    /// Waits until the counter has the writes that a check has released. A standby may call this too.
+    pub(crate) async fn await_released(&self, node: &ReadContext) -> Result<(), Status> {
+        let deadline = Instant::now() + self.config.timeout();
+        loop {
+            let outbox =
+                OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?;
+            if outbox.sent >= outbox.released {
+                return Ok(());
+            } else if Instant::now() >= deadline {
+                return Err(unavailable(STILL_SENDING));
+            }
+            sleep(RELEASED_POLL).await;
+        }
     }
 
     /// Gives a write the time of a check to arrive, so that the next check normally counts it.

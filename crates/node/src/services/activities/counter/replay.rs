@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{
-    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem,
 };
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
@@ -306,15 +306,13 @@ impl CounterSharing<'_> {
         ids: &[Vec<u8>],
     ) -> Result<(), Status> {
         let Self { node, counter } = self;
-        let failed = |error| refusal(ErrorReason::StoreFailed, error);
-        if !is_replaying(&node.store).map_err(failed)? {
-            return Ok(());
+        let mut waiting = BTreeMap::new();
+        if is_replaying(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))? {
+            waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
         }
-        let waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
         if waiting.is_empty() {
             // An earlier attempt of this check may have released them.
-            let outbox = OutboxRow::read(&node.store).map_err(failed)?;
-            return if outbox.sent < outbox.released { counter.flush(node).await } else { Ok(()) };
+            return counter.await_released(node).await;
         }
         let release =
             |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };

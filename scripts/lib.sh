@@ -276,7 +276,26 @@ run_cargo() (
 
 # cargo_test OPTION...: runs Rust tests. Most wait for nodes and timers, so more of them run at once than there are cores.
 cargo_test() {
-    RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(nproc) + 4))} run_cargo test --locked --no-fail-fast "$@"
+    local -x RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(nproc) + 4))}
+    if [ -z "${INTERLOCK_FAILURES:-}" ]; then
+        run_cargo test --locked --no-fail-fast "$@"
+    else
+        run_cargo test --locked --no-fail-fast "$@" | note_failures
+    fi
+}
+
+# Copies the output of Rust tests, and appends the name of each failed test and the start of its panics to INTERLOCK_FAILURES.
+note_failures() {
+    local line left=0
+    while IFS= read -r line || [ -n "$line" ]; do
+        printf '%s\n' "$line"
+        case $line in
+            '---- '*' stdout ----') left=1 ;;
+            'thread '*' panicked at '*) left=12 ;;
+            'stack backtrace:' | failures:) left=0 ;;
+        esac
+        ((left-- <= 0)) || printf '%.400s\n' "$line" >>"$INTERLOCK_FAILURES"
+    done
 }
 
 # Makes sure that librdkafka, which only interlock-forward contains, can be compiled.

@@ -3,7 +3,8 @@
 # The part `some-name` is the function `part_some_name`. It runs in a subshell. A failed part does not stop the others.
 #
 # A part gets the names of two files in its environment. Each test that it skips appends a line to INTERLOCK_SKIPPED. If
-# the part is itself a job with parts, their rows go to INTERLOCK_SUBPARTS. The final table shows both.
+# the part is itself a job with parts, their rows go to INTERLOCK_SUBPARTS. The final table shows both. What a part
+# appends to a third file, INTERLOCK_FAILURES, is repeated after the table, so that the end of a long log says what failed.
 
 # The directory with one file for each part that has passed, and the version of the checkout that it is for.
 checkpoints='' checkpoint_version=''
@@ -46,6 +47,7 @@ run_part() {
     [ -z "$checkpoints" ] || rm -f "$checkpoints/$name"
     rm -f "$results/$name".{passed,skipped}
     local -x INTERLOCK_SKIPPED=$results/$name.skips INTERLOCK_SUBPARTS=$results/$name.rows
+    local -x INTERLOCK_FAILURES=$results/failures
     : >"$INTERLOCK_SKIPPED"
     : >"$INTERLOCK_SUBPARTS"
     set +e
@@ -136,6 +138,10 @@ report_parts() {
     # Indents the names, and keeps the columns in place.
     [ -z "${INTERLOCK_SUBPARTS:-}" ] || sed -E 's/^([^ ]+)  /  \1/' "$results/table" >>"$INTERLOCK_SUBPARTS"
     report_skips
+    if [ -s "$results/failures" ]; then
+        printf '\nfailures:\n%s\n' "$(head -n 120 "$results/failures")" >&2
+        cat "$results/failures" >>"${INTERLOCK_FAILURES:-/dev/null}"
+    fi
     if [ -n "${budget_minutes:-}" ] && ((SECONDS > budget_minutes * 60)); then
         say "WARNING: this run took $((SECONDS / 60)) min $((SECONDS % 60)) s, which is over its budget of $budget_minutes min"
     fi

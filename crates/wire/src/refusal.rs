@@ -69,6 +69,8 @@ pub fn approval_id(status: &Status) -> Option<u64> {
 /// gRPC libraries that retry by themselves read the trailer `grpc-retry-pushback-ms` instead of the details. They would
 /// hold the call back for that long, so that a longer delay forbids them to retry.
 pub fn refusal_for_now(reason: ErrorReason, message: impl Display, delay: Duration) -> Status {
+    // Headers and streams have coarser units, in which 0 means no delay.
+    let delay = delay.max(Duration::from_millis(1));
     let mut details = ErrorDetails::with_retry_info(Some(delay));
     details.set_error_info(reason, DOMAIN, HashMap::new());
     let mut status = bounded_status(Code::ResourceExhausted, message, details);
@@ -233,4 +235,16 @@ fn shortened(mut text: String, most: usize) -> String {
     text.truncate(end.map_or(text.len(), |(at, _)| at));
     text.push(ELLIPSIS);
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_tiny_delay_is_not_rounded_to_none() {
+        let status = refusal_for_now(ErrorReason::TooManyCalls, "", Duration::from_nanos(300));
+        assert_eq!(retry_delay(&status), Some(Duration::from_millis(1)));
+        assert_eq!(status.metadata().get(PUSHBACK).and_then(|it| it.to_str().ok()), Some("1"));
+    }
 }

@@ -5,6 +5,7 @@ mod check;
 mod copy;
 mod dispute;
 mod list;
+mod loan;
 mod position;
 mod put;
 mod recheck;

@@ -107,7 +107,8 @@ fn update(update: &Update) -> Checked {
             if let Some(recorded) = &loan.recorded {
                 draft(recorded)?;
                 let is_named = loan.draft.iter().any(|it| it.ids.contains(&recorded.ids[0]));
-                require(is_named, "one of the loan's ids")?;
+                let is_loan = recorded.kind() == ActivityKind::Granted;
+                require(is_named && is_loan, "a loan with one of the report's ids")?;
             }
             return match &loan.draft {
                 Some(only_ids) if only_ids.subject.is_empty() && only_ids.documents.is_empty() => {

@@ -250,9 +250,10 @@ fn a_recall_of_a_period_before_the_loss_warns_that_it_may_miss_late_flags() {
 #[test]
 fn an_undo_takes_over_a_resent_repeat_only_if_its_import_was_complete() {
     let list = [overdue(95, 22), numbered("L-2", of_other(overdue(95, 22)))];
-    for (applied, expected) in [(2, 0), (1, 1)] {
+    // A backend need not say how many changes it plans.
+    for (changes, applied, expected) in [(2, 2, 0), (2, 1, 1), (0, 1, 1)] {
         let mut lender = restored(&Lender::new(3), LoanSettings::default());
-        let file = ImportFile { changes: 2, ..ImportFile::default() };
+        let file = ImportFile { changes, ..ImportFile::default() };
         let WriteOutcome::Import(id) = lender.unsupervised(Write::StartImport(file), Actor::node())
         else {
             unreachable!()

@@ -181,3 +181,24 @@ async fn a_loan_that_is_recorded_again_under_its_former_id_keeps_both_senders() 
         acme.try_call(Operation::Resend(Copies { tombstones, entries: Vec::new() })).await;
     assert!(refused.is_err_and(|it| it.message().contains("moved_to")));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_returns_only_to_a_valid_draft_with_one_of_its_ids() {
+    let mut rig = Rig::new(found(1), Backing::Memory);
+    let acme = restart(&mut rig, None).await;
+    let home = draft(1, 1, ActivityKind::Granted);
+    for (recorded, is_valid) in [
+        (Draft { ids: vec![hash(3)], ..home.clone() }, false),
+        (Draft { ids: Vec::new(), ..home.clone() }, false),
+        (Draft { subject: vec![1], ..home.clone() }, false),
+        (Draft { kind: ActivityKind::Applied.into(), ..home.clone() }, false),
+        (home, true),
+    ] {
+        let loan =
+            Loan { recorded: Some(Box::new(recorded.clone())), ..running(&[2, 1], 10, None) };
+        let answer = acme.try_call(put(2, Action::Loan(loan), None)).await;
+        let refusal = (!is_valid).then_some(tonic::Code::InvalidArgument);
+        assert_eq!(answer.err().map(|it| it.code()), refusal, "{recorded:?}");
+        assert_eq!(acme.entries(1).await.len(), usize::from(is_valid));
+    }
+}

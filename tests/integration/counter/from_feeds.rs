@@ -12,6 +12,8 @@ use super::{
     report, resolve, try_check,
 };
 use crate::doctoring::doctor_output;
+use crate::governed::word;
+use crate::importing::person;
 use crate::node::Node;
 
 /// The counter runs, but no node uses it.
@@ -202,4 +204,29 @@ async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_
     assert_eq!(crate::hostile::reason(&refused), "NOT_SIGNING", "{refused}");
     all_sent(acme).await;
     assert!(check(acme, 1, &[]).await.known);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
+    let mut rig = through_feeds(Rig::new(found(1), Backing::Memory)).await;
+    for first in [1, 4] {
+        let (acme, [recorded, closed, unknown]) = (rig.node(0), [first, first + 1, first + 2]);
+        for who in [recorded, closed] {
+            about(acme, who, &format!("activity record --kind GRANTED --case-ref L-{who}"));
+        }
+        about(acme, closed, &format!("activity close --case-ref L-{closed}"));
+        let rows =
+            [recorded, closed, unknown].map(|who| format!("L-{who},{},SETTLED\n", person(who)));
+        let file = acme.path("list.csv");
+        std::fs::write(&file, format!("loan,id_number,status\n{}", rows.concat()))
+            .expect("it is writable");
+        let as_of = interlock_node::system::clock::now();
+        for option in [" --dry-run", ""] {
+            let done =
+                acme.ask(&format!("loan import {} --as-of {as_of}{option}", word(&file))).success();
+            assert_eq!((&done["repayments"], &done["others"]), (&json!(1), &json!(2)), "{done}");
+        }
+        assert_eq!(counts(acme, recorded).await.1, 0);
+        use_counter(&mut rig).await;
+    }
 }

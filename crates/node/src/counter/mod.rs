@@ -12,9 +12,9 @@ mod mode;
 pub(crate) mod monitor;
 mod moves;
 mod outbox;
+mod outcomes;
 mod progress;
 mod reconcile;
-mod refusals;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};

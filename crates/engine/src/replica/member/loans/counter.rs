@@ -108,10 +108,19 @@ impl MergedLoan {
         loan.is_running().then(|| Box::new(loan))
     }
 
+    fn was_running(&self) -> bool {
+        self.stored.counted.is_some() && self.stored.counted().is_running()
+    }
+
+    /// Why these reports end the loan, unless [`Self::activity_change`] says so.
+    pub(super) fn unshared_end(&self) -> Option<WithdrawCause> {
+        let is_new = self.row.ended_at() > self.stored.ended_at();
+        self.row.counted().end.filter(|_| is_new && !self.was_running())
+    }
+
     /// The start or the end of the loan's activity, in the form in which an outcome lists it.
     pub(super) fn activity_change(&self) -> Option<Statement> {
-        let was_running = self.stored.counted.is_some() && self.stored.counted().is_running();
-        let loan = self.row.counted();
+        let (loan, was_running) = (self.row.counted(), self.was_running());
         if !loan.is_running() {
             return was_running.then(|| {
                 withdrawal(StatementId([0; 32]), loan.end.unwrap_or(WithdrawCause::Error))

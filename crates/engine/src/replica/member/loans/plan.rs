@@ -78,6 +78,7 @@ pub(super) fn plan(
         standing_flag: None,
         is_already_signed: false,
         running: None,
+        unshared_end: None,
     };
     let undo = batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten();
     let mut planner = Planner {
@@ -179,6 +180,7 @@ impl Planner<'_> {
             outcome.running = is_counted.then(|| loan.running(self.reader.now)).flatten();
             if is_counted && *index == report {
                 outcome.statements.extend(loan.activity_change());
+                outcome.unshared_end = loan.unshared_end();
             }
             if merged.result == LoanResult::Unchanged
                 && (!merged.is_past && std::mem::take(&mut needs_answer)

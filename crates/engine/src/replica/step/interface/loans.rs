@@ -123,6 +123,8 @@ pub struct LoanOutcome {
     pub is_already_signed: bool,
     /// With a counter, the loan after the batch, if it is shared and running. Its borrower and default are not yet updated.
     pub running: Option<Box<CountedLoan>>,
+    /// With a counter, why the report ends a loan that was not shared. Another call may have recorded it.
+    pub unshared_end: Option<WithdrawCause>,
 }
 
 impl LoanOutcome {

@@ -1,0 +1,116 @@
+//! Completes the outcomes of loan reports with what only the counter's entries show. The node's copies
+//! decide, so no call is needed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
+use interlock_record::{ActivityKind, Statement, StatementId, Withdraw};
+use interlock_wire::counter::{EntryCopy, Loan};
+use tonic::Status;
+
+use super::outbox::state_of;
+use super::{Counter, NamedLoan};
+use crate::services::{ReadContext, read_for_stream};
+
+/// The places of the reports that would end a loan whose entry is running.
+pub(crate) struct RunningEntries(BTreeSet<usize>);
+
+impl RunningEntries {
+    /// Lists the end of each loan that was recorded by another call, as it is listed for one in the feeds.
+    pub(crate) fn add_withdrawals(&self, outcomes: &mut [LoanOutcome]) {
+        for (_, outcome) in outcomes.iter_mut().enumerate().filter(|it| self.0.contains(&it.0)) {
+            let withdrawal = |cause| Withdraw { statement: StatementId([0; 32]), cause };
+            outcome
+                .statements
+                .extend(outcome.unshared_end.map(withdrawal).map(Statement::Withdraw));
+        }
+    }
+}
+
+impl Counter {
+    /// Call this before the reports are stored, because the copies soon follow them.
+    pub(crate) async fn running_entries(
+        self: &Arc<Self>,
+        node: &ReadContext,
+        loans: &[NamedLoan],
+        reports: &[LoanReport],
+    ) -> Result<RunningEntries, Status> {
+        let ended = loans.iter().zip(reports).enumerate();
+        let ended = ended.filter(|(_, (_, report))| report.state.status().has_ended());
+        let ids: Vec<_> = ended.map(|(at, (loan, _))| (at, self.ids_of(node, loan))).collect();
+        if ids.is_empty() {
+            return Ok(RunningEntries(BTreeSet::new()));
+        }
+        let (this, node) = (self.clone(), node.clone());
+        read_for_stream(move || -> Result<_, LedgerError> {
+            let all = ids.iter().flat_map(|(_, ids)| ids).cloned().collect();
+            let held = this.buffer.held(&node.store, &all)?.entries;
+            let entries = held.iter().filter_map(EntryCopy::read);
+            let running: BTreeSet<_> =
+                entries.filter(|it| it.is_running(node.now().micros())).map(|it| it.id).collect();
+            let found = ids.iter().filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
+            Ok(RunningEntries(found.map(|(at, _)| *at).collect()))
+        })
+        .await
+    }
+
+    fn ids_of(&self, node: &ReadContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {
+        self.key.ids(node.me, ActivityKind::Granted, number, tags.iter().copied())
+    }
+
+    /// Warns of the reports that the counter ignores, because they precede a close that this node has
+    /// forgotten in a restore.
+    pub(crate) async fn warn_of_refusals(
+        self: &Arc<Self>,
+        node: &ReadContext,
+        loans: Vec<NamedLoan>,
+        outcomes: &mut [LoanOutcome],
+    ) {
+        let states = outcomes.iter().map(|it| it.running.as_deref().map(state_of));
+        let running: Vec<_> =
+            loans.into_iter().zip(states).filter_map(|(loan, it)| Some((loan, it?))).collect();
+        if running.is_empty() {
+            return;
+        }
+        let (this, node) = (self.clone(), node.clone());
+        let refused = read_for_stream(move || this.refusals(&node, &running)).await;
+        let outcomes = outcomes.iter_mut().filter(|it| it.running.is_some());
+        // The reports are stored, so the call must succeed. A failed read is logged.
+        for (outcome, is_refused) in outcomes.zip(refused.unwrap_or_default()) {
+            let has_reason = matches!(outcome.result, LoanResult::Refused | LoanResult::Superseded)
+                || outcome
+                    .warnings
+                    .iter()
+                    .chain(&outcome.caveat)
+                    .any(|it| *it == LoanCaveat::Erased);
+            if is_refused && !has_reason {
+                outcome.statements.retain(|it| !matches!(it, Statement::Activity(_)));
+                outcome.caveat.get_or_insert(LoanCaveat::NotCounted);
+                outcome.warnings.push(LoanCaveat::NotCounted);
+            }
+        }
+    }
+
+    /// Whether the counter refuses each of these loans. Blocks.
+    fn refusals(
+        &self,
+        node: &ReadContext,
+        loans: &[(NamedLoan, Loan)],
+    ) -> Result<Vec<bool>, LedgerError> {
+        let ids: Vec<_> = loans.iter().map(|(loan, _)| self.ids_of(node, loan)).collect();
+        let held = self.buffer.held(&node.store, &ids.iter().flatten().cloned().collect())?;
+        let entries: BTreeMap<_, _> =
+            held.entries.iter().filter_map(EntryCopy::read).map(|it| (it.id.clone(), it)).collect();
+        let tombstones: BTreeMap<_, _> = held.tombstones.iter().map(|it| (&it.id, it)).collect();
+        let refused = ids.iter().zip(loans).map(|(ids, (_, loan))| {
+            let own = ids.iter().filter_map(|id| entries.get(id));
+            own.min_by_key(|it| it.closed_at).map_or_else(
+                || ids.iter().filter_map(|id| tombstones.get(id)).any(|it| it.refuses(loan)),
+                |it| it.refuses(loan, node.now().micros()),
+            )
+        });
+        Ok(refused.collect())
+    }
+}

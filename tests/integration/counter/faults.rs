@@ -67,9 +67,10 @@ mod ci {
     };
     use crate::cluster::fixture::Cluster;
     use crate::consortium::run;
+    use crate::counter::stalled_outbox::{resume_during, stall};
     use crate::eventually;
     use crate::governed::word;
-    use crate::node::program;
+    use crate::node::{Node, program};
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
@@ -79,30 +80,41 @@ mod ci {
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
-    async fn a_close_succeeds_only_once_the_next_check_cannot_overtake_it() {
-        let rig = Rig::new(found(1), Backing::Postgres).run().await;
-        let (acme, postgres) = (rig.node(0), &rig.postgres.as_ref().expect("a database").0);
-        check(acme, 1, &[]).await;
-        let close = async || {
+    async fn a_check_never_overtakes_a_close_of_its_application() {
+        let mut rig = Rig::new(found(1), Backing::Postgres).run().await;
+        check(rig.node(0), 1, &[]).await;
+        let close = async |acme: &Node| {
             let (subject, case_ref) = (Some(super::document(1)), "A-1".to_owned());
             let request = v1::CloseActivityRequest {
                 activities: vec![v1::ActivityCase { subject, case_ref, ..Default::default() }],
                 cause: v1::WithdrawCause::Error.into(),
                 idempotency_key: "once".into(),
             };
-            acme.activities().await.close_activity(request).await.map(|it| it.get_ref().closed)
+            let answer = acme.activities().await.close_activity(request).await;
+            answer.map(|it| it.get_ref().closed).map_err(|it| it.code())
         };
-        let refuse = "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'refused'; END $$;
-            CREATE TRIGGER refuse BEFORE DELETE ON counter_subjects FOR EACH ROW EXECUTE FUNCTION refuse()";
-        postgres.sql(DATABASE, refuse).expect("it answers");
-        assert_eq!(close().await.map_err(|it| it.code()), Err(tonic::Code::Unavailable));
-        postgres.sql(DATABASE, "DROP TRIGGER refuse ON counter_subjects").expect("it answers");
+        stall(&rig);
+        assert_eq!(close(rig.node(0)).await, Err(tonic::Code::Unavailable));
+
+        let acme = &mut rig.consortium.nodes[0];
+        acme.reconfigure(|config| config["counter"]["timeout"] = "1s".into());
+        acme.restart().await;
+        let answer = async |who| {
+            let request = application(who, &format!("A-{who}"), &[]);
+            try_check(acme, request).await.map_err(|it| it.message().to_owned())
+        };
+        eventually("another application is checked", async || answer(2).await).await;
         assert_eq!(
-            eventually("the retry succeeds", async || close().await.map_err(|it| it.to_string()))
-                .await,
-            1
+            answer(1).await.map(|it| it.known),
+            Err("earlier writes are still being sent to the counter".to_owned())
         );
-        assert!(!check(acme, 1, &[]).await.known);
+        acme.reconfigure(|config| config["counter"]["timeout"] = "30s".into());
+        acme.restart().await;
+
+        let acme = rig.node(0);
+        assert!(!resume_during(&rig, check(acme, 1, &[])).await.known);
+        assert_eq!(close(acme).await, Ok(1));
+        assert!(check(acme, 1, &[]).await.known);
     }
 
     #[tokio::test(flavor = "multi_thread")]

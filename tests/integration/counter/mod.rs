@@ -16,6 +16,7 @@ mod replays;
 mod resent_imports;
 mod ring_evidence;
 mod rings;
+mod stalled_outbox;
 mod torture;
 
 use std::sync::Arc;

@@ -91,16 +91,19 @@ impl Imports {
         answers
     }
 
-    /// The counts by window show which date the application has.
-    async fn check(&self, node: &Node) -> String {
+    fn application(&self) -> v1::CheckApplicationRequest {
         let identifiers = vec![identifier(IdType::Passport, &self.passport())];
-        let request = v1::CheckApplicationRequest {
+        v1::CheckApplicationRequest {
             applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
             case_ref: format!("L-{}", self.who),
             attributes: true,
             ..Default::default()
-        };
-        let answer = try_check(node, request).await.expect("it is answered");
+        }
+    }
+
+    /// The counts by window show which date the application has.
+    async fn check(&self, node: &Node) -> String {
+        let answer = try_check(node, self.application()).await.expect("it is answered");
         format!("known: {}, {:?}", answer.known, answer.attributes.map(|it| it.applied))
     }
 
@@ -324,28 +327,40 @@ async fn a_resent_import_finds_a_loan_that_has_moved_twice() {
 mod ci {
     use super::*;
     use crate::cluster::fixture::Cluster;
+    use crate::counter::stalled_outbox::{resume_during, stall};
 
+    /// A check releases the writes of the first application, and the acknowledgement those of the second.
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy"]
     async fn a_check_at_a_standby_follows_the_close_that_waits() {
-        let mut rig = Rig::new(found(2), Backing::Memory);
+        let mut rig = Rig::new(found(2), Backing::Postgres);
         rig.start_counter().await;
         let mut cluster = Cluster::start(&mut rig.consortium).await;
         let (leader, _) = cluster.roles().await;
         let backup = back_up(&cluster.nodes[leader], "backup");
-        let mut case = Imports { who: 1, kind: v1::ActivityKind::Applied, ids: Vec::new() };
-        case.run(&cluster.nodes[leader], "1e1").await;
+        let mut cases =
+            [1, 2].map(|who| Imports { who, kind: v1::ActivityKind::Applied, ids: Vec::new() });
+        for case in &mut cases {
+            case.run(&cluster.nodes[leader], "1e1").await;
+        }
         let leader = cluster.restore(leader, &backup).await;
-        let standby = &cluster.nodes[(leader + 1) % 3];
-        case.run(standby, "1e1e").await;
-        // Neither attempt of a hedged check may overtake the close.
-        let attempts = tokio::join!(case.check(standby), case.check(&cluster.nodes[leader]));
-        let mut attempts = <[String; 2]>::from(attempts);
-        attempts.sort();
-        assert_eq!(attempts[0].replace("known: false", "known: true"), attempts[1]);
-        assert!(attempts[0].starts_with("known: false"), "{attempts:?}");
+        let (leader, standby) = (&cluster.nodes[leader], &cluster.nodes[(leader + 1) % 3]);
+        for case in &mut cases {
+            case.run(standby, "1e1e").await;
+        }
+
+        stall(&rig);
+        let first_attempt = try_check(standby, cases[0].application()).await;
+        assert_eq!(first_attempt.map_err(|it| it.code()), Err(tonic::Code::Unavailable));
+        let answer = resume_during(&rig, cases[0].check(standby)).await;
+        assert!(answer.starts_with("known: false"), "{answer}");
+
+        stall(&rig);
         standby.ask("store acknowledge --why resent").success();
-        all_sent(&cluster.nodes[leader]).await;
-        assert_eq!(case.state(standby).await, "Open, disputed: false");
+        assert_eq!(resume_during(&rig, cases[1].check(standby)).await, answer);
+        all_sent(leader).await;
+        for case in cases {
+            assert_eq!(case.state(standby).await, "Open, disputed: false");
+        }
     }
 }

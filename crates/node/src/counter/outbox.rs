@@ -8,7 +8,7 @@ use interlock_engine::ledger::rows::{
     FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
 };
 use interlock_engine::ledger::{Ledger, LedgerError, row};
-use interlock_engine::replica::{CountedLoan, EvidenceReader, Input};
+use interlock_engine::replica::{CountedLoan, EvidenceReader, Input, outbox_barrier};
 use interlock_record::{ActivityKind, MemberId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
@@ -31,7 +31,7 @@ pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.
 const SEND_EVERY: Duration = Duration::from_millis(250);
 /// How often a check looks whether the writes that it must not overtake have been sent.
-const RELEASED_POLL: Duration = Duration::from_millis(5);
+const BARRIER_POLL: Duration = Duration::from_millis(5);
 const STILL_SENDING: &str = "earlier writes are still being sent to the counter";
 
 /// The calls for some consecutive items of the outbox.
@@ -145,19 +145,25 @@ impl Counter {
         waited.unwrap_or_else(|_| Err(unavailable(STILL_SENDING)))
     }
 
-    /// Waits until the counter has the writes that a check has released. A standby may call this too.
-    pub(crate) async fn await_released(&self, node: &ReadContext) -> Result<(), Status> {
+    /// Waits for the queued writes that a check of these entries must follow. A standby may call this too.
+    pub(crate) async fn await_barrier(
+        &self,
+        node: &ReadContext,
+        entries: &[Vec<u8>],
+    ) -> Result<(), Status> {
         let deadline = Instant::now() + self.config.timeout();
-        loop {
-            let outbox =
-                OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?;
-            if outbox.sent >= outbox.released {
-                return Ok(());
-            } else if Instant::now() >= deadline {
+        // The leader knows what it has sent before the store does.
+        let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
+        while outbox_barrier(&node.store, entries)
+            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
+            .is_some_and(is_unsent)
+        {
+            if Instant::now() >= deadline {
                 return Err(unavailable(STILL_SENDING));
             }
-            sleep(RELEASED_POLL).await;
+            sleep(BARRIER_POLL).await;
         }
+        Ok(())
     }
 
     /// Gives a write the time of a check to arrive, so that the next check normally counts it.

@@ -17,9 +17,6 @@ pub struct OutboxRow {
     /// Whether the member's feeds may have activity that it has yet to move to the counter.
     #[prost(bool, tag = "9")]
     pub awaits_move: bool,
-    /// The last item that an application check has released early. No check may overtake it.
-    #[prost(uint64, tag = "10")]
-    pub released: u64,
 }
 
 /// One write. At most one of the first five fields is set, except that a deferred close also names its loan.
@@ -58,7 +55,7 @@ pub struct OutboxItem {
     /// For a loan, the loss that was unacknowledged at that time. Its state may be part of a replay.
     #[prost(message, optional, tag = "11")]
     pub loss: Option<LossRow>,
-    /// For a deferred update, the id of its entry.
+    /// For a deferred update, the id of its entry. In the outbox, an entry whose checks wait for this item.
     #[prost(bytes = "vec", tag = "12")]
     pub entry: Vec<u8>,
     /// For a deferred recording or undo, its import. Once the item is in the outbox, this is the import

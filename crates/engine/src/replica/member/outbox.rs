@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, VerifiedRecord};
 
 use crate::ledger::rows::{DisputeRow, LossRow, OutboxItem, OutboxRow, StoredRow as _};
-use crate::ledger::{Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key};
+use crate::ledger::{
+    Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key, number_key, number_of_key,
+};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
@@ -59,6 +61,33 @@ pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
     Ok(())
 }
 
+/// The key in `meta` of an entry's barrier: the number of the last item that its checks must wait for.
+fn barrier_key(entry: &[u8]) -> Vec<u8> {
+    [b"outbox-barrier/", entry].concat()
+}
+
+fn barrier(ledger: &dyn Ledger, entry: &[u8]) -> Result<Option<u64>, LedgerError> {
+    Ok(ledger.get(Column::Meta, &barrier_key(entry))?.and_then(|it| number_of_key(&it)))
+}
+
+/// The last queued item that a check of one of these entries must not overtake.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn outbox_barrier(
+    ledger: &dyn Ledger,
+    entries: &[Vec<u8>],
+) -> Result<Option<u64>, LedgerError> {
+    let (outbox, mut last) = (OutboxRow::read(ledger)?, None);
+    if outbox.sent < outbox.last {
+        for entry in entries {
+            last = last.max(barrier(ledger, entry)?);
+        }
+    }
+    // Release 0.3.0 sends items without removing their barriers.
+    Ok(last.filter(|it| *it > outbox.sent))
+}
+
 pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
@@ -66,6 +95,9 @@ pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), Ledg
     let item = OutboxItem { queued_at: work.now.micros(), loss, ..item.clone() };
     if loss.is_some() {
         deferred::store(outbox.last, &item, work);
+    }
+    if !item.entry.is_empty() {
+        work.draft.put_bytes(Column::Meta, barrier_key(&item.entry), number_key(outbox.last));
     }
     work.draft.put(OutboxItem::key(outbox.last), &item);
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
@@ -78,6 +110,9 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
         let item = take(OutboxItem::key(outbox.sent), work)?;
+        if !item.entry.is_empty() && barrier(&work.draft, &item.entry)? == Some(outbox.sent) {
+            work.draft.remove(Column::Meta, barrier_key(&item.entry));
+        }
         // A deferred undo only repeats the counter's part.
         undone.extend(item.undo.filter(|_| item.import.is_none()));
     }

@@ -91,11 +91,11 @@ pub(crate) fn defer(
         let rows = work.draft.prefix(Column::Meta, &index_key(&change.id, ITEMS))?;
         let items = rows.iter().map(|(_, key)| remove(key, work)).collect::<Result<_, _>>()?;
         if change.releases_deferred {
-            for id in release_all(items, work)? {
+            let undone = release_all(items, work)?;
+            for id in undone.iter().map(|(id, _)| *id).collect::<BTreeSet<_>>() {
                 enqueue(&repeated_undo(id), work)?;
             }
-            let outbox = OutboxRow::read(&work.draft)?;
-            work.draft.put(OutboxRow::KEY.to_vec(), &OutboxRow { released: outbox.last, ..outbox });
+            extend_barriers(undone, work)?;
         }
     }
     if !change.is_deferred || !is_replaying(&work.draft)? {
@@ -174,7 +174,8 @@ impl DeferredItems {
         } else if self.from.is_some() {
             let rows = next_page(&work.draft, &mut self.from)?;
             let items = rows.iter().map(|(key, _)| remove(key, work));
-            release_all(items.collect::<Result<_, _>>()?, work)?;
+            let undone = release_all(items.collect::<Result<_, _>>()?, work)?;
+            extend_barriers(undone, work)?;
             if self.from.is_none() && is_replaying(&work.draft)? {
                 work.draft.remove(Column::Meta, ITEMS.to_vec());
             }
@@ -183,15 +184,24 @@ impl DeferredItems {
     }
 }
 
-/// Moves these items to the outbox, and returns the undone imports that have sent some of them.
-fn release_all(items: Vec<OutboxItem>, work: &mut Work<'_>) -> Result<BTreeSet<u64>, LedgerError> {
+/// Undone imports, each with an entry that it has recorded.
+type UndoneEntries = BTreeSet<(u64, Vec<u8>)>;
+
+/// Makes the checks of these entries wait for all queued items, which include the repeated undos.
+fn extend_barriers(undone: UndoneEntries, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    let mut barriers = undone.into_iter().filter(|(_, entry)| !entry.is_empty());
+    barriers.try_for_each(|(_, entry)| enqueue(&OutboxItem { entry, ..Default::default() }, work))
+}
+
+/// Moves these items to the outbox.
+fn release_all(items: Vec<OutboxItem>, work: &mut Work<'_>) -> Result<UndoneEntries, LedgerError> {
     let has_imports = items.iter().any(|it| it.import.is_some());
     let imports =
         if has_imports { ImportRow::list(&work.draft, u64::MAX, usize::MAX)? } else { Vec::new() };
     let mut undone = BTreeSet::new();
     for mut item in items {
         item.import = item.undone_by(&imports);
-        undone.extend(item.import);
+        undone.extend(item.import.map(|id| (id, item.entry.clone())));
         release(item, work)?;
     }
     Ok(undone)
@@ -204,8 +214,8 @@ fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError>
         if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) && closes(&item, &row) {
             return Ok(());
         }
-        let OutboxItem { update, import, .. } = item;
-        return enqueue(&OutboxItem { update, import, ..OutboxItem::default() }, work);
+        let OutboxItem { update, import, entry, .. } = item;
+        return enqueue(&OutboxItem { update, import, entry, ..OutboxItem::default() }, work);
     }
     // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
     item.is_correction &= row.reported_at <= item.queued_at;

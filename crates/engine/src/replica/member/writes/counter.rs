@@ -38,7 +38,9 @@ impl WriteExecutor<'_, '_> {
             if !defer(write, item, self.work)? {
                 if item.update.is_some() {
                     let update = item.update.clone();
-                    enqueue(&OutboxItem { update, ..OutboxItem::default() }, self.work)?;
+                    let is_barrier = write.closes && item.loan.is_none();
+                    let entry = if is_barrier { item.id.clone() } else { Vec::new() };
+                    enqueue(&OutboxItem { update, entry, ..OutboxItem::default() }, self.work)?;
                 }
                 self.note_in_loan(write, item)?;
             }

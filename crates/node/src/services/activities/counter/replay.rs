@@ -299,8 +299,8 @@ impl CounterSharing<'_> {
         })
     }
 
-    /// Sends the deferred writes of an application, which a check would otherwise overtake.
-    pub(super) async fn send_deferred(
+    /// Sends the deferred writes and queued closes of an application, which a check would otherwise overtake.
+    pub(super) async fn send_earlier_writes(
         &self,
         origin: &Origin,
         ids: &[Vec<u8>],
@@ -311,8 +311,7 @@ impl CounterSharing<'_> {
             waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
         }
         if waiting.is_empty() {
-            // An earlier attempt of this check may have released them.
-            return counter.await_released(node).await;
+            return counter.await_barrier(node, ids).await;
         }
         let release =
             |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };

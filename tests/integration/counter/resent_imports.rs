@@ -363,4 +363,30 @@ mod ci {
             assert_eq!(case.state(standby).await, "Open, disputed: false");
         }
     }
+
+    /// The undo follows the first page of 1,024 released items by more than one batch of 256.
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL"]
+    async fn a_check_follows_the_repeated_undo_of_a_long_import() {
+        let mut rig = Rig::new(found(1), Backing::Postgres).run().await;
+        let acme = &mut rig.consortium.nodes[0];
+        let case = |who| Imports { who, kind: v1::ActivityKind::Applied, ids: Vec::new() };
+        let rows = (1..=1_400).map(|who| format!("L-{who},{},{}", case(who).passport(), DAYS[5]));
+        let rows = format!("loan,passport,granted_at\n{}\n", rows.collect::<Vec<_>>().join("\n"));
+        let import = |node: &Node| {
+            import(node, "activity import --kind APPLIED", &rows).expect("it has news")
+        };
+        let backup = back_up(acme, "backup");
+        undo(acme, import(acme)).await;
+        import(acme);
+        all_sent(acme).await;
+        restore(acme, &backup).await;
+        undo(acme, import(acme)).await;
+
+        let acme = rig.node(0);
+        stall(&rig);
+        acme.ask("store acknowledge --why resent").success();
+        let answer = resume_during(&rig, case(1).check(acme)).await;
+        assert!(answer.starts_with("known: false"), "{answer}");
+    }
 }

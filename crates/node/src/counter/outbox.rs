@@ -145,16 +145,17 @@ impl Counter {
         waited.unwrap_or_else(|_| Err(unavailable(STILL_SENDING)))
     }
 
-    /// Waits for the queued writes that a check of these entries must follow. A standby may call this too.
+    /// Waits for the queued writes that a check of this application must follow. A standby may call this too.
     pub(crate) async fn await_barrier(
         &self,
         node: &ReadContext,
-        entries: &[Vec<u8>],
+        number: &str,
+        ids: &[Vec<u8>],
     ) -> Result<(), Status> {
         let deadline = Instant::now() + self.config.timeout();
         // The leader knows what it has sent before the store does.
         let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
-        while outbox_barrier(&node.store, entries)
+        while outbox_barrier(&node.store, number, ids)
             .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
             .is_some_and(is_unsent)
         {

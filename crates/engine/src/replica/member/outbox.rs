@@ -6,6 +6,7 @@ pub(crate) mod deferred;
 use std::collections::BTreeMap;
 
 use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, VerifiedRecord};
+use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{DisputeRow, LossRow, OutboxItem, OutboxRow, StoredRow as _};
 use crate::ledger::{
@@ -62,26 +63,38 @@ pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
 }
 
 /// The key in `meta` of an entry's barrier: the number of the last item that its checks must wait for.
-fn barrier_key(entry: &[u8]) -> Vec<u8> {
+fn entry_barrier(entry: &[u8]) -> Vec<u8> {
     [b"outbox-barrier/", entry].concat()
 }
 
-fn barrier(ledger: &dyn Ledger, entry: &[u8]) -> Result<Option<u64>, LedgerError> {
-    Ok(ledger.get(Column::Meta, &barrier_key(entry))?.and_then(|it| number_of_key(&it)))
+/// The same for items that name only a case number, because the engine cannot compute an entry's id.
+fn case_barrier(number: &str) -> Vec<u8> {
+    entry_barrier(&Sha256::digest(entry_barrier(number.as_bytes())))
 }
 
-/// The last queued item that a check of one of these entries must not overtake.
+fn barrier_of(item: &OutboxItem) -> Option<Vec<u8>> {
+    let followed = item.followed.as_ref().and_then(|it| it.number.as_deref());
+    let case = followed.or(item.disowned.as_deref()).map(case_barrier);
+    case.or_else(|| (!item.entry.is_empty()).then(|| entry_barrier(&item.entry)))
+}
+
+fn barrier(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<u64>, LedgerError> {
+    Ok(ledger.get(Column::Meta, key)?.and_then(|it| number_of_key(&it)))
+}
+
+/// The last queued item that a check must not overtake, given its case number and its entry's possible ids.
 ///
 /// # Errors
 /// [`LedgerError`].
 pub fn outbox_barrier(
     ledger: &dyn Ledger,
-    entries: &[Vec<u8>],
+    number: &str,
+    ids: &[Vec<u8>],
 ) -> Result<Option<u64>, LedgerError> {
     let (outbox, mut last) = (OutboxRow::read(ledger)?, None);
     if outbox.sent < outbox.last {
-        for entry in entries {
-            last = last.max(barrier(ledger, entry)?);
+        for key in ids.iter().map(|id| entry_barrier(id)).chain([case_barrier(number)]) {
+            last = last.max(barrier(ledger, &key)?);
         }
     }
     // Release 0.3.0 sends items without removing their barriers.
@@ -96,8 +109,8 @@ pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), Ledg
     if loss.is_some() {
         deferred::store(outbox.last, &item, work);
     }
-    if !item.entry.is_empty() {
-        work.draft.put_bytes(Column::Meta, barrier_key(&item.entry), number_key(outbox.last));
+    if let Some(key) = barrier_of(&item) {
+        work.draft.put_bytes(Column::Meta, key, number_key(outbox.last));
     }
     work.draft.put(OutboxItem::key(outbox.last), &item);
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
@@ -110,8 +123,10 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
         let item = take(OutboxItem::key(outbox.sent), work)?;
-        if !item.entry.is_empty() && barrier(&work.draft, &item.entry)? == Some(outbox.sent) {
-            work.draft.remove(Column::Meta, barrier_key(&item.entry));
+        if let Some(key) = barrier_of(&item)
+            && barrier(&work.draft, &key)? == Some(outbox.sent)
+        {
+            work.draft.remove(Column::Meta, key);
         }
         // A deferred undo only repeats the counter's part.
         undone.extend(item.undo.filter(|_| item.import.is_none()));

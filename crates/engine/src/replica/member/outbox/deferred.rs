@@ -92,10 +92,12 @@ pub(crate) fn defer(
         let items = rows.iter().map(|(_, key)| remove(key, work)).collect::<Result<_, _>>()?;
         if change.releases_deferred {
             let undone = release_all(items, work)?;
-            for id in undone.iter().map(|(id, _)| *id).collect::<BTreeSet<_>>() {
+            for id in undone.iter().filter_map(|it| it.import).collect::<BTreeSet<_>>() {
                 enqueue(&repeated_undo(id), work)?;
             }
-            extend_barriers(undone, work)?;
+            if !undone.is_empty() {
+                enqueue(&OutboxItem { entry: change.id.clone(), ..OutboxItem::default() }, work)?;
+            }
         }
     }
     if !change.is_deferred || !is_replaying(&work.draft)? {
@@ -175,7 +177,12 @@ impl DeferredItems {
             let rows = next_page(&work.draft, &mut self.from)?;
             let items = rows.iter().map(|(key, _)| remove(key, work));
             let undone = release_all(items.collect::<Result<_, _>>()?, work)?;
-            extend_barriers(undone, work)?;
+            // A check of an undone recording must also wait for the undo, which may be on a later page.
+            let recordings = undone.into_iter().filter(|it| it.update.is_some());
+            for OutboxItem { entry, import, .. } in recordings {
+                let barrier = OutboxItem { entry, import, ..OutboxItem::default() };
+                if self.from.is_some() { append(&barrier, work) } else { enqueue(&barrier, work) }?;
+            }
             if self.from.is_none() && is_replaying(&work.draft)? {
                 work.draft.remove(Column::Meta, ITEMS.to_vec());
             }
@@ -184,24 +191,18 @@ impl DeferredItems {
     }
 }
 
-/// Undone imports, each with an entry that it has recorded.
-type UndoneEntries = BTreeSet<(u64, Vec<u8>)>;
-
-/// Makes the checks of these entries wait for all queued items, which include the repeated undos.
-fn extend_barriers(undone: UndoneEntries, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let mut barriers = undone.into_iter().filter(|(_, entry)| !entry.is_empty());
-    barriers.try_for_each(|(_, entry)| enqueue(&OutboxItem { entry, ..Default::default() }, work))
-}
-
-/// Moves these items to the outbox.
-fn release_all(items: Vec<OutboxItem>, work: &mut Work<'_>) -> Result<UndoneEntries, LedgerError> {
+/// Moves these items to the outbox, and returns those that an undo covers.
+fn release_all(
+    items: Vec<OutboxItem>,
+    work: &mut Work<'_>,
+) -> Result<Vec<OutboxItem>, LedgerError> {
     let has_imports = items.iter().any(|it| it.import.is_some());
     let imports =
         if has_imports { ImportRow::list(&work.draft, u64::MAX, usize::MAX)? } else { Vec::new() };
-    let mut undone = BTreeSet::new();
+    let mut undone = Vec::new();
     for mut item in items {
         item.import = item.undone_by(&imports);
-        undone.extend(item.import.map(|id| (id, item.entry.clone())));
+        undone.extend(item.import.map(|_| item.clone()));
         release(item, work)?;
     }
     Ok(undone)

@@ -181,7 +181,8 @@ impl CounterSharing<'_> {
         }
         let borrower = [recorded, &profile.identifiers[profile.given..]].concat();
         let draft = counter.key.draft(node.me, activity, &borrower, "");
-        Box::pin(self.send_earlier_writes(origin, &draft.ids)).await?;
+        let number = activity.case_ref.as_deref().unwrap_or_default();
+        Box::pin(self.send_earlier_writes(origin, number, &draft.ids)).await?;
         let (at, mut exempt) = (node.now(), shared.clone());
         exempt.retain(|index| {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);

@@ -303,6 +303,7 @@ impl CounterSharing<'_> {
     pub(super) async fn send_earlier_writes(
         &self,
         origin: &Origin,
+        number: &str,
         ids: &[Vec<u8>],
     ) -> Result<(), Status> {
         let Self { node, counter } = self;
@@ -311,7 +312,7 @@ impl CounterSharing<'_> {
             waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
         }
         if waiting.is_empty() {
-            return counter.await_barrier(node, ids).await;
+            return counter.await_barrier(node, number, ids).await;
         }
         let release =
             |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };
@@ -336,7 +337,7 @@ impl CounterSharing<'_> {
             CounterWriteItem { is_deferred, ..item }
         };
         let sent = found.iter().map(|it| close(it, !is_final && replay.is_undecided(it)));
-        // Deleting an application only cancels its recording, because a new check of it would not wait.
+        // Deleting an application that the counter lacks only cancels its recording.
         let waits = |it: &Entry| it.kind() == v1::ActivityKind::Granted || !is_mistake(cause);
         sent.chain(replay.unsent(ids, found).iter().map(|it| close(it, waits(it)))).collect()
     }

@@ -115,7 +115,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
         } else {
             writeln!(
                 f,
-                "Measures: unknown; the node is too old, or the token may not look borrowers up"
+                "Measures: unknown; the node is too old, the token may not look borrowers up, or a counter holds the activity"
             )?;
         }
         writeln!(f, "{}", rows(input.rows.counts()))?;

@@ -208,9 +208,11 @@ async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
-    let mut rig = through_feeds(Rig::new(found(1), Backing::Memory)).await;
-    for first in [1, 4] {
-        let (acme, [recorded, closed, unknown]) = (rig.node(0), [first, first + 1, first + 2]);
+    for (uses_counter, history) in [(false, false), (true, false), (true, true)] {
+        let mut rig = Rig::new(found(1), Backing::Memory);
+        rig.options.limits.history = history;
+        let rig = if uses_counter { rig.run().await } else { through_feeds(rig).await };
+        let (acme, [recorded, closed, unknown]) = (rig.node(0), [1, 2, 3]);
         for who in [recorded, closed] {
             about(acme, who, &format!("activity record --kind GRANTED --case-ref L-{who}"));
         }
@@ -227,6 +229,63 @@ async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
             assert_eq!((&done["repayments"], &done["others"]), (&json!(1), &json!(2)), "{done}");
         }
         assert_eq!(counts(acme, recorded).await.1, 0);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    // Each report names the passport under which the loan is recorded (p), an identity number (i), or both.
+    let histories: [&[(&str, &str)]; 7] = [
+        &[("SETTLED", "p"), ("SETTLED", "p")],
+        &[("SOLD", "p")],
+        &[("SETTLED", "i")],
+        &[("CURRENT", "ip"), ("SETTLED", "i")],
+        &[("CURRENT", "p"), ("REPORTED_IN_ERROR", "p")],
+        &[("CURRENT", "ip"), ("REPORTED_IN_ERROR", "i")],
+        &[("REPORTED_IN_ERROR", "p")],
+    ];
+    for (who, history) in (1..).zip(histories) {
+        let passport = format!("--passport DE:CF1X0000{who}");
+        let ask = |command: &str| acme.ask(command).success();
+        let is_running = async || {
+            all_sent(acme).await;
+            ask(&format!("activity check --case-ref A-0 {passport}"))["seen"]["loans"] == 1
+        };
+        ask(&format!("activity record --kind GRANTED --case-ref L-{who} {passport}"));
+        for (status, documents) in history {
+            let number = format!("--id-number {}", person(who));
+            let named = documents.chars().map(|it| if it == 'p' { &*passport } else { &*number });
+            let (named, now) =
+                (named.collect::<Vec<_>>().join(" "), interlock_node::system::clock::now());
+            let was_running = is_running().await;
+            let listed = [" --dry-run", ""].map(|option| {
+                let report = format!("loan report L-{who} --status {status} --as-of {now} {named}");
+                ask(&format!("{report}{option}")).to_string().contains("WITHDRAWAL")
+            });
+            assert_eq!(listed, [was_running && !is_running().await; 2], "{history:?}: {status}");
+        }
+    }
+}
+
+mod ci {
+    use super::*;
+    use crate::counter::stalled_outbox::{resume_during, stall};
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL"]
+    async fn a_check_follows_the_withdrawal_of_its_moved_application() {
+        let mut rig = through_feeds(Rig::new(found(1), Backing::Postgres)).await;
+        let statement = check(rig.node(0), 1, &[]).await.activity;
         use_counter(&mut rig).await;
+        let acme = rig.node(0);
+        acme.ask("activity switch").success();
+        stall(&rig);
+        let cause = v1::WithdrawCause::Error.into();
+        let request = v1::WithdrawRequest { statement, cause, ..Default::default() };
+        acme.platform().await.withdraw(request).await.expect("it is signed");
+        assert!(!resume_during(&rig, check(acme, 1, &[])).await.known);
+        assert!(check(acme, 1, &[]).await.known);
     }
 }

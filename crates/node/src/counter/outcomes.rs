@@ -1,13 +1,15 @@
-//! Completes the outcomes of loan reports with what only the counter's entries show. The node's copies
-//! decide, so no call is needed.
+//! Completes the outcomes of loan reports with what only the counter's entries show. With `history`, the
+//! node's copies decide, so no call is needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::rows::LoanRow;
+use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 use interlock_record::{ActivityKind, Statement, StatementId, Withdraw};
 use interlock_wire::counter::{EntryCopy, Loan};
+use tokio::time::timeout;
 use tonic::Status;
 
 use super::outbox::state_of;
@@ -39,21 +41,30 @@ impl Counter {
     ) -> Result<RunningEntries, Status> {
         let ended = loans.iter().zip(reports).enumerate();
         let ended = ended.filter(|(_, (_, report))| report.state.status().has_ended());
-        let ids: Vec<_> = ended.map(|(at, (loan, _))| (at, self.ids_of(node, loan))).collect();
-        if ids.is_empty() {
+        let ended: Vec<_> = ended.map(|(at, (loan, _))| (at, loan.clone())).collect();
+        if ended.is_empty() {
             return Ok(RunningEntries(BTreeSet::new()));
         }
-        let (this, node) = (self.clone(), node.clone());
-        read_for_stream(move || -> Result<_, LedgerError> {
-            let all = ids.iter().flat_map(|(_, ids)| ids).cloned().collect();
-            let held = this.buffer.held(&node.store, &all)?.entries;
-            let entries = held.iter().filter_map(EntryCopy::read);
-            let running: BTreeSet<_> =
-                entries.filter(|it| it.is_running(node.now().micros())).map(|it| it.id).collect();
-            let found = ids.iter().filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
-            Ok(RunningEntries(found.map(|(at, _)| *at).collect()))
-        })
-        .await
+        let (this, reader) = (self.clone(), node.clone());
+        let ids_of = move |(at, mut loan): (usize, NamedLoan)| -> Result<_, LedgerError> {
+            // Earlier reports may have named further documents.
+            let stored = row::<LoanRow>(&reader.store, &loan_key(&loan.0))?.unwrap_or_default();
+            loan.1.extend(stored.counted().borrower.into_iter().flat_map(|it| it.all));
+            Ok((at, this.ids_of(&reader, &loan)))
+        };
+        let ids: Vec<_> = read_for_stream(move || ended.into_iter().map(ids_of).collect()).await?;
+        let all: Vec<_> = ids.iter().flat_map(|(_, ids)| ids).cloned().collect();
+        let entries = if self.health.borrow().as_ref().is_ok_and(|it| !it.keeps_history) {
+            // An outage must not fail the reports.
+            let asked = timeout(self.config.timeout(), self.get(node, &all)).await;
+            asked.ok().and_then(Result::ok).unwrap_or_default()
+        } else {
+            self.held(node, &all).await?.entries.iter().filter_map(EntryCopy::read).collect()
+        };
+        let running = entries.into_iter().filter(|it| it.is_running(node.now().micros()));
+        let running: BTreeSet<_> = running.map(|it| it.id).collect();
+        let found = ids.iter().filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
+        Ok(RunningEntries(found.map(|(at, _)| *at).collect()))
     }
 
     fn ids_of(&self, node: &ReadContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {

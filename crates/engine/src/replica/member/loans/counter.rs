@@ -115,7 +115,8 @@ impl MergedLoan {
     /// Why these reports end the loan, unless [`Self::activity_change`] says so.
     pub(super) fn unshared_end(&self) -> Option<WithdrawCause> {
         let is_new = self.row.ended_at() > self.stored.ended_at();
-        self.row.counted().end.filter(|_| is_new && !self.was_running())
+        (is_new && !self.was_running())
+            .then(|| self.row.counted().end.unwrap_or(WithdrawCause::Error))
     }
 
     /// The start or the end of the loan's activity, in the form in which an outcome lists it.

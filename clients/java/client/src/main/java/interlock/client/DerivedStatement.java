@@ -16,7 +16,7 @@ public final class DerivedStatement {
     return Wire.known(Kind.class, message.getKind(), "DERIVED_KIND_").orElse(Kind.UNSPECIFIED);
   }
 
-  /** Its id; empty in a preview. */
+  /** Its id; empty in a preview, and for a change at the counter. */
   public Optional<String> statement() {
     return Wire.id(message.getStatement());
   }

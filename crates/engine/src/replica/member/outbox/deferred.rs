@@ -215,8 +215,8 @@ fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError>
         if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) && closes(&item, &row) {
             return Ok(());
         }
-        let OutboxItem { update, import, entry, .. } = item;
-        return enqueue(&OutboxItem { update, import, entry, ..OutboxItem::default() }, work);
+        let OutboxItem { update, entry, import, .. } = item;
+        return enqueue(&OutboxItem { update, entry, import, ..OutboxItem::default() }, work);
     }
     // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
     item.is_correction &= row.reported_at <= item.queued_at;

@@ -288,4 +288,21 @@ mod ci {
         assert!(!resume_during(&rig, check(acme, 1, &[])).await.known);
         assert!(check(acme, 1, &[]).await.known);
     }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL"]
+    async fn without_history_a_backlog_does_not_hide_the_end_of_a_recorded_loan() {
+        let mut rig = Rig::new(found(1), Backing::Postgres);
+        rig.options.limits.history = false;
+        let rig = rig.run().await;
+        let acme = rig.node(0);
+        about(acme, 1, "activity record --kind GRANTED --case-ref L-1");
+        report(acme, 2, "CURRENT");
+        stall(&rig);
+        let now = interlock_node::system::clock::now();
+        about(acme, 2, &format!("loan report L-2 --status REPORTED_IN_ERROR --as-of {now}"));
+        let outcome = about(acme, 1, &format!("loan report L-1 --status SETTLED --as-of {now}"));
+        assert!(outcome.to_string().contains("WITHDRAWAL"), "{outcome}");
+        assert_ne!(acme.status().await.counter.expect("a counter").unsent, 0);
+    }
 }

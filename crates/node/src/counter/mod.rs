@@ -255,6 +255,11 @@ impl Counter {
         ids: &[Vec<u8>],
     ) -> Result<Vec<Entry>, Status> {
         self.flush(node).await?;
+        self.get_sent(node, ids).await
+    }
+
+    /// The same without waiting for the outbox.
+    async fn get_sent(&self, node: &ReadContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
         let mut entries = Vec::new();
         for ids in ids.chunks(MAX_IDS) {
             entries.extend(Box::pin(self.get_current(node, ids)).await?);

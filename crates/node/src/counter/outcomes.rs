@@ -56,7 +56,7 @@ impl Counter {
         let all: Vec<_> = ids.iter().flat_map(|(_, ids)| ids).cloned().collect();
         let entries = if self.health.borrow().as_ref().is_ok_and(|it| !it.keeps_history) {
             // An outage must not fail the reports.
-            let asked = timeout(self.config.timeout(), self.get(node, &all)).await;
+            let asked = timeout(self.config.timeout(), self.get_sent(node, &all)).await;
             asked.ok().and_then(Result::ok).unwrap_or_default()
         } else {
             self.held(node, &all).await?.entries.iter().filter_map(EntryCopy::read).collect()

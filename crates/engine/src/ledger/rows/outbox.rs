@@ -55,7 +55,7 @@ pub struct OutboxItem {
     /// For a loan, the loss that was unacknowledged at that time. Its state may be part of a replay.
     #[prost(message, optional, tag = "11")]
     pub loss: Option<LossRow>,
-    /// For a deferred update, the id of its entry. In the outbox, an entry whose checks wait for this item.
+    /// The id of the entry whose checks wait for this item. An item without an update is only such a barrier.
     #[prost(bytes = "vec", tag = "12")]
     pub entry: Vec<u8>,
     /// For a deferred recording or undo, its import. Once the item is in the outbox, this is the import

@@ -33,7 +33,7 @@ pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || LossRow::awaiting_replay(ledger)?.is_some())
 }
 
-/// An entry's deferred updates, the oldest first.
+/// An entry's deferred updates and barriers, the oldest first.
 ///
 /// # Errors
 /// [`LedgerError`].

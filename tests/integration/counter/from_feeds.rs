@@ -11,9 +11,10 @@ use super::{
     Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
     report, resolve, try_check,
 };
+use crate::consortium::run;
 use crate::doctoring::doctor_output;
 use crate::governed::word;
-use crate::importing::person;
+use crate::importing::{day, person};
 use crate::node::Node;
 
 /// The counter runs, but no node uses it.
@@ -267,6 +268,17 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
             assert_eq!(listed, [was_running && !is_running().await; 2], "{history:?}: {status}");
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_piped_plan_without_measures_keeps_its_released_words() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let (acme, file) = (rig.node(0), rig.node(0).path("book.csv"));
+    let rows = format!("loan,id_number,granted_at\nL-1,{},{}\n", person(1), day(5));
+    std::fs::write(&file, rows).expect("it is writable");
+    let plan = run(&["activity", "import", word(&file), "--dry-run", "--node", &acme.api()]);
+    let released = "Measures: unknown; the node is too old, or the token may not look borrowers up";
+    assert!(plan.lines().any(|it| it == released), "{plan}");
 }
 
 mod ci {

@@ -94,7 +94,9 @@ mod ci {
             answer.map(|it| it.get_ref().closed).map_err(|it| it.code())
         };
         stall(&rig);
-        assert_eq!(close(rig.node(0)).await, Err(tonic::Code::Unavailable));
+        for attempt in ["the close", "its retry"] {
+            assert_eq!(close(rig.node(0)).await, Err(tonic::Code::Unavailable), "{attempt}");
+        }
 
         let acme = &mut rig.consortium.nodes[0];
         acme.reconfigure(|config| config["counter"]["timeout"] = "1s".into());

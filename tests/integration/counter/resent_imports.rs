@@ -352,8 +352,13 @@ mod ci {
         stall(&rig);
         let first_attempt = try_check(standby, cases[0].application()).await;
         assert_eq!(first_attempt.map_err(|it| it.code()), Err(tonic::Code::Unavailable));
-        let answer = resume_during(&rig, cases[0].check(standby)).await;
+        // Neither attempt of a hedged check may overtake the close.
+        let hedged = async { tokio::join!(cases[0].check(standby), cases[0].check(leader)) };
+        let mut attempts = <[String; 2]>::from(resume_during(&rig, hedged).await);
+        attempts.sort();
+        let [answer, repeat] = attempts;
         assert!(answer.starts_with("known: false"), "{answer}");
+        assert_eq!(answer.replace("known: false", "known: true"), repeat);
 
         stall(&rig);
         standby.ask("store acknowledge --why resent").success();

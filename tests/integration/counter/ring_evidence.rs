@@ -130,12 +130,16 @@ async fn answer_all(node: &Node, outcome: Outcome) {
 }
 
 /// Flags a person's application, and upholds a `NOT_MINE` dispute of that flag.
-async fn disown_flag(node: &Node, who: usize) {
+async fn uphold_not_mine(node: &Node, who: usize) {
     about(node, who, &format!("loan report A-{who} --as-of {} --status {WRITTEN_OFF}", now()));
     let explained = about(node, who, "explain");
     let flag = explained["flags"][0]["statement"].as_str().expect("a flag");
     node.ask(&format!("dispute open {flag} --ground NOT_MINE")).success();
     answer_all(node, Outcome::Upheld).await;
+}
+
+async fn disown_flag(node: &Node, who: usize) {
+    uphold_not_mine(node, who).await;
     all_sent(node).await;
 }
 
@@ -293,4 +297,29 @@ async fn a_new_database_covers_the_time_since_the_charters_start() {
     let rig = Rig::new(consortium, Backing::Memory).run().await;
     let applied = check(rig.node(0), 1, &[]).await.attributes.expect("attributes").applied;
     assert_eq!(applied.iter().map(|it| it.partial).collect::<Vec<_>>(), [false, false, true, true]);
+}
+
+mod backlog {
+    mod ci {
+        use super::super::*;
+        use crate::counter::stalled_outbox::{resume_during, stall};
+
+        #[tokio::test(flavor = "multi_thread")]
+        #[ignore = "needs PostgreSQL"]
+        async fn a_check_follows_the_close_of_its_disowned_application() {
+            let rig = Rig::new(found(1), Backing::Postgres).run().await;
+            let acme = rig.node(0);
+            assert_eq!(counts(acme, 1).await.0, 1);
+            // The deletion of this loan holds back all later writes.
+            report(acme, 2, "CURRENT");
+            stall(&rig);
+            about(
+                acme,
+                2,
+                &format!("loan report L-2 --status REPORTED_IN_ERROR --as-of {}", now()),
+            );
+            uphold_not_mine(acme, 1).await;
+            assert_eq!(resume_during(&rig, counts(acme, 1)).await.0, 0);
+        }
+    }
 }

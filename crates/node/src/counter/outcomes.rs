@@ -17,9 +17,9 @@ use super::{Counter, NamedLoan};
 use crate::services::{ReadContext, read_for_stream};
 
 /// The places of the reports that would end a loan whose entry is running.
-pub(crate) struct RunningEntries(BTreeSet<usize>);
+pub(crate) struct EndingReports(BTreeSet<usize>);
 
-impl RunningEntries {
+impl EndingReports {
     /// Lists the end of each loan that was recorded by another call, as it is listed for one in the feeds.
     pub(crate) fn add_withdrawals(&self, outcomes: &mut [LoanOutcome]) {
         for (_, outcome) in outcomes.iter_mut().enumerate().filter(|it| self.0.contains(&it.0)) {
@@ -33,17 +33,17 @@ impl RunningEntries {
 
 impl Counter {
     /// Call this before the reports are stored, because the copies soon follow them.
-    pub(crate) async fn running_entries(
+    pub(crate) async fn ending_reports(
         self: &Arc<Self>,
         node: &ReadContext,
         loans: &[NamedLoan],
         reports: &[LoanReport],
-    ) -> Result<RunningEntries, Status> {
+    ) -> Result<EndingReports, Status> {
         let ended = loans.iter().zip(reports).enumerate();
         let ended = ended.filter(|(_, (_, report))| report.state.status().has_ended());
         let ended: Vec<_> = ended.map(|(at, (loan, _))| (at, loan.clone())).collect();
         if ended.is_empty() {
-            return Ok(RunningEntries(BTreeSet::new()));
+            return Ok(EndingReports(BTreeSet::new()));
         }
         let (this, reader) = (self.clone(), node.clone());
         let ids_of = move |(at, mut loan): (usize, NamedLoan)| -> Result<_, LedgerError> {
@@ -64,7 +64,7 @@ impl Counter {
         let running = entries.into_iter().filter(|it| it.is_running(node.now().micros()));
         let running: BTreeSet<_> = running.map(|it| it.id).collect();
         let found = ids.iter().filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
-        Ok(RunningEntries(found.map(|(at, _)| *at).collect()))
+        Ok(EndingReports(found.map(|(at, _)| *at).collect()))
     }
 
     fn ids_of(&self, node: &ReadContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {

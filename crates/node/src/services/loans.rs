@@ -116,8 +116,8 @@ impl LoansService {
         let loans = self.counted_loans(&reports);
         self.write.bar_erased_loans(loans.clone()).await?;
         let counter = self.counter().ok().flatten().filter(|_| !is_backfill);
-        let running = match counter {
-            Some(counter) => Some(Box::pin(counter.running_entries(self, &loans, &reports)).await?),
+        let ending = match counter {
+            Some(counter) => Some(Box::pin(counter.ending_reports(self, &loans, &reports)).await?),
             None => None,
         };
         let author = match action {
@@ -145,8 +145,8 @@ impl LoansService {
                 (self.outcome(result)?, Some(effect))
             }
         };
-        if let Some((counter, running)) = counter.zip(running) {
-            running.add_withdrawals(&mut outcomes);
+        if let Some((counter, ending)) = counter.zip(ending) {
+            ending.add_withdrawals(&mut outcomes);
             Box::pin(counter.warn_of_refusals(self, loans, &mut outcomes)).await;
         }
         let groups = self.charters.now().newest().release_k;

@@ -117,6 +117,7 @@ def test_attributes_remember_repaid_arrears(consortium: Consortium) -> None:
     assert (found.overdue_lenders, found.worst_severity, found.days_since_overdue) == (0, Severity.UNSPECIFIED, 0)
     assert found.overdue[3] == OverdueWindow(lenders=1, overdue_months=1, worst_severity=Severity.HIGH, partial=True)
     assert found.overdue[3].calendar_months == 1
+    assert found.repaid_lenders == 1
     assert (found.applied[7].lenders, found.granted[30].lenders) == (1, 0)
     assert client.lookup_applicant(person, attributes=True).attributes == found
     assert [it.attributes for it in client.lookup_subjects([person, device("d")], attributes=True)] == [found, None]

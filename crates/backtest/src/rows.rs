@@ -123,4 +123,5 @@ fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Opti
     for overdue in &it.overdue {
         count("calendar_months", Some((overdue.months, 'm')), overdue.calendar_months);
     }
+    count("repaid_lenders", None, it.repaid_lenders);
 }

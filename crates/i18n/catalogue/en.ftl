@@ -26,6 +26,8 @@ notice_also_applies =
         [yes] Separately, a milder measure has applied since { $since }: { $measure }. The rest of this notice is about that measure.
        *[no] Separately, a milder measure applies: { $measure }. The rest of this notice is about that measure.
     }
+# Replaces notice_measure for OBSERVE in notice_also_applies, where the lender's own measure does restrict.
+notice_monitored = your account is monitored more closely
 notice_nothing_else =
     { $because ->
         [OVERRIDDEN] A person has reviewed the reports that lenders share, and decided that they lead to no further measure here.
@@ -952,6 +954,9 @@ node_review_counter = with a counter, the figures cover applications and loans o
 node_review_records_missing = the draft may make records count that this node has not accepted yet, and the figures leave those out
 node_flag_not_restored = an earlier flag is not restored, because it has ended or a newer flag has superseded it
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
+node_loan_dispute_upheld = a dispute of this loan was upheld: if the arrears are new, report the loan with a date after that answer, and tick “These are new arrears”
+node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too
+node_loan_not_shared = this report does not share the new loan with the counter: to share it, import a later list with “Let other members count the running loans”
 node_loan_not_repayment = a trustee can only report that a loan is settled or no longer overdue: if a flag is a mistake, withdraw it
 node_loan_repayment_unmatched = no flag is withdrawn, because this borrower has none with this loan number: check the number and the borrower
 node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
@@ -1169,7 +1174,7 @@ doctor_voided_records_fix =
     { $command }
 doctor_lost_commits = the store has lost committed data
 doctor_lost_commits_between = the store has lost data committed between { $since } and { $until }
-doctor_lost_commits_why = customers, overrides and other manual actions, approvals, imports and loan states may be missing, so measures may be wrong. The audit log, the look-up log and the journal may have gaps
+doctor_lost_commits_why = customers, overrides and other manual actions, approvals, imports and loan states may be missing, so measures may be wrong. The audit log, the look-up log and the journal may have gaps, and a restore loses the stored checks
 doctor_restored_fix =
     a backup was restored. Import the customers, repeat that period's manual actions and loan reports, then run:
     { $command }

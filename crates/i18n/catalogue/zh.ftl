@@ -26,6 +26,8 @@ notice_also_applies =
         [yes] 此外另有一项较轻的措施：自 { $since } 起，{ $measure }。下文说明的是该项措施。
        *[no] 此外另有一项较轻的措施：{ $measure }。下文说明的是该项措施。
     }
+# Replaces notice_measure for OBSERVE in notice_also_applies, where the lender's own measure does restrict.
+notice_monitored = 我们会持续关注您的账户情况
 notice_nothing_else =
     { $because ->
         [OVERRIDDEN] 经人工复核，本机构不因各机构共享的记录对您采取其他措施。
@@ -932,6 +934,9 @@ node_review_counter = 使用计数服务时，申请和借款仅涵盖本机构�
 node_review_records_missing = 该草案可能使本节点尚未接收的记录生效，以上数据不含这些记录
 node_flag_not_restored = 旧标记已失效或已被更新的标记取代，不会重新报送
 node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机构答复前，异议仍处于待处理状态
+node_loan_dispute_upheld = 这笔借款的异议已成立；如属新发生的逾期，请使用答复之后的日期报送，并勾选“这是异议成立后新发生的逾期”
+node_loan_disowned = 这笔借款并非本人所借，其标记和逾期历史一并撤回
+node_loan_not_shared = 本次报送未将这笔新借款计入多头借贷统计；如需计入，请导入日期更晚的名单，并勾选“将未结清的借款计入多头借贷统计”
 node_loan_not_repayment = 受托机构只能报送借款已结清或不再逾期；如标记有误，请将其撤回
 node_loan_repayment_unmatched = 未撤回任何标记：该借款人名下没有这笔借款的标记，请核对编号和借款人
 node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
@@ -1148,7 +1153,7 @@ doctor_voided_records_fix =
     { $command }
 doctor_lost_commits = 存储丢失了已落盘的数据
 doctor_lost_commits_between = 存储丢失了 { $since } 至 { $until } 期间已落盘的数据
-doctor_lost_commits_why = 客户名单、人工操作、审批、导入记录和贷款状态可能缺失，措施可能因此有误。审计日志、查询日志和节点日志也可能不全
+doctor_lost_commits_why = 客户名单、人工操作、审批、导入记录和贷款状态可能缺失，措施可能因此有误。审计日志、查询日志和节点日志也可能不全；从备份恢复还会丢失已保存的申请核查记录
 doctor_restored_fix =
     本节点从备份恢复。请重新导入客户，重做该期间的人工操作并重新上报贷款，然后执行：
     { $command }

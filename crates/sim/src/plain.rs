@@ -53,6 +53,7 @@ pub(crate) fn flag_saying(said: FlagContent, position: Position) -> Flag {
         hold: Hold::Free,
         withdrawn_at: None,
         retracted_at: None,
+        repaid_at: None,
     }
 }
 

@@ -33,6 +33,7 @@ impl From<Attributes> for v1::Attributes {
             victim_marker: it.victim_marker,
             running_loans: it.running_loans,
             days_since_overdue: it.days_since_overdue,
+            repaid_lenders: Some(it.repaid_lenders),
             overdue: it.overdue.into_iter().map(overdue).collect(),
             applied: it.applied.into_iter().map(lenders).collect(),
             granted: it.granted.into_iter().map(lenders).collect(),

@@ -31,6 +31,7 @@ async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
 
     let window = json!({"months": 24, "lenders": 1, "overdue_months": 1, "calendar_months": 1, "worst_severity": "HIGH", "partial": true});
     assert_eq!(attributes(ID)["overdue"][3], window);
+    assert_eq!(attributes(ID)["repaid_lenders"], 1);
     assert!(attributes(PHONE).is_null());
     assert!(cli(acme, &["lookup --person", ID])["person"]["attributes"].is_null());
     let checked = cli(acme, &["activity check --attributes --case-ref A-1", ID, PHONE]);

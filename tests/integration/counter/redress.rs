@@ -175,8 +175,11 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
             create(acme, name, &["--role=apply,dispute,review", &format!("--person={name}")]);
         owner(acme).with_token(&token).expect("a valid token")
     });
-    report(acme, 1, "CURRENT");
+    report(acme, 1, "OVERDUE --days-overdue 3 --applied-measure LOCK");
     about(bolt, 1, "activity dispute");
+    let has_history = async || {
+        check(acme, 1, &[]).await.attributes.expect("attributes").days_since_overdue.is_some()
+    };
     let flag = open_disputes(acme).await.remove(0).flag;
     let answer = v1::ResolveDisputeRequest {
         flag,
@@ -186,6 +189,11 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
     };
     let id = pending(li.call(&answer).await);
     assert_eq!(open_disputes(acme).await[0].pending_answer, id);
+    assert!(has_history().await);
+    let action = Some(v1::preview_action_request::Action::ResolveDispute(answer.clone()));
+    let preview = wang.call(&v1::PreviewActionRequest { action, ..Default::default() }).await;
+    let warning = preview.expect("it answers").effect.expect("an effect").warnings.remove(0);
+    assert_eq!(warning.why_diagnostic, Some(v1::DiagnosticCode::LoanDisowned.into()));
     assert_eq!(counts(bolt, 1).await.1, 1);
     wang.call(&v1::ApproveRequest {
         id,
@@ -195,6 +203,7 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
     })
     .await
     .expect("it is approved");
+    assert!(!has_history().await);
     assert_eq!(counts(bolt, 1).await.1, 0);
     assert!(li.call(&answer).await.expect("it was approved").repeated_request);
 

@@ -171,6 +171,9 @@ pub(super) const RARE: &[State] = &[
         |it| matches!(it.op, Op::Override(at, ..) | Op::Exempt(at, ..) if it.after.four_eyes.contains(&at)),
     ),
     ("a disowned loan", |it| matches!(it.op, Op::Resolve(..)) && it.ends_running_loan()),
+    ("new arrears after an upheld repayment", |it| {
+        it.adds_flag() && it.account().is_upheld_as_repaid
+    }),
     ("new facts", |it| it.adds_flag() && matches!(it.op, Op::NewFacts(_))),
     ("a switch of rules during a dispute", |it| {
         it.op == Op::Rules3 && !it.before.disputes.is_empty()

@@ -126,7 +126,10 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let ops = add_episodes(seed, &ops, &wanted);
     let ops: Vec<Op> = possible(ops.into_iter()).take(LENGTH).collect();
     let ops = add_settings(seed, ops, &wanted);
-    let ops = dispute_applications(&ops, runner).filter(|op| wanted(*op)).collect::<Vec<_>>();
+    let mut ops = dispute_applications(&ops, runner).filter(|op| wanted(*op)).collect::<Vec<_>>();
+    if seed % 4 == 1 {
+        episodes::add_upheld_repayment(&mut ops, &wanted);
+    }
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();
     if let Some(lender) = trimming_lender(seed).filter(|it| wanted(Op::ShortenRetention(*it))) {

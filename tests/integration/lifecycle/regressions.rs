@@ -44,6 +44,36 @@ async fn manual_actions_follow_a_renewed_passport() {
 }
 
 #[tokio::test]
+async fn upheld_disputes_clear_a_victim_and_hide_no_later_default() {
+    let stolen = Loan(Acme, Ann, 1);
+    let paid = Loan(Acme, Bob, 1);
+    for sharing in [UseCounter, Rules3] {
+        check(&[
+            sharing,
+            UseReports(Acme),
+            Report(stolen, Overdue(30)),
+            Backfill(stolen, 4, Overdue(90)),
+            Report(stolen, Overdue(90)),
+            Grant(Loan(Bolt, Ann, 1)),
+            Report(Loan(Bolt, Ann, 1), Overdue(90)),
+            DisputeActivity(Bolt, Ann),
+            ResolveActivity(stolen, Upheld),
+            ResolveActivity(Loan(Bolt, Ann, 1), Upheld),
+            NextDay(stolen),
+            Report(paid, Overdue(30)),
+            ClaimRepaid(paid, Coil),
+            Resolve(paid, Upheld),
+            Report(paid, Current),
+            WaitDays(6),
+            Report(paid, Overdue(30)),
+            Report(paid, Overdue(1)),
+            Report(paid, Settled),
+        ])
+        .await;
+    }
+}
+
+#[tokio::test]
 async fn a_document_waits_for_a_dispute_under_rules_2() {
     check(&[
         Report(Loan(Acme, Ann, 1), Overdue(29)),

@@ -127,6 +127,8 @@ fn monthly_lists_become_flags_and_cures() {
     assert_eq!(column(&directory, "calendar_months_3m"), ["0", "1", "1", "1"]);
     let rows = fs::read_to_string(directory.path().join("rows.csv")).expect("rows were written");
     assert!(rows.contains("granted_partial_360d,calendar_months_3m"), "no column has moved");
+    assert!(rows.contains("calendar_months_24m,repaid_lenders"), "no column has moved");
+    assert_eq!(column(&directory, "repaid_lenders"), ["0", "0", "1", "0"]);
     assert!(done.stderr.contains("not treated as repaid"), "{done:?}");
 }
 

@@ -38,6 +38,9 @@ class Attributes:
 
     A severity is `UNSPECIFIED`, which is 0, if there are no arrears. With `activity_unknown`, `running_loans` is None,
     and `applied` and `granted` have no keys.
+
+    `repaid_lenders` counts the lenders whose last arrears have a reported repayment; for the others, it is unknown. It
+    is None if the node runs 0.4.0 or earlier, and `==` ignores it.
     """
 
     risk_points: int
@@ -51,6 +54,7 @@ class Attributes:
     overdue: Mapping[int, OverdueWindow] = field(hash=False)
     applied: Mapping[int, LenderWindow] = field(hash=False)
     granted: Mapping[int, LenderWindow] = field(hash=False)
+    repaid_lenders: int | None = field(default=None, compare=False)
 
     @property
     def activity_unknown(self) -> bool:
@@ -77,6 +81,7 @@ def read_attributes(
         overdue={window.months: _overdue(window) for window in it.overdue},
         applied=_by_days(it.applied),
         granted=_by_days(it.granted),
+        repaid_lenders=it.repaid_lenders if it.HasField("repaid_lenders") else None,
     )
 
 

@@ -11,7 +11,7 @@ use super::Render;
 use crate::screen;
 use crate::table::Table;
 
-/// The client's [`Attributes`], whose fields are fixed, and the attributes that only the API has.
+/// The client's [`Attributes`], and the attributes that only the API has.
 #[derive(Debug, Serialize)]
 pub(crate) struct Scorecard {
     risk_points: u64,
@@ -22,6 +22,7 @@ pub(crate) struct Scorecard {
     victim_marker: bool,
     running_loans: Option<u32>,
     days_since_overdue: Option<u32>,
+    repaid_lenders: Option<u32>,
     overdue: Vec<Arrears>,
     applied: Vec<LenderWindow>,
     granted: Vec<LenderWindow>,
@@ -51,6 +52,7 @@ impl From<v1::Attributes> for Scorecard {
             victim_marker: it.victim_marker,
             running_loans: it.known_running_loans,
             days_since_overdue: it.days_since_overdue,
+            repaid_lenders: it.repaid_lenders,
             overdue: it.overdue.into_iter().zip(months).map(arrears).collect(),
             applied: it.applied,
             granted: it.granted,
@@ -74,6 +76,11 @@ impl Render for Scorecard {
         )?;
         if let Some(days) = self.days_since_overdue {
             writeln!(f, "days since the last arrears {days}")?;
+            // Piped output keeps its released lines.
+            if screen::is_for_people() {
+                let lenders = known(self.repaid_lenders);
+                writeln!(f, "lenders that reported their last arrears as repaid {lenders}")?;
+            }
         }
         let mut titles = vec!["REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY"];
         // Piped output keeps its released columns.

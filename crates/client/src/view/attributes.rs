@@ -28,6 +28,9 @@ pub struct Attributes {
     pub running_loans: u32,
     /// The whole days since arrears were last observed; `None` if they never were.
     pub days_since_overdue: Option<u32>,
+    /// The lenders whose last arrears have a reported repayment. For the others, it is unknown.
+    /// `None` if the node is too old to count them.
+    pub repaid_lenders: Option<u32>,
     /// Past and present arrears, the shortest window first.
     pub overdue: Vec<OverdueWindow>,
     /// The lenders applied to. It has no windows with `activity_unknown`.
@@ -75,6 +78,7 @@ impl From<v1::Attributes> for Attributes {
             running_loans: it.running_loans,
             known_running_loans: (!it.activity_unknown).then_some(it.running_loans),
             days_since_overdue: it.days_since_overdue,
+            repaid_lenders: it.repaid_lenders,
             overdue: it.overdue.into_iter().map(overdue).collect(),
             applied: it.applied.into_iter().map(lenders).collect(),
             granted: it.granted.into_iter().map(lenders).collect(),

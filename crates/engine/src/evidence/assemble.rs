@@ -43,7 +43,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
     for placed in statements {
         if let Statement::Flag(flag) = &placed.statement {
             ids.flags.push(placed.id);
-            let Withdrawal { withdrawn_at, retracted_at } =
+            let Withdrawal { withdrawn_at, retracted_at, repaid_at } =
                 references.taken_back(placed, Some(flag));
             evidence.flags.push(Flag {
                 position: placed.position,
@@ -67,6 +67,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
                 },
                 withdrawn_at,
                 retracted_at,
+                repaid_at,
             });
         }
     }
@@ -77,7 +78,8 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
             if let Statement::Activity(activity) = &placed.statement {
                 places.insert(placed.id, Target::Activity(ids.activities.len()));
                 ids.activities.push(placed.id);
-                let Withdrawal { withdrawn_at, retracted_at } = references.taken_back(placed, None);
+                let Withdrawal { withdrawn_at, retracted_at, .. } =
+                    references.taken_back(placed, None);
                 evidence.activities.push(Activity {
                     position: placed.position,
                     id_type: activity.id_type,

@@ -30,6 +30,18 @@ pub struct Evidence {
 }
 
 impl Evidence {
+    /// When a flag's issuer reported its repayment, as known at `at` and regardless of the policy.
+    pub fn repayment(&self, flag: &Flag, at: Time) -> Option<Time> {
+        let cures = self.cures.iter().filter(|cure| {
+            cure.kind == CureKind::Repaid
+                && cure.position.member == flag.position.member
+                && cure.position > flag.position
+                && (cure.case.is_none() || cure.case == flag.case)
+                && cure.withdrawn_at.is_none_or(|end| at < end)
+        });
+        cures.map(|it| it.position.time).chain(flag.repaid_at).filter(|time| *time <= at).min()
+    }
+
     /// What a member would know if it acted alone: its own flags and cures, and the disputes of those flags.
     /// Receipts and activity count only between lenders, and the breaker protects only the other members.
     #[must_use]
@@ -94,6 +106,8 @@ pub struct Flag {
     pub withdrawn_at: Option<Time>,
     /// When its issuer first recalled it, or withdrew it as untrue.
     pub retracted_at: Option<Time>,
+    /// When its issuer first withdrew it as repaid.
+    pub repaid_at: Option<Time>,
 }
 
 impl Flag {
@@ -214,11 +228,13 @@ pub const fn is_mistake(cause: WithdrawCause) -> bool {
     matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault)
 }
 
-/// When a statement was first withdrawn, and first retracted.
+/// When a statement was first withdrawn, first retracted, and first withdrawn as repaid.
 #[derive(Debug, Clone, Copy, Default)]
+#[expect(clippy::struct_field_names, reason = "named after the fields of a flag")]
 struct Withdrawal {
     withdrawn_at: Option<Time>,
     retracted_at: Option<Time>,
+    repaid_at: Option<Time>,
 }
 
 impl Withdrawal {
@@ -228,6 +244,9 @@ impl Withdrawal {
         self.withdrawn_at = earliest(self.withdrawn_at);
         if cause.is_none_or(retracts) {
             self.retracted_at = earliest(self.retracted_at);
+        }
+        if cause == Some(WithdrawCause::Repaid) {
+            self.repaid_at = earliest(self.repaid_at);
         }
     }
 }

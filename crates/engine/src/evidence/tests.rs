@@ -25,6 +25,7 @@ fn evidence(issuers: &[&str], hold: &Hold) -> Evidence {
             hold: hold.clone(),
             withdrawn_at: None,
             retracted_at: None,
+            repaid_at: None,
         });
         all.cures.push(Cure { position, kind: CureKind::Repaid, case: None, withdrawn_at: None });
         all.disputes.push(Dispute { position: by("cato"), flag, ground: None });

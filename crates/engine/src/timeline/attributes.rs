@@ -41,6 +41,8 @@ pub struct Attributes {
     pub running_loans: u32,
     /// The whole days since arrears were last observed; `None` if they never were.
     pub days_since_overdue: Option<u32>,
+    /// The lenders whose last arrears have a reported repayment. For the others, it is unknown.
+    pub repaid_lenders: u32,
     /// Past and present arrears, the shortest window first.
     pub overdue: Vec<OverdueWindow>,
     /// The lenders applied to.
@@ -134,10 +136,24 @@ pub fn attributes(
         victim_marker: found.is_victim,
         running_loans: count(activities.counts(at).loans),
         days_since_overdue: youngest.map(|age| count(age.micros() / DAY.micros())),
+        repaid_lenders: repaid_lenders(&found.history),
         overdue: OVERDUE_MONTHS.map(overdue).into(),
         applied: APPLIED_DAYS.map(|days| lenders(ActivityKind::Applied, days)).into(),
         granted: GRANTED_DAYS.map(|days| lenders(ActivityKind::Granted, days)).into(),
     }
+}
+
+/// The lenders without current arrears whose most recently observed ones were all repaid.
+fn repaid_lenders(history: &[Arrears]) -> u32 {
+    let has_repayment = |group: &MemberId| {
+        let reports = || history.iter().filter(|it| it.group == *group);
+        // A history flag is never cured, and may only copy a repaid flag to a new document.
+        let order = |it: &Arrears| (it.age, it.is_only_history);
+        let last = reports().map(order).min();
+        reports().filter(|it| it.is_current || Some(order(it)) == last).all(|it| it.is_repaid)
+    };
+    let groups: BTreeSet<_> = history.iter().filter(|it| it.is_repaid).map(|it| it.group).collect();
+    count(groups.into_iter().filter(has_repayment).count())
 }
 
 /// The most months in arrears among `months` consecutive ones that end with the last month whose lists
@@ -170,6 +186,8 @@ struct Arrears {
     severity: Severity,
     age: Span,
     is_current: bool,
+    is_only_history: bool,
+    is_repaid: bool,
 }
 
 impl Findings {
@@ -187,8 +205,14 @@ impl Findings {
                 (_, None) => {}
             }
             if flag.reason == Reason::Overdue && is_history(scales, index, at) {
-                let age = at.since(flag.observed_at);
-                self.history.push(Arrears { group, severity: flag.severity, age, is_current });
+                self.history.push(Arrears {
+                    group,
+                    severity: flag.severity,
+                    age: at.since(flag.observed_at),
+                    is_current,
+                    is_only_history: flag.is_only_history(),
+                    is_repaid: scales.evidence.repayment(flag, at).is_some(),
+                });
             } else if flag.reason == Reason::FraudSuspected
                 && is_current
                 && is_history(scales, index, at)

@@ -79,6 +79,9 @@ ui_answer_if_unchanged =
        *[no] if nothing new is reported
     }
 ui_answer_no_end = No end date
+ui_answer_own_until = We lift it
+ui_answer_own_how = in our loan system, which must then report the change
+ui_answer_own = This is our own decision, as we reported it on { $date }. Without it, “{ $measure }” would apply.
 ui_answer_then = then here: { $measure }
 ui_answer_why = Why
 ui_answer_no_flags = No lender has flagged this person.
@@ -183,6 +186,7 @@ ui_attribute_overdue_lenders = Lenders with undisputed arrears
 ui_attribute_fraud_lenders = Lenders asking to verify
 ui_attribute_open_disputes = Open disputes of flags
 ui_attribute_days_since_overdue = Days since last arrears
+ui_attribute_repaid_lenders = Lenders reporting repayment (others unknown)
 ui_attribute_lenders =
     { $kind ->
         [APPLIED] Lenders applied to, within

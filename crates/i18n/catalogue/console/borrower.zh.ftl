@@ -79,6 +79,9 @@ ui_answer_if_unchanged =
        *[no] 如无新的报送
     }
 ui_answer_no_end = 暂无结束日期
+ui_answer_own_until = 本机构解除为止
+ui_answer_own_how = 须在本机构的贷款系统中解除，并重新报送
+ui_answer_own = 这是本机构自行作出的决定，报送于 { $date }。如无该决定，适用的是“{ $measure }”。
 ui_answer_then = 之后本机构执行：{ $measure }
 ui_answer_why = 原因
 ui_answer_no_flags = 没有任何机构标记过此人。
@@ -183,6 +186,7 @@ ui_attribute_overdue_lenders = 逾期机构数（不含异议中）
 ui_attribute_fraud_lenders = 报送可疑申请的机构数
 ui_attribute_open_disputes = 标记的未结异议
 ui_attribute_days_since_overdue = 距最近逾期天数
+ui_attribute_repaid_lenders = 已报送还款的机构数（其余未知）
 ui_attribute_lenders =
     { $kind ->
         [APPLIED] 申请机构数

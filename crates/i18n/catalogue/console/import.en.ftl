@@ -438,6 +438,11 @@ ui_import_not_in_effect =
         [one] { $count } loan is recorded, but its flag or repayment does not count.
        *[other] { $count } loans are recorded, but their flags or repayments do not count.
     }
+ui_import_withheld =
+    { $count ->
+        [one] The arrears of { $count } loan are withheld, because this list dates from before the node lost data. The next list flags them. To flag them now, check that they are true, and import this list again as a correction.
+       *[other] The arrears of { $count } loans are withheld, because this list dates from before the node lost data. The next list flags them. To flag them now, check that they are true, and import this list again as a correction.
+    }
 ui_import_missing =
     { $count ->
         [one] { $count } flagged loan is missing from this list. Its flag counts for now, but loses weight and expires unless you list the loan again with its current status.
@@ -599,7 +604,8 @@ ui_import_cause =
         [STAYS_ENDED] It was repaid or successfully disputed before, and stays ended.
         [CONFLICT] A different report with the same date exists. Use a later date, or mark the list as a correction.
         [SUPERSEDED] A report with a later date exists.
-        [UPHELD] Not flagged, because a dispute about this loan was upheld.
+        [UPHELD] Not flagged, because a dispute about this loan was upheld. If the arrears are new, update the loan on the borrower’s page, and tick “These are new arrears”.
+        [NOT_SHARED] This list does not share the new loan with the counter. To share it, tick “Let other members count the running loans”.
         [FLAG_ENDED] Not flagged again, because its flag was withdrawn or has lapsed. Use a later date if it is still overdue.
         [REPAID_LATER] Not flagged, because it was reported as repaid later.
         [NO_WEIGHT] The flag supports no measure, because the policy gives it no weight or you applied none.

@@ -3,6 +3,7 @@
 mod outcome;
 mod parts;
 mod report;
+mod unshared;
 
 use std::pin::pin;
 
@@ -131,7 +132,7 @@ impl LoansService {
         };
         let (is_single, write, mut needs_approval) =
             (batch.reports.len() == 1, Write::Loans(batch), None);
-        let (LoansReported { mut outcomes, sequence }, effect) = match action {
+        let (LoansReported { mut outcomes, sequence }, mut effect) = match action {
             Action::Report(origin) => self.write.commit(&origin.without(&invalid), write).await?,
             Action::Preview => {
                 let mode = if request.ignore_quota {
@@ -147,6 +148,7 @@ impl LoansService {
         };
         if let Some((counter, ending)) = counter.zip(ending) {
             ending.add_withdrawals(&mut outcomes);
+            Box::pin(self.drop_false_warnings(counter, &loans, &mut outcomes, &mut effect)).await;
             Box::pin(counter.warn_of_refusals(self, loans, &mut outcomes)).await;
         }
         let groups = self.charters.now().newest().release_k;

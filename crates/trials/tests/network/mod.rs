@@ -38,6 +38,7 @@ mod lateness;
 mod lender;
 mod liars;
 mod limits;
+mod loan_disputes;
 mod loan_documents;
 mod loan_grant_dates;
 mod loan_history;

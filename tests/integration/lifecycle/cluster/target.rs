@@ -88,6 +88,9 @@ impl Target {
         {
             return at != Lender::Acme;
         }
+        if matches!(op, Op::ClaimRepaid(..)) {
+            return !self.is_release();
+        }
         !(self.is_c1959f6
             && matches!(
                 op,

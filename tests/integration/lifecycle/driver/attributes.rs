@@ -59,6 +59,13 @@ impl Driver<'_> {
         if self.cluster.target.is_release() {
             return;
         }
+        let repaid = self.model.repaid_lenders(&self.before, person);
+        self.compare(
+            Check::PastAttributes,
+            format!("whether {:?} repaid lenders are {repaid:?} in {what}", got.repaid_lenders),
+            &got.repaid_lenders.is_some_and(|it| repaid.contains(&(it as usize))),
+            &true,
+        );
         for it in &got.overdue {
             self.compare(
                 Check::PastAttributes,

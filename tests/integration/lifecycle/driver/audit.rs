@@ -13,7 +13,7 @@ impl Driver<'_> {
                 self.check_last_audit_entry(at, "EXPORT").await?;
                 return self.check_reports(at, who).await;
             }
-            (Op::Dispute(_, at) | Op::Disown(_, at), Answer::Done)
+            (Op::Dispute(_, at) | Op::Disown(_, at) | Op::ClaimRepaid(_, at), Answer::Done)
             | (Op::DisputeActivity(at, _), Answer::Disputed(1..)) => (at, "DISPUTE"),
             (Op::Resolve(loan, _) | Op::ResolveActivity(loan, _), Answer::Done) => {
                 (loan.0, "RESOLVE")

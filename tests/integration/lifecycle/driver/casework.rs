@@ -128,6 +128,7 @@ impl Driver<'_> {
             Op::Report(_, Status::Settled | Status::SoldToMember)
             | Op::Dispute(..)
             | Op::Disown(..)
+            | Op::ClaimRepaid(..)
             | Op::Exempt(..) => false,
             _ => return Ok(()),
         };

@@ -26,6 +26,8 @@ impl Driver<'_> {
             let mut request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
             if self.op == Op::Disown(loan, at) {
                 request.set_ground(v1::DisputeGround::NotMine);
+            } else if self.op == Op::ClaimRepaid(loan, at) {
+                request.set_ground(v1::DisputeGround::Repaid);
             }
             let preview =
                 self.preview_decision(at, person, Action::OpenDispute(request.clone())).await;

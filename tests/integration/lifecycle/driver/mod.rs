@@ -225,7 +225,9 @@ impl Driver<'_> {
             Op::MistypeCure(loan) => return self.mistype_cure(loan).await,
             Op::RepaidThenError(loan) => return self.withdraw_twice(loan).await,
             Op::Erase(loan) => self.erase(loan).await?,
-            Op::Dispute(loan, at) | Op::Disown(loan, at) => return self.dispute(loan, at).await,
+            Op::Dispute(loan, at) | Op::Disown(loan, at) | Op::ClaimRepaid(loan, at) => {
+                return self.dispute(loan, at).await;
+            }
             Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
             Op::DisputeActivity(at, who) => {
                 return self.dispute_activity(at, who, v1::ActivityKind::Granted).await;

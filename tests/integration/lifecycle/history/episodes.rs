@@ -1,5 +1,6 @@
 //! Sequences of operations on one loan, which independent draws would rarely produce.
 
+use interlock_wire::v1::Outcome;
 use proptest::prelude::{Just, Strategy, prop_oneof};
 use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
@@ -7,7 +8,7 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use super::Status::{Current, InError, Overdue, Settled, WrittenOff};
 use super::{Change, Excess, Machine, Op, TimeOfDay, draw};
 use crate::lifecycle::cast::Loan;
-use crate::lifecycle::model::policy;
+use crate::lifecycle::model::{Api, Model, policy};
 
 /// Adds an episode after some loan reports of arrears, if `wanted` accepts all of its operations.
 pub(super) fn add_episodes(seed: u64, ops: &[Op], wanted: impl Fn(Op) -> bool) -> Vec<Op> {
@@ -26,6 +27,24 @@ pub(super) fn add_episodes(seed: u64, ops: &[Op], wanted: impl Fn(Op) -> bool) -
         }
     }
     all
+}
+
+/// Ends a history with an upheld "I have paid", a stale report of the old arrears, and a new default.
+pub(super) fn add_upheld_repayment(ops: &mut Vec<Op>, wanted: impl Fn(Op) -> bool) {
+    let mut model = Model::default();
+    for op in &*ops {
+        if model.allows(*op) {
+            model.apply(*op);
+        }
+    }
+    let loan = model.accounts.keys().copied().find(|loan| {
+        let claim = Op::ClaimRepaid(*loan, loan.0);
+        model.api(loan.0) == Api::Reports && model.allows(claim) && wanted(claim)
+    });
+    if let Some(loan) = loan {
+        ops.extend([Op::ClaimRepaid(loan, loan.0.buyer()), Op::Resolve(loan, Outcome::Upheld)]);
+        ops.extend([Current, Overdue(30), Current, WrittenOff].map(|it| Op::Report(loan, it)));
+    }
 }
 
 /// Every episode has one of these operations, which are never drawn alone.

@@ -159,6 +159,8 @@ pub(crate) enum Op {
     Dispute(Loan, Lender),
     /// The same on the ground `NOT_MINE`.
     Disown(Loan, Lender),
+    /// The same on the ground `REPAID`.
+    ClaimRepaid(Loan, Lender),
     Resolve(Loan, Outcome),
     /// A person disputes the activity of all their running loans, at this lender.
     DisputeActivity(Lender, Person),
@@ -267,6 +269,7 @@ impl Op {
             | Self::OmitDate(loan)
             | Self::Dispute(loan, _)
             | Self::Disown(loan, _)
+            | Self::ClaimRepaid(loan, _)
             | Self::Resolve(loan, _)
             | Self::ResolveActivity(loan, _) => Some(loan),
             _ => None,

@@ -80,6 +80,8 @@ pub(crate) struct Account {
     pub(crate) was_disputed: bool,
     /// For each person, when they won a dispute, with no new facts since.
     pub(super) upheld_at: [Option<i64>; 2],
+    /// Whether the last dispute that was won had the ground `REPAID`.
+    pub(crate) is_upheld_as_repaid: bool,
     /// The latest report whose flag a dispute suppressed.
     suppressed: Option<Report>,
     /// For each person, when a dispute last lapsed or was upheld.
@@ -191,15 +193,10 @@ impl Account {
         if self.flag == Some(flag) {
             return Answer::Done;
         }
+        let is_new = report.new_facts || self.follows_upheld_repayment(report);
         let upheld_at = &mut self.upheld_at[borrower as usize];
         let needs_new_facts = upheld_at.is_some() && report.api == Api::Reports;
-        if Some(as_of) <= self.cleared_at[borrower as usize]
-            || (needs_new_facts && !report.new_facts)
-        {
-            // The report ends a flag that a dispute of the activity has left.
-            self.flag.take_if(|it| {
-                needs_new_facts && !report.new_facts && Some(it.observed_at) <= *upheld_at
-            });
+        if Some(as_of) <= self.cleared_at[borrower as usize] || (needs_new_facts && !is_new) {
             self.suppressed = Some(report);
             return Answer::Suppressed;
         }
@@ -209,6 +206,21 @@ impl Account {
         self.flag = Some(flag);
         self.remember(flag);
         Answer::Done
+    }
+
+    /// Whether the borrower was right to say that they had paid, and has fallen behind since the answer.
+    fn follows_upheld_repayment(&self, report: Report) -> bool {
+        let Some(answered_at) = self.upheld_at[report.borrower as usize] else { return false };
+        let since_answer =
+            || self.delivered.iter().filter(|it| (answered_at..=report.as_of).contains(&it.as_of));
+        let began_at = since_answer().rev().find_map(|it| match it.status {
+            Status::Current => Some(it.as_of),
+            Status::Overdue(days) => Some(it.as_of - i64::from(days) * policy::DAY),
+            _ => None,
+        });
+        self.is_upheld_as_repaid
+            && since_answer().any(|it| it.status == Status::Current)
+            && began_at > Some(answered_at)
     }
 
     /// Ends the flag without a repayment. A backend that raises flags itself must then drop queued ones.

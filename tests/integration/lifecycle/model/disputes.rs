@@ -1,6 +1,6 @@
 //! Disputes of flags: what they cover, and what their answers and lapses end.
 
-use interlock_wire::v1::Outcome;
+use interlock_wire::v1::{DisputeGround, Outcome};
 
 use super::{Answer, Model, policy};
 use crate::lifecycle::cast::{Loan, Person};
@@ -12,7 +12,7 @@ pub(crate) struct Dispute {
     pub(crate) borrower: Person,
     /// Before rules 3, a dispute covers all of the borrower's loans at the lender.
     pub(crate) covers_all: bool,
-    pub(crate) is_not_mine: bool,
+    pub(crate) ground: DisputeGround,
     pub(crate) is_open: bool,
     pub(crate) until: i64,
 }
@@ -33,20 +33,13 @@ impl Model {
         })
     }
 
-    pub(super) fn open_dispute(&mut self, loan: Loan, is_not_mine: bool) -> Answer {
+    pub(super) fn open_dispute(&mut self, loan: Loan, ground: DisputeGround) -> Answer {
         if self.dispute_covering(loan).is_some() {
             return Answer::Refused;
         }
         let (borrower, until) = (self.borrower(loan), self.now + policy::DISPUTE_DEADLINE);
         let covers_all = !self.has_rules_3;
-        self.disputes.push(Dispute {
-            loan,
-            borrower,
-            covers_all,
-            is_not_mine,
-            is_open: true,
-            until,
-        });
+        self.disputes.push(Dispute { loan, borrower, covers_all, ground, is_open: true, until });
         Answer::Done
     }
 
@@ -61,7 +54,8 @@ impl Model {
             self.clear(dispute, self.now);
             let account = self.accounts.entry(loan).or_default();
             account.upheld_at[dispute.borrower as usize] = Some(self.now);
-            if dispute.is_not_mine {
+            account.is_upheld_as_repaid = dispute.ground == DisputeGround::Repaid;
+            if dispute.ground == DisputeGround::NotMine {
                 account.disowned_by.push(dispute.borrower);
                 account.set_running(None);
             }

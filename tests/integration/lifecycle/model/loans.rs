@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 
+use interlock_wire::v1::DisputeGround;
+
 use super::{Answer, Api, Dispute, Model, Report, ends_loan, policy};
 use crate::lifecycle::cast::{Lender, Loan};
 use crate::lifecycle::history::{Op, Order, Status};
@@ -29,8 +31,9 @@ impl Model {
             }
             Op::Erase(_) => account.erase(),
             Op::MistypeCure(_) => return Answer::Unmatched,
-            Op::Dispute(..) => return self.open_dispute(loan, false),
-            Op::Disown(..) => return self.open_dispute(loan, true),
+            Op::Dispute(..) => return self.open_dispute(loan, DisputeGround::Unspecified),
+            Op::Disown(..) => return self.open_dispute(loan, DisputeGround::NotMine),
+            Op::ClaimRepaid(..) => return self.open_dispute(loan, DisputeGround::Repaid),
             Op::Resolve(_, outcome) => return self.resolve(loan, outcome),
             Op::CorrectPast(..) | Op::Backfill(..) => return self.change_past(loan, op),
             _ => return self.report(loan, op),

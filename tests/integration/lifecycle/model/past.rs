@@ -1,6 +1,7 @@
 //! A loan's past: the arrears that count for attributes, and the operations that change only them.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use interlock_wire::v1::Severity;
 use jiff::{Timestamp, ToSpan as _, tz};
@@ -8,7 +9,7 @@ use jiff::{Timestamp, ToSpan as _, tz};
 use super::account::Flag;
 use super::policy::{self, DAY};
 use super::{Account, Answer, Api, Model, Report};
-use crate::lifecycle::cast::{Loan, Person};
+use crate::lifecycle::cast::{LENDERS, Loan, Person};
 use crate::lifecycle::cluster::START;
 use crate::lifecycle::history::{Op, Status};
 
@@ -170,6 +171,29 @@ impl Model {
 
     pub(crate) fn days_since_overdue(&self, person: Person, at: i64) -> Option<i64> {
         self.arrears(person, at).map(|(.., age)| age / DAY).min()
+    }
+
+    /// The lenders whose last arrears have a reported repayment. It is certain only for a flag that has
+    /// been repaid since `before`: late reports and corrections can leave a repayment unreported.
+    pub(crate) fn repaid_lenders(&self, before: &Self, person: Person) -> RangeInclusive<usize> {
+        let mut certain = 0;
+        let mut possible = 0;
+        for lender in LENDERS {
+            let own = self.arrears(person, self.now).filter(|it| it.0.0 == lender);
+            let Some((loan, _, age)) = own.min_by_key(|it| it.2) else { continue };
+            if self.flags(person).any(|(it, _)| it.0 == lender && !self.is_disputed(it)) {
+                continue;
+            }
+            let account = self.account(loan);
+            let observed_at = self.now - age;
+            let mut reports = account.delivered.iter().chain(&account.replaced);
+            possible +=
+                usize::from(reports.any(|it| it.status.is_paid() && it.as_of >= observed_at));
+            let was_flagged =
+                before.account(loan).flag.is_some_and(|it| it.observed_at == observed_at);
+            certain += usize::from(was_flagged && self.sent.is_some_and(|it| it.status.is_paid()));
+        }
+        certain..=possible
     }
 
     /// A window ends with this month, the previous one or, up to the 15th, the one before that.

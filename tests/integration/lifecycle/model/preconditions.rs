@@ -85,8 +85,8 @@ impl Model {
                 let is_split = self.split.contains(&self.borrower(loan));
                 !uses_reports && account.flag.is_some() && !is_split
             }
-            Op::Disown(..) if !self.has_rules_3 => false,
-            Op::Dispute(loan, _) | Op::Disown(loan, _) => {
+            Op::Disown(..) | Op::ClaimRepaid(..) if !self.has_rules_3 => false,
+            Op::Dispute(loan, _) | Op::Disown(loan, _) | Op::ClaimRepaid(loan, _) => {
                 // The scope of a rules 2 dispute is one tag, which the model cannot follow after a split.
                 let scope_is_known = self.has_rules_3 || !self.split.contains(&self.borrower(loan));
                 let is_open = self.dispute_covering(loan).is_some_and(|it| it.is_open);

@@ -158,12 +158,13 @@ impl<'a> Assembly<'a> {
             hold: if flag.held { Hold::Held(releases.copied().collect()) } else { Hold::Free },
             withdrawn_at: withdrawal.withdrawn_at,
             retracted_at: withdrawal.retracted_at,
+            repaid_at: withdrawal.repaid_at,
         }
     }
 
     /// The activity, without its disputes and answers.
     fn activity(&self, index: usize, position: Position, activity: &ActivityLine) -> Activity {
-        let Withdrawal { withdrawn_at, retracted_at } = self.withdrawal(index);
+        let Withdrawal { withdrawn_at, retracted_at, .. } = self.withdrawal(index);
         Activity {
             position,
             id_type: activity.id_type,

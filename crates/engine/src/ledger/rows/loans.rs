@@ -231,6 +231,9 @@ pub struct LoanRow {
     /// When a dispute of the loan was upheld. Kept here because retention erases the dispute.
     #[prost(sint64, optional, tag = "8")]
     pub upheld_at: Option<i64>,
+    /// Equal to `upheld_at` if that dispute's ground was REPAID.
+    #[prost(sint64, optional, tag = "46")]
+    pub upheld_as_repaid_at: Option<i64>,
     /// The borrower's identifiers from all reports, the preferred one first.
     #[prost(message, repeated, tag = "9")]
     pub identifiers: Vec<LoanIdentifierRow>,

@@ -219,6 +219,7 @@ fn on_all_copies(
     let mut linked = on_linked_tags(statement, target, borrower, reader)?;
     linked.retain(|it| statements.iter().all(|other| other.target() != it.target()));
     statements.append(&mut linked);
+    statements.extend(reader.disowned_by_answer(statement)?);
     spare_real_borrower(statements, target, reader)
 }
 

@@ -20,7 +20,7 @@ use crate::replica::replication::erasure::flags_revived_by;
 use crate::timeline::{DisputeScope, DisputeState};
 
 /// The evidence on all tags under which a loan may be flagged.
-struct LoanFlags<'a> {
+pub(super) struct LoanFlags<'a> {
     number: String,
     history: History<'a>,
 }
@@ -92,6 +92,15 @@ impl<'a> EvidenceReader<'a> {
         let own = target(self.ledger, flag)?.filter(|it| it.position.member == self.member);
         let Some(tag) = own.and_then(|it| it.subject) else { return Ok(None) };
         let Some(number) = own_case_number(self.ledger, flag)? else { return Ok(None) };
+        self.loan_on(tag, number).map(Some)
+    }
+
+    /// The loan with this number, as found from one of its borrower's tags.
+    pub(super) fn loan_on(
+        self,
+        tag: SubjectTag,
+        number: String,
+    ) -> Result<LoanFlags<'a>, LedgerError> {
         let mut history = self.history([tag])?;
         history.extend(self.loan_documents(Some(&number), [tag].into_iter())?)?;
         // Links outlast the loan's row, and a correction of its borrower.
@@ -104,7 +113,7 @@ impl<'a> EvidenceReader<'a> {
             history.extend(linked.filter_map(|it| SubjectTag::from_slice(&it.other)))?;
             next += 1;
         }
-        Ok(Some(LoanFlags { number, history }))
+        Ok(LoanFlags { number, history })
     }
 }
 
@@ -221,7 +230,7 @@ impl LoanFlags<'_> {
     }
 
     /// The tags that may have the loan's activity: its own, and those of the customer with this tag.
-    fn activity_tags(&self, tag: SubjectTag) -> Result<Vec<SubjectTag>, LedgerError> {
+    pub(super) fn activity_tags(&self, tag: SubjectTag) -> Result<Vec<SubjectTag>, LedgerError> {
         let (ledger, mut tags) = (
             self.history.reader.ledger,
             self.history.tags.iter().map(|on| on.tag).collect::<Vec<_>>(),

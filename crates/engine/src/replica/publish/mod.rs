@@ -29,6 +29,7 @@ mod attestation;
 mod cases;
 mod check;
 mod derived;
+mod disowned;
 mod dispute_copies;
 mod fan_out;
 pub(super) mod import_claims;

@@ -46,6 +46,7 @@ fn flag(number: u8, micros: u32, severity: Severity, confidence: u8) -> Flag {
         hold: Hold::Free,
         withdrawn_at: None,
         retracted_at: None,
+        repaid_at: None,
     }
 }
 

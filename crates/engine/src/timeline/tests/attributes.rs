@@ -57,6 +57,27 @@ fn only_true_reports_are_history() {
 }
 
 #[test]
+fn a_lender_counts_as_repaid_only_if_it_has_said_so_of_its_last_arrears() {
+    for (rest, lenders) in [
+        ("", 0),
+        ("2 acme withdraw a cause=EXPIRED_EARLY", 0),
+        ("2 acme withdraw a cause=REPAID", 1),
+        ("2 acme cure c REPAID", 1),
+        ("2 beta cure c REPAID", 0),
+        ("401 acme cure c REPAID", 0),
+        ("2 acme cure c REPAID\n 3 acme withdraw c", 0),
+        ("2 acme cure c REPAID\n 3 acme withdraw a", 0),
+        ("2 acme cure c REPAID\n 3 acme flag b LOW", 0),
+        ("2 acme cure c REPAID\n 3 acme-cash flag b LOW", 0),
+        ("2 acme cure c REPAID\n 3 beta flag b LOW", 1),
+        ("2 acme cure c REPAID\n 3 beta flag b LOW\n 4 beta cure d REPAID", 2),
+    ] {
+        let story = format!("1 acme flag a HIGH\n {rest}");
+        assert_eq!(on("400", &[story.trim()]).repaid_lenders, lenders, "{story}");
+    }
+}
+
+#[test]
 fn history_is_counted_by_group_and_month() {
     let found = on(
         "201",

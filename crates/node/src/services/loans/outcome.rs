@@ -18,13 +18,14 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         LoanResult::NotInEffect => v1::LoanResult::NotInEffect,
         LoanResult::Refused => v1::LoanResult::Refused,
     };
-    let further: Vec<_> = outcome.further_warnings().map(|it| describe(it, groups).0).collect();
+    let mut further: Vec<_> = outcome.further_warnings().map(|it| describe(it, groups)).collect();
     let (mut why, why_diagnostic) = match outcome.caveat {
         Some(caveat) => describe(caveat, groups),
-        None if outcome.similar_cases.is_empty() => sentence_and_code(gap),
-        None => sentence_and_code(Some(&NotAchieved(WriteWarning::NothingMatched(
-            outcome.similar_cases,
-        )))),
+        None if !outcome.similar_cases.is_empty() => sentence_and_code(Some(&NotAchieved(
+            WriteWarning::NothingMatched(outcome.similar_cases),
+        ))),
+        None if gap.is_none() && !further.is_empty() => further.remove(0),
+        None => sentence_and_code(gap),
     };
     let has = |kind| outcome.statements.iter().map(derived).any(|it| it.kind() == kind);
     let is_waiting = matches!(outcome.result, LoanResult::Held | LoanResult::Refused)
@@ -34,13 +35,16 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
     } else if outcome.caveat == Some(LoanCaveat::TooOld) && has(DerivedKind::Flag) {
         why += "; the arrears count as history";
     }
+    for (warning, _) in further {
+        why = format!("{why}; also, {warning}");
+    }
     let statements = outcome.statements.iter().enumerate().map(|(index, statement)| {
         let id = outcome.ids.get(index).map(|id| id.0.to_vec());
         v1::DerivedStatement { statement: id.unwrap_or_default(), ..derived(statement) }
     });
     v1::LoanOutcome {
         result: result.into(),
-        why: [vec![why], further].concat().join("; also, "),
+        why,
         why_diagnostic,
         statements: statements.collect(),
         before: measure_number(outcome.before),
@@ -119,7 +123,7 @@ pub(in crate::services) fn describe(
         }
         LoanCaveat::Upheld(at) => (
             Code::LoanDisputeUpheld.with("at", at),
-            format!("not flagged: a dispute was upheld at {at}; flagging the disputed loan again needs a later as_of and new facts"),
+            format!("not flagged: a dispute was upheld at {at}; flagging the disputed loan again needs a later as_of and new facts: if these arrears are new, report them once with new_facts (interlock loan report --new-facts)"),
         ),
         LoanCaveat::UpheldLater(at) => (
             Code::DisputeUpheld.into(),
@@ -132,6 +136,14 @@ pub(in crate::services) fn describe(
         LoanCaveat::ChangedSince => (
             Code::LoanChangedSince.into(),
             "the loan's flag or activity has changed since this report: report a later as_of".into(),
+        ),
+        LoanCaveat::NotShared => (
+            Code::LoanNotShared.into(),
+            "this report does not share the new loan with the counter: for other lenders to count it, send record_activity (--record-activity) and its grant date with a later as_of".into(),
+        ),
+        LoanCaveat::Disowned => (
+            Code::LoanDisowned.into(),
+            "the loan is not this borrower's, so its flags and its history of arrears are withdrawn too".into(),
         ),
         LoanCaveat::NotCounted => (
             Code::LoanNotCounted.into(),

@@ -4,6 +4,7 @@ use clap::Args;
 use interlock_client::Client;
 use interlock_record::{Outcome, StatementId};
 use interlock_wire::v1;
+use interlock_wire::v1::preview_action_request::Action;
 
 use super::other_cases_warning;
 use crate::client::{OptionalPersonArgs, WriteArgs, own_flag};
@@ -11,6 +12,7 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
+use crate::view::previewed;
 
 /// Answer a dispute of this member's flag, application or loan.
 ///
@@ -23,6 +25,7 @@ use crate::term::{term, wire};
 ///
 /// An application or loan is ended by UPHELD or CORRECTED, and kept by REJECTED. If only the use of
 /// a phone, card or device is disputed, they remove that link and leave the application.
+/// Upholding that a loan is not the borrower's also withdraws its flags and its history.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -87,6 +90,17 @@ impl Resolve {
             Outcome::Upheld => "The borrower is right: this permanently ends",
             _ => "The dispute ends, and so does a disputed application or loan",
         };
-        Ok(format!("{end}: {}.\n{what}", self.flag))
+        let answer = v1::ResolveDisputeRequest {
+            flag: self.flag.as_bytes().to_vec(),
+            outcome: wire(self.outcome),
+            ..Default::default()
+        };
+        let request = v1::PreviewActionRequest {
+            action: Some(Action::ResolveDispute(answer)),
+            effect_only: true,
+            ..Default::default()
+        };
+        let effect = previewed(&node.effect_of(&request).await);
+        Ok(format!("{end}: {}.\n{what}\neffect: {effect}", self.flag))
     }
 }

@@ -91,9 +91,7 @@ fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
     ];
     fields.extend(Field::notice(&person.case));
     fields.push(Field::optional("correction", Input::Checkbox));
-    if person.case.disputes.iter().any(|it| it.own && it.closed_at.is_some()) {
-        fields.push(Field::optional("new_facts", Input::Checkbox));
-    }
+    fields.push(Field::optional("new_facts", Input::Checkbox));
     EntryForm { staff, task: TASK, fields, person: Some(person) }
 }
 

@@ -153,6 +153,7 @@ pub(super) const PHRASES: &[(&str, &[&str])] = &[
     ("ACTION_LEFT", &["no longer applies to this customer"]),
     ("RELIEF", &["withdrawals and cures do not wait"]),
     ("OLD_NODE", &["too old to preview"]),
+    ("NOT_SHARED", &["does not share the new loan"]),
 ];
 /// Whole causes of rows that are not data.
 pub(super) const NOT_DATA: [&str; 4] = ["above the header", "a total", "a note", "a heading"];

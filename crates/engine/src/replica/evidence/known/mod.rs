@@ -190,6 +190,15 @@ impl History<'_> {
         statements.filter(|placed| placed.position.member == self.reader.member)
     }
 
+    /// The first ground on which a statement was disputed.
+    pub(crate) fn dispute_ground(&self, id: StatementId) -> Option<DisputeGround> {
+        let mut statements = self.tags.iter().flat_map(|on| &on.known.statements);
+        statements.find_map(|placed| match &placed.statement {
+            Statement::Dispute(it) if it.flag == id => it.ground,
+            _ => None,
+        })
+    }
+
     /// This member's withdrawals of a statement, with their causes.
     pub(crate) fn withdrawals(
         &self,
@@ -415,10 +424,14 @@ impl<'a> KnownFlag<'a> {
 
     /// Whether a dispute says that the flag's case is somebody else's.
     pub(crate) fn is_denied_by(&self, dispute: &FlagDispute<'_>) -> bool {
-        dispute.statements().any(|it| {
-            it.ground == Some(DisputeGround::NotMine)
-                && self.on.known.evidence.flags[it.flag].case == self.flag.case_ref
-        })
+        self.grounds_in(dispute).contains(&DisputeGround::NotMine)
+    }
+
+    /// The grounds that a dispute gives against the flag's case.
+    pub(crate) fn grounds_in(&self, dispute: &FlagDispute<'_>) -> Vec<DisputeGround> {
+        let flags = &self.on.known.evidence.flags;
+        let of_case = dispute.statements().filter(|it| flags[it.flag].case == self.flag.case_ref);
+        of_case.filter_map(|it| it.ground).collect()
     }
 
     /// Whether this member has agreed that the flag's case is somebody else's.

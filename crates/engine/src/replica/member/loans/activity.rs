@@ -1,7 +1,7 @@
 //! Derives the statements that record and end a loan's activity.
 
 use interlock_record::{
-    Activity, ActivityKind, Outcome, Statement, StatementId, Time, WithdrawCause,
+    Activity, ActivityKind, DisputeGround, Outcome, Statement, StatementId, Time, WithdrawCause,
 };
 
 use crate::evidence;
@@ -13,6 +13,14 @@ use crate::replica::publish::{activities_of_case, withdrawal};
 use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::dispute_of;
+
+/// An upheld dispute of a loan's activity, in the feeds or at the counter.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct UpheldActivity {
+    pub at: Time,
+    /// Whether its ground was REPAID.
+    pub is_repaid: bool,
+}
 
 /// This member's GRANTED activities with a loan number on one tag.
 pub(super) fn grants<'a>(
@@ -121,12 +129,14 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    /// When this member last agreed that the loan is not the borrower's.
-    pub(super) fn activity_upheld_at(&self) -> Option<Time> {
+    pub(super) fn upheld_activities(&self) -> Vec<UpheldActivity> {
         let policies = self.history.reader.charters.policies();
-        let answers =
-            self.grants().into_iter().filter_map(|(_, it)| dispute_of(policies, it)?.answer);
-        answers.filter(|(_, outcome)| *outcome == Outcome::Upheld).map(|(at, _)| at).max()
+        let in_feeds = self.grants().into_iter().filter_map(|(id, activity)| {
+            let (at, outcome) = dispute_of(policies, activity)?.answer?;
+            let is_repaid = self.history.dispute_ground(id) == Some(DisputeGround::Repaid);
+            (outcome == Outcome::Upheld).then_some(UpheldActivity { at, is_repaid })
+        });
+        in_feeds.chain(self.loan.upheld_entry).collect()
     }
 
     fn grants(&self) -> Vec<(StatementId, &'a evidence::Activity)> {

@@ -40,7 +40,7 @@ pub(super) fn adopt<'a>(
     // A repayment that was itself reported is in the row, with its true date.
     let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
     loan.erased_repayment = if is_reported { None } else { history.erased_repayment(number)? };
-    loan.entry_upheld_at = history.entry_upheld_at(number)?;
+    loan.upheld_entry = history.upheld_entry(number)?;
     history.extend(loan.retracted.iter().copied())?;
     if loan.row.latest != loan.stored.latest {
         date_repayment(number, &mut loan.row, &history);

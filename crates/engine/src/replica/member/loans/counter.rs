@@ -1,7 +1,8 @@
 //! With a counter, a loan's activity is not signed. The loan is queued whenever its entry may change.
 
 use interlock_record::{
-    Activity, ActivityKind, Reason, Span, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+    Activity, ActivityKind, DisputeGround, Reason, Span, Statement, StatementId, SubjectTag, Time,
+    WithdrawCause,
 };
 use sha2::{Digest as _, Sha256};
 
@@ -13,7 +14,7 @@ use crate::ledger::{
 };
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
-use crate::replica::member::loans::activity::{is_disproved, own_activities};
+use crate::replica::member::loans::activity::{UpheldActivity, is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
@@ -26,6 +27,7 @@ use crate::replica::step::work::Work;
 use crate::timeline::scored_arrears;
 
 const UPHELD: &str = "interlock/upheld/v1\0";
+const UPHELD_AS_REPAID: &str = "interlock/upheld-as-repaid/v1\0";
 /// How often all defaults are checked, and how many loans in one tick.
 const RECHECK: (Span, usize) = (Span::from_secs(3_600), 512);
 
@@ -83,6 +85,18 @@ impl MergedLoan {
     pub(super) fn is_unsent(&self) -> bool {
         self.row.grant.is_some()
             && (self.stored.counted.is_none() || self.borrower != self.stored.borrower())
+    }
+
+    /// Whether these reports are the first about a running loan of this borrower, and none shares it.
+    pub(super) fn starts_unshared(&self) -> bool {
+        let is_new = !self.stored.has_latest()
+            || self.stored.latest.status() == LoanStatus::ReportedInError
+            || self.borrower_corrected;
+        is_new
+            && self.is_current()
+            && self.undone.is_empty()
+            && self.row.ended_at().is_none()
+            && self.row.grant.is_none()
     }
 
     /// Remembers the closes and ends that these reports replace.
@@ -180,8 +194,16 @@ pub(super) fn queue(
 
 /// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not
 /// exist yet, and forgets a borrower who is reported in error.
-pub(crate) fn keep_upheld(number: &str, tag: SubjectTag, work: &mut Work<'_>) {
+pub(crate) fn keep_upheld(
+    number: &str,
+    tag: SubjectTag,
+    ground: Option<DisputeGround>,
+    work: &mut Work<'_>,
+) {
     keep_marker(marker_key(UPHELD, number, tag), work.now.micros(), work);
+    if ground == Some(DisputeGround::Repaid) {
+        keep_marker(marker_key(UPHELD_AS_REPAID, number, tag), work.now.micros(), work);
+    }
 }
 
 /// Stores a time under `key`, for as long as a loan's entry can last.
@@ -199,11 +221,18 @@ impl History<'_> {
         own.find(|(id, it)| is_disproved(self, it) || is_conceded(*id)).map(|(id, _)| id)
     }
 
-    pub(super) fn entry_upheld_at(&self, number: &str) -> Result<Option<Time>, LedgerError> {
+    /// The last upheld dispute of a loan's entry.
+    pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<UpheldActivity>, LedgerError> {
+        let Some(at) = self.latest_marker(UPHELD, number)? else { return Ok(None) };
+        let is_repaid = self.latest_marker(UPHELD_AS_REPAID, number)? == Some(at);
+        Ok(Some(UpheldActivity { at, is_repaid }))
+    }
+
+    fn latest_marker(&self, domain: &str, number: &str) -> Result<Option<Time>, LedgerError> {
         let (ledger, mut latest) = (self.reader.ledger, None);
         if Feature::Counter.is_used_by(ledger)? {
             for on in &self.tags {
-                let kept = row::<RequestRow>(ledger, &marker_key(UPHELD, number, on.tag))?;
+                let kept = row::<RequestRow>(ledger, &marker_key(domain, number, on.tag))?;
                 latest = latest.max(kept.map(|it| time(it.time)));
             }
         }

@@ -42,6 +42,8 @@ pub(super) struct Derived {
     pub keeps_fraud_flags: bool,
     /// See `LoanRow::upheld_at`.
     pub upheld_at: Option<i64>,
+    /// See `LoanRow::upheld_as_repaid_at`.
+    pub upheld_as_repaid_at: Option<i64>,
     /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
     pub history: Vec<(i64, Flag)>,
     /// The tags on which states are already flagged, each with the `as_of` of its state.

@@ -1,9 +1,14 @@
 //! How a loan's disputes restrict its current flag.
 
-use interlock_record::{Flag, Outcome, Statement, Time, Withdraw, WithdrawCause};
+use std::collections::BTreeSet;
 
+use interlock_record::{
+    DisputeGround, Flag, Outcome, Reason, Span, Statement, Time, Withdraw, WithdrawCause,
+};
+
+use crate::ledger::rows::LoanStatus;
 use crate::local::IdentifierTags;
-use crate::replica::evidence::known::KnownFlag;
+use crate::replica::evidence::known::TagHistory;
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::time;
 use crate::replica::publish::withdrawal;
@@ -31,8 +36,11 @@ impl<'a> Derivation<'a> {
         let upheld_at = self
             .upheld_at()
             .filter(|at| flags.iter().all(|it| it.flag.observed_at <= *at))
-            .filter(|at| self.loan.row.new_facts_at <= Some(at.micros()));
+            .filter(|at| self.new_facts_after(*at).is_none());
         self.derived.upheld_at = upheld_at.map(Time::micros);
+        if upheld_at.is_some() && self.is_only_upheld_as_repaid() {
+            self.derived.upheld_as_repaid_at = self.derived.upheld_at;
+        }
         // The dispute may have missed a flag that only this report ties to the borrower.
         let missed = flags.iter().filter(|it| upheld_at.is_some() && it.is_live());
         let ends = missed.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
@@ -52,18 +60,91 @@ impl<'a> Derivation<'a> {
 
     /// When this member last conceded a dispute of the loan.
     pub(super) fn upheld_at(&self) -> Option<Time> {
+        self.upheld_times().pop_last()
+    }
+
+    fn upheld_times(&self) -> BTreeSet<Time> {
         let conceded = self.history.own_statements().filter(|placed| {
             matches!(placed.statement, Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::DisputeUpheld })
                 if self.signed.iter().any(|it| it.placed.id == statement))
         });
-        let closed = self.signed.iter().flat_map(KnownFlag::closed_disputes);
+        // The borrower may have denied the loan by disputing a flag with another reason.
+        let disowned = self.borrower_tags().flat_map(TagHistory::flags).filter(|it| {
+            it.flag.reason != Reason::Overdue
+                && it.flag.id_type.is_document()
+                && it.is_own()
+                && it.is_of_loan(self.number)
+                && it.is_disowned()
+        });
+        let closed =
+            self.signed.iter().copied().chain(disowned).flat_map(|it| it.closed_disputes());
         closed
             .filter(|it| it.outcome == Some(Outcome::Upheld) && it.names_case)
             .map(|it| it.at)
             .chain(conceded.map(|placed| placed.position.time))
-            .chain(self.activity_upheld_at())
-            .chain(self.loan.entry_upheld_at)
+            .chain(self.upheld_activities().into_iter().map(|it| it.at))
             .chain(self.loan.row.upheld_at.map(time))
-            .max()
+            .collect()
+    }
+
+    /// When a report declared or showed arrears that are new since a dispute was upheld.
+    pub(super) fn new_facts_after(&self, upheld_at: Time) -> Option<Time> {
+        let declared = self.loan.row.new_facts_at.map(time).filter(|at| *at > upheld_at);
+        if !self.is_only_upheld_as_repaid() {
+            return declared;
+        }
+        declared.into_iter().chain(self.first_new_arrears(upheld_at)).min()
+    }
+
+    /// The first report of arrears that began after the answer, once the loan has been reported as current.
+    fn first_new_arrears(&self, upheld_at: Time) -> Option<Time> {
+        // A lender often books the payment before it answers.
+        let disputed_at = self.last_flagged_by(upheld_at).unwrap_or(Time::MIN);
+        let states = self.loan.row.states_from(disputed_at.micros());
+        let mut earliest_start = Time::MIN;
+        for dated in states.skip_while(|it| it.state.status() != LoanStatus::Current) {
+            let state = &dated.state;
+            // A write-off need not state its days overdue, and then continues the previous report.
+            if state.status() == LoanStatus::Current || state.days_overdue > 0 {
+                let days = u16::try_from(state.days_overdue).unwrap_or(u16::MAX);
+                earliest_start = time(state.as_of).minus(Span::from_days(days));
+            }
+            if earliest_start > upheld_at && self.severity(state).is_some() {
+                return Some(time(dated.observed_at()));
+            }
+        }
+        None
+    }
+
+    /// Whether all disputes that were upheld since the loan was last flagged had the ground REPAID.
+    fn is_only_upheld_as_repaid(&self) -> bool {
+        let mut times = self.upheld_times();
+        let flagged_at = times.last().and_then(|at| self.last_flagged_by(*at));
+        times.retain(|at| Some(*at) >= flagged_at);
+        times.into_iter().all(|at| self.is_upheld_as_repaid(at))
+    }
+
+    /// The latest observation time of the loan's flags, up to `until`.
+    fn last_flagged_by(&self, until: Time) -> Option<Time> {
+        self.signed.iter().map(|it| it.flag.observed_at).filter(|at| *at <= until).max()
+    }
+
+    fn is_upheld_as_repaid(&self, at: Time) -> bool {
+        if let Some(activity) = self.upheld_activities().iter().find(|it| it.at == at) {
+            return activity.is_repaid;
+        }
+        let mut grounds = Vec::new();
+        for flag in &self.signed {
+            // A withdrawal can concede a dispute before its answer does.
+            for dispute in
+                flag.disputes().iter().filter(|it| it.since() <= at && at <= it.closes_at())
+            {
+                grounds.extend(flag.grounds_in(dispute));
+            }
+        }
+        if grounds.is_empty() {
+            return self.loan.row.upheld_as_repaid_at == Some(at.micros());
+        }
+        grounds.iter().all(|it| *it == DisputeGround::Repaid)
     }
 }

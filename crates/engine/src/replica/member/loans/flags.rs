@@ -17,7 +17,11 @@ impl<'a> Derivation<'a> {
                 && loan.tags().any(|tag| tag == it.on.tag)
                 && it.is_of_loan(number)
         });
-        let derived = Derived { upheld_at: loan.row.upheld_at, ..Derived::default() };
+        let derived = Derived {
+            upheld_at: loan.row.upheld_at,
+            upheld_as_repaid_at: loan.row.upheld_as_repaid_at,
+            ..Derived::default()
+        };
         Self { number, loan, history, signed, derived }
     }
 

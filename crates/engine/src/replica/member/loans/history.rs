@@ -187,7 +187,8 @@ impl<'a> Derivation<'a> {
         let closed = flags.iter().flat_map(KnownFlag::closed_disputes).chain(binding);
         let ended = closed.filter(|it| it.outcome.is_none_or(|it| it == Outcome::Upheld));
         let upheld_at = self.upheld_at();
-        let later = flags.iter().map(|it| it.flag.observed_at).chain(row.new_facts_at.map(time));
+        let new_facts_at = upheld_at.and_then(|at| self.new_facts_after(at));
+        let later = flags.iter().map(|it| it.flag.observed_at).chain(new_facts_at);
         let resumed_at = upheld_at.and_then(|upheld| later.filter(|at| *at > upheld).min());
         let times = [row.cleared_until.map(time), upheld_at, resumed_at.map(Time::just_before)];
         Cleared {

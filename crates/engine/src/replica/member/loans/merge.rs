@@ -16,6 +16,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{DatedState, GrantRow, LoanRow, LoanState, LoanStatus};
 use crate::local::IdentifierTags;
+use crate::replica::member::loans::activity::UpheldActivity;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 use self::borrower::is_same_person;
@@ -61,8 +62,8 @@ pub(super) struct MergedLoan {
     pub is_backfill: bool,
     /// When the loan was repaid according to erased statements, once it is adopted.
     pub erased_repayment: Option<Time>,
-    /// When a dispute of its entry at the counter was upheld, once it is adopted.
-    pub entry_upheld_at: Option<Time>,
+    /// The last upheld dispute of its entry at the counter, once it is adopted.
+    pub upheld_entry: Option<UpheldActivity>,
     /// Whether 0.2.0 wrote the stored row.
     is_upgraded: bool,
     now: Time,
@@ -116,7 +117,7 @@ impl MergedLoan {
             imported_at: 0,
             is_backfill,
             erased_repayment: None,
-            entry_upheld_at: None,
+            upheld_entry: None,
             is_upgraded,
             now,
         }

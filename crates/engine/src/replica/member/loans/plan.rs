@@ -20,7 +20,7 @@ use crate::replica::member::loans::recovery::LossRecovery;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
-use crate::replica::step::interface::{LoanBatch, LoanOutcome, LoanReport, LoanResult};
+use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 use crate::timeline::timeline;
 
 /// The outcomes of a batch, and the writes that make them true.
@@ -269,9 +269,16 @@ impl Planner<'_> {
         (report, accepted): (usize, &[(usize, Merged)]),
         is_change: bool,
     ) {
+        let is_unshared = self.settings.uses_counter
+            && self.settings.mode != Mode::Simulated
+            && loan.starts_unshared()
+            && !self.reader.is_trustee();
         for (index, merged) in accepted {
             let outcome = &mut self.plan.outcomes[*index];
             outcome.warnings = warnings(outcome.result, *merged, derived);
+            if is_unshared && *index == report && outcome.result != LoanResult::Refused {
+                outcome.warnings.push(LoanCaveat::NotShared);
+            }
             outcome.is_already_signed = outcome.statements.is_empty()
                 && loan.is_already_signed(&self.reports[*index], history);
             outcome.is_change =
@@ -339,6 +346,7 @@ impl Planner<'_> {
         }
         row.undone.extend(&derived.undone);
         (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
+        row.upheld_as_repaid_at = derived.upheld_as_repaid_at;
         // The history lacks the statements about a former borrower, to whom the loan may return.
         if row.voided_at.is_none() {
             let known: BTreeSet<_> =

@@ -8,7 +8,7 @@ use crate::local::{ActionError, Actor};
 use crate::replica::member::acts::{self, ApprovalExpiry};
 use crate::replica::member::customers::change_customers;
 use crate::replica::member::loans::report_loans;
-use crate::replica::publish::PublishRequest;
+use crate::replica::publish::{PublishRequest, reader};
 use crate::replica::step::interface::{
     ActRequest, IdempotencyKey, PublishRefused, SaltedDraft, Seed, Write, WriteOutcome,
 };
@@ -22,6 +22,7 @@ impl WriteExecutor<'_, '_> {
     ) -> Outcome {
         if let Some(notes) = &mut self.notes {
             notes.note_write(&write, self.work)?;
+            notes.note_disowned_loan(&write, reader(self.feeds, self.work))?;
         }
         let answered = answered_by(&write, self.work)?;
         let Self { feeds, decisions, publisher, work, .. } = self;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{StatementId, SubjectTag, WithdrawCause};
+use interlock_record::{DisputeGround, StatementId, SubjectTag, WithdrawCause};
 use prost::Message as _;
 
 use super::{Outcome, WriteExecutor};
@@ -30,7 +30,7 @@ impl WriteExecutor<'_, '_> {
         if let PriorRequest::Done(row) = PriorRequest::of(request.as_ref(), &self.work.draft)? {
             return Ok(Ok(WriteOutcome::Statements(Published::earlier(&row, now))));
         }
-        if let Err(refused) = self.withdraw_feed_copies(write)? {
+        if let Err(refused) = self.withdraw_from_feed(write)? {
             return Ok(Err(refused));
         }
         let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
@@ -89,19 +89,23 @@ impl WriteExecutor<'_, '_> {
         Ok(Ok(WriteOutcome::Statements(published)))
     }
 
-    /// Only a withdrawal as an error also removes an activity from the borrower's history.
-    fn withdraw_feed_copies(&mut self, write: &CounterWrite) -> Outcome<()> {
-        let ids = write.items.iter().flat_map(|it| &it.feed_copies);
-        let ids: Vec<_> = ids.filter_map(|id| StatementId::from_slice(id)).collect();
-        if ids.is_empty() {
+    /// Withdraws the flags of a disowned loan, and the feed's copies of erased entries.
+    fn withdraw_from_feed(&mut self, write: &CounterWrite) -> Outcome<()> {
+        let mut statements = reader(self.feeds, self.work).disowned_at_counter(write)?;
+        let copies = write.items.iter().flat_map(|it| &it.feed_copies);
+        let copies = copies.filter_map(|id| StatementId::from_slice(id));
+        // Only a withdrawal as an error also removes an activity from the borrower's history.
+        statements.extend(copies.map(|id| withdrawal(id, WithdrawCause::Error)));
+        if statements.is_empty() {
             return Ok(Ok(()));
         }
         let mut seed = match self.seed() {
             Ok(seed) => seed,
             Err(refused) => return Ok(Err(refused)),
         };
-        let draft = |id| SaltedDraft::new(seed.bytes(), withdrawal(id, WithdrawCause::Error));
-        let request = self.publish_request(ids.into_iter().map(draft).collect(), None, None)?;
+        let draft = |statement| SaltedDraft::new(seed.bytes(), statement);
+        let request =
+            self.publish_request(statements.into_iter().map(draft).collect(), None, None)?;
         Ok(self.publish(vec![request])?.remove(0).map(drop))
     }
 
@@ -139,7 +143,7 @@ impl WriteExecutor<'_, '_> {
     ) -> Result<(), LedgerError> {
         let Some(number) = item.loan.as_ref().filter(|_| !item.is_repeat) else { return Ok(()) };
         if let Some(tag) = write.upholds_until.and(SubjectTag::from_slice(&item.subject)) {
-            keep_upheld(number, tag, self.work);
+            keep_upheld(number, tag, DisputeGround::from_number(write.upheld_ground), self.work);
         }
         let (row, now) =
             (reader(self.feeds, self.work).loan_row(number)?, Some(self.work.now.micros()));

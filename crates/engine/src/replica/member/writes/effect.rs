@@ -6,10 +6,11 @@ use super::comparison::TrialComparison;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
+use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::step::interface::{
-    Action, EffectSummary, EffectWarning, LoanOutcome, LoanResult, SaltedDraft, StatementOutcome,
-    Write, WriteOutcome, WriteWarning,
+    Action, EffectSummary, EffectWarning, LoanCaveat, LoanOutcome, LoanResult, SaltedDraft,
+    StatementOutcome, Write, WriteOutcome, WriteWarning,
 };
 use crate::replica::step::work::Work;
 
@@ -71,6 +72,25 @@ impl EffectNotes {
             }
             Write::UndoImport(id) => (self.undo, self.effective) = (Some(*id), Some(0)),
             _ => {}
+        }
+        Ok(())
+    }
+
+    /// Warns of an answer that withdraws a loan's flags. Measures alone do not show that its history goes too.
+    pub(super) fn note_disowned_loan(
+        &mut self,
+        write: &Write,
+        reader: EvidenceReader<'_>,
+    ) -> Result<(), LedgerError> {
+        let withdrawals = match write {
+            Write::Statements { drafts, .. } if drafts.len() == 1 => {
+                reader.disowned_by_answer(&drafts[0].statement)?
+            }
+            Write::Counter(write) => reader.disowned_at_counter(write)?,
+            _ => Vec::new(),
+        };
+        if !withdrawals.is_empty() {
+            self.warnings.push(EffectWarning::Loan(LoanCaveat::Disowned));
         }
         Ok(())
     }

@@ -62,7 +62,9 @@ impl WriteExecutor<'_, '_> {
             }
             // An upheld dispute keeps the loan from being flagged.
             (Write::Counter(write), _) => {
-                write.upholds_until.is_none() || !guard.is_severe_reason(Reason::Overdue)
+                let withdrawals = guard.reader.disowned_at_counter(write)?;
+                (write.upholds_until.is_none() || !guard.is_severe_reason(Reason::Overdue))
+                    && all(&withdrawals, |it| guard.allows_statement(it))?
             }
             // Activity supports REDUCE_LIMIT at most.
             (Write::StartImport(file), _) => file.kind() == ImportKind::Activity,

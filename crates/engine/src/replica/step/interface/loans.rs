@@ -286,6 +286,10 @@ pub enum LoanCaveat {
     NotARepayment,
     /// A trustee has reported a repayment under a loan number that the borrower's records do not have.
     UnmatchedRepayment,
+    /// The first report of a running loan does not share it with the counter.
+    NotShared,
+    /// An answer agrees that the loan is not the borrower's, and withdraws its flags.
+    Disowned,
     /// The loan is not shared, because its entry at the counter was erased.
     Erased,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.

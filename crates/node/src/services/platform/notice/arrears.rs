@@ -8,7 +8,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::replica::SubjectEvidence;
 use interlock_engine::timeline::{FlagStatus, scored_arrears};
-use interlock_record::{CureKind, MemberId, Reason, Statement, Time, WithdrawCause};
+use interlock_record::{MemberId, Reason, Time};
 use interlock_wire::{timestamp, v1};
 
 use crate::services::ReadContext;
@@ -125,7 +125,7 @@ impl ReadContext {
                     exact_days: exact_days(it),
                 })
                 .max();
-            let repaid_at = repayment(known, index, at);
+            let repaid_at = known.evidence.repayment(flag, at);
             let report = Report {
                 is_current: counts(index) && repaid_at.is_none(),
                 observed_at: flag.observed_at,
@@ -146,23 +146,4 @@ impl ReadContext {
 fn reported_days(loan: &LoanRow, flag: &Flag, (min, max): (u32, Option<u32>)) -> Option<u32> {
     let report = loan.history.iter().rfind(|it| it.observed_at() == flag.observed_at.micros())?;
     Some(report.state.days_overdue).filter(|days| (min..=max.unwrap_or(u32::MAX)).contains(days))
-}
-
-/// When a flag's issuer reported its repayment, whatever the policy makes of that.
-fn repayment(known: &SubjectEvidence, index: usize, at: Time) -> Option<Time> {
-    let flag = &known.evidence.flags[index];
-    let cures = known.evidence.cures.iter().filter(|cure| {
-        cure.kind == CureKind::Repaid
-            && (cure.case.is_none() || cure.case == flag.case)
-            && cure.withdrawn_at.is_none_or(|end| at < end)
-    });
-    let withdrawals = known.statements.iter().filter(|placed| {
-        matches!(&placed.statement, Statement::Withdraw(it)
-            if it.cause == WithdrawCause::Repaid && it.statement == known.ids.flags[index])
-    });
-    let reports = cures.map(|it| it.position).chain(withdrawals.map(|it| it.position));
-    reports
-        .filter(|it| it.member == flag.position.member && *it > flag.position && it.time <= at)
-        .map(|it| it.time)
-        .min()
 }

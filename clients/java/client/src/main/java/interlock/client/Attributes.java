@@ -64,6 +64,16 @@ public final class Attributes {
         : OptionalInt.empty();
   }
 
+  /**
+   * The lenders whose last arrears have a reported repayment. For the others, it is unknown. Empty
+   * if the node runs 0.4.0 or earlier.
+   */
+  public OptionalInt repaidLenders() {
+    return message.hasRepaidLenders()
+        ? OptionalInt.of(message.getRepaidLenders())
+        : OptionalInt.empty();
+  }
+
   /** The arrears within 3, 6, 12 or 24 months, including repaid ones. */
   public OverdueWindow overdue(int months) {
     return message.getOverdueList().stream()

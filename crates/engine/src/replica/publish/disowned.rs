@@ -1,0 +1,99 @@
+//! Withdraws a loan's flags and history when its lender agrees that the loan is not the borrower's.
+
+use interlock_record::{
+    ActivityKind, DisputeGround, Outcome, Reason, Resolve, Statement, SubjectTag, WithdrawCause,
+};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::CounterWrite;
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
+use crate::replica::publish::activity_cases::own_case_number;
+use crate::replica::publish::fan_out::withdrawal;
+
+impl<'a> EvidenceReader<'a> {
+    /// The withdrawals that an answer in the feeds calls for, beyond the flags that its dispute covers.
+    pub(crate) fn disowned_by_answer(
+        self,
+        answer: &Statement,
+    ) -> Result<Vec<Statement>, LedgerError> {
+        let Statement::Resolve(Resolve { flag: id, outcome: Outcome::Upheld }) = *answer else {
+            return Ok(Vec::new());
+        };
+        let Some(number) = own_case_number(self.ledger, id)? else { return Ok(Vec::new()) };
+        match self.statement(id)? {
+            Some(Statement::Activity(loan)) if loan.kind == ActivityKind::Granted => {
+                let history = self.loan_history(loan.subject, &number)?;
+                if denies_loan(history.dispute_ground(id)) {
+                    return Ok(withdrawals(&history, &number, None));
+                }
+            }
+            // Whoever disputes a flag on a phone, card or device may not be the borrower.
+            Some(Statement::Flag(flag)) if flag.id_type.is_document() => {
+                let history = self.loan_history(flag.subject, &number)?;
+                let is_denied = |it: &KnownFlag<'_>| {
+                    it.open_dispute().is_some_and(|dispute| it.is_denied_by(&dispute))
+                };
+                if history.own_flags(|it| it.placed.id == id).iter().any(is_denied) {
+                    return Ok(withdrawals(&history, &number, Some(flag.reason)));
+                }
+            }
+            _ => {}
+        }
+        Ok(Vec::new())
+    }
+
+    /// The withdrawals that an answer at the counter calls for.
+    pub(crate) fn disowned_at_counter(
+        self,
+        write: &CounterWrite,
+    ) -> Result<Vec<Statement>, LedgerError> {
+        if write.upholds_until.is_some()
+            && denies_loan(DisputeGround::from_number(write.upheld_ground))
+            && let [item] = &write.items[..]
+            && let Some(number) = &item.loan
+            && let Some(tag) = SubjectTag::from_slice(&item.subject)
+        {
+            return Ok(withdrawals(&self.loan_history(tag, number)?, number, None));
+        }
+        Ok(Vec::new())
+    }
+
+    /// The evidence on every tag under which a loan may be held against the person with this tag.
+    fn loan_history(self, tag: SubjectTag, number: &str) -> Result<History<'a>, LedgerError> {
+        let mut history = self.history([tag])?;
+        let last = history.own_flags(|it| it.is_of_loan(number)).last().map(|it| it.placed.id);
+        // A stranger whose document a correction has removed must not clear the real borrower.
+        if let Some(flag) = last
+            && self.removed_document(flag)?.is_some()
+        {
+            return Ok(history);
+        }
+        history.extend(self.loan_on(tag, number.to_owned())?.activity_tags(tag)?)?;
+        let row = self.packed_loan_row(number)?.unwrap_or_default();
+        let reported: Vec<_> = row.borrower().into_iter().flat_map(|it| it.all).collect();
+        if reported.iter().any(|it| history.tag(*it).is_some()) {
+            history.extend(reported)?;
+        }
+        history.add_siblings(number, |id| !row.has_derived(id))?;
+        Ok(history)
+    }
+}
+
+/// A dispute of activity says "this is not mine", unless it gives another ground.
+fn denies_loan(ground: Option<DisputeGround>) -> bool {
+    ground.is_none_or(|it| it == DisputeGround::NotMine)
+}
+
+/// Withdraws a loan's flags, except those with the reason that the answer itself ends.
+fn withdrawals(history: &History<'_>, number: &str, answered: Option<Reason>) -> Vec<Statement> {
+    let flags = history.own_flags(|it| {
+        let is_kept = match it.flag.reason {
+            Reason::IdentityTheftVictim => true,
+            // The phone, card or device may be the impostor's.
+            Reason::FraudSuspected => !it.flag.id_type.is_document(),
+            _ => false,
+        };
+        !is_kept && Some(it.flag.reason) != answered && it.is_of_loan(number) && it.stands()
+    });
+    flags.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)).collect()
+}

@@ -89,8 +89,7 @@ async fn told(node: &Node, since: &str) -> Vec<(&'static str, String)> {
         let request = v1::GetNoticeRequest {
             subject: whom.clone(),
             language: language.to_owned(),
-            at: None,
-            borrower: None,
+            ..Default::default()
         };
         let answer = platform.get_notice(request).await.expect("it answers").into_inner();
         told.push(("a notice", format!("{answer:?}")));

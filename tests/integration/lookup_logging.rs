@@ -5,13 +5,14 @@ use std::process::Command;
 use interlock_record::hex;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, Severity};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 use tonic_types::StatusExt as _;
 
 use crate::calls::{flag, subject, tag};
 use crate::consortium::{Consortium, run};
+use crate::governed::say;
 use crate::hostile::reason;
 use crate::node::Node;
 use crate::process::reserve_address;
@@ -146,4 +147,21 @@ async fn a_node_without_a_log_says_so() {
     );
     let anything = asking(&[1], &"p".repeat(1_000), "13800138001");
     acme.platform().await.lookup(anything).await.expect("nobody reads it");
+}
+
+#[tokio::test]
+async fn explanations_and_notices_log_an_optional_purpose_and_consent() {
+    let (consortium, _) = logging("require = [\"purpose\", \"consent\"]\n").await;
+    let acme = &consortium.nodes[0];
+    let api = acme.api();
+    for kind in ["--all-flags", "--borrower"] {
+        let explain = ["explain", kind, "--device", "dev-7", "--node", &api];
+        run(&explain);
+        run(&[&explain[..], &["--purpose", "enquiry", "--consent", "K-1"]].concat());
+        let refused = say(&[&explain[..], &["--purpose", "about 11010519491231002X"]].concat());
+        assert_eq!(refused.code, Some(5), "an identifier must not reach the log: {refused:?}");
+    }
+    let lines = exported(acme, &[]);
+    let logged: Value = lines.iter().map(|it| json!([it["purpose"], it["consent"]])).collect();
+    assert_eq!(logged, json!([["", ""], ["enquiry", "K-1"], ["", ""], ["enquiry", "K-1"]]));
 }

@@ -55,8 +55,7 @@ async fn pages_of_flags_have_each_once() {
 
     let explain = async |page_size, page_token| {
         let subject = Some(subject(tag(7)));
-        let request =
-            v1::ExplainRequest { subject, at: None, page_size, page_token, borrower: None };
+        let request = v1::ExplainRequest { subject, page_size, page_token, ..Default::default() };
         acme.platform().await.explain(request).await.map(tonic::Response::into_inner)
     };
     let first = explain(2, String::new()).await.expect("a page");

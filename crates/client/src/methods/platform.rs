@@ -60,6 +60,17 @@ impl Client {
         let (subject, borrower) = borrower.into().into_fields();
         let request =
             v1::ExplainRequest { subject, borrower, at: at.map(timestamp), ..Default::default() };
+        self.explain_request(request).await
+    }
+
+    /// As [`Self::explain_with_details`], for a request that may have a purpose and a consent reference.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn explain_request(
+        &self,
+        request: v1::ExplainRequest,
+    ) -> Result<(ExplanationView, ExplanationDetails), Error> {
         let mut response = self.call(&request).await?;
         if let Some(rest) = request.after(&response) {
             let mut pages = self.pages(rest);
@@ -83,7 +94,9 @@ impl Client {
     ) -> Result<Notice, Error> {
         let (subject, borrower) = borrower.into().into_fields();
         let language = language.code().to_owned();
-        let request = v1::GetNoticeRequest { subject, borrower, language, at: at.map(timestamp) };
+        let at = at.map(timestamp);
+        let request =
+            v1::GetNoticeRequest { subject, borrower, language, at, ..Default::default() };
         self.call(&request).await.map(Into::into)
     }
 

@@ -39,12 +39,18 @@ impl ReadContext {
         self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
-    /// The same for an explanation or a notice, which shows the decision too.
+    /// The same for an explanation or a notice, whose purpose and consent are always optional.
     ///
     /// # Errors
-    /// When there is no room and the log must be complete.
-    pub(super) fn log_explanation(&self, subject: SubjectTag) -> Result<PendingLookup, Status> {
-        self.lookup_log.begin(&Caller::require()?, Default::default(), once(Some(subject)))
+    /// When either is invalid, or there is no room and the log must be complete.
+    pub(super) fn log_explanation(
+        &self,
+        resolver: &Resolver,
+        texts: (String, String),
+        subject: SubjectTag,
+    ) -> Result<PendingLookup, Status> {
+        self.check_lookup_texts(resolver, &texts, &[])?;
+        self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))
     }
 
     /// Validates a purpose and a consent reference, if look-ups are logged.

@@ -195,8 +195,10 @@ impl Platform for PlatformService {
     async fn explain(&self, call: Call<v1::ExplainRequest>) -> Reply<v1::ExplainResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
+        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
+        let resolver = self.resolver(names).await?;
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
+        let borrower = resolver.either("", fields, Usage::Read, &mut violations);
         let (now, freshness) = self.freshness();
         let at = match &request.at {
             None => Some(now),
@@ -207,7 +209,8 @@ impl Platform for PlatformService {
         let asked = borrower.zip(at).zip(after);
         let ((borrower, at), after) = violations.finish(asked)?;
         let this = self.clone();
-        let logged = self.log_explanation(borrower.preferred().current)?;
+        let texts = (request.purpose, request.consent);
+        let logged = self.log_explanation(&resolver, texts, borrower.preferred().current)?;
         let counted = self.counted_person(&borrower).await;
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         counted.explain(&mut answer, request.at.map(|_| at));
@@ -234,8 +237,10 @@ impl Platform for PlatformService {
     async fn get_notice(&self, call: Call<v1::GetNoticeRequest>) -> Reply<v1::GetNoticeResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
+        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
+        let resolver = self.resolver(names).await?;
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
+        let borrower = resolver.either("", fields, Usage::Read, &mut violations);
         let language = violations.check("language", notice::language(&request.language));
         let at = match &request.at {
             None => Some(self.now()),
@@ -244,7 +249,8 @@ impl Platform for PlatformService {
         let asked = violations.finish(borrower.zip(at).zip(language));
         let ((borrower, at), language) = asked?;
         let this = self.clone();
-        let logged = self.log_explanation(borrower.preferred().current)?;
+        let texts = (request.purpose, request.consent);
+        let logged = self.log_explanation(&resolver, texts, borrower.preferred().current)?;
         let (counted, past) = (self.counted_person(&borrower).await, request.at.map(|_| at));
         let answer =
             read_store(move || this.notice(&borrower, (&counted, past), at, language)).await?;

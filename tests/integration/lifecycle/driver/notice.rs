@@ -16,8 +16,12 @@ impl Driver<'_> {
     ) -> tonic::Result<()> {
         let (who, applied) = (format!("{person:?} at {lender:?}"), self.applied[&(lender, person)]);
         let (subject, borrower) = self.subject_or_borrower(lender, person);
-        let request =
-            v1::GetNoticeRequest { subject, borrower, language: "en".to_owned(), at: None };
+        let request = v1::GetNoticeRequest {
+            subject,
+            borrower,
+            language: "en".to_owned(),
+            ..Default::default()
+        };
         let response = self.platform(lender).get_notice(request).await?.into_inner();
         let notice = response.borrower.unwrap_or_default();
         self.compare(Check::Notice, &who, &notice.measure(), &applied);
@@ -31,6 +35,11 @@ impl Driver<'_> {
         // A rotation under rules 2 can leave a replaced flag on the old tag.
         if has_locked || !self.model.split.contains(&person) {
             self.compare(Check::Notice, what, &is_free, &expected);
+        }
+        if has_locked && applied < Measure::Lock && !self.cluster.target.is_release() {
+            let promises = ["nothing is restricted", "This measure ends on"];
+            let promise = promises.into_iter().find(|it| response.text.contains(it));
+            self.compare(Check::Notice, format!("what {who} is promised"), &promise, &None);
         }
         self.check_start(lender, person, &notice);
         if !self.cluster.target.is_c1959f6 {

@@ -5,11 +5,13 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
+use interlock_client::Borrower;
 use interlock_client::explanation::{Explanation, partial_counts};
 use interlock_client::view::{
-    DecisionView, EndingView, ExplanationDetails, ExplanationView, Hint, group_periods,
+    DecisionView, EndingView, ExplanationDetails, ExplanationView, Hint, Notice, group_periods,
 };
 use interlock_i18n::{Language, msg};
+use interlock_wire::{timestamp, v1};
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
@@ -52,6 +54,12 @@ pub(crate) struct Explain {
     /// output is English in a stable format.
     #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
+    /// The purpose, such as "customer enquiry", for the look-up log.
+    #[arg(long, value_name = "TEXT")]
+    purpose: Option<String>,
+    /// This platform's reference for the borrower's consent, for the look-up log.
+    #[arg(long, value_name = "TEXT")]
+    consent: Option<String>,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -60,11 +68,16 @@ impl Explain {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let language = self.lang.unwrap_or_else(language::of_reader);
         let is_for_people = self.lang.is_some() || screen::is_for_people();
-        let subject = self.subject.required()?;
-        let at = self.at.map(Moment::time);
+        let (subject, borrower) = Borrower::from(self.subject.required()?).into_fields();
+        let at = self.at.map(Moment::time).map(timestamp);
+        let purpose = self.purpose.unwrap_or_default();
+        let consent = self.consent.unwrap_or_default();
         let node = self.node.connect().await?;
         if self.borrower {
-            let notice = node.notice(subject, language, at).await?;
+            let language = language.code().to_owned();
+            let request =
+                v1::GetNoticeRequest { subject, language, at, purpose, consent, borrower };
+            let notice = Notice::from(node.call(&request).await?);
             if !notice.warning.is_empty() {
                 say(&format!("warning: do not send this notice: {}", notice.warning));
             } else if let Some(verdict) = notice.readiness.as_ref().filter(|it| !it.ready) {
@@ -73,7 +86,9 @@ impl Explain {
             output.result(&notice.shown())?;
             return Ok(Exit::Done);
         }
-        let (account, details) = node.explain_with_details(subject, at).await?;
+        let request =
+            v1::ExplainRequest { subject, borrower, at, purpose, consent, ..Default::default() };
+        let (account, details) = node.explain_request(request).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff(if self.all_flags || !screen::is_for_people() {

@@ -9,6 +9,7 @@ mod counter;
 mod difference;
 mod effect;
 pub mod file;
+mod protection;
 mod read;
 mod sign;
 mod signers;
@@ -25,6 +26,7 @@ use sha2::{Digest as _, Sha256};
 pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
 pub use counter::{COUNTER_RULES, CounterTerms};
 pub use difference::KeyChange;
+pub use protection::ProtectionGap;
 pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
     BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter, SignerKey,

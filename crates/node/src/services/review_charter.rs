@@ -84,9 +84,11 @@ impl ReadContext {
             let review = node.review(draft, &mut budget)?;
             let change =
                 |KeyChange { key, before, after }| v1::CharterKeyChange { key, before, after };
+            let warnings = draft.policy_warnings().into_iter().map(|it| it.to_string());
+            let gaps = draft.protection_gaps().into_iter().map(|it| it.to_string());
             Ok(v1::CharterReview {
                 changes: charters.newest().changes_to(draft).into_iter().map(change).collect(),
-                policy_warnings: draft.policy_warnings().iter().map(ToString::to_string).collect(),
+                policy_warnings: warnings.chain(gaps).collect(),
                 has_brake: self.settings.brake.is_some(),
                 readiness: Some(readiness.into()),
                 ..figures(&review, examples)

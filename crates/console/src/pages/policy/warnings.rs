@@ -2,6 +2,7 @@
 
 use askama::Template;
 use interlock_client::explanation::duration;
+use interlock_engine::charter::ProtectionGap;
 use interlock_engine::policy::warnings::{
     ActivityWarning, MeasureWarning, ReasonWarning, Unreachable, Warning,
 };
@@ -18,6 +19,23 @@ pub(super) struct Warnings {
 impl Warnings {
     pub(super) fn new(warnings: Vec<Warning>) -> Self {
         Self { lines: warnings.into_iter().map(warning).collect() }
+    }
+
+    pub(super) fn with_gaps(mut self, gaps: Vec<ProtectionGap>) -> Self {
+        self.lines.extend(gaps.into_iter().map(gap));
+        self
+    }
+}
+
+fn gap(gap: ProtectionGap) -> Message {
+    match gap {
+        ProtectionGap::NoStackingRule => msg!(ui_policy_warning_no_stacking_rule),
+        ProtectionGap::TooFewLenders { lenders, needed } => {
+            msg!(ui_policy_warning_too_few_lenders, lenders, needed)
+        }
+        ProtectionGap::OneLenderCanFreeze(measure) => {
+            msg!(ui_policy_warning_one_lender, measure = words::measure(measure))
+        }
     }
 }
 

@@ -80,7 +80,7 @@ pub(crate) async fn show(
         summary: DraftSummary::new(&staff, draft),
         dates: msg!(ui_draft_dates, from, until),
         cautions,
-        warnings: Warnings::new(next.policy_warnings()),
+        warnings: Warnings::new(next.policy_warnings()).with_gaps(next.protection_gaps()),
         changes: changes(base, &next, &staff.locale),
         keys: base.changes_to(&next),
         effect,

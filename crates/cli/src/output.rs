@@ -59,6 +59,20 @@ impl Output {
     pub(crate) fn flush(&mut self) -> io::Result<()> {
         self.stdout.flush()
     }
+
+    /// Prints the next step of a set-up on standard error, after the result. JSON output has none.
+    pub(crate) fn next_step(&mut self, step: &str) -> io::Result<()> {
+        if !self.is_json() {
+            self.flush()?;
+            crate::exit::say(&format!("next: {step}"));
+        }
+        Ok(())
+    }
+
+    /// As [`Self::next_step`], but only on a terminal, for a command whose result scripts capture.
+    pub(crate) fn hint(&mut self, step: &str) -> io::Result<()> {
+        if crate::screen::is_for_people() { self.next_step(step) } else { Ok(()) }
+    }
 }
 
 /// The text with whatever could move a terminal's cursor written out.

@@ -27,7 +27,7 @@ pub struct Config {
     charter: PathBuf,
     /// The file with the key by which nodes recognise the counter. All instances have the same.
     pub signing_key: PathBuf,
-    key_check: Digest,
+    key_check: Option<Digest>,
     /// Where this instance listens for nodes, `host:port`.
     #[serde(deserialize_with = "required_host_and_port")]
     pub listen: String,
@@ -83,11 +83,13 @@ impl Config {
         let unreadable = || format!("cannot read the charter {}", self.charter.display());
         let charter = interlock_files::read_to_string(&self.charter).with_context(unreadable)?;
         let charters = read_charters(&charter).with_context(unreadable)?;
+        let key_check = self.key_check.or(charters.counter().map(|it| it.key_check)).context(
+            "key_check: required, because the charter file names no counter. Use a newer `interlock charter export`, or set what `interlock counter key` printed",
+        )?;
         let signer = SigningKey::from_seed(*seed);
         let mut feeds = charters.newest().members.values().flat_map(|it| it.feeds.values());
         ensure!(
-            feeds.all(|it| it.key != signer.public())
-                && CounterKey::new(seed).check() != self.key_check,
+            feeds.all(|it| it.key != signer.public()) && CounterKey::new(seed).check() != key_check,
             "signing_key: expected a key of the counter's own: its operator must have neither a feed key nor the lenders' counter key"
         );
         let database = DatabaseConfig {
@@ -99,7 +101,7 @@ impl Config {
         let defaults = Limits::default();
         Ok(Options {
             charter,
-            key_check: self.key_check,
+            key_check,
             signer: Arc::new(signer),
             store: Store::Postgres(database.connect(self.access())?.session().into()),
             limits: Limits {

@@ -157,6 +157,23 @@ impl Options {
         self.limits.history || charters.counter().is_some()
     }
 
+    /// Whether members can restore lost entries, because of the setting, the charter or the database's schema.
+    ///
+    /// # Errors
+    /// When the store fails, or holds another counter.
+    pub async fn keeps_history(&self) -> Result<bool, StoreError> {
+        if self.wants_history(&read_charters(&self.charter).map_err(unusable)?) {
+            return Ok(true);
+        }
+        match self.stored().await {
+            Ok(stored) => {
+                Ok(stored.schema >= HISTORY_SCHEMA || self.wants_history(&stored.charters))
+            }
+            Err(StoreError::NotInitialised) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
     /// Whether this counter's tables exist.
     ///
     /// # Errors

@@ -102,6 +102,7 @@ async fn only_init_creates_tables_and_a_counter_keeps_its_keys() {
     recover.env("INTERLOCK__HISTORY", "false");
     assert_fails(recover.arg("--recover").envs(empty), 3, "needs history = true");
     assert_eq!(stdout(recover.env("INTERLOCK__HISTORY", "true")), table);
+    assert_eq!(stdout(recover.env_remove("INTERLOCK__HISTORY")), table, "the schema implies it");
     let awaited = "SELECT position('acme' IN value) > 0 FROM counter_index WHERE key = 'r'";
     assert_eq!(postgres.sql("empty", awaited).expect("it answers"), "t");
     for name in ["init", "run"] {
@@ -115,6 +116,31 @@ async fn only_init_creates_tables_and_a_counter_keeps_its_keys() {
     assert_fails(&mut site.command("run"), 8, "cannot listen");
     fs::remove_file(site.consortium.path("signing.key")).expect("init created it");
     assert_fails(&mut site.command("init"), 3, "copy the key from another instance");
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_charter_that_names_the_counter_implies_its_key_check_and_history() {
+    let (_dir, postgres, site) = with_database(&["acme"]);
+    let edit = |name, change: &dyn Fn(String) -> String| {
+        let file = site.consortium.path(name);
+        let text = fs::read_to_string(&file).expect("it exists");
+        fs::write(file, change(text)).expect("it is writable");
+    };
+    edit("counter.toml", &|text| text.replace("key_check", "#key_check"));
+    assert_fails(&mut site.command("init"), 3, "the charter file names no counter");
+
+    let check = CounterKey::new(&site.secret("counter.key")).check();
+    let terms = format!("[counter]\nkey_check = '{check}'\nfrom = '2020-01-01T00:00:00Z'\n");
+    edit("charter.toml", &|text| text.replace("rules = 3", "rules = 4") + &terms);
+    let table = stdout(&mut site.command("init"));
+    assert!(table.starts_with("[counter]\n"), "{table}");
+    postgres.create_database("empty").expect("it is created");
+    for database in ["postgres", "empty"] {
+        let mut recover = site.command("init");
+        recover.arg("--recover").env("INTERLOCK__DATABASE", postgres.url(database));
+        assert_eq!(stdout(&mut recover), table, "{database}");
+    }
 }
 
 #[tokio::test]

@@ -2,12 +2,12 @@
 
 use std::fmt;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use interlock_counter::{Config, Options};
 use interlock_node::CounterKey;
-use interlock_node::config::secret;
+use interlock_node::config::{DEFAULT_COUNTER_PATH, secret};
 use interlock_node::custody::SecretAccess;
 use interlock_record::{Digest, PublicKey};
 use serde::Serialize;
@@ -15,7 +15,7 @@ use serde::Serialize;
 use super::CounterArgs;
 use crate::commands::operator::node::bad_input;
 use crate::exit::{Exit, Failure, say};
-use crate::output::Output;
+use crate::output::{Output, quoted};
 use crate::secret::{new_secret, write_secret};
 
 /// Generate the lenders' counter key, or show its check value.
@@ -51,9 +51,15 @@ impl Key {
         if let Some(file) = &self.out {
             write_secret(file, &new_secret()?)?;
         }
-        let key_file = self.out.or(self.check).expect("clap requires one of them");
+        let key_file = self.out.clone().or(self.check).expect("clap requires one of them");
         let key = secret(&key_file, SecretAccess::Group).map_err(|error| bad_input(&error))?;
         output.result(&KeyView { key_file, key_check: CounterKey::new(&key).check() })?;
+        if let Some(file) = &self.out {
+            output.hint(&format!(
+                "pass --counter-key {} to `interlock charter init` or `charter propose`. Never give the file to the counter's operator",
+                quoted(file)
+            ))?;
+        }
         Ok(Exit::Done)
     }
 }
@@ -97,8 +103,10 @@ impl Init {
             _ => config.options().map_err(|error| bad_input(&error))?,
         };
         if self.recover {
-            if !options.limits.history {
-                return Err(Failure::bad_input("--recover needs history = true".to_owned()).into());
+            if !options.keeps_history().await? {
+                let why =
+                    "--recover needs history = true, or a charter file that names the counter";
+                return Err(Failure::bad_input(why).into());
             }
             options.initialise_after_loss().await?;
         } else {
@@ -113,6 +121,12 @@ impl Init {
             addresses: vec![address],
             public_key: options.signer.public(),
         })?;
+        let start = if self.counter.config == Path::new(DEFAULT_COUNTER_PATH) {
+            "sudo systemctl enable --now interlock-counter".to_owned()
+        } else {
+            format!("interlock counter run --config {}", quoted(&self.counter.config))
+        };
+        output.next_step(&start)?;
         Ok(Exit::Done)
     }
 }

@@ -48,7 +48,9 @@ fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
     let of_the_node = |finding: &Value| {
         let check = finding["check"].as_str().unwrap_or_default();
         let is_bad = ["WRONG", "WARNING"].contains(&finding["state"].as_str().unwrap_or_default());
-        is_bad && !check.starts_with("DISK") && check != "OPEN_FILES"
+        // Most tests have a few lone nodes without a counter. `protection.rs` tests those warnings.
+        let is_expected = ["STACKING", "LONE_NODE", "ACTIVITY"].contains(&check);
+        is_bad && !is_expected && !check.starts_with("DISK") && check != "OPEN_FILES"
     };
     (code, findings.filter(of_the_node).collect())
 }

@@ -78,6 +78,7 @@ mod previews;
 mod process;
 mod production;
 mod program;
+mod protection;
 mod proving;
 mod readiness;
 mod recovering;

@@ -27,7 +27,11 @@ sections! {
     OUTBOUND_ONLY = "running.md", "Nodes that cannot be dialled";
     NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
     CONFIGURATION = "reference/configuration.md", "Node settings";
-    PRODUCTION = "guides/production.md", "Set up a production node";
+    PRODUCTION = "guides/production.md", "Go live";
+    COUNTER_SETUP = "guides/production.md", "3. Start the counter";
+    FIRST_NIGHT = "guides/production.md", "7. Report the first night";
+    PRODUCTION_SETTINGS = "reference/configuration.md", "Production settings";
+    HELD_RECORDS = "guides/held-records.md", "Accept held records";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "guides/upgrade.md", "Upgrade a node";
     NEW_PEPPER = "guides/pepper.md", "Rotate the pepper";
@@ -49,7 +53,6 @@ sections! {
     CLUSTER_OUTAGES = "guides/cluster.md", "Outages";
     CLUSTER_LOST_COMMITS = "guides/cluster.md", "Lost commits";
     COUNTER_UNUSABLE = "guides/troubleshooting.md", "The node cannot use the counter";
-    COUNTER_OF_NODE = "reference/configuration.md", "Counter";
     COUNTER_SETTINGS = "reference/counter.md", "Settings";
     COUNTER_INSTANCES = "guides/running-a-counter.md", "Add a second instance";
     COUNTER_ENABLE_HISTORY = "guides/running-a-counter.md", "Enable history on an existing counter";

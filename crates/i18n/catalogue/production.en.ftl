@@ -35,3 +35,28 @@ production_risk_brake = one wrong list or policy can cut off all of your custome
 production_risk_keep_lookups = logged look-ups are personal data, and are never deleted
 production_risk_consent = a borrower can be looked up without a purpose or their consent
 production_risk_metrics = without metrics, no alert can fire
+
+## Doctor: whether the lender is protected
+
+protection_stacking = the consortium has enough lenders for an activity rule to reach REVIEW
+protection_no_stacking_rule = no activity rule of the policy reaches REVIEW
+protection_too_few_lenders = too few lenders for any activity rule to reach REVIEW for a new applicant: that takes { $needed } independent lenders, and the charter has { $lenders }
+protection_stacking_why = a loan stacker can borrow from every member without being questioned
+protection_stacking_fix = admit more lenders, or adopt a policy such as `fast`, which needs three: { $see }
+protection_stacking_skipped = the activity rules were not checked, because the charter could not be read
+protection_unshared = running loans that are not shared with the counter: { $count } of { $running }
+protection_unshared_why = no lender's application check counts them, so their borrowers can stack loans
+protection_unshared_fix = where you have the borrower's consent, report them with record_activity and granted_at, or import them with --record-activity
+protection_shared = running loans that are shared with the counter: { $running } of { $running }
+protection_no_loans = you have reported no running loan
+protection_no_loans_why = application checks count only the loans that lenders share
+protection_unshared_skipped = running loans were not checked for being shared with the counter
+protection_held = flags of { $member } in held records: { $count }
+protection_held_total = records that have been held, including any accepted since: { $count }
+protection_held_why = they exceeded the quota, and protect nobody until other members accept them
+protection_held_fix =
+    have them accepted or recalled, and raise the quota if it is too small: { $see }
+    { $command }
+protection_lone_node = this member runs a lone node
+protection_lone_node_why = if its disk fails, you lose the loan reports, customers and manual actions since the last backup, and the stored checks
+protection_lone_node_fix = add a second node: { $see }

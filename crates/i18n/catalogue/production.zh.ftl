@@ -35,3 +35,28 @@ production_risk_brake = 一份错误的名单或策略就可能同时限制全�
 production_risk_keep_lookups = 查询记录属于个人信息，却永远不会被删除
 production_risk_consent = 不提供用途或借款人授权也能查询
 production_risk_metrics = 没有监控指标，任何告警都不会触发
+
+## Doctor: whether the lender is protected
+
+protection_stacking = 联盟的机构数量足以使多头借贷规则达到 REVIEW
+protection_no_stacking_rule = 策略中没有能达到 REVIEW 的多头借贷规则
+protection_too_few_lenders = 机构太少，任何多头借贷规则都无法使新申请人达到 REVIEW：需要 { $needed } 家独立机构，章程中只有 { $lenders } 家
+protection_stacking_why = 多头借贷者可以向每家机构借款而不被要求补充证明
+protection_stacking_fix = 请接纳更多机构，或改用 `fast` 等只需三家机构的策略：{ $see }
+protection_stacking_skipped = 无法读取章程，未检查多头借贷规则
+protection_unshared = { $running } 笔未结清贷款中，有 { $count } 笔未共享给计数服务
+protection_unshared_why = 任何机构的申请核查都不会计入这些贷款，其借款人可以多头借贷
+protection_unshared_fix = 如已取得借款人授权，请在上报时设置 record_activity 和 granted_at，或在导入时加上 --record-activity
+protection_shared = { $running } 笔未结清贷款均已共享给计数服务
+protection_no_loans = 本机构尚未上报任何未结清贷款
+protection_no_loans_why = 申请核查只计入各机构已共享的贷款
+protection_unshared_skipped = 未检查未结清贷款是否已共享给计数服务
+protection_held = { $member } 有 { $count } 条标记位于被暂扣的记录中
+protection_held_total = 曾被暂扣的记录（含此后已被接受的）：{ $count } 条
+protection_held_why = 它们超出了配额，在其他机构接受之前不起作用
+protection_held_fix =
+    请让其他机构接受，或由上报机构撤回；如配额过小，请提高配额：{ $see }
+    { $command }
+protection_lone_node = 本机构只有一个节点
+protection_lone_node_why = 一旦磁盘故障，上次备份之后的贷款上报、客户和人工操作，以及已保存的申请核查都会丢失
+protection_lone_node_fix = 请增加第二个节点：{ $see }

@@ -1,12 +1,14 @@
 //! Real nodes with a counter. Each test of the suite runs on both stores.
 
 mod checks;
+mod doctor;
 mod erasures;
 mod faults;
 mod from_feeds;
 mod gaps;
 mod histories;
 mod loan_checks;
+mod loan_reports;
 mod losses;
 mod members;
 mod naming;

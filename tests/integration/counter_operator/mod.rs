@@ -185,10 +185,9 @@ async fn doctor_recommends_a_counter_and_says_what_keeps_a_node_from_using_it() 
     let text =
         stdout(program().args(["doctor", "--lang", "en", "--config"]).arg(acme.path("node.toml")));
     assert!(
-        text.contains("note   applications and loans that you share go through the feeds"),
+        text.contains("LOOK   applications and loans that you share go through the feeds"),
         "{text}"
     );
-    assert!(doctor(acme).1.iter().all(|it| it["check"] != "ACTIVITY"));
 
     site.switch_nodes_to_nothing();
     assert!(found(&doctor(acme).1, "COUNTER")["fix"].to_string().contains("restart"));

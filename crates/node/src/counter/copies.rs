@@ -262,7 +262,7 @@ impl<'a> CopyDraft<'a> {
         self.get(&CopyKey::Subject.of(id))
     }
 
-    fn stored(&self, subject: &[u8]) -> Result<Copies, LedgerError> {
+    pub(super) fn stored(&self, subject: &[u8]) -> Result<Copies, LedgerError> {
         Ok(self.get::<Copies>(&CopyKey::Entries.of(subject))?.unwrap_or_default())
     }
 

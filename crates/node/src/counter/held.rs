@@ -3,16 +3,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::rows::LoanRow;
+use interlock_engine::ledger::{Ledger, LedgerError, loan_key};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Copies, Entry, EntryCopy, Ids, MAX_BATCH, Put, Update};
+use interlock_wire::v1::ActivityKind;
 use prost::Message as _;
 use tonic::Status;
 
 use super::Counter;
 use super::buffer::CopyBuffer;
-use super::copies::MAX_COPIES_BYTES;
+use super::copies::{CopyDraft, MAX_COPIES_BYTES};
+use super::keys::tags;
 use crate::services::{ReadContext, read_for_stream};
 
 impl Counter {
@@ -21,6 +24,28 @@ impl Counter {
         let (buffer, store) = (self.buffer.clone(), node.store.clone());
         let ids: BTreeSet<_> = ids.iter().cloned().collect();
         read_for_stream(move || buffer.held(&store, &ids)).await
+    }
+
+    /// Whether the stored copies have an entry for the loan with this key. An unshared loan's row
+    /// lacks its number, so this searches the borrower's entries. Blocks.
+    pub(crate) fn has_copy_of_loan(
+        &self,
+        node: &ReadContext,
+        key: &[u8],
+        loan: &LoanRow,
+    ) -> Result<bool, LedgerError> {
+        let is_of_loan = |entry: Entry| {
+            entry.kind() == ActivityKind::Granted
+                && self.key.open(node.me, &entry).is_some_and(|it| loan_key(&it.case_ref) == key)
+        };
+        let copies = CopyDraft::new(&node.store);
+        for tag in tags(&loan.counted().borrower) {
+            let stored = copies.stored(&self.key.pseudonym(tag))?;
+            if stored.entries.iter().filter_map(EntryCopy::read).any(is_of_loan) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Gets entries, after resending those of which the counter has an older state than this node.

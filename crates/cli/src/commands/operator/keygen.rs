@@ -9,7 +9,7 @@ use interlock_record::{Pepper, PublicKey, SigningKey};
 use serde::Serialize;
 
 use crate::exit::Exit;
-use crate::output::Output;
+use crate::output::{Output, quoted};
 use crate::secret::{
     access_from_environment, encrypt, new_secret, write_encrypted, write_public, write_secret,
 };
@@ -29,7 +29,7 @@ const GOVERNANCE: &str = "governance";
 /// on a machine that is not a node, and again with another directory for the recovery key.
 ///
 /// --pepper FILE writes 32 random bytes in the same format and prints their hash for the charter.
-/// Founders exchange the first pepper over a secure channel. Members get later ones with
+/// The other members fetch the first pepper with `interlock join`, and later ones with
 /// `interlock key fetch-pepper`.
 ///
 /// Existing files are never overwritten: a lost feed key cannot be regenerated.
@@ -90,9 +90,17 @@ impl Keygen {
         }
         if let Some(directory) = &self.governance {
             output.result(&make_key(directory, GOVERNANCE, Protection::Mode)?)?;
+            output.hint(&format!(
+                "keep governance.key offline. For a new node, pass {} to `interlock init` or `join`, as --governance-key or --recovery-key",
+                quoted(&directory.join("governance.pub"))
+            ))?;
         }
         if let Some(file) = self.pepper {
-            output.result(&make_pepper(file)?)?;
+            output.result(&make_pepper(file.clone())?)?;
+            output.hint(&format!(
+                "for a new consortium, run: interlock counter key --out {}",
+                quoted(&file.with_file_name("counter.key"))
+            ))?;
         }
         Ok(Exit::Done)
     }

@@ -1,9 +1,11 @@
 //! Finds unpaid arrears that nobody reports any more, and reports that are repeated needlessly.
 //!
 //! This file reads the OVERDUE flags of one subject, `summary.rs` adds them up, and `monitor.rs` decides when
-//! to scan the store. Applications and running loans are never counted, because their issuers are confidential.
+//! to scan the store. `sharing.rs` counts held flags and unshared loans during the same scan. Other members'
+//! applications and running loans are never counted, because their issuers are confidential.
 
 mod monitor;
+mod sharing;
 mod summary;
 mod thresholds;
 

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use interlock_engine::ledger::{LedgerError, Row};
 use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use tonic::Status;
 
-use super::super::{ReadContext, read_for_stream};
+use super::super::{ReadContext, SubjectScan, read_for_stream};
 use super::ArrearsReader;
 use super::summary::Summary;
 
@@ -97,15 +98,29 @@ impl ReadContext {
             let checked_at = Some(timestamp(self.now()));
             return Ok(v1::ReportingStatus { checked_at, ..Default::default() });
         };
-        let (mut scan, mut summary, mut has_more) = (reader.scan(), Summary::new(reader), true);
-        while has_more {
-            (scan, summary, has_more) = read_for_stream(move || {
-                let rows = scan.next()?;
-                rows.iter().flatten().try_for_each(|row| summary.add(row))?;
-                Ok((scan, summary, rows.is_some()))
-            })
-            .await?;
+        let loans = reader.loan_scan();
+        let mut summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
+        if let Some(loans) = loans {
+            summary = add_rows(loans, summary, Summary::add_loan).await?;
         }
         read_for_stream(move || summary.finish()).await
     }
+}
+
+/// Adds all rows of a scan, a page at a time, so that other readers get their turn.
+async fn add_rows(
+    mut scan: SubjectScan,
+    mut summary: Summary,
+    add: fn(&mut Summary, &Row) -> Result<(), LedgerError>,
+) -> Result<Summary, Status> {
+    let mut has_more = true;
+    while has_more {
+        (scan, summary, has_more) = read_for_stream(move || {
+            let rows = scan.next()?;
+            rows.iter().flatten().try_for_each(|row| add(&mut summary, row))?;
+            Ok((scan, summary, rows.is_some()))
+        })
+        .await?;
+    }
+    Ok(summary)
 }

@@ -32,6 +32,7 @@ pub(super) struct Summary {
     /// For each member: the number of its old, unpaid flags, and when it signed the last of them.
     unpaid: BTreeMap<MemberId, (u64, Time)>,
     buckets: BTreeMap<i64, Bucket>,
+    sharing: v1::SharingStatus,
 }
 
 /// The flags that this node signed in a part of the quota's window.
@@ -52,12 +53,14 @@ impl Summary {
             last_flag: BTreeMap::new(),
             unpaid: BTreeMap::new(),
             buckets: BTreeMap::new(),
+            sharing: v1::SharingStatus::default(),
         }
     }
 
     /// Adds the subject of an evidence row. Blocks.
     pub(super) fn add(&mut self, row: &Row) -> Result<(), LedgerError> {
         let Some(known) = self.reader.flagged_evidence(row)? else { return Ok(()) };
+        self.reader.count_held(&known, &mut self.sharing);
         for flag in &known.evidence.flags {
             if let Some(bucket) = self.bucket_of(flag) {
                 bucket.flags += 1;
@@ -87,6 +90,11 @@ impl Summary {
         Ok(())
     }
 
+    /// Adds a row of this member's loans. Blocks.
+    pub(super) fn add_loan(&mut self, row: &Row) -> Result<(), LedgerError> {
+        self.reader.count_loan(row, &mut self.sharing)
+    }
+
     /// The result, once all rows have been added. Blocks.
     pub(super) fn finish(self) -> Result<v1::ReportingStatus, LedgerError> {
         let ArrearsReader { context, now, thresholds, .. } = &self.reader;
@@ -111,6 +119,7 @@ impl Summary {
             silent_members,
             own_silence: own.pop(),
             repeated_flags: if loans.is_empty() { 0 } else { self.most_repeats() },
+            sharing: Some(self.sharing),
         })
     }
 

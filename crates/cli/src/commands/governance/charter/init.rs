@@ -14,10 +14,12 @@ use serde::Serialize;
 
 use super::counter::{read_key_check, table_of};
 use super::member::MemberLine;
+use super::warnings::warn_founders;
 use crate::clock::now;
 use crate::exit::{Exit, Failure};
 use crate::file::read_policy_text;
-use crate::output::Output;
+use crate::manual;
+use crate::output::{Output, quoted};
 use crate::secret::{Secret, fill_random, read_secret, write_public};
 
 const FIRST_VERSION: u32 = 1;
@@ -32,9 +34,9 @@ const FIRST_EPOCH: u32 = 1;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock charter init --name north --policy policy.toml --pepper pepper.1 \\
-      --member \"acme=10.0.0.1:7001=$(cat acme/feed.pub),governance=$(cat acme.gov/governance.pub),quota=500/1h\" \\
-      --member \"bolt=10.0.0.2:7001=$(cat bolt/feed.pub),group=bolt-holding\" --out charter.toml")]
+  interlock charter init --name north --policy policy.toml --pepper acme/pepper.key \\
+      --counter-key acme/counter.key --out acme/charter.json \\
+      --member-file acme.member bolt.member coin.member")]
 pub(crate) struct Init {
     /// The consortium's name.
     #[arg(long)]
@@ -52,8 +54,11 @@ pub(crate) struct Init {
     /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
     /// group=GROUP, name=NAME, contact=TEXT, `borrower_contact=TEXT`, quota=FLAGS/WINDOW,
     /// governance=KEY, recovery=KEY; may be repeated.
-    #[arg(long = "member", value_name = "MEMBER", required = true)]
+    #[arg(long = "member", value_name = "MEMBER", required_unless_present = "member_files")]
     members: Vec<MemberLine>,
+    /// Members, each as the .member file that its `interlock init` wrote.
+    #[arg(long = "member-file", value_name = "FILE", num_args = 1..)]
+    member_files: Vec<PathBuf>,
     /// How many groups must sign a new version. Default: two thirds, rounded up.
     #[arg(long, value_name = "GROUPS")]
     quorum: Option<u32>,
@@ -125,11 +130,30 @@ impl Init {
             Failure::bad_input(format!("the charter would be refused: {}", error.message))
         })?;
         write_public(&out, &text)?;
+        warn_founders(&charter);
         output.result(&Written {
-            file: out,
+            file: out.clone(),
             consortium: charter.id().to_string(),
             members: charter.members.len(),
         })?;
+        if charter.counter.is_some() {
+            output.next_step(&format!(
+                "send {} to every member, and compare this hash with theirs (interlock charter show FILE)",
+                quoted(&out)
+            ))?;
+            output.next_step(&format!(
+                "send it to the counter's operator, who runs `interlock counter init`: see {}",
+                manual::COUNTER_SETUP
+            ))?;
+            output.next_step(
+                "add the operator's [counter] table to node.toml and start your node, so that the others can run `interlock join`",
+            )?;
+        } else {
+            output.hint(&format!(
+                "this charter names no counter, so members can read each other's applications. For production, see {}",
+                manual::PRODUCTION
+            ))?;
+        }
         Ok(Exit::Done)
     }
 
@@ -138,7 +162,10 @@ impl Init {
         let pepper = read_secret(&self.pepper)?;
         let key_check = self.counter_key.as_deref().map(read_key_check).transpose()?;
         let counter = key_check.map(|key_check| CounterTerms { key_check, from: now() });
-        let Self { name, members, quorum, release_k, max_clock_skew, .. } = self;
+        let Self { name, mut members, member_files, quorum, release_k, max_clock_skew, .. } = self;
+        for file in &member_files {
+            members.push(MemberLine::read(file)?);
+        }
         FirstCharter { name, counter, members, quorum, release_k, max_clock_skew }
             .text((&policy.0, &policy.1), &pepper)
     }
@@ -219,6 +246,7 @@ mod tests {
             pepper,
             counter_key: Some(dir.join("counter.key")).filter(|it| it.exists()),
             members: (1..).zip(members).map(member).collect(),
+            member_files: Vec::new(),
             quorum: None,
             release_k: Some(1),
             max_clock_skew: None,

@@ -1,10 +1,14 @@
 //! A member on the command line: `ID=ADDRESS=PUBLICKEY[,group=G][,quota=N/WINDOW]...`.
 
 use std::fmt;
+use std::path::Path;
 use std::str::FromStr;
 
 use interlock_record::{MemberId, PublicKey, Span};
 use serde::{Deserialize, Serialize};
+
+use crate::exit::Failure;
+use crate::file::read_text;
 
 const FIRST_FEED: u32 = 1;
 const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW][,governance=KEY][,recovery=KEY]";
@@ -60,6 +64,19 @@ impl MemberLine {
             recovery_key: None,
             feed: [FeedLine { number: FIRST_FEED, key, quota: None }],
         }
+    }
+
+    /// Reads the file that `interlock init` writes for the founder.
+    pub(super) fn read(file: &Path) -> anyhow::Result<Self> {
+        toml::from_str(&read_text(file)?).map_err(|error| {
+            // The whole error would quote a line, and the file may be a secret key.
+            let why = format!(
+                "{}: expected the .member file that `interlock init` wrote: {}",
+                file.display(),
+                error.message()
+            );
+            Failure::bad_input(why).into()
+        })
     }
 
     pub(in crate::commands) fn set_quota(&mut self, quota: QuotaLine) {

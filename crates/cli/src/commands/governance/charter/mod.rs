@@ -39,6 +39,7 @@ pub(in crate::commands) use init::FirstCharter;
 pub(in crate::commands) use member::{MemberLine, QuotaLine};
 pub(in crate::commands) use proposed::file_steps;
 pub(in crate::commands) use signers::{must_sign_beside, needed, with_member};
+pub(in crate::commands) use warnings::warn_founders;
 
 use crate::exit::Exit;
 use crate::output::Output;

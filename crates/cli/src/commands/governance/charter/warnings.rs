@@ -58,6 +58,14 @@ pub(super) fn warn_of_policy(charter: &Charter) {
     }
 }
 
+/// Prints what is probably unintended in a first charter, which can still change without a vote.
+pub(in crate::commands) fn warn_founders(charter: &Charter) {
+    warn_of_policy(charter);
+    for gap in charter.protection_gaps() {
+        say(&format!("warning: {gap}"));
+    }
+}
+
 /// Says what becomes of the statements of a member that is removed or suspended.
 pub(super) fn note_departure(member: MemberId) {
     say(&format!(

@@ -48,11 +48,11 @@ pub(super) async fn check_running(
         findings.push(if site.config.counter.is_some() && status.configured_counter.is_none() {
             Finding::wrong("COUNTER", what, why, msg!(doctor_counter_restart_fix))
         } else {
-            Finding::note(
+            Finding::warning(
                 "ACTIVITY",
                 what,
                 why,
-                msg!(doctor_feeds_fix, see = see(manual::COUNTER_OF_NODE)),
+                msg!(doctor_feeds_fix, see = see(manual::COUNTER_IN_CHARTER)),
             )
         });
         return Ok(());

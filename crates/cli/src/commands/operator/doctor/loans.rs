@@ -22,17 +22,18 @@ const MAX_POLLS: usize = 10;
 /// `renew_every` is suggested if repeats took at least this share of the quota.
 const MIN_REPEATS_PERCENT: u64 = 25;
 
+/// Also returns what the same scan has found about held flags and unshared loans.
 pub(super) async fn check(
     node: &Client,
     site: &Site<'_>,
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Option<v1::SharingStatus>> {
     let reporting = match fetch(node).await {
         // The running node is older than this program.
         Err(error) if error.code() == Some(Code::Unimplemented) => {
             findings.push(Finding::skipped("STALE_LOANS", msg!(doctor_arrears_skipped)));
-            return Ok(());
+            return Ok(None);
         }
         result => result?,
     };
@@ -44,12 +45,12 @@ pub(super) async fn check(
         None => findings.push(unfinished_scan()),
     }
     let cap = LoanSettings::max_renewal(Chain::fetch(node).await?.charters.policy_at(now()));
-    let repeats = reporting.map_or(0, |it| it.repeated_flags);
+    let repeats = reporting.as_ref().map_or(0, |it| it.repeated_flags);
     findings.extend(match site.config.loans.renew_every {
         Some(interval) => (interval > cap).then(|| renewal_capped(site, interval, cap)),
         None => status.quota.and_then(|quota| suggest_renewal(site, repeats, quota.flags, cap)),
     });
-    Ok(())
+    Ok(reporting.and_then(|it| it.sharing))
 }
 
 /// `None` if the node's scan takes too long.

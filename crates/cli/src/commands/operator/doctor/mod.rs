@@ -21,6 +21,7 @@ mod peers;
 mod people;
 mod ports;
 mod production;
+mod protection;
 mod running;
 mod signer;
 mod site;
@@ -48,7 +49,8 @@ use crate::service;
 /// Diagnose a node: what is wrong, why it matters, and how to fix it.
 ///
 /// Checks the configuration, keys, clock, disk, connections, versions, certificates, tokens,
-/// loan reports, cluster and counter. Exits with code 1 if it finds a problem. It changes nothing and works whether
+/// loan reports, cluster and counter, and warns of what leaves the lender unprotected. Exits with
+/// code 1 if it finds a problem. It changes nothing and works whether
 /// or not the node is running. Run it as the node's user.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -173,7 +175,8 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     counter_setup::check(&node, &site, &status, &mut findings).await;
     counter::check_running(&node, &site, &status, &mut findings).await?;
     contact::check(&node, &site, &mut findings).await?;
-    loans::check(&node, &site, &status, &mut findings).await?;
+    let sharing = loans::check(&node, &site, &status, &mut findings).await?;
+    protection::check(&node, &site, &status, sharing.as_ref(), &mut findings).await;
     if !status.stepped_clock {
         findings.extend(backup::check(&node, &site).await);
     }

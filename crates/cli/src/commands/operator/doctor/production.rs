@@ -51,7 +51,12 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
         findings.push(Finding::good("PRODUCTION_SETTING", msg!(production_complete, config)));
     } else {
         let (what, why) = (msg!(production_prepare), msg!(production_prepare_why));
-        findings.push(Finding::note("PRODUCTION_ADVICE", what, why, see(manual::PRODUCTION)));
+        findings.push(Finding::note(
+            "PRODUCTION_ADVICE",
+            what,
+            why,
+            see(manual::PRODUCTION_SETTINGS),
+        ));
     }
     // The service can write only beside its store.
     let state = directory_of(&site.config.data);

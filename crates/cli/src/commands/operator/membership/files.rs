@@ -58,6 +58,25 @@ impl NodeFiles {
         self.directory.join(format!("{member}.join"))
     }
 
+    /// What a founding member gives to the one that writes the first charter.
+    pub(super) fn member_file(&self, member: &str) -> PathBuf {
+        self.directory.join(format!("{member}.member"))
+    }
+
+    /// This program, run as the user who owns the node's files.
+    pub(super) const fn program(&self) -> &'static str {
+        if self.is_service { "sudo -u interlock interlock" } else { "interlock" }
+    }
+
+    /// The command that creates a backend's token.
+    pub(super) fn token_command(&self) -> String {
+        format!(
+            "{} token create --name loans --backend --role lookup,apply,flag,watch --node unix:{}",
+            self.program(),
+            quoted(&self.socket)
+        )
+    }
+
     /// As the configuration writes a path: relative to the directory where it is in there.
     pub(super) fn relative(&self, path: &Path) -> PathBuf {
         path.strip_prefix(&self.directory).unwrap_or(path).to_owned()
@@ -118,8 +137,7 @@ impl NodeFiles {
 
     /// The command that looks for what is wrong.
     pub(super) fn doctor_command(&self) -> String {
-        let sudo = if self.is_service { "sudo -u interlock " } else { "" };
-        format!("{sudo}interlock node doctor --config {}", quoted(&self.config()))
+        format!("{} node doctor --config {}", self.program(), quoted(&self.config()))
     }
 
     /// How a member signs a charter version with the governance key that was made here.

@@ -15,22 +15,27 @@ use super::new_member::MemberArgs;
 use super::questions::{answer, can_ask};
 use super::values;
 use crate::chain::write_charters;
-use crate::commands::governance::charter::FirstCharter;
+use crate::commands::governance::charter::{FirstCharter, warn_founders};
 use crate::commands::simulation::policy::show::Sample;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::file::read_policy_text;
-use crate::output::Output;
-use crate::secret::{new_secret, write_secret};
+use crate::manual;
+use crate::output::{Output, quoted};
+use crate::secret::{new_secret, write_public, write_secret};
 
 /// Create a node's directory, with keys and a commented configuration.
 ///
-/// With --consortium it also creates a consortium, with this member as the only one until others
-/// join. On a terminal it prompts for missing values.
+/// Each founding member runs it, and sends the resulting .member file to the one that writes the
+/// charter. With --consortium it instead creates a consortium of one member, without a counter. On a
+/// terminal it prompts for missing values.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock init --consortium north --member acme --address 10.0.0.1:7100
-  sudo interlock init --service --consortium north --member acme --address 10.0.0.1:7100")]
+  interlock init --production --member acme --address acme.example:7100 \\
+      --governance-key governance.pub --recovery-key recovery.pub \\
+      --country CN --time-zone Asia/Shanghai --quota 5000/1h \\
+      --borrower-contact help@acme.example --metrics-listen 127.0.0.1:7600
+  interlock init --consortium trial --member acme --address 127.0.0.1:7100")]
 pub(crate) struct Init {
     /// Create a new consortium with this name.
     #[arg(long, value_name = "NAME", value_parser = values::text)]
@@ -79,6 +84,7 @@ impl Init {
         Policy::from_toml(&policy.0, &policy.1)?;
         let consortium = match consortium {
             Some(name) => Some(name),
+            None if member.production && member.is_named() => None,
             None => match Purpose::ask()? {
                 Purpose::Found => Some(answer(
                     "--consortium",
@@ -99,6 +105,7 @@ impl Init {
                 Purpose::FoundTogether => None,
             },
         };
+        let is_production = member.production;
         let new = member.prepare(None)?;
         let founded = match consortium {
             None => None,
@@ -108,21 +115,34 @@ impl Init {
                 let document = first.text((&policy.0, &policy.1), &pepper)?;
                 let charter = Charter::parse("the charter", &document)
                     .map_err(|error| Failure::bad_input(error.message))?;
-                Some((charter.id().to_string(), document, pepper))
+                Some((charter, document, pepper))
             }
         };
         new.write(|files| {
-            let Some((_, document, pepper)) = &founded else { return Ok(()) };
+            let Some((_, document, pepper)) = &founded else {
+                let text = toml::to_string(&new.line)?;
+                let path = new.files.member_file(new.line.id.as_str());
+                return files.file(&path, |path| write_public(path, &text));
+            };
             let first = SignedCharter { document: document.clone(), signatures: Vec::new() };
             files.file(&new.files.pepper(), |path| write_secret(path, pepper))?;
             files.file(&new.files.charters(), |path| write_charters(path, &[first]))
         })?;
+        if let Some((charter, ..)) = &founded {
+            warn_founders(charter);
+            if is_production {
+                say(&format!(
+                    "warning: this consortium has no counter, and adding one takes a vote. To found one that has, see {}",
+                    manual::PRODUCTION
+                ));
+            }
+        }
         let line = if founded.is_some() { None } else { Some(new.line.to_string()) };
         output.result(&Made {
             member: new.line.id.to_string(),
             directory: new.files.directory.clone(),
             config: new.files.config(),
-            consortium: founded.map(|(id, ..)| id),
+            consortium: founded.map(|(charter, ..)| charter.id().to_string()),
             line,
             governance: new.governance,
             files: new.files,
@@ -139,7 +159,7 @@ impl Purpose {
             return Ok(Self::FoundTogether);
         }
         eprintln!(
-            "What is this node for?\n  1  found a consortium: others join it later\n  2  join a consortium: you need the file of its charter, from any member\n  3  found one together with others, whose keys you collect for its first charter"
+            "What is this node for?\n  1  found a consortium: others join it later\n  2  join a consortium: you need the file of its charter, from any member\n  3  found one together with others, whose keys you collect for its first charter (recommended)"
         );
         answer("--consortium", "1, 2 or 3", |text| match text {
             "1" => Ok(Self::Found),
@@ -167,20 +187,7 @@ impl fmt::Display for Made {
         }
         writeln!(f, "\nnext:")?;
         if let Some(line) = line {
-            writeln!(f, "  this node is for a consortium that several members found together:")?;
-            writeln!(f, "  one of them writes its first charter (interlock charter init), with")?;
-            writeln!(f, "  --member \"{line}\"")?;
-            writeln!(
-                f,
-                "  put its file at {}, and the pepper at {}",
-                files.charters().display(),
-                files.pepper().display()
-            )?;
-            writeln!(
-                f,
-                "\nnobody has to copy keys or the pepper where one member founds the consortium"
-            )?;
-            write!(f, "(interlock init --consortium NAME) and the others join it (interlock join)")
+            write_founding_steps(f, files, member, line)
         } else {
             writeln!(f, "  {}", files.start_command())?;
             writeln!(f, "  {}", files.status_command())?;
@@ -188,4 +195,32 @@ impl fmt::Display for Made {
             country.iter().try_for_each(|it| write!(f, ", and tell them to pass --country {it}"))
         }
     }
+}
+
+/// The steps from a new node to a running consortium.
+fn write_founding_steps(
+    f: &mut fmt::Formatter<'_>,
+    files: &NodeFiles,
+    member: &str,
+    line: &str,
+) -> fmt::Result {
+    let program = files.program();
+    let pepper = quoted(&files.pepper());
+    let counter_key = quoted(&files.directory.join("counter.key"));
+    let charter = quoted(&files.charters());
+    let member_file = files.to_give(&files.member_file(member));
+    writeln!(f, "  send {member_file} to the founder, the member that writes the charter.")?;
+    writeln!(f, "  It has no secrets, and stands for:\n  --member \"{line}\"")?;
+    writeln!(f, "\nif you are the founder, collect every member's file, and run:")?;
+    writeln!(f, "  {program} key generate --pepper {pepper}")?;
+    writeln!(f, "  {program} counter key --out {counter_key}")?;
+    writeln!(f, "  interlock policy show fast >policy.toml")?;
+    writeln!(
+        f,
+        "  {program} charter init --name NAME --policy policy.toml --pepper {pepper} --counter-key {counter_key} --out {charter} --member-file FILE..."
+    )?;
+    writeln!(f, "\notherwise, save the founder's charter as {charter}, add the counter's")?;
+    writeln!(f, "table to {}, and once the founder's node runs:", files.config().display())?;
+    writeln!(f, "  {}", files.join_command())?;
+    write!(f, "\nall steps: {}", manual::PRODUCTION)
 }

@@ -72,7 +72,7 @@ pub(super) struct MemberArgs {
     /// Write the production settings. Needs --governance-key, --recovery-key, --borrower-contact,
     /// --country and --time-zone.
     #[arg(long)]
-    production: bool,
+    pub(super) production: bool,
     /// With --production: the time zone of dates shown to borrowers, such as Asia/Shanghai.
     #[arg(long, value_name = "ZONE", requires = "production", value_parser = values::time_zone)]
     time_zone: Option<String>,
@@ -116,6 +116,11 @@ impl MemberArgs {
         }
         let named = || self.member.map(|id| PathBuf::from(id.as_str()));
         self.dir.clone().or_else(named).map(NodeFiles::of)
+    }
+
+    /// Whether the options give the member's id and address, so that neither needs a prompt.
+    pub(super) const fn is_named(&self) -> bool {
+        self.member.is_some() && self.address.is_some()
     }
 
     /// Asks for what is missing, checks everything, and makes keys. `charter` is that of the consortium, if there

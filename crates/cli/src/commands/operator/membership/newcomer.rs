@@ -39,6 +39,13 @@ impl<'a> Newcomer<'a> {
     pub(super) fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
         let config = Config::load(&files.config()).map_err(|error| bad_input(&error))?;
         let feed = FeedId { member: config.member, number: FeedNumber(config.feed) };
+        if matches!(config.charter.try_exists(), Ok(false)) {
+            let file = config.charter.display();
+            let why = format!(
+                "{file} is missing: save the consortium's charter there, and run this again"
+            );
+            return Err(Failure::bad_input(why).into());
+        }
         let known = charters(&config.charter)?;
         Ok(Self { files, config, known, feed })
     }
@@ -115,8 +122,8 @@ impl<'a> Newcomer<'a> {
         // The node may run already, where only the pepper was lost.
         let here = Self { known: chain, ..self };
         Ok(Ok(match here.running(member).await? {
-            Step::Joined { member, config, files, .. } => {
-                Step::Joined { member, config, files, is_new: true }
+            Step::Joined { member, config, files, has_tokens, .. } => {
+                Step::Joined { member, config, files, has_tokens, is_new: true }
             }
             step => step,
         }))
@@ -159,7 +166,8 @@ impl<'a> Newcomer<'a> {
         // The node would not start without it.
         self.check_key()?;
         let files = self.files.clone();
-        Ok(Step::Joined { member, config: files.config(), is_new: false, files })
+        let has_tokens = self.config.api.tokens.is_some();
+        Ok(Step::Joined { member, config: files.config(), is_new: false, has_tokens, files })
     }
 
     /// Whether the feed's key is here, and is the one that the charter names.

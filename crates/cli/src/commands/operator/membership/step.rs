@@ -32,6 +32,9 @@ pub(super) enum Step {
         /// Whether this command has fetched what the node needs.
         #[serde(skip)]
         is_new: bool,
+        /// Whether its API needs tokens.
+        #[serde(skip)]
+        has_tokens: bool,
         #[serde(skip)]
         files: NodeFiles,
     },
@@ -83,7 +86,7 @@ impl fmt::Display for Step {
                 }
                 write!(f, "  then run: {}", files.join_command())
             }
-            Self::Joined { member, files, .. } => {
+            Self::Joined { member, files, has_tokens, .. } => {
                 writeln!(f, "{member} is a member: the charter and the pepper are here")?;
                 let governance = files.governance();
                 if governance.exists() {
@@ -94,7 +97,15 @@ impl fmt::Display for Step {
                     )?;
                 }
                 writeln!(f, "\nnext:\n  {}", files.start_command())?;
-                write!(f, "  {} --wait 10m    # until the node has caught up", files.join_command())
+                write!(
+                    f,
+                    "  {} --wait 10m    # until the node has caught up",
+                    files.join_command()
+                )?;
+                if *has_tokens {
+                    write!(f, "\n  {}\n  {}", files.token_command(), files.doctor_command())?;
+                }
+                Ok(())
             }
             Self::Running { member, level } => write!(f, "{member} {level}"),
         }

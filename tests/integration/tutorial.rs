@@ -26,10 +26,12 @@ macro_rules! pages {
 
 pages! { check,
     // `tests/package/tutorial-job` has the same list.
-    operating: "tutorial" "guides/monitoring" "guides/backup" "guides/upgrade";
-    reviewing: "tutorial" "guides/review" "guides/disputes" "guides/proof";
-    governing: "tutorial" "guides/governance" "guides/held-records" "guides/erasure"
+    operating: "guides/practice" "guides/monitoring" "guides/backup" "guides/upgrade";
+    reviewing: "guides/practice" "guides/review" "guides/disputes" "guides/proof";
+    governing: "guides/practice" "guides/held-records" "guides/erasure"
         "guides/troubleshooting";
+    voting: "guides/practice" "guides/governance";
+    first_loan: "tutorial";
     audit: "guides/audit";
     backtest: "guides/backtest";
     checks: "reference/checks";
@@ -39,7 +41,6 @@ pages! { check,
     countries: "guides/countries";
     customers: "guides/customers";
     feed_key: "guides/feed-key";
-    founding: "guides/founding";
     four_eyes: "guides/four-eyes";
     importing: "guides/importing";
     independence: "guides/independence";
@@ -50,7 +51,6 @@ pages! { check,
     nightly_reports: "guides/nightly-reports";
     pepper: "guides/pepper";
     policy: "guides/policy";
-    production: "guides/production";
     reports: "guides/reports";
     results: "guides/results";
     running: "running";
@@ -74,6 +74,8 @@ mod ci {
         #[ignore = "needs PostgreSQL"]
         counter_charter: "guides/counter-charter";
         #[ignore = "needs PostgreSQL"]
+        going_live: "guides/production";
+        #[ignore = "needs PostgreSQL"]
         running_a_counter: "guides/running-a-counter";
     }
 
@@ -85,17 +87,16 @@ mod ci {
             let blocks = text.split("```text\n$ cargo run -q -p interlock-client --example ");
             let runs = blocks.skip(1).map(|block| {
                 let (shown, _) = block.split_once("```").expect("the block ends");
-                let option = if shown.starts_with("counter") { "--counter" } else { "" };
                 format!(
                     r#"```console
-$ interlock dev {option} --listen $address >log 2>&1 & sandbox=$!
+$ interlock dev --production --listen $address >log 2>&1 & sandbox=$!
 ```
 ```console retry
 $ grep -c INTERLOCK_TOKEN= log
 1
 ```
 ```console
-$ export INTERLOCK_NODE=http://$address INTERLOCK_TOKEN=$(awk '$1 == "token" {{ print $2 }}' log)
+$ export INTERLOCK_NODE=http://$address INTERLOCK_TOKEN=$(awk '$1 == "backend" {{ print $2 }}' log)
 $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
 ```
 "#,

@@ -1,4 +1,4 @@
-//! The settings of a production node. `init` and `join` write this list, and `node doctor` checks it.
+//! The settings of a production node. `init`, `join` and `dev` write this list, and `node doctor` checks it.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
@@ -7,7 +7,7 @@ use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::RequiredField;
 use interlock_record::Country;
-use toml_edit::Value;
+use toml_edit::{DocumentMut, Value};
 
 /// The metrics address that the manual's examples use.
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
@@ -36,7 +36,7 @@ pub(super) struct SettingInputs {
     pub metrics: SocketAddr,
 }
 
-/// Each key must be in the sample configuration and in `docs/guides/production.md`.
+/// Each key must be in the sample configuration and in `docs/reference/configuration.md`.
 pub(super) static SETTINGS: &[Setting] = &[
     Setting {
         table: "",
@@ -178,6 +178,20 @@ pub(super) fn missing(config: &Config) -> Vec<&'static Setting> {
     SETTINGS.iter().filter(|setting| !(setting.is_met)(config)).collect()
 }
 
+/// Adds the settings to a sandbox's configuration, except for metrics, whose port may be in use.
+pub(in crate::commands) fn apply_to_sandbox(config: &mut DocumentMut, country: Country) {
+    let time_zone = "UTC".to_owned();
+    let inputs = SettingInputs { state: PathBuf::new(), country, time_zone, metrics: METRICS };
+    for setting in SETTINGS {
+        let table = match setting.table {
+            "metrics" => continue,
+            "" => config.as_item_mut(),
+            name => config.entry(name).or_insert_with(toml_edit::table),
+        };
+        table[setting.key] = toml_edit::value((setting.value)(&inputs));
+    }
+}
+
 impl Setting {
     /// The dotted name, such as `api.tokens`.
     pub(super) fn name(&self) -> String {
@@ -204,7 +218,7 @@ mod tests {
 
     #[test]
     fn the_guide_lists_every_production_setting() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/guides/production.md");
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/configuration.md");
         let guide = std::fs::read_to_string(path).expect("the guide exists");
         for name in SETTINGS.iter().map(Setting::name) {
             assert!(guide.contains(&format!("| `{name}` |")), "{name}");

@@ -1,6 +1,7 @@
 //! `interlock dev`: what its manual shows, what each identifier brings, and how it starts and ends.
 
 mod counter;
+mod production;
 
 use std::fs::File;
 use std::process::Command;
@@ -230,6 +231,7 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
             "is neither empty nor a complete sandbox",
         ),
         (["dev", "--listen", "0.0.0.0:7200"], "expected a loopback address"),
+        (["dev", "--production", &format!("--dir={home}")], "was created without it"),
         (["dev", "--counter", &format!("--dir={home}")], "cannot be used with"),
     ] {
         let refused = program().args(words).output().expect("it ends");

@@ -17,7 +17,7 @@ mod keygen;
 mod membership;
 pub(super) mod node;
 mod peers;
-mod production;
+pub(super) mod production;
 mod restore;
 mod rotate;
 mod signer;

@@ -9,7 +9,7 @@ use interlock_node::CounterKey;
 use interlock_node::system::clock::Clock;
 use interlock_record::SigningKey;
 
-use crate::secret::{new_secret, write_secret};
+use crate::secret::{Secret, new_secret, read_secret, write_secret};
 
 /// High enough for a backend's load test.
 const DAILY_BUDGET: u64 = 1_000_000_000;
@@ -23,13 +23,15 @@ pub(super) struct LocalCounter {
 
 impl LocalCounter {
     /// Starts the counter of the consortium that [`found`](crate::founding::found) has created in
-    /// `directory`, and writes the lenders' `counter.key` there.
+    /// `directory`, and keeps the keys there. After a restart, the nodes send their entries again.
     ///
     /// # Errors
-    /// When the charter cannot be read, the key exists, or no loopback port is free.
+    /// When the charter or a key cannot be read, or no loopback port is free.
     pub(super) async fn start(directory: &Path, clock: Clock) -> anyhow::Result<Self> {
-        let (secret, signer) = (new_secret()?, SigningKey::from_seed(*new_secret()?));
-        write_secret(&directory.join("counter.key"), &secret)?;
+        let signing_key = directory.join("counter-signing.key");
+        let is_restart = signing_key.exists();
+        let signer = SigningKey::from_seed(*read_or_create(&signing_key)?);
+        let secret = read_or_create(&directory.join("counter.key"))?;
         let public_key = signer.public();
         let options = Options {
             charter: interlock_files::read_to_string(&directory.join("charter.toml"))
@@ -40,7 +42,11 @@ impl LocalCounter {
             limits: Limits { daily_budget: DAILY_BUDGET, ..Limits::default() },
             clock,
         };
-        options.initialise().await?;
+        if is_restart {
+            options.initialise_after_loss().await?;
+        } else {
+            options.initialise().await?;
+        }
         let running = Box::pin(Counter::start(options, "127.0.0.1:0")).await?;
         // The default timeout is too short for a busy development machine.
         let settings = format!(
@@ -50,4 +56,11 @@ impl LocalCounter {
         );
         Ok(Self { _running: running, settings })
     }
+}
+
+fn read_or_create(path: &Path) -> anyhow::Result<Secret> {
+    if !path.exists() {
+        write_secret(path, &new_secret()?)?;
+    }
+    read_secret(path)
 }

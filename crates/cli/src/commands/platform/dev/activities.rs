@@ -7,15 +7,16 @@ use interlock_wire::v1::{self, ActivityKind};
 use tokio::time::sleep;
 
 use super::flags::warn;
+use super::home::Mode;
 use super::identifiers::Cause;
 use super::lenders::Lenders;
 use crate::clock::now;
 
-/// How often somebody applies again.
-const DAY: Duration = Duration::from_secs(86_400);
+/// How often somebody applies again. The policy `fast` has rules that count only one day.
+const REPEAT_EVERY: Duration = Duration::from_secs(12 * 3_600);
 
 impl Lenders {
-    /// Records them. Applications count for some days, so there are new ones each day; a loan stays the same.
+    /// Records them. Those that count only for a short time get a new case number when they are repeated.
     ///
     /// # Errors
     /// When a node does not take them in time.
@@ -33,23 +34,29 @@ impl Lenders {
     }
 
     /// Keeps somebody who has just applied everywhere just so.
-    pub(super) async fn apply_daily(&self) {
+    pub(super) async fn repeat_activities(&self) {
         loop {
-            sleep(DAY).await;
+            sleep(REPEAT_EVERY).await;
             warn("cannot record applications", self.record_activities().await);
         }
     }
 
     /// What a lender has seen, of each identifier.
     fn drafts_of(&self, lender: usize) -> Vec<v1::ActivityDraft> {
-        // The date without the time.
-        let today = format!("{:.10}", now());
+        let date = format!("{:.10}", now());
+        let hour = format!("{:.13}", now());
         let seen = self.identifiers.iter().filter_map(|row| match row.cause {
-            Cause::Activities(kind, lenders) if lender < lenders => Some((kind, row)),
+            Cause::Activities(kind, lenders) if lender < lenders => {
+                let case_ref = match (self.mode, kind) {
+                    (Mode::Production, _) => hour.as_str(),
+                    (Mode::Lenient, ActivityKind::Granted) => "loan",
+                    (Mode::Lenient, _) => date.as_str(),
+                };
+                Some((kind, row, case_ref))
+            }
             _ => None,
         });
-        let drafts = seen.flat_map(|(kind, row)| {
-            let case_ref = if kind == ActivityKind::Granted { "loan" } else { &today };
+        let drafts = seen.flat_map(|(kind, row, case_ref)| {
             row.each().map(move |(id_type, text)| v1::ActivityDraft {
                 subject: Some(identifier(id_type, text)),
                 kind: kind.into(),

@@ -1,9 +1,7 @@
 //! Where the sandbox lives: the consortium's files, and a directory for each member's node.
 
-use std::fs::OpenOptions;
-use std::io::{self, ErrorKind, Write as _};
+use std::io::ErrorKind;
 use std::net::SocketAddr;
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
@@ -11,11 +9,15 @@ use interlock_node::system::clock::Clock;
 use interlock_record::Country;
 use tempfile::TempDir;
 use tokio::net::TcpSocket;
+use toml_edit::DocumentMut;
 
 use super::super::local_counter::LocalCounter;
-use super::identifiers::{COUNTER_IDENTIFIERS, Cause, IDENTIFIERS, Identifiers};
+use super::identifiers::{COUNTER_IDENTIFIERS, Cause, DEFAULTER, IDENTIFIERS, Identifiers};
+use crate::commands::operator::production;
+use crate::commands::simulation::policy::show::Sample;
 use crate::exit::{Exit, Failure};
 use crate::founding::{configure, found};
+use crate::secret::{new_secret, write_secret};
 
 /// The member whose node the developer calls.
 pub(super) const OWN_MEMBER: &str = "you";
@@ -33,6 +35,15 @@ const MAX_CLOCK_SKEW: &str = "1ms";
 /// How many flags the developer's node may raise before the breaker holds them.
 const QUOTA: &str = "500/10s";
 
+/// The policy and settings that a sandbox is founded with.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    /// The sandbox's own policy, and a node's defaults.
+    Lenient,
+    /// The policy `fast`, the production settings, and a counter that the charter names.
+    Production,
+}
+
 /// A directory with a whole consortium.
 pub(super) struct Home {
     directory: PathBuf,
@@ -43,6 +54,7 @@ pub(super) struct Home {
     /// Whether the consortium was founded just now.
     pub is_new: bool,
     pub country: Country,
+    pub mode: Mode,
     counter: Option<LocalCounter>,
 }
 
@@ -55,6 +67,7 @@ impl Home {
         directory: Option<PathBuf>,
         listen: Option<SocketAddr>,
         country: Option<Country>,
+        mode: Mode,
     ) -> anyhow::Result<Self> {
         if let Some(listen) = listen.filter(|listen| !listen.ip().is_loopback()) {
             let message = format!(
@@ -77,6 +90,7 @@ impl Home {
             listen: DEFAULT_LISTEN,
             is_new: false,
             country: country.unwrap_or_default(),
+            mode,
             counter: None,
         };
         if home.config(OWN_MEMBER).exists() {
@@ -86,6 +100,13 @@ impl Home {
             if country.is_some_and(|country| country != home.country) {
                 let message =
                     format!("--country: this sandbox is in {}: name a new directory", home.country);
+                return Err(Failure::usage(message).into());
+            }
+            if home.charter()?.contains_key("counter") {
+                home.mode = Mode::Production;
+            } else if mode == Mode::Production {
+                let message =
+                    "--production: this sandbox was created without it: name a new directory";
                 return Err(Failure::usage(message).into());
             }
             home.listen = available(listen.or(config.api.listen).unwrap_or(DEFAULT_LISTEN))?;
@@ -104,16 +125,20 @@ impl Home {
         Ok(home)
     }
 
-    /// Starts a counter and adds it to every node's configuration. The directory must be temporary,
-    /// because the counter's entries are.
+    /// Starts a counter and adds it to every node's configuration.
     ///
     /// # Errors
     /// When the counter does not start, or a configuration cannot be written.
     pub(super) async fn start_counter(&mut self) -> anyhow::Result<()> {
         let counter = LocalCounter::start(&self.directory, Clock::system()).await?;
+        let settings: DocumentMut = counter.settings.parse()?;
         for member in LENDERS.into_iter().chain([OWN_MEMBER]) {
-            let mut config = OpenOptions::new().append(true).open(self.config(member))?;
-            config.write_all(counter.settings.as_bytes())?;
+            let path = self.config(member);
+            let mut config: DocumentMut = interlock_files::read_to_string(&path)?.parse()?;
+            // Only the address changes after a restart, and the developer's own settings stay.
+            let table = config.entry("counter").or_insert(settings["counter"].clone());
+            table["addresses"] = settings["counter"]["addresses"].clone();
+            std::fs::write(path, config.to_string())?;
         }
         self.counter = Some(counter);
         Ok(())
@@ -140,13 +165,14 @@ impl Home {
     pub(super) fn identifiers(&self) -> anyhow::Result<Vec<Identifiers>> {
         if self.has_counter() {
             let rows = IDENTIFIERS.into_iter().map(Identifiers::with_counter);
-            return Ok(rows
-                .chain(COUNTER_IDENTIFIERS)
-                .map(|row| row.in_country(self.country))
-                .collect());
+            let mut rows: Vec<_> = rows.chain(COUNTER_IDENTIFIERS).collect();
+            if self.mode == Mode::Production {
+                rows = rows.into_iter().map(Identifiers::under_fast_policy).collect();
+                rows.push(DEFAULTER);
+            }
+            return Ok(rows.into_iter().map(|row| row.in_country(self.country)).collect());
         }
-        let charter: toml::Table =
-            interlock_files::read_to_string(&self.path("charter.toml"))?.parse()?;
+        let charter = self.charter()?;
         let rules = charter.get("rules").and_then(toml::Value::as_integer).unwrap_or_default();
         let rules = u32::try_from(rules).unwrap_or_default();
         let lenders = self.lenders().len();
@@ -174,20 +200,8 @@ impl Home {
         self.temporary.is_none()
     }
 
-    /// The text of the token that was made at the first start.
-    pub(super) fn token(&self) -> io::Result<Option<String>> {
-        match interlock_files::read_to_string(&self.path("token")) {
-            Ok(text) => Ok(Some(text.trim().to_owned())),
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(error),
-        }
-    }
-
-    /// Keeps it, for its owner only.
-    pub(super) fn keep_token(&self, text: &str) -> io::Result<()> {
-        let mut file =
-            OpenOptions::new().write(true).create_new(true).mode(0o600).open(self.path("token"))?;
-        writeln!(file, "{text}")
+    fn charter(&self) -> anyhow::Result<toml::Table> {
+        Ok(interlock_files::read_to_string(&self.path("charter.toml"))?.parse()?)
     }
 
     /// Makes keys, pepper, charter and configurations. That of the developer's node is the last file.
@@ -196,8 +210,17 @@ impl Home {
             format!(",name=Sandbox Lender,borrower_contact=service@lender.example,quota={QUOTA}");
         let mut members = LENDERS.map(|lender| (lender, String::new())).to_vec();
         members.push((OWN_MEMBER, terms));
-        let options = ["--name", "sandbox", "--max-clock-skew", MAX_CLOCK_SKEW];
-        found(&self.directory, POLICY, &options, &members).await?;
+        let mut options = vec!["--name", "sandbox", "--max-clock-skew", MAX_CLOCK_SKEW];
+        let counter_key = self.path("counter.key").display().to_string();
+        let policy = match self.mode {
+            Mode::Lenient => POLICY,
+            Mode::Production => {
+                write_secret(counter_key.as_ref(), &new_secret()?)?;
+                options.extend(["--counter-key", &counter_key]);
+                Sample::Fast.text()
+            }
+        };
+        found(&self.directory, policy, &options, &members).await?;
         std::fs::write(self.path("placeholders.txt"), placeholders(self.country))?;
         let country = match self.country {
             Country::CHINA => String::new(),
@@ -211,7 +234,11 @@ impl Home {
             "placeholders = \"../placeholders.txt\"\n{api}listen = \"{}\"\ntokens = \"tokens.toml\"\n",
             self.listen
         );
-        configure(&self.directory, OWN_MEMBER, &settings)
+        let mut settings: DocumentMut = settings.parse()?;
+        if self.mode == Mode::Production {
+            production::apply_to_sandbox(&mut settings, self.country);
+        }
+        configure(&self.directory, OWN_MEMBER, &settings.to_string())
     }
 }
 

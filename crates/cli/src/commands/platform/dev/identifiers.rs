@@ -11,7 +11,7 @@ pub(super) struct Identifiers {
     pub device: &'static str,
     pub id_number: &'static str,
     pub phone: &'static str,
-    /// None: the sandbox's charter has older rules.
+    /// None: the sandbox's charter has older rules, or the row has no passport.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passport: Option<&'static str>,
     /// What happens, for people. It begins with the measure of a look-up.
@@ -31,6 +31,8 @@ pub(super) enum Cause {
     Activities(ActivityKind, usize),
     /// So many other people have applied with the device and the phone, and some have defaulted.
     Shared { people: usize, defaulted: usize },
+    /// A simulated lender has a loan, which is overdue whenever the developer's is.
+    SecondDefault,
     /// The counter is unavailable for its checks.
     Uncounted,
     /// The node refuses to look it up.
@@ -167,7 +169,33 @@ pub(super) const COUNTER_IDENTIFIERS: [Identifiers; 3] = [
     },
 ];
 
+/// The further row of a production sandbox.
+pub(super) const DEFAULTER: Identifiers = Identifiers {
+    device: "dev-defaults",
+    id_number: "999999199001010139",
+    phone: "+99900000013",
+    passport: None,
+    outcome: "NONE; LOCK if you report a default",
+    cause: Cause::SecondDefault,
+};
+
 impl Identifiers {
+    /// The row under the policy `fast`, whose thresholds differ from those of the sandbox's own.
+    pub(super) fn under_fast_policy(self) -> Self {
+        const SUSPECTED: &[StandingFlag] = &[flag(0, Reason::FraudSuspected, Severity::High)];
+        match self.device {
+            "dev-review" => Self { outcome: "REVIEW; LOCK if you report a default", ..self },
+            "dev-opens" => Self {
+                outcome: "LOCK, after 10 s REVIEW, and so on",
+                cause: Cause::Alternating(SUSPECTED),
+                ..self
+            },
+            "dev-waits" => Self { device: "dev-reduced", outcome: "REDUCE_LIMIT", ..self },
+            "dev-owes" => Self { outcome: "NONE; REVIEW if it applies", ..self },
+            _ => self,
+        }
+    }
+
     /// With a counter, applications and loans affect only checks.
     pub(super) const fn with_counter(self) -> Self {
         let outcome = match self.cause {
@@ -202,9 +230,10 @@ impl Identifiers {
             _ => format!("9999900{serial:04}"),
         });
         let valid = candidates.filter(|it| normalise_in(country, IdType::IdNumber, it, 1).is_ok());
-        let mut rows = IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).zip(valid);
+        let mut rows =
+            IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).chain([&DEFAULTER]).zip(valid);
         let (_, number) =
-            rows.find(|(row, _)| row.device == self.device).expect("every row is listed");
+            rows.find(|(row, _)| row.phone == self.phone).expect("every row is listed");
         // A few dozen are made at the start, and used until the process ends.
         Self { id_number: number.leak(), ..self }
     }
@@ -228,9 +257,9 @@ mod tests {
 
     #[test]
     fn every_country_has_a_number_for_the_last_row() {
-        let [.., last] = COUNTER_IDENTIFIERS;
         for country in Country::with_schemes().chain("PH".parse().ok()) {
-            let id = normalise_in(country, IdType::IdNumber, last.in_country(country).id_number, 1);
+            let id =
+                normalise_in(country, IdType::IdNumber, DEFAULTER.in_country(country).id_number, 1);
             assert!(id.is_ok_and(|id| !Placeholders::default().contains(&id)), "{country}");
         }
     }
@@ -238,7 +267,11 @@ mod tests {
     #[test]
     fn all_are_valid_and_different() {
         let known = Placeholders::default();
-        let all = IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).flat_map(Identifiers::each);
+        let all = IDENTIFIERS
+            .iter()
+            .chain(&COUNTER_IDENTIFIERS)
+            .chain([&DEFAULTER])
+            .flat_map(Identifiers::each);
         let mut seen = std::collections::BTreeSet::new();
         for (id_type, text) in all {
             let id = normalise(id_type, text, id_type.since_rules())

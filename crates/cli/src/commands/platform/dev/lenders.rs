@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_client::{Client, Rpc, identifier};
+use interlock_record::IdType;
 use interlock_wire::v1::{self, Subject};
 use tokio::time::{Instant, sleep};
 
-use super::home::{Home, OWN_MEMBER};
+use super::home::{Home, Mode, OWN_MEMBER};
 use super::identifiers::{Cause, Identifiers};
 use super::nodes::connect;
 
@@ -24,6 +25,7 @@ pub(super) struct Lenders {
     pub nodes: Vec<Client>,
     /// The identifiers with fixed outcomes, some of whom they flag.
     pub identifiers: Vec<Identifiers>,
+    pub mode: Mode,
 }
 
 impl Lenders {
@@ -48,7 +50,7 @@ impl Lenders {
         for name in &names {
             nodes.push(reached(name).await?);
         }
-        Ok(Self { names, nodes, identifiers: home.identifiers()? })
+        Ok(Self { names, nodes, identifiers: home.identifiers()?, mode: home.mode })
     }
 
     /// Writes at a lender's node, which may not sign yet.
@@ -80,18 +82,37 @@ impl Lenders {
     /// # Errors
     /// When it does not in time.
     pub(super) async fn wait_for_measures(&self, home: &Home) -> anyhow::Result<()> {
+        if self.mode == Mode::Production
+            && let Some(bystander) = self.nodes.last()
+        {
+            // Polling the developer's node from the start would fill its look-up log.
+            self.wait_at(bystander).await?;
+        }
+        self.wait_at(&connect(home, OWN_MEMBER).await?).await
+    }
+
+    async fn wait_at(&self, client: &Client) -> anyhow::Result<()> {
         let give_up = Instant::now() + START_LIMIT;
-        let client = connect(home, OWN_MEMBER).await?;
         let brought = self.identifiers.iter().filter(|row| {
             matches!(row.cause, Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..))
         });
         let named: Vec<(&str, Subject)> = brought
             .flat_map(|row| {
-                row.each().map(|(id_type, text)| (row.outcome, identifier(id_type, text)))
+                // The policy `fast` limits devices and phones to REVIEW.
+                row.each()
+                    .filter(|(id_type, _)| {
+                        self.mode == Mode::Lenient || *id_type == IdType::IdNumber
+                    })
+                    .map(|(id_type, text)| (row.outcome, identifier(id_type, text)))
             })
             .collect();
         let subjects = named.iter().map(|(_, subject)| subject.clone()).collect();
-        let request = v1::LookupRequest { subjects, ..Default::default() };
+        let request = v1::LookupRequest {
+            subjects,
+            purpose: "sandbox start-up".to_owned(),
+            consent: "sandbox".to_owned(),
+            ..Default::default()
+        };
         loop {
             let found = client.lookup(request.clone()).await?.decisions;
             let mut both = found.iter().zip(&named);
@@ -112,7 +133,8 @@ impl Lenders {
             self.alternate(alternating),
             self.accept_held(0),
             self.accept_held(1),
-            self.apply_daily(),
+            self.repeat_activities(),
+            self.follow_defaulter(),
         );
     }
 }

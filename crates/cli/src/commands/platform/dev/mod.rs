@@ -1,6 +1,7 @@
 //! `interlock dev`: a consortium in one process, for those who build a platform's backend.
 
 mod activities;
+mod defaulter;
 mod flags;
 mod home;
 mod identifiers;
@@ -8,6 +9,7 @@ mod lenders;
 mod nodes;
 mod report;
 mod shared;
+mod tokens;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -23,9 +25,10 @@ use crate::commands::operator::node::log_to_stderr;
 use crate::exit::Exit;
 use crate::founding::console;
 use crate::output::Output;
-use home::Home;
+use home::{Home, Mode};
 use lenders::Lenders;
 use report::Report;
+use tokens::Tokens;
 
 /// Start a sandbox: your own node, simulated lenders, identifiers with fixed outcomes.
 ///
@@ -35,14 +38,19 @@ use report::Report;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock dev
+  interlock dev --production                    # the recommended set-up
   interlock dev --counter                       # with a counter, a fraud ring and a family
   interlock dev --dir sandbox                   # keeps its data and token across restarts
   interlock dev --listen 127.0.0.1:0 -o json    # for tests: any free port, with JSON output
 
 JSON: {\"address\",\"token\",\"socket\",\"console\",
-  \"identifiers\":[{\"device\",\"id_number\",\"phone\",\"passport\",\"outcome\"}]}")]
+  \"identifiers\":[{\"device\",\"id_number\",\"phone\",\"passport\",\"outcome\"}]}
+  With --production, also \"people\":[{\"name\",\"token\",\"console\"}]")]
 pub(crate) struct Dev {
+    /// Use the recommended set-up: production settings, the policy `fast` and a counter. Prints tokens
+    /// for a backend and two people. A sandbox in --dir keeps this choice.
+    #[arg(long)]
+    production: bool,
     /// Loopback address for the API; port 0 picks a free port. Default: the address last used with
     /// --dir, otherwise 127.0.0.1:7200, where commands look for a node.
     #[arg(long, value_name = "ADDR")]
@@ -71,12 +79,13 @@ impl Dev {
 
     async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut stop = pin!(stop_signal().context("cannot wait for signals")?);
+        let mode = if self.production { Mode::Production } else { Mode::Lenient };
         let mut home = tokio::select! {
             biased;
             () = &mut stop => return Ok(Exit::Done),
-            home = Home::open(self.dir, self.listen, self.country) => home?,
+            home = Home::open(self.dir, self.listen, self.country, mode) => home?,
         };
-        if self.counter {
+        if self.counter || home.mode == Mode::Production {
             home.start_counter().await?;
         }
         let mut nodes = nodes::start(&home)?;
@@ -98,10 +107,13 @@ async fn simulate(home: &Home, output: &mut Output) -> anyhow::Error {
     let begin = async {
         let lenders = Lenders::connect(home).await?;
         lenders.record_activities().await?;
-        lenders.share_identifiers().await?;
+        if home.is_new {
+            lenders.share_identifiers().await?;
+        }
+        lenders.lend_to_defaulter().await?;
         let alternating = lenders.raise_flags().await?;
         let console = console::bind(&home.url(), None).await?;
-        let report = Report::new(home, &lenders, nodes::token(home).await?, &console);
+        let report = Report::new(home, &lenders, Tokens::of(home).await?, &console);
         // Later the developer may have changed them.
         if home.is_new {
             lenders.wait_for_measures(home).await?;

@@ -6,7 +6,6 @@ use std::time::Duration;
 use interlock_client::{Client, Options};
 use interlock_node::{Config, LoadedConfig, Sandbox};
 use interlock_record::{Country, Pepper, SubjectTag, normalise_in, tag};
-use interlock_wire::v1;
 
 use super::home::{Home, OWN_MEMBER};
 use super::identifiers::{COUNTER_IDENTIFIERS, Cause, IDENTIFIERS};
@@ -14,8 +13,6 @@ use crate::exit::Failure;
 use crate::founding::nodes::Nodes;
 use crate::secret::read_secret;
 
-/// The name of the token that the sandbox shows.
-const TOKEN_NAME: &str = "sandbox";
 /// How long a call may take while all nodes start at once.
 const CALL_LIMIT: Duration = Duration::from_secs(60);
 
@@ -68,38 +65,4 @@ fn faults(pepper: &Pepper, country: Country) -> Sandbox {
 pub(super) async fn connect(home: &Home, member: &str) -> anyhow::Result<Client> {
     let options = Options { timeout: CALL_LIMIT, ..Options::default() };
     Ok(Client::connect(&home.address(member).parse()?, options).await?)
-}
-
-/// The text of the token that may do everything: the one of earlier starts, if there were any.
-///
-/// # Errors
-/// When the node does not make it, or it cannot be kept.
-pub(super) async fn token(home: &Home) -> anyhow::Result<String> {
-    if let Some(kept) = home.token()? {
-        return Ok(kept);
-    }
-    let node = connect(home, OWN_MEMBER).await?;
-    // One that was made just before the sandbox was killed, and was not kept.
-    let _ = node.call(&v1::RevokeTokenRequest { name: TOKEN_NAME.to_owned() }).await;
-    let roles = [
-        v1::Role::Lookup,
-        v1::Role::Watch,
-        v1::Role::Flag,
-        v1::Role::Dispute,
-        v1::Role::Review,
-        v1::Role::Govern,
-        v1::Role::Operate,
-        v1::Role::Apply,
-        v1::Role::Disclose,
-        v1::Role::Audit,
-        v1::Role::Protect,
-    ];
-    let request = v1::CreateTokenRequest {
-        name: TOKEN_NAME.to_owned(),
-        roles: roles.map(i32::from).to_vec(),
-        ..Default::default()
-    };
-    let text = node.call(&request).await?.text;
-    home.keep_token(&text)?;
-    Ok(text)
 }

@@ -1,0 +1,92 @@
+//! A borrower who defaults at a simulated lender whenever they default at the developer's node.
+//!
+//! A standing flag cannot do this: under the policy `fast`, one that completes a lock triggers REVIEW
+//! by itself, so nobody would lend.
+
+use std::time::Duration;
+
+use interlock_client::{Borrower, identifier};
+use interlock_record::{IdType, Span};
+use interlock_wire::timestamp;
+use interlock_wire::v1::{self, LoanStatus, Measure, Reason, Severity, Subject};
+use tokio::time::sleep;
+
+use super::flags::warn;
+use super::home::OWN_MEMBER;
+use super::identifiers::Cause;
+use super::lenders::Lenders;
+use crate::clock::now;
+
+/// The simulated lender that has the other loan.
+const LENDER: usize = 0;
+/// Enough for a CRITICAL flag.
+const DAYS_OVERDUE: u32 = 95;
+/// Older than any activity rule of the policy counts.
+const LOAN_AGE: Span = Span::from_days(180);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+impl Lenders {
+    /// Reports the simulated loan, if the sandbox has this borrower.
+    ///
+    /// # Errors
+    /// When the lender's node does not accept it in time.
+    pub(super) async fn lend_to_defaulter(&self) -> anyhow::Result<()> {
+        if let Some(borrower) = self.defaulter() {
+            self.update_loan(&borrower, None).await?;
+        }
+        Ok(())
+    }
+
+    /// Keeps that loan overdue for as long as the developer's is.
+    pub(super) async fn follow_defaulter(&self) {
+        let Some(borrower) = self.defaulter() else { return };
+        let mut reported = None;
+        loop {
+            let updated = self.update_loan(&borrower, reported).await;
+            reported = warn("cannot report the defaulter's loan", updated);
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    fn defaulter(&self) -> Option<Subject> {
+        let row = self.identifiers.iter().find(|row| row.cause == Cause::SecondDefault)?;
+        Some(identifier(IdType::IdNumber, row.id_number))
+    }
+
+    /// Reports the loan if its status has changed, and returns that status.
+    async fn update_loan(
+        &self,
+        borrower: &Subject,
+        reported: Option<LoanStatus>,
+    ) -> anyhow::Result<LoanStatus> {
+        let request = v1::ExplainRequest { subject: Some(borrower.clone()), ..Default::default() };
+        let flags = self.nodes[LENDER].call(&request).await?.flags;
+        let mut report = v1::LoanReport {
+            loan: "L-defaulter".to_owned(),
+            borrower: Some(Borrower::from(borrower.clone()).into()),
+            as_of: Some(timestamp(now())),
+            status: LoanStatus::Current.into(),
+            record_activity: true,
+            granted_at: Some(timestamp(now().minus(LOAN_AGE))),
+            ..Default::default()
+        };
+        if flags.iter().any(is_own_default) {
+            report.set_status(LoanStatus::Overdue);
+            report.set_applied_measure(Measure::Lock);
+            report.days_overdue = DAYS_OVERDUE;
+        }
+        let status = report.status();
+        if reported != Some(status) {
+            let request = v1::ReportLoansRequest { loans: vec![report], ..Default::default() };
+            self.write(LENDER, &request).await?;
+        }
+        Ok(status)
+    }
+}
+
+fn is_own_default(flag: &v1::FlagAccount) -> bool {
+    flag.issuer == OWN_MEMBER
+        && flag.reason() == Reason::Overdue
+        && flag.severity() >= Severity::High
+        && flag.points > 0
+}

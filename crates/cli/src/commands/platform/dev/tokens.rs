@@ -1,0 +1,81 @@
+//! The tokens that the sandbox prints. Each is created at the first start, and kept in a file.
+
+use std::io::Write as _;
+
+use interlock_wire::v1::{self, Role};
+
+use super::home::{Home, Mode, OWN_MEMBER};
+use super::nodes::connect;
+use crate::secret::create_private_file;
+
+/// Two people, so that one can approve the other's changes.
+const PEOPLE: [&str; 2] = ["li.na", "wang.fang"];
+const BACKEND_ROLES: &[Role] = &[Role::Lookup, Role::Apply, Role::Flag, Role::Watch];
+const ALL_ROLES: &[Role] = &[
+    Role::Lookup,
+    Role::Watch,
+    Role::Flag,
+    Role::Dispute,
+    Role::Review,
+    Role::Govern,
+    Role::Operate,
+    Role::Apply,
+    Role::Disclose,
+    Role::Audit,
+    Role::Protect,
+];
+
+/// The tokens of the developer's node.
+pub(super) struct Tokens {
+    /// In a lenient sandbox, this is the only token, and has every role.
+    pub backend: String,
+    /// Each person's name and token.
+    pub people: Vec<(&'static str, String)>,
+}
+
+impl Tokens {
+    /// Reads the tokens of an earlier start, or creates them.
+    ///
+    /// # Errors
+    /// When the node refuses a token, or its file cannot be used.
+    pub(super) async fn of(home: &Home) -> anyhow::Result<Self> {
+        let backend = match home.mode {
+            Mode::Lenient => request("sandbox", ALL_ROLES),
+            Mode::Production => {
+                v1::CreateTokenRequest { backend: true, ..request("backend", BACKEND_ROLES) }
+            }
+        };
+        let backend = read_or_create(home, "token", &backend).await?;
+        let mut people = Vec::new();
+        if home.mode == Mode::Production {
+            for name in PEOPLE {
+                let person =
+                    v1::CreateTokenRequest { person: name.to_owned(), ..request(name, ALL_ROLES) };
+                people.push((name, read_or_create(home, &format!("{name}.token"), &person).await?));
+            }
+        }
+        Ok(Self { backend, people })
+    }
+}
+
+fn request(name: &str, roles: &[Role]) -> v1::CreateTokenRequest {
+    let roles = roles.iter().copied().map(i32::from).collect();
+    v1::CreateTokenRequest { name: name.to_owned(), roles, ..Default::default() }
+}
+
+async fn read_or_create(
+    home: &Home,
+    file: &str,
+    request: &v1::CreateTokenRequest,
+) -> anyhow::Result<String> {
+    let path = home.path(file);
+    if path.exists() {
+        return Ok(interlock_files::read_to_string(&path)?.trim().to_owned());
+    }
+    let node = connect(home, OWN_MEMBER).await?;
+    // The sandbox may have been killed between creating this token and saving it.
+    let _ = node.call(&v1::RevokeTokenRequest { name: request.name.clone() }).await;
+    let text = node.call(request).await?.text;
+    writeln!(create_private_file(&path)?, "{text}")?;
+    Ok(text)
+}

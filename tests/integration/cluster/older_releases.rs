@@ -1,15 +1,16 @@
-//! Clusters and the releases that had none.
+//! Clusters and older releases.
 
 use super::ci::membership::{into_a_cluster_and_out_again, with_rules};
 use super::fixture::Cluster;
 use crate::node::{Node, program_at};
 use crate::process::Process;
-use crate::released::releases::{RELEASE_6E89E7C, RELEASE_C1959F6};
+use crate::released::releases::{RELEASE_0AC3781C, RELEASE_6E89E7C, RELEASE_C1959F6};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
-async fn a_node_of_c1959f6_keeps_its_data_in_a_cluster_and_after_it() {
-    if let Some(released) = RELEASE_C1959F6.program() {
+async fn an_older_node_keeps_its_data_in_a_cluster_and_after_it() {
+    for release in [RELEASE_C1959F6, RELEASE_0AC3781C] {
+        let Some(released) = release.program() else { return };
         into_a_cluster_and_out_again(&released).await;
     }
 }

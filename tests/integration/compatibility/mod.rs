@@ -26,7 +26,7 @@ use self::permitted::PERMITTED;
 use self::runner::{Exchange, Programs};
 use self::script::Script;
 use crate::node::PROGRAM;
-use crate::released::releases::RELEASE_0AC3781C;
+use crate::released::releases::NEWEST_RELEASE;
 
 /// Who writes, and which safeguard is on. `scripts/common.txt` defines them.
 const MODES: &[&str] = &["automatic", "four_eyes", "strict"];
@@ -48,8 +48,15 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("mixed", "strict"),
 ];
 
-/// Writes of which only the refusal is compared. They need a signed charter, or a damaged store.
-const ONLY_REFUSED: &[Method] = &[Method::ApplyCharter, Method::AcknowledgeLoss];
+/// Writes of which only the refusal is compared. They need a signed charter, a counter or a damaged store.
+const ONLY_REFUSED: &[Method] = &[
+    Method::ApplyCharter,
+    Method::PublishDraft,
+    Method::VoteForDraft,
+    Method::WithdrawDraft,
+    Method::MoveActivity,
+    Method::AcknowledgeLoss,
+];
 
 mod ci {
     #[tokio::test]
@@ -89,7 +96,7 @@ async fn check(
     default_seeds: Range<u64>,
     commands: Commands,
 ) -> Option<ScriptCoverage> {
-    let released = RELEASE_0AC3781C.program()?;
+    let released = NEWEST_RELEASE.program()?;
     let seeds = crate::seeds();
     let [only, program] = ["SCRIPT", "INTERLOCK_PROGRAM"].map(|name| std::env::var(name).ok());
     let node = Path::new(program.as_deref().unwrap_or(PROGRAM));

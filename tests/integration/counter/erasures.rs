@@ -146,6 +146,7 @@ async fn a_restored_node_sends_only_the_writes_that_never_arrived() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn what_the_released_program_has_erased_stays_erased() {
     let Some(released) = RELEASE_0AC3781C.program() else { return };
     let mut rig = Rig::new(found(1), Backing::Memory);

@@ -10,7 +10,7 @@ use crate::governed::{said, word};
 use crate::node::Node;
 use crate::program::ProgramExit;
 use crate::program::terminal::{terminal, typing};
-use crate::released::releases::NEWEST_RELEASE;
+use crate::released::releases::RELEASE_0AC3781C;
 
 const OWN_TITLES: &str = "loan,id_number,days_overdue\nA,#1,95\n";
 const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,East Gate\n";
@@ -341,15 +341,15 @@ fn a_backtest_confirms_one_map_for_each_header() {
     assert_shows(&run(&format!("{march} {}", maps.join(" ")), ""), 0, &["1 with evidence"]);
 }
 
-mod ci {
+mod full {
     use std::process::Command;
 
-    use super::{GUESSED, NEWEST_RELEASE, ProgramExit, fs, list, person, requiring_maps};
+    use super::{GUESSED, ProgramExit, RELEASE_0AC3781C, fs, list, person, requiring_maps};
 
     #[tokio::test]
-    #[ignore = "needs a released program: runs in `scripts/test ci`"]
+    #[ignore = "needs an older release: runs in `scripts/test full`"]
     async fn a_released_importer_is_told_that_the_node_requires_a_map() {
-        let Some(program) = NEWEST_RELEASE.program() else { return };
+        let Some(program) = RELEASE_0AC3781C.program() else { return };
         let program = program.canonicalize().expect("the program exists");
         let consortium = requiring_maps().await;
         let acme = &consortium.nodes[0];

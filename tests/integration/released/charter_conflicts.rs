@@ -1,4 +1,4 @@
-//! Conflicting charter versions and rules 4, beside nodes of a release.
+//! Conflicting charter versions and rules 4, beside nodes of releases before 0.4.0.
 
 use std::path::PathBuf;
 
@@ -9,7 +9,7 @@ use crate::eventually;
 use crate::governed::{all_at, outcome, word};
 use crate::node::{program, program_at};
 
-test_each_release!(programs_since_0_2: only_a_released_node_forks_the_charter_and_all_resolve_it);
+test_each_release!(programs_0_2_and_0_3: only_a_released_node_forks_the_charter_and_all_resolve_it);
 
 /// Drafts a version with today's program and signs it; returns the command that applies it.
 fn draft(consortium: &MixedConsortium, name: &str, change: &[&str]) -> Vec<String> {

@@ -15,8 +15,8 @@ use super::fixture::{
     MEMBERS, Released, move_to_own_addresses, program_under_test, records_answers,
 };
 use super::releases::{
-    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, RELEASE_0AC3781C, RELEASE_2D1D4D7F, RELEASE_6E89E7C,
-    RELEASE_C1959F6, Release, test_each_release,
+    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, EXTENDED_42095E34, RELEASE_0AC3781C, RELEASE_2D1D4D7F,
+    RELEASE_6E89E7C, RELEASE_42095E34, RELEASE_C1959F6, Release, test_each_release,
 };
 use super::versioned_node::{VersionedNode, run};
 use crate::calls::instant;
@@ -248,6 +248,7 @@ async fn a_released_backup_is_completed_with_activity_from_peers() {
 #[tokio::test]
 #[ignore = "a repeated variant: runs in `scripts/test full`"]
 async fn later_backups_are_completed_from_peers() {
+    restore_beside_peers(&RELEASE_42095E34).await;
     restore_beside_peers(&RELEASE_0AC3781C).await;
     restore_beside_peers(&RELEASE_2D1D4D7F).await;
 }
@@ -281,8 +282,11 @@ async fn restore_beside_peers(release: &Release) {
 
 #[test]
 fn released_proofs_verify() {
-    let own = [RELEASE_6E89E7C, RELEASE_C1959F6, RELEASE_2D1D4D7F, RELEASE_0AC3781C];
-    own.iter().chain(&[EXTENDED_2D1D4D7F, EXTENDED_0AC3781C]).for_each(verify_proof);
+    let own =
+        [RELEASE_6E89E7C, RELEASE_C1959F6, RELEASE_2D1D4D7F, RELEASE_0AC3781C, RELEASE_42095E34];
+    own.iter()
+        .chain(&[EXTENDED_2D1D4D7F, EXTENDED_0AC3781C, EXTENDED_42095E34])
+        .for_each(verify_proof);
 }
 
 fn verify_proof(release: &Release) {
@@ -295,7 +299,7 @@ fn verify_proof(release: &Release) {
 
 #[tokio::test]
 async fn a_released_token_keeps_its_roles() {
-    for release in [&RELEASE_C1959F6, &RELEASE_2D1D4D7F, &RELEASE_0AC3781C] {
+    for release in [&RELEASE_C1959F6, &RELEASE_2D1D4D7F, &RELEASE_0AC3781C, &RELEASE_42095E34] {
         check_token(release).await;
     }
 }

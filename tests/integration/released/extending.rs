@@ -7,16 +7,24 @@ use std::process::Command;
 
 use super::cluster_data::{self, ARCHIVE, DUMP, elected};
 use super::continuing::assert_coverage;
-use super::counter_data::{self, Counter};
+use super::counter::{self, Counter};
 use super::fixture::{MEMBERS, Released, records_answers};
 use super::releases::{
-    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, RELEASE_0AC3781C, RELEASE_2D1D4D7F, Release,
+    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, EXTENDED_42095E34, RELEASE_0AC3781C, RELEASE_2D1D4D7F,
+    RELEASE_42095E34, Release,
 };
 use super::versioned_node::run;
 use crate::governed::word;
 
 /// After the last phase of the single nodes, and before the time of the recorded answers.
 const CLUSTER_TIME: &str = "2090-01-01T06:30:00Z";
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
+async fn release_42095e34() {
+    let Some(program) = RELEASE_42095E34.program() else { return };
+    write_single_nodes(&Released::unpack(&RELEASE_42095E34), &EXTENDED_42095E34, &program).await;
+}
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
@@ -65,7 +73,7 @@ async fn write_single_nodes(released: &Released<'_>, extended: &Release, program
             assert!(node.terminate().await.success(), "{}", node.log());
         }
         if let Some(counter) = counter {
-            save_dump(&counter.dump(), &released.path(counter_data::DUMP));
+            save_dump(&counter.dump(), &released.path(counter::DUMP));
         }
     }
     pack(released, extended, "data.tar.zst", &["."]);

@@ -1,11 +1,11 @@
-//! Charter drafts beside nodes of a release, which have no mailbox.
+//! Charter drafts beside nodes of releases before 0.4.0, which have no mailbox.
 
 use super::releases::{Release, test_each_release};
 use crate::approvals::owner;
 use crate::consortium::Consortium;
 use crate::mailbox::{Proposal, await_list, await_signers};
 
-test_each_release!(programs_since_0_2: a_rollback_hides_a_draft_and_an_upgrade_brings_it_back);
+test_each_release!(programs_0_2_and_0_3: a_rollback_hides_a_draft_and_an_upgrade_brings_it_back);
 
 async fn a_rollback_hides_a_draft_and_an_upgrade_brings_it_back(release: &Release) {
     let Some(released) = release.program() else { return };

@@ -4,8 +4,10 @@
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
 
 mod charter_conflicts;
+mod chartered;
 mod cluster_data;
 mod continuing;
+mod counter;
 mod counter_data;
 mod data;
 mod erasures;

@@ -122,15 +122,46 @@ pub(super) const EXTENDED_0AC3781C: Release = Release {
     ..RELEASE_0AC3781C
 };
 
+pub(super) const RELEASE_42095E34: Release = Release {
+    commit: "42095e34",
+    directory: "42095e34",
+    newest_rules: 4,
+    newest_store: 4097,
+    now: "2027-01-01T21:27:40Z",
+    watch: "watch --cursor a157b797c5d21eff.10 --limit 5",
+    ..RELEASE_2D1D4D7F
+};
+
+/// The same consortium with a chartered counter, stored checks, a draft, a confirmed map and packed loans.
+pub(super) const EXTENDED_42095E34: Release = Release {
+    directory: "42095e34/extended",
+    now: "2090-01-01T07:00:00Z",
+    watch: "watch --cursor a157b797c5d21eff.70 --limit 10",
+    queries: &[
+        ("coil", "loan show nightly running moved erased disowned unsent repaid"),
+        ("coil", "imports list"),
+        ("coil", "review approvals"),
+        ("coil", "charter review"),
+        ("coil", "explain --passport USA-stacker1"),
+        ("coil", "lookup --attributes --allow-unknown-activity --passport USA-nightly1"),
+        ("coil", "report results --until 2090-01-02"),
+        ("coil", "export checks"),
+        ("acme", "export checks"),
+    ],
+    ..RELEASE_42095E34
+};
+
 /// The only release whose program runs in `scripts/test ci`.
-pub(crate) const NEWEST_RELEASE: Release = RELEASE_0AC3781C;
+pub(crate) const NEWEST_RELEASE: Release = RELEASE_42095E34;
 
 /// Makes one test per release of each named `async fn(&Release)`. The first word selects the releases and the tiers:
 ///
-/// - `data`: the newest release's data and all extended data in `scripts/test`, and the rest in `full`.
+/// - `data`: the newest release's data and extended data in `scripts/test`, and the rest in `full`.
 /// - `programs`: the newest release in `scripts/test ci`, and the older ones in `full`.
 /// - `programs_since_0_2`: the same, without the releases before 0.2.0.
 /// - `programs_before_0_2`: only those, in `full`.
+/// - `programs_0_2_and_0_3`: these two, in `full`.
+/// - `programs_since_0_4`: the newest release, in `scripts/test ci`.
 macro_rules! test_each_release {
     ($selection:ident: $($test:ident),+ $(,)?) => {$(
         mod $test {
@@ -141,10 +172,11 @@ macro_rules! test_each_release {
     )+};
     (data $test:ident) => {
         test_each_release!(programs_before_0_2 $test);
-        test_each_release!(full release_2d1d4d7f, RELEASE_2D1D4D7F, $test);
-        test_each_release!(@ release_0ac3781c, RELEASE_0AC3781C, super::$test);
-        test_each_release!(@ extended_2d1d4d7f, EXTENDED_2D1D4D7F, super::$test);
-        test_each_release!(@ extended_0ac3781c, EXTENDED_0AC3781C, super::$test);
+        test_each_release!(programs_0_2_and_0_3 $test);
+        test_each_release!(full extended_2d1d4d7f, EXTENDED_2D1D4D7F, $test);
+        test_each_release!(full extended_0ac3781c, EXTENDED_0AC3781C, $test);
+        test_each_release!(@ release_42095e34, RELEASE_42095E34, super::$test);
+        test_each_release!(@ extended_42095e34, EXTENDED_42095E34, super::$test);
     };
     (programs $test:ident) => {
         test_each_release!(programs_before_0_2 $test);
@@ -154,9 +186,15 @@ macro_rules! test_each_release {
         test_each_release!(full release_6e89e7c, RELEASE_6E89E7C, $test);
         test_each_release!(full release_c1959f6, RELEASE_C1959F6, $test);
     };
-    (programs_since_0_2 $test:ident) => {
+    (programs_0_2_and_0_3 $test:ident) => {
         test_each_release!(full release_2d1d4d7f, RELEASE_2D1D4D7F, $test);
-
+        test_each_release!(full release_0ac3781c, RELEASE_0AC3781C, $test);
+    };
+    (programs_since_0_2 $test:ident) => {
+        test_each_release!(programs_0_2_and_0_3 $test);
+        test_each_release!(programs_since_0_4 $test);
+    };
+    (programs_since_0_4 $test:ident) => {
         mod ci {
             super::test_each_release!(
                 @ #[ignore = "needs a released program: runs in `scripts/test ci`"]

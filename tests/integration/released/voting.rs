@@ -1,4 +1,4 @@
-//! A vote in which the members that run a release use files, and the others do not.
+//! Votes among members that run different versions. Releases before 0.4.0 need files.
 
 use std::path::PathBuf;
 
@@ -11,17 +11,38 @@ use crate::governed::{all_at, word};
 use crate::node::program;
 use crate::voting::company::Company;
 
-test_each_release!(programs_since_0_2: only_members_that_run_a_release_need_files);
+test_each_release!(programs_0_2_and_0_3: only_members_that_run_a_release_need_files);
+test_each_release!(programs_since_0_4: each_version_collects_the_votes_of_the_other);
+
+fn companies(consortium: &MixedConsortium) -> [Company; 4] {
+    consortium.nodes.each_ref().map(|it| {
+        let key = consortium.path("governance").join(&it.node.name).join("governance.key");
+        Company::with_key(&it.node, &key)
+    })
+}
+
+async fn each_version_collects_the_votes_of_the_other(release: &Release) {
+    let Some(released) = release.program() else { return };
+    let today = PathBuf::from(program().get_program());
+    let consortium = MixedConsortium::start(&released, &today).await;
+    let nodes = consortium.nodes.each_ref().map(|it| &it.node);
+    let [acme, bolt, coil, dune] = &companies(&consortium);
+
+    let hash = coil.propose("--rules 4");
+    coil.adopt(&hash, &[acme, bolt, dune]).await;
+    all_at(&nodes, 2).await;
+
+    let hash = acme.propose("--limit disputes_a_day=7");
+    acme.adopt(&hash, &[bolt, coil, dune]).await;
+    all_at(&nodes, 3).await;
+}
 
 async fn only_members_that_run_a_release_need_files(release: &Release) {
     let Some(released) = release.program() else { return };
     let today = PathBuf::from(program().get_program());
     let consortium = MixedConsortium::start(&released, &today).await;
     let nodes = consortium.nodes.each_ref().map(|it| &it.node);
-    let [acme, _, coil, dune] = &nodes.map(|node| {
-        let key = consortium.path("governance").join(&node.name).join("governance.key");
-        Company::with_key(node, &key)
-    });
+    let [acme, _, coil, dune] = &companies(&consortium);
     coil.run("charter propose --rules 4 --allow-outdated --out newer.toml");
     coil.prints("charter review newer.toml", "acme (up to 3), bolt (up to 3)");
     coil.attempt("charter publish newer.toml").fails_with("--allow-outdated");

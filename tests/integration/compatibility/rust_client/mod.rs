@@ -1,4 +1,4 @@
-//! Rust code that was written for the 0.3.0 client must still compile and work. If `backend` or `enums` fails, change
+//! Rust code that was written for the 0.3.0 or 0.4.0 client must still compile and work. If `backend` or `enums` fails, change
 //! the client and not them.
 
 mod backend;
@@ -14,7 +14,7 @@ use crate::node::program;
 use crate::process::{Process, reserve_address};
 use crate::soon;
 
-/// The public structs and enums in the source of the 0.3.0 client.
+/// The public structs and enums of the 0.4.0 client that lack `#[non_exhaustive]`.
 const RELEASED_TYPES: &str = include_str!("released_types.txt");
 
 #[tokio::test]

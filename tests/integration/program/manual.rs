@@ -129,3 +129,24 @@ fn api_errors_match_the_source() {
         assert!(sources.iter().flatten().any(|(_, it)| it.contains(&used)), "{reason} is obsolete");
     }
 }
+
+#[test]
+#[ignore = "slow: runs in `scripts/test full`"]
+fn the_readmes_have_the_simulated_gains() {
+    let mut command = std::process::Command::new(root().join("scripts/gains"));
+    let output =
+        interlock_test_support::process::run(command.env("INTERLOCK", crate::node::PROGRAM));
+    let output = output.expect("the script succeeds");
+    let (table, _variations) = output.split_once("\n\n").expect("two groups of rows");
+    for name in ["README.md", "README.zh.md"] {
+        let page = fs::read_to_string(root().join(name)).expect("the page exists");
+        assert_eq!(gains(&page), gains(table), "{name}");
+    }
+}
+
+/// The figures in each row of a table of gains, without any words.
+fn gains(text: &str) -> Vec<String> {
+    let rows = text.lines().filter(|line| line.contains('±'));
+    let figures = rows.filter_map(|row| row.splitn(3, '|').nth(2));
+    figures.map(|it| it.replace(|c: char| c.is_alphabetic() || c == ' ', "")).collect()
+}

@@ -20,7 +20,7 @@ pub const DOMAIN: &str = "interlock";
 const PUSHBACK: &str = "grpc-retry-pushback-ms";
 
 /// The key in `ErrorInfo.metadata` for the first violation's code. The other keys are its arguments.
-const CODE_KEY: &str = "code";
+pub const CODE_KEY: &str = "code";
 
 /// The key in `ErrorInfo.metadata` for the id of a request for approval.
 const APPROVAL_KEY: &str = "approval";

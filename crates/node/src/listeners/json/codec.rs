@@ -4,6 +4,8 @@ use prost_reflect::{DynamicMessage, MessageDescriptor, SerializeOptions};
 use tonic::Status;
 use tonic::codec::{DecodeBuf, Decoder};
 
+use super::diagnostic_codes;
+
 /// Fields without a value are there too: the measure `MEASURE_NONE` is an answer.
 const ANSWERS: SerializeOptions = SerializeOptions::new().skip_default_fields(false);
 
@@ -17,7 +19,8 @@ impl Decoder for AnswerDecoder {
     fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Vec<u8>>, Status> {
         let internal = |error: String| Status::internal(error);
         let message = DynamicMessage::decode(self.0.clone(), from);
-        let message = message.map_err(|error| internal(error.to_string()))?;
+        let mut message = message.map_err(|error| internal(error.to_string()))?;
+        diagnostic_codes::replace_in_message(&mut message);
         let mut json = serde_json::Serializer::new(Vec::new());
         message
             .serialize_with_options(&mut json, &ANSWERS)

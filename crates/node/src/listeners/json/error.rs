@@ -15,6 +15,7 @@ use tonic_types::StatusExt as _;
 
 use super::answer::json;
 use super::descriptors::DESCRIPTORS;
+use super::diagnostic_codes;
 
 /// An error with its HTTP status.
 #[derive(Debug)]
@@ -100,7 +101,8 @@ struct Detail {
 impl<'a> ErrorBody<'a> {
     fn new(status: &'a Status) -> Self {
         let details = tonic_types::pb::Status::decode(status.details()).unwrap_or_default().details;
-        let detail = |detail: prost_types::Any| {
+        let detail = |mut detail: prost_types::Any| {
+            diagnostic_codes::replace_in_error_detail(&mut detail);
             let name = detail.type_url.rsplit('/').next().unwrap_or_default().to_owned();
             let debug = DESCRIPTORS
                 .get_message_by_name(&name)

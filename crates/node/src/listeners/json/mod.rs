@@ -5,6 +5,7 @@
 mod answer;
 mod codec;
 mod descriptors;
+mod diagnostic_codes;
 mod error;
 mod openapi;
 mod request;
@@ -86,6 +87,7 @@ impl JsonGateway {
         };
         let mut response =
             answered.unwrap_or_else(|status| HttpError::from(status).into_response());
+        diagnostic_codes::replace_in_headers(&mut warnings);
         response.headers_mut().extend(warnings);
         Ok(response)
     }

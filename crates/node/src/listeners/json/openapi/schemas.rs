@@ -6,6 +6,7 @@ use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, Messa
 use serde_json::{Map, Value, json};
 
 use super::comments::Comments;
+use crate::listeners::json::diagnostic_codes::{is_diagnostic_code, is_sent_in_json};
 
 /// The schemas that others refer to, by their names.
 #[derive(Default)]
@@ -104,19 +105,22 @@ impl Schemas {
         }
     }
 
-    /// A reference to the schema of an enum.
+    /// A reference to the schema of an enum. Diagnostic codes are an open list, so only the description names them.
     fn names(&mut self, values: &EnumDescriptor) -> Value {
         let name = schema_name(values.full_name());
         if !self.made.contains_key(name) {
             let file = values.parent_file();
             let mut about = vec![self.comment(&file, values.path()), String::new()];
-            about.extend(values.values().map(|value| {
+            let is_open = is_diagnostic_code(values);
+            let sent = values.values().filter(|value| !is_open || is_sent_in_json(value.number()));
+            about.extend(sent.map(|value| {
                 let comment = self.comment(&file, value.path()).replace('\n', " ");
                 format!("- `{}`: {comment}", value.name())
             }));
-            let names: Vec<String> = values.values().map(|value| value.name().to_owned()).collect();
-            let about = about.join("\n");
-            let schema = json!({ "type": "string", "description": about.trim(), "enum": names });
+            let mut schema = json!({ "type": "string", "description": about.join("\n").trim() });
+            if !is_open {
+                schema["enum"] = values.values().map(|value| value.name().to_owned()).collect();
+            }
             self.made.insert(name.to_owned(), schema);
         }
         reference(values.full_name())

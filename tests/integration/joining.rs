@@ -165,9 +165,11 @@ async fn the_doctor_says_what_is_wrong_and_how_to_mend_it() {
 
     let _acme = run_node(at, "acme").await;
     std::fs::rename(at.join("acme/governance"), at.join("safe")).expect("it is ours");
-    eventually("the doctor finds nothing", async || match findings(at, config) {
-        (Some(0), found) if found.iter().all(|it| it.starts_with("DISK")) => Ok(()),
-        found => Err(format!("{found:?}")),
+    eventually("the doctor warns only that a lone member is unprotected", async || {
+        let (code, mut found) = findings(at, config);
+        found.retain(|it| !it.starts_with("DISK"));
+        let is_expected = code == Some(0) && found == ["ACTIVITY", "STACKING", "LONE_NODE"];
+        if is_expected { Ok(()) } else { Err(format!("{code:?} {found:?}")) }
     })
     .await;
 

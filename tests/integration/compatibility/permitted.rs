@@ -3,7 +3,35 @@
 /// Each entry corrects a wrong result, and belongs in the changelog too. A release empties the table.
 ///
 /// Copy the fields from the failure, and replace what varies with `*`.
-pub(super) const PERMITTED: &[Permitted] = &[];
+pub(super) const PERMITTED: &[Permitted] = &[
+    Permitted {
+        corrects: "A lender was not told how to report new arrears after an upheld dispute.",
+        run: "*",
+        call: "*",
+        path: "/*/why",
+        released: "*a dispute was upheld at *",
+        today: "*a dispute was upheld at *--new-facts*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A letter promised an end of the measure, although the lender's own stricter one stays.",
+        run: "*",
+        call: "* GetCase *",
+        path: "/body/notice/text",
+        released: "*Separately, a milder measure*unless new reports arrive*",
+        today: "*This is our own decision*Separately, a milder measure*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A Chinese letter promised an end of the measure, although the lender's own stricter one stays.",
+        run: "*",
+        call: "* GetCase *",
+        path: "/body/notice/text",
+        released: "*另有一项较轻的措施*如无新的报送记录*",
+        today: "*本机构自行作出的决定*另有一项较轻的措施*",
+        extent: Extent::Value,
+    },
+];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.
 #[derive(Clone, Copy)]

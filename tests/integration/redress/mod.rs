@@ -5,6 +5,7 @@ mod arrears;
 mod disputes;
 mod notices;
 mod protection;
+mod streams;
 
 use serde_json::Value;
 
@@ -73,9 +74,13 @@ impl Lender {
     }
 
     fn flag(&self, reason: &str, severity: &str, case: &str) -> String {
+        self.flag_applying("LOCK", reason, severity, case)
+    }
+
+    fn flag_applying(&self, measure: &str, reason: &str, severity: &str, case: &str) -> String {
         let raised = self.run(&format!(
             "flag raise {WHO} --reason {reason} --severity {severity} --case-ref {case} \
-             --confidence 100 --applied-measure LOCK"
+             --confidence 100 --applied-measure {measure}"
         ));
         raised["statements"][0].as_str().expect("an id").to_owned()
     }

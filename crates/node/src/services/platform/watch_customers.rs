@@ -8,7 +8,9 @@ use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
 
 use super::super::ReadContext;
-use super::watch_decisions::{Filter, applied_event, decision_event, entry_event};
+use super::watch_decisions::{
+    Filter, applied_event, decision_event, entry_event, evaluation_time, snapshot_time,
+};
 
 /// The decisions on these customers that pass the filter. What was never decided, or is over, is left out.
 pub(super) fn customers_state(
@@ -16,7 +18,7 @@ pub(super) fn customers_state(
     filter: &Filter,
     rows: &[Row],
 ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
-    let at = context.now();
+    let at = snapshot_time(context)?;
     let mut state = Vec::new();
     for (key, _) in rows {
         let Some(reference) = reference_of_key(key) else { continue };
@@ -93,7 +95,7 @@ pub(super) fn customers_events(
         if references.is_empty() {
             continue;
         }
-        let at = context.now();
+        let at = evaluation_time(context.now(), entry.recorded_at);
         let customers = references.iter().map(|reference| {
             context.customer_decision(reference, at).map(|(customer, _)| customer)
         });

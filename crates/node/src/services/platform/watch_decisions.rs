@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{DecisionRow, LocalRow, measure};
-use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, Row};
+use interlock_engine::ledger::rows::{DecisionRow, JournalRow, LocalRow, measure};
+use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, Row, number_key, row};
 use interlock_engine::replica::{
-    DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
+    DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent, MAX_SET_BACK,
 };
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
@@ -258,7 +258,7 @@ fn wanted_decisions(
     filter: &Filter,
     rows: &[Row],
 ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
-    let at = context.now();
+    let at = snapshot_time(context)?;
     let view = context.own_view();
     let mut decisions = Vec::new();
     for (key, value) in rows {
@@ -277,6 +277,22 @@ fn wanted_decisions(
         }
     }
     Ok(decisions)
+}
+
+/// The time at which to evaluate the measures of an event: the later of now and when it was recorded.
+///
+/// An event can be ahead of the clock, and no further event would correct a measure from before it. The exception is
+/// a clock that was set back by more than [`MAX_SET_BACK`], after which the node revises its decisions.
+pub(super) fn evaluation_time(now: Time, recorded_at: Time) -> Time {
+    if recorded_at > now.plus(MAX_SET_BACK) { now } else { now.max(recorded_at) }
+}
+
+/// The [`evaluation_time`] of a snapshot, which replaces all events so far. Blocks.
+pub(super) fn snapshot_time(context: &ReadContext) -> Result<Time, LedgerError> {
+    let end = *context.writer.watch_journal().borrow();
+    let last_entry = row::<JournalRow>(&context.store, &number_key(end))?;
+    let recorded_at = last_entry.and_then(|it| Time::from_micros(it.recorded_at));
+    Ok(evaluation_time(context.now(), recorded_at.unwrap_or(Time::MIN)))
 }
 
 /// The event of a journal entry, if it is about a decision that passes the filter.

@@ -14,7 +14,9 @@ use interlock_wire::v1;
 use super::super::ReadContext;
 use super::super::borrower::{Borrower, Timing};
 use super::watch_customers::measure_of;
-use super::watch_decisions::{Filter, applied_event, decision_event, entry_event};
+use super::watch_decisions::{
+    Filter, applied_event, decision_event, entry_event, evaluation_time, snapshot_time,
+};
 
 /// The people of one watch.
 pub(super) struct WatchedPeople(Mutex<People>);
@@ -50,11 +52,12 @@ impl WatchedPeople {
         filter: &Filter,
     ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
         let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let at = snapshot_time(context)?;
         let mut state = BTreeMap::new();
         for index in 0..people.all.len() {
             let profile = people.profile(context, index)?;
             let Watched { borrower, sent } = &mut people.all[index];
-            let person = context.decide(borrower, &profile, Timing::InForce, context.now());
+            let person = context.decide(borrower, &profile, Timing::InForce, at);
             let Some(decision) = person.of_identifier(borrower.preferred().current) else {
                 continue;
             };
@@ -135,7 +138,8 @@ impl Watched {
         (tag, entry): (SubjectTag, &JournalEntry),
         filter: &Filter,
     ) -> Vec<v1::DecisionEvent> {
-        let person = context.decide(&self.borrower, profile, Timing::InForce, context.now());
+        let now = evaluation_time(context.now(), entry.recorded_at);
+        let person = context.decide(&self.borrower, profile, Timing::InForce, now);
         let own = person.tags.iter().find(|it| it.rows.tag == tag);
         let differs_from_tag =
             own.is_some_and(|it| it.adjusted.is_some() && it.rows.local.is_some());

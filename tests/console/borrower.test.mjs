@@ -69,6 +69,20 @@ test("an ID number, a customer reference and a loan number find the same answer"
   assert.match(await acme.cli(["lookup-log"]), /chen.*Customer enquiry/);
 });
 
+test("the page and its letter both lead with our own stricter measure", async (t) => {
+  await acme.flag(idNumber(77), { severity: "HIGH", appliedMeasure: "MEASURE_LOCK" });
+  await acme.waitForMeasure(idNumber(77), "REVIEW");
+  const page = await signIn(t, site, clerk);
+  await search(page, idNumber(77));
+  assert.equal(await measure(page), "Locked");
+  const answer = await page.locator("#answer").innerText();
+  assert.match(answer, /No credit can be given.*We lift it.*overdue.*“Ask for proof” would apply/is);
+  assert.doesNotMatch(answer, /at the earliest/);
+  const letter = await page.locator("#letter").innerText();
+  assert.match(letter, /What applies to you at Acme Credit: we cannot offer you credit/);
+  assert.doesNotMatch(letter, /nothing is restricted/);
+});
+
 test("a mistyped search is never answered with a clean record", async (t) => {
   const page = await signIn(t, site, clerk);
   const mistyped = idNumber(1).replace("1980", "1981");
@@ -256,7 +270,7 @@ test("an exemption shows its effect first, needs a reason, and can be ended", as
   assert.equal(await acme.measure(idNumber(2)), "LOCK");
 
   await submitAction(page, "REVIEW", MARKUP);
-  assert.equal(await measure(page), "Ask for proof");
+  assert.match(await page.locator("#answer").innerText(), /Locked.*our own decision.*“Ask for proof” would apply/s);
   assert.deepEqual([await acme.measure(idNumber(2)), await bolt.measure(idNumber(2))], ["REVIEW", "LOCK"]);
   assert.ok((await page.locator("#history").innerText()).includes(MARKUP));
   assert.ok((await page.locator("#flags").innerText()).includes("Bolt <b>Finance</b>"));

@@ -12,11 +12,11 @@ const INVITATION: &[&str] = &["How to dispute", "如何提出异议"];
 async fn dates_do_not_move_with_monthly_reports_a_restart_or_a_rotation() {
     for rules in [2, 3] {
         let mut acme = Lender::start(rules).await;
-        acme.flag("OVERDUE", "CRITICAL", "L-1");
+        acme.flag_applying("REDUCE_LIMIT", "OVERDUE", "CRITICAL", "L-1");
         acme.rotate("01-10", "01-11").await;
         for day in ["02-01", "03-01", "04-01"] {
             acme.on(day).await;
-            acme.flag("OVERDUE", "CRITICAL", "L-1");
+            acme.flag_applying("REDUCE_LIMIT", "OVERDUE", "CRITICAL", "L-1");
         }
         acme.on("04-02").await;
         let says = [
@@ -54,7 +54,7 @@ async fn repayment_is_recommended_only_where_it_helps() {
 async fn a_notice_follows_a_dispute_and_invites_one_only_where_it_would_open() {
     let acme = Lender::start(3).await;
     acme.notice(&["no restriction"], INVITATION);
-    let flag = acme.flag("OVERDUE", "CRITICAL", "L-1");
+    let flag = acme.flag_applying("REVIEW", "OVERDUE", "CRITICAL", "L-1");
     acme.on("01-02").await;
     acme.notice(INVITATION, &[]);
     acme.run(&format!("dispute open {flag}"));
@@ -136,9 +136,9 @@ impl Lender {
 #[tokio::test]
 async fn a_measure_that_lasts_minutes_is_not_announced() {
     let acme = Lender::start(3).await;
-    acme.flag("MULTI_PLATFORM_BORROWING", "HIGH", "A-1");
+    acme.flag_applying("REVIEW", "MULTI_PLATFORM_BORROWING", "HIGH", "A-1");
     step(&acme.0.nodes[0], "2090-01-01T00:10:00Z").await.expect("a later time");
-    acme.flag("MULTI_PLATFORM_BORROWING", "MEDIUM", "A-2");
+    acme.flag_applying("REVIEW", "MULTI_PLATFORM_BORROWING", "MEDIUM", "A-2");
     acme.on("01-02").await;
     acme.notice(&["This measure ends on 2090-04-01"], &["From then on"]);
 }
@@ -271,6 +271,19 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
     acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-2"));
     acme.on("01-04").await;
     acme.notice(&["how many lenders you have recently"], HISTORY);
+}
+
+#[tokio::test]
+async fn a_notice_promises_nothing_milder_than_the_lenders_own_measure() {
+    let acme = Lender::start(3).await;
+    for (severity, day) in [("MEDIUM", "01-02"), ("HIGH", "01-03"), ("CRITICAL", "01-04")] {
+        acme.flag("OVERDUE", severity, "L-1");
+        acme.on(day).await;
+        acme.notice(
+            &["at acme: we cannot offer you credit", "a milder measure", "Repaying helps"],
+            &["nothing is restricted", "changes on", "ends on", "不受影响", "将于"],
+        );
+    }
 }
 
 #[tokio::test]

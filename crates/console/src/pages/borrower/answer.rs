@@ -37,7 +37,9 @@ pub(crate) struct Answer<'a> {
 
 impl<'a> Answer<'a> {
     pub(crate) fn new(staff: &'a Staff, subject: &'a Subject, case: &Case) -> Self {
-        let measure = case.account.decision.apply;
+        // The node sets this only if it is more severe than the decision. The letter leads with it too.
+        let own = case.account.borrower.reported_measure.as_ref();
+        let measure = own.map_or(case.account.decision.apply, |it| it.measure);
         let is_restricted = measure != Measure::None;
         let references = case.account.decision.customers.iter().map(|it| masked(&it.reference));
         let references = words::items(references.map(Message::verbatim));
@@ -69,7 +71,7 @@ impl<'a> Answer<'a> {
             measure,
             meaning,
             check: case.last_check().cloned().map(|check| LastCheck { check }),
-            since: case.account.borrower.since.filter(|_| is_restricted),
+            since: if is_restricted && own.is_none() { case.account.borrower.since } else { None },
             until: is_restricted.then(|| until(staff, case)),
             reasons: if is_restricted { reasons(case) } else { Vec::new() },
             notes: notes(staff, subject, case),
@@ -81,6 +83,9 @@ impl<'a> Answer<'a> {
 /// When the measure ends, and what follows.
 fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
     let part = &case.account.borrower;
+    if part.reported_measure.is_some() {
+        return (msg!(ui_answer_own_until), Some(msg!(ui_answer_own_how)));
+    }
     let Some(end) = part.until else { return (msg!(ui_answer_no_end), None) };
     let next = part.next_measure.map(|measure| msg!(ui_measure, measure));
     let next = next.map(|measure| msg!(ui_answer_then, measure));
@@ -96,7 +101,9 @@ fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
 
 fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
     let account = &case.account;
-    if account.decision.because == AppliedBecause::Overridden {
+    if account.decision.because == AppliedBecause::Overridden
+        && account.borrower.reported_measure.is_none()
+    {
         return vec![(msg!(report_because, because = account.decision.because), None)];
     }
     let reported = case.notice.view.reasons.iter().map(|principal| {
@@ -113,6 +120,11 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let (decision, part) = (&case.account.decision, &case.account.borrower);
     let name = |measure: Term<Measure>| msg!(ui_measure, measure);
     let mut notes = Vec::new();
+    let own = part.reported_measure.as_ref();
+    if let Some(own) = own {
+        let date = own.reported_at.map(|at| staff.locale.date(at)).unwrap_or_default();
+        notes.push(msg!(ui_answer_own, date, measure = name(decision.apply)));
+    }
     if case.flags.is_empty()
         && decision.apply == Measure::None
         && subject.shared_type().is_none()
@@ -147,14 +159,15 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let is_disputed = part.disputes.iter().any(|dispute| dispute.closed_at.is_none());
     let ended =
         part.ended.as_ref().filter(|it| is_disputed || it.because != EndedBecause::Disputed);
+    let ended = ended.filter(|it| own.is_none_or(|own| own.measure < it.measure));
     notes.extend(ended.and_then(|ended| {
         let cause = msg!(explain_end_cause, cause = ended.because);
         let date = staff.locale.date(ended.at?);
         Some(msg!(ui_answer_ended, measure = name(ended.measure), date, cause))
     }));
     notes.extend(is_disputed.then(|| match part.until {
-        Some(_) => msg!(ui_answer_disputed),
-        None => msg!(ui_answer_dispute_open),
+        Some(_) if own.is_none() => msg!(ui_answer_disputed),
+        _ => msg!(ui_answer_dispute_open),
     }));
     notes.extend(case.notice.view.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
     notes.extend(unheard(staff, &case.account.freshness.members_unheard));

@@ -68,6 +68,8 @@ impl Notice<'_> {
         });
         let measure = if self.is_only_protected() {
             msg!(notice_identity_check)
+        } else if reported.is_some() && part.measure() == v1::Measure::Observe {
+            msg!(notice_monitored)
         } else {
             measure(part.measure())
         };
@@ -169,11 +171,14 @@ impl Notice<'_> {
         lines
     }
 
-    /// The next change, what would bring it forward, and who decided.
-    fn outlook(&self) -> Vec<Message> {
+    /// The next change, unless the lender's own measure would still be more severe.
+    fn forecast(&self) -> Vec<Message> {
         let part = self.part;
         let mut lines = Vec::new();
         let change = part.lasting_change.unwrap_or_default();
+        if part.reported_measure.is_some_and(|own| own.measure() > change.measure()) {
+            return lines;
+        }
         match (change.at.map(|at| self.day(&at)), change.measure()) {
             (Some(_), v1::Measure::None) if self.is_only_protected() => {}
             (Some(date), v1::Measure::None) => lines.push(msg!(notice_next_lifted, date)),
@@ -186,6 +191,13 @@ impl Notice<'_> {
         }
         let is_disputed = part.disputes.iter().any(|it| it.closed_at.is_none() && !it.moot);
         lines.extend((is_disputed && change.at.is_some()).then(|| msg!(notice_depends_on_dispute)));
+        lines
+    }
+
+    /// The next change, what would bring it forward, and who decided.
+    fn outlook(&self) -> Vec<Message> {
+        let part = self.part;
+        let mut lines = self.forecast();
         lines.extend(part.repayment_helps.then(|| msg!(notice_repayment_helps)));
         // If only the lender's own measure applies, the opening has said who decided what.
         let is_explained =

@@ -96,7 +96,7 @@ groups:
           description: >-
             `data/` has less than the node had written: it was damaged, replaced by an older copy, or its disk is not
             mounted. Customers, loans, manual actions, approvals, audit entries and the look-up log may be lost.
-            `interlock node status` has the full list.
+            A restore also loses all stored checks. `interlock node status` has the full list.
             The alert also fires when a charter version voids this member's records.
           runbook: docs/guides/troubleshooting.md#the-store-has-lost-commits
 

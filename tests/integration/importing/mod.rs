@@ -8,6 +8,7 @@ mod entries;
 mod loans;
 mod maps;
 mod quota;
+mod restores;
 
 use serde_json::Value;
 

@@ -10,6 +10,8 @@ mod standing;
 mod states;
 mod unread;
 
+use std::collections::BTreeSet;
+
 use interlock_client::Borrower;
 use interlock_client::term::wire;
 use interlock_record::{Measure, Time};
@@ -110,6 +112,8 @@ pub struct Plan {
     pub remaining: Option<Remaining>,
     /// How many stored reports have a flag or cure that does not count.
     pub not_in_effect: u64,
+    /// The loans that [`Self::withheld`] counts.
+    withheld: BTreeSet<ItemId>,
     items: Items<Loan>,
     options: Options,
     /// What is still to be sent, in order.
@@ -296,6 +300,11 @@ impl Plan {
     /// How many reports have not been sent yet.
     pub const fn unsent(&self) -> usize {
         self.queue.len()
+    }
+
+    /// How many loans' current arrears get no flag, because the list dates from before the node lost data.
+    pub fn withheld(&self) -> u64 {
+        self.withheld.len() as u64
     }
 
     /// The hourly quota to propose, if the list takes more than a day at the current one.

@@ -1,6 +1,7 @@
 //! Previews a list of loans, and orders what has to be sent.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
@@ -56,6 +57,7 @@ impl LoanList {
             feed: String::new(),
             remaining: None,
             not_in_effect: 0,
+            withheld: BTreeSet::new(),
             items,
             options,
             queue: Vec::new(),
@@ -375,6 +377,12 @@ impl Plan {
 
     /// Sets a row's fate from the outcome of its report.
     pub(super) fn note(&mut self, id: ItemId, outcome: &v1::LoanOutcome) {
+        let is_history = self.options.backfill || outcome.result() == LoanResult::Superseded;
+        if code(outcome) == DiagnosticCode::LoanBeforeRestore && !is_history {
+            self.withheld.insert(id);
+        } else {
+            self.withheld.remove(&id);
+        }
         let why = outcome.why.as_str();
         match outcome.result() {
             LoanResult::Refused | LoanResult::Unspecified => {

@@ -85,7 +85,7 @@ impl Restore {
              {}\n\
              Start the node, import customers, repeat manual actions and loan reports, then run `interlock store acknowledge`.\n\
              In a cluster, first stop all nodes and run `interlock cluster init --replace` on this one: see docs/guides/cluster.md.\n\
-             Backups contain no API tokens and no look-up log: see docs/guides/backup.md.",
+             Backups contain no API tokens, no stored checks and no look-up log: see docs/guides/backup.md.",
             LocalTime(restored.made_at),
             lost_data(&loss).unwrap_or_default()
         );

@@ -183,6 +183,9 @@ impl Summary {
         if plan.not_in_effect > 0 {
             self.warnings.push((msg!(ui_import_not_in_effect, count = plan.not_in_effect), None));
         }
+        if plan.withheld() > 0 {
+            self.warnings.push((msg!(ui_import_withheld, count = plan.withheld()), None));
+        }
         if !plan.missing.is_empty() {
             let count = plan.missing.len();
             self.warnings.push((msg!(ui_import_missing, count), named(plan.missing.iter())));

@@ -186,7 +186,7 @@ impl LossRow {
     }
 }
 
-const LOCAL_DATA: [&str; 13] = [
+const LOCAL_DATA: [&str; 14] = [
     "CUSTOMERS",
     "MANUAL_ACTIONS",
     "AUDIT_LOG",
@@ -200,6 +200,7 @@ const LOCAL_DATA: [&str; 13] = [
     "IMPORTS",
     "LOOKUP_LOG",
     "CHARTER_DRAFTS",
+    "STORED_CHECKS",
 ];
 
 /// Which of this node's own records came back from other members, after its ledger had lost them.

@@ -45,6 +45,7 @@ const ONLY_HERE: &str = "  the list of customers: `interlock customers import` b
   the history of imports, and idempotency keys
   charter drafts and votes: check `interlock charter review`
   audit entries, whose numbers are used again: keep your exported copies
+  stored checks, all of them after a restore: backups omit them
   the look-up log, all of it if its directory was lost: backups omit it";
 
 #[derive(Debug, Serialize)]

@@ -79,6 +79,7 @@ struct Imported<'a> {
     #[serde(flatten)]
     changes: Changes,
     not_in_effect: u64,
+    withheld: u64,
     missing: &'a [String],
     quota: Option<Quota>,
     remaining: Option<Remaining>,
@@ -119,6 +120,7 @@ impl Import {
                 backfill: self.backfill,
                 changes: Changes::default(),
                 not_in_effect: 0,
+                withheld: 0,
                 missing: &[],
                 quota: None,
                 remaining: None,
@@ -135,7 +137,9 @@ impl Import {
         let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
-            return self.table.finish(output, &summary(&plan, as_of, plan.planned));
+            let exit = self.table.finish(output, &summary(&plan, as_of, plan.planned))?;
+            warn_of_withheld(&plan);
+            return Ok(exit);
         }
         self.table.confirm(&summary(&plan, as_of, plan.planned), plan.is_empty()).await?;
         plan.apply(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
@@ -143,8 +147,19 @@ impl Import {
             wait(&mut plan, &node).await?;
         }
         let exit = self.table.finish(output, &summary(&plan, as_of, plan.sent))?;
+        warn_of_withheld(&plan);
         let is_incomplete = plan.remaining.is_some() || plan.not_in_effect > 0;
         Ok(if exit == Exit::Done && is_incomplete { Exit::No } else { exit })
+    }
+}
+
+fn warn_of_withheld(plan: &Plan) {
+    if plan.withheld() > 0 {
+        say(&format!(
+            "warning: the arrears of {} are withheld, because this list dates from before the node lost data. \
+             The next list flags them. To flag them now, check that they are true, and import this list again with --correction",
+            counted(plan.withheld(), "loan")
+        ));
     }
 }
 
@@ -181,6 +196,7 @@ fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'
         backfill: plan.is_backfill(),
         changes,
         not_in_effect: *not_in_effect,
+        withheld: plan.withheld(),
         missing,
         quota: *quota,
         remaining: *remaining,

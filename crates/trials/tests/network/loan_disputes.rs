@@ -31,6 +31,7 @@ fn flag_fraud(lender: &mut Lender, id_type: IdType, tag: u8) -> StatementId {
 #[test]
 fn after_an_upheld_repayment_only_new_arrears_count() {
     let current = |as_of| report(Current, as_of);
+    let both = |report| named(&[(IdNumber, 1), (Passport, 2)], report);
     let write_off = || report(WrittenOff, 99);
     for (story, reports, counts) in [
         ("new arrears", vec![current(21), overdue(69, 90)], true),
@@ -50,10 +51,10 @@ fn after_an_upheld_repayment_only_new_arrears_count() {
         for ground in [Some(Repaid), Some(NotMine), Some(WrongDetails), Some(Other), None] {
             let mut lender = Lender::new(3);
             lender.report(current(1));
-            let flag = lender.report(named(&[(IdNumber, 1), (Passport, 2)], overdue(40, 5))).ids[0];
+            let flag = lender.report(both(overdue(40, 5))).ids[0];
             uphold(&mut lender, flag, ground);
             for report in &reports {
-                lender.report(report.clone());
+                lender.report(both(report.clone()));
             }
             let expected = u32::from(counts && ground == Some(Repaid));
             for tag in [1, 2] {

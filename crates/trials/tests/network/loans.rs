@@ -8,6 +8,7 @@ use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{
     Effect, Input, LoanBatch, LoanCaveat, LoanReport, LoanResult, NoEffect, StatementOutcome,
 };
+use interlock_engine::timeline::Attributes;
 use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{
     Erase, EraseGround, IdType, Measure, Outcome, Reason, Recall, Span, Statement, WithdrawCause,
@@ -82,8 +83,9 @@ fn delivery_order_duplicates_and_batching_do_not_matter() {
             shuffled.submit(batch(chunk.to_vec()));
         }
         let state = |lender: &Lender| {
-            let tags: Vec<_> =
-                (1..=4).map(|tag| (lender.counting(tag), lender.attributes(tag))).collect();
+            // Arrears that arrive after their repayment get no cure, so their repayment stays unknown.
+            let attributes = |tag| Attributes { repaid_lenders: 0, ..lender.attributes(tag) };
+            let tags: Vec<_> = (1..=4).map(|tag| (lender.counting(tag), attributes(tag))).collect();
             let row = lender.loan("L-1").expect("it is stored").row;
             let states = row.history.into_iter().map(|it| it.state);
             (states.filter(|it| it.status() != ReportedInError).collect::<Vec<_>>(), tags)

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import os
 import re
+import subprocess
+from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import Any
 
 import pytest
-from consortium import REPOSITORY, Consortium
+from consortium import REPOSITORY
 from databases import connector
 from poll import until
+from sandbox import Sandbox, production_sandbox
 
-from interlock_client import Dialect, Flag, Measure, Reason, Severity, WithdrawCause, device, id_number, schema
+from interlock_client import Dialect, schema
 
 PAGE = (REPOSITORY / "docs" / "guides" / "python.md").read_text()
 
@@ -22,8 +25,16 @@ def blocks(language: str) -> list[str]:
     return re.findall(rf"^```{language}\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 
 
+@pytest.fixture
+def sandbox(monkeypatch: pytest.MonkeyPatch) -> Iterator[Sandbox]:
+    with production_sandbox() as sandbox:
+        monkeypatch.setenv("INTERLOCK_NODE", sandbox.address)
+        monkeypatch.setenv("INTERLOCK_TOKEN", sandbox.token)
+        yield sandbox
+
+
 def test_the_examples_run(
-    consortium: Consortium, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    sandbox: Sandbox, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     connect = connector("postgres", tmp_path)
     with closing(connect()) as connection:
@@ -31,19 +42,33 @@ def test_the_examples_run(
         connection.execute("INSERT INTO accounts VALUES ('C-7', 'NONE')")
         connection.commit()
     monkeypatch.setenv("DATABASE_URL", os.environ["INTERLOCK_POSTGRES"])
-    monkeypatch.setenv("INTERLOCK_NODE", consortium.target("lender-1"))
-    look_up, check, shared, lend, flag, explain, follow, mirror = blocks("python")
+    look_up, check, shared, lend, repay, flag, explain, follow, mirror = blocks("python")
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
+        # A busy machine can miss the default deadline of one second.
+        block = block.replace("Client(", "Client(deadline=30, ")
         exec(compile(block, "docs/guides/python.md", "exec"), names)
         return capsys.readouterr().out
 
+    checked, repaid, explained, mirrored = blocks("text")
     assert run(look_up) == ""
+    assert run(look_up.replace("11010519491231002X", "999999199001010016")) == "no credit\n"
+    assert run(look_up.replace("dev-7", "dev-review")) == "a person decides \n"
+    assert "ask for proof of income" in run(check.replace("11010519491231002X", "999999199001010083"))
+    assert run(check) == checked
+    assert run(shared) == "PHONE fewer than three other people\n"
+    assert run(lend) == ""
+    until(lambda: "1 running loan" in run(check), "the loan counts")
+    assert run(repay) == repaid
+    until(lambda: run(check) == checked, "the repaid loan no longer counts")
     assert run(flag) == ""
+    printed = run(explain)
+    assert re.fullmatch(re.escape(explained).replace("…", ".*"), printed), printed
+    until(lambda: re.search("borrower's request +K-2041", sandbox.lookup_log()), "the explanation is logged")
     run(follow)
-    late = Flag(device("dev-7"), Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)
-    statement = consortium.clients["lender-2"].raise_flags([late]).outcome.statement
+    [write_off] = blocks("sh")
+    subprocess.run([os.environ["INTERLOCK"], *write_off.split()[1:]], check=True)
 
     def enforced() -> str:
         with closing(connect()) as connection:
@@ -51,18 +76,7 @@ def test_the_examples_run(
             return str(measure)
 
     until(lambda: enforced() == "REDUCE_LIMIT", "the page's handler enforces it")
-    assert run(mirror) == "REDUCE_LIMIT\n"
-    assert "lender-2 OVERDUE COUNTS 80\n" in run(explain)
-    assert run(look_up) == "a person decides \n"
-    # The application omits the flagged device, but its ID number belongs to the same customer.
-    assert run(check).endswith("offer a smaller loan\n")
-    consortium.clients["lender-2"].withdraw(statement, WithdrawCause.ERROR)
-    for member in ("lender-2", "lender-3"):
-        consortium.clients[member].check_application([id_number("11010519491231002X")], "A-1")
-    told = "asked 3 lenders within 7 days, 0 running loans\nask for proof of income and of other loans\n"
-    until(lambda: run(check) == told, "the page's applicant is one of three lenders'")
-    assert run(shared) == ""
-    assert run(lend) == "SETTLED\n"
+    assert run(mirror) == mirrored
     names["follower"].stop()
     names["client"].close()
 

@@ -99,6 +99,8 @@ class Applications:
             application,
             observed_at=applied_at,
             purpose="loan application",
+            # This lender's form includes the consent, so it is filed with the application. Refer to your own record.
+            consent=f"form/{application}",
             on_unavailable=Measure.REVIEW,
         )
 

@@ -69,4 +69,9 @@ def enforce(connection: Any, change: Change) -> None:
         was_open, is_open = change.before < NO_CREDIT_FROM, change.after < NO_CREDIT_FROM
         if was_open != is_open:
             subject = "your credit is open again" if is_open else "your credit is locked"
-            cursor.execute("INSERT INTO letters VALUES (%s, %s, %s)", (uuid.uuid4().hex, change.reference, subject))
+            queue_letter(cursor, change.reference, subject)
+
+
+def queue_letter(cursor: Any, reference: str, subject: str) -> None:
+    """Stores a letter to a customer, for your mail system to deliver."""
+    cursor.execute("INSERT INTO letters VALUES (%s, %s, %s)", (uuid.uuid4().hex, reference, subject))

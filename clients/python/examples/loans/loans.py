@@ -7,7 +7,7 @@ from collections import Counter
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from customers import identifiers_of
+from customers import identifiers_of, queue_letter
 from storage import BATCH, Database, NotFoundError, from_micros, now, to_micros
 
 from interlock_client import Client, LoanOutcome, LoanReport, LoanResult, LoanStatus, Measure, OverQuota
@@ -52,7 +52,9 @@ class State(NamedTuple):
             LoanStatus[self.status],
             days_overdue=self.days_overdue,
             applied_measure=Measure.LOCK if self.status in IN_ARREARS else None,
+            notice_ref=_notice_subject(self.loan) if self.status in IN_ARREARS else "",
             buyer=self.buyer,
+            # Without this, other lenders' checks do not count the loan.
             record_activity=True,
             granted_at=from_micros(self.granted_at),
         )
@@ -72,12 +74,16 @@ class Loans:
     def set_status(self, loan: str, status: LoanStatus, days_overdue: int = 0, buyer: str = "") -> None:
         """Stores a loan's new state, for `report_due` to send."""
         with self._database.transaction() as cursor:
-            cursor.execute("SELECT loan, as_of FROM loans WHERE loan = %s FOR UPDATE", (loan,))
+            cursor.execute("SELECT loan, as_of, reference FROM loans WHERE loan = %s FOR UPDATE", (loan,))
             if (row := cursor.fetchone()) is None:
                 raise NotFoundError(loan)
+            loan, previous, reference = row
+            if status.name in IN_ARREARS:
+                # If your law sets a notice period, delay `send_at` and the nightly report until it has passed.
+                queue_letter(cursor, reference, _notice_subject(loan))
             # The latest `as_of` wins at the node, so it must increase even if the clock goes back.
-            as_of = max(to_micros(now()), row[1] + 1)
-            _store(cursor, [(row[0], as_of, status.name, days_overdue, buyer)], send_at=as_of)
+            as_of = max(to_micros(now()), previous + 1)
+            _store(cursor, [(loan, as_of, status.name, days_overdue, buyer)], send_at=as_of)
 
     def report_due(self) -> None:
         """Sends a batch of changes, and of reports that have waited for the quota."""
@@ -156,6 +162,11 @@ def has_arrears(cursor: Any, reference: str) -> bool:
     """Whether any of the customer's loans is overdue or written off."""
     cursor.execute(STATUSES, (reference,))
     return any(status in IN_ARREARS for _, status in cursor.fetchall())
+
+
+def _notice_subject(loan: str) -> str:
+    """Identifies the letters that tell a borrower that the loan's arrears will be reported."""
+    return f"arrears/{loan}"
 
 
 def _store(cursor: Any, states: list[tuple[str, int, str, int, str]], send_at: int | None) -> None:

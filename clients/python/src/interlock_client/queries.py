@@ -30,10 +30,19 @@ class Queries(Calls, Generic[ExplanationResult, NoticeResult, FlagsResult, Dispu
     """
 
     def explain(
-        self, borrower: Borrower, *, at: datetime | None = None, deadline: float | None = None
+        self,
+        borrower: Borrower,
+        *,
+        at: datetime | None = None,
+        purpose: str = "",
+        consent: str = "",
+        deadline: float | None = None,
     ) -> ExplanationResult:
-        """The evidence behind the decision on a borrower, now or `at` another time."""
-        request = platform_pb2.ExplainRequest(**borrower_field(borrower))
+        """The evidence behind the decision on a borrower, now or `at` another time.
+
+        `purpose` and `consent` are optional, and go to the node's look-up log.
+        """
+        request = platform_pb2.ExplainRequest(purpose=purpose, consent=consent, **borrower_field(borrower))
         if at is not None:
             request.at.FromMicroseconds(to_micros(at))
 

@@ -1,10 +1,8 @@
-"""Applications and the nightly job, at a sandbox with a counter."""
+"""Applications and the nightly job, at a production sandbox and with a backend's token."""
 
 from __future__ import annotations
 
-import json
 import os
-import subprocess
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
@@ -18,11 +16,14 @@ from customers import Customers
 from databases import connector
 from loans import Loans, add_loan
 from poll import until
+from sandbox import Sandbox, production_sandbox
 from storage import Database, now
 
 from interlock_client import (
+    ApplicationAnswer,
     Client,
     Flag,
+    Identifier,
     LoanOutcome,
     LoanResult,
     LoanStatus,
@@ -62,12 +63,15 @@ class Lender:
         self.loans.report_due()
         return loan
 
+    def check(self, applicant: list[Identifier], application: str) -> ApplicationAnswer:
+        return self.client.check_application(applicant, application, purpose="test", consent="K-1")
+
     def run_nightly(self) -> int:
         return nightly.run(self.client, self.database, TODAY)
 
 
 def document(person: int) -> str:
-    """An identity number. People 1 to 12 are the rows of the sandbox's table."""
+    """An identity number. People 1 to 13 are the rows of the sandbox's table."""
     digits = f"99999919900101{person:03}"
     return digits + "10X98765432"[sum(int(digit) << (17 - place) for place, digit in enumerate(digits)) % 11]
 
@@ -78,23 +82,18 @@ def database(request: pytest.FixtureRequest) -> str:
 
 
 @pytest.fixture(scope="module")
-def sandbox(database: str) -> Iterator[str]:  # noqa: ARG001
-    """The address of a new sandbox for each kind of database."""
-    command = [os.environ["INTERLOCK"], "dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
-        try:
-            assert process.stdout
-            yield json.loads(process.stdout.readline())["socket"]
-        finally:
-            process.terminate()
+def sandbox(database: str) -> Iterator[Sandbox]:  # noqa: ARG001
+    """A new sandbox for each kind of database."""
+    with production_sandbox() as running:
+        yield running
 
 
 @pytest.fixture
-def lender(sandbox: str, database: str, tmp_path: Path) -> Iterator[Lender]:
+def lender(sandbox: Sandbox, database: str, tmp_path: Path) -> Iterator[Lender]:
     connector(database, tmp_path)  # empties it
     tables = Database(os.environ[f"INTERLOCK_{database.upper()}"])
     tables.create_tables()
-    with Client(sandbox, deadline=30) as client:
+    with Client(sandbox.address, token=sandbox.token, deadline=30) as client:
         yield Lender(client, tables)
 
 
@@ -103,9 +102,9 @@ def lender(sandbox: str, database: str, tmp_path: Path) -> Iterator[Lender]:
     [
         (1, "dev-locked", ("REFUSED", 0)),
         (2, "dev-review", ("REVIEW", 1000)),
-        (4, "dev-waits", ("REFUSED", 0)),
+        (4, "dev-reduced", ("REVIEW", 500)),
         (8, "dev-asks", ("REVIEW", 1000)),
-        (9, "dev-owes", ("REVIEW", 500)),
+        (9, "dev-owes", ("REVIEW", 1000)),
         (10, "dev-ring", ("REVIEW", 1000)),
         (11, "dev-family", ("PAID", 1000)),
         (12, "dev-outage", ("REVIEW", 1000)),
@@ -119,8 +118,28 @@ def test_the_people_of_the_sandbox(lender: Lender, person: int, name: str, expec
     assert len(lender.loans.statuses(reference)) == (1 if expected[0] == "PAID" else 0)
 
 
+def test_a_loan_counts_and_its_default_locks_until_it_is_repaid(lender: Lender) -> None:
+    reference = lender.open(13, "dev-defaults")
+    loan, _ = lender.applications.apply(reference, 1000)
+
+    def seen() -> tuple[Measure, int]:
+        lender.loans.report_due()
+        answer = lender.check([id_number(document(13))], loan)
+        assert answer.counts
+        return answer.apply, answer.counts.loans
+
+    assert seen() == (Measure.NONE, 1)
+    assert lender.applications.pay_out(loan).state == "PAID"
+    until(lambda: seen() == (Measure.NONE, 2), "the loan counts beside the simulated lender's")
+    lender.loans.set_status(loan, LoanStatus.OVERDUE, 95)
+    until(lambda: seen() == (Measure.LOCK, 2), "two defaults lock the borrower")
+    assert lender.database.execute("SELECT reference, subject FROM letters") == [(reference, f"arrears/{loan}")]
+    lender.loans.set_status(loan, LoanStatus.SETTLED)
+    until(lambda: seen() == (Measure.NONE, 1), "the repaid loan no longer counts")
+
+
 def test_every_measure_and_every_doubtful_answer(lender: Lender) -> None:
-    clear = lender.client.check_application([id_number(document(100))], "A-100")
+    clear = lender.check([id_number(document(100))], "A-100")
     expected = [*2 * [("APPROVED", 10)], ("REVIEW", 10), ("REVIEW", 5), *4 * [("REFUSED", 0)]]
     assert [decide(replace(clear, apply=measure), Measure.NONE, 10) for measure in Measure] == expected
     assert [decide(clear, measure, 10) for measure in Measure] == expected
@@ -132,15 +151,16 @@ def test_a_payout_stops_if_a_ring_has_used_the_device_since(lender: Lender) -> N
     application, decision = lender.applications.apply(lender.open(110), 1000)
     assert decision.state == "APPROVED"
     for person in range(111, 118):
-        lender.client.check_application([id_number(document(person)), device("dev-110")], f"A-{person}")
+        lender.check([id_number(document(person)), device("dev-110")], f"A-{person}")
     assert lender.applications.pay_out(application).state == "REVIEW"
     assert lender.loans.statuses("C-110") == {}
 
 
 def test_a_victim_of_identity_theft_is_verified(lender: Lender) -> None:
     victim = id_number(document(120))
-    lender.client.raise_flags([Flag(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)])
-    until(lambda: lender.client.lookup_applicant(victim).verify_identity, "the marker is in force")
+    marker = Flag(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW, notice_ref="N-120")
+    lender.client.raise_flags([marker])
+    until(lambda: lender.check([victim], "A-120").verify_identity, "the marker is in force")
     assert lender.applications.apply(lender.open(120), 1000)[1].state == "VERIFY_IDENTITY"
 
 
@@ -157,7 +177,7 @@ def test_an_application_during_an_outage_is_recorded_later(lender: Lender, tmp_p
     assert decision.state == "REVIEW"
     with patch("applications.now", return_value=now() + DAY):
         lender.applications.repeat_check()
-    assert lender.client.check_application([id_number(document(140))], application).is_repeated
+    assert lender.check([id_number(document(140))], application).is_repeated
     assert lender.database.execute("SELECT check_at FROM applications") == [(None,)]
 
 

@@ -306,12 +306,22 @@ public final class InterlockClient implements AutoCloseable {
 
   /** Explains the current decision on a borrower. */
   public Explanation explain(Borrower borrower) {
-    return queries.explain(borrower, Optional.empty());
+    return explain(borrower, "", "");
+  }
+
+  /** Explains the current decision, with a purpose and a consent reference for the look-up log. */
+  public Explanation explain(Borrower borrower, String purpose, String consent) {
+    return queries.explain(borrower, Optional.empty(), purpose, consent);
   }
 
   /** Explains the decision at another time. */
   public Explanation explain(Borrower borrower, Instant at) {
-    return queries.explain(borrower, Optional.of(at));
+    return explain(borrower, at, "", "");
+  }
+
+  /** Explains the decision at another time, with a purpose and a consent reference. */
+  public Explanation explain(Borrower borrower, Instant at, String purpose, String consent) {
+    return queries.explain(borrower, Optional.of(at), purpose, consent);
   }
 
   /** The notice for a borrower, in {@code zh} or {@code en}. */

@@ -25,8 +25,9 @@ final class Queries {
     this.calls = calls;
   }
 
-  Explanation explain(Borrower borrower, Optional<Instant> at) {
-    ExplainRequest.Builder request = ExplainRequest.newBuilder();
+  Explanation explain(Borrower borrower, Optional<Instant> at, String purpose, String consent) {
+    ExplainRequest.Builder request =
+        ExplainRequest.newBuilder().setPurpose(purpose).setConsent(consent);
     borrower.setOn(request::setSubject, request::setBorrower);
     at.map(Wire::timestamp).ifPresent(request::setAt);
     ExplainResponse.Builder all =

@@ -19,9 +19,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client at real nodes. */
 class NodeTest {
@@ -419,18 +416,5 @@ class NodeTest {
       count++;
     }
     assertEquals(2_499, count);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"POSTGRES, 1, 4.36.2", "MARIADB, 3, 3.21.9", "MYSQL, 3, 3.25.1"})
-  void theExamplesOfTheManualWork(
-      Database database, int node, String protobuf, @TempDir Path directory) throws Exception {
-    Path page = Consortium.root().resolve("docs/guides/java.md");
-    String output = Page.run(page, directory, consortium.target(node), database, protobuf);
-    assertTrue(output.contains("BAD_REQUEST [applicants[0]"), output);
-    assertTrue(output.contains("NONE as of"), output);
-    assertTrue(output.contains("SETTLED as of"), output);
-    assertTrue(output.contains("asked "), output);
-    assertTrue(output.contains("decide as usual"), output);
   }
 }

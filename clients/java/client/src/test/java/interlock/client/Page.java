@@ -29,7 +29,7 @@ final class Page {
           }
           System.out.println(mirror.lookup("C-7"));
           try {
-            client.lookupApplicant(Subject.idNumber("12"));
+            client.lookupApplicant(List.of(Subject.idNumber("12")), options);
           } catch (RefusedException refused) {
             System.out.println(refused.reason() + " " + refused.fields());
           }
@@ -40,18 +40,30 @@ final class Page {
       }
       """;
 
+  private static final String AWAIT_LOANS =
+      """
+      Eventually.holds("the counter has the loan's state", () -> client
+          .checkApplication(application, options).counts().filter(it -> it.loans() == %d).isPresent());
+      """;
+
   private Page() {}
 
   /** Compiles and runs them, on that version of protobuf, and returns what they print. */
-  static String run(Path page, Path directory, String target, Database database, String protobuf)
+  static String run(Path page, Path directory, Sandbox sandbox, Database database, String protobuf)
       throws Exception {
     StringBuilder imports = new StringBuilder();
     StringBuilder statements = new StringBuilder();
-    // Runs that share a node need their own cases and idempotency keys.
-    Matcher example = EXAMPLE.matcher(Files.readString(page).replace("C-2041", "C-" + database));
+    // A busy machine can miss the default deadline of one second.
+    String text =
+        Files.readString(page).replace(".builder()", ".builder().deadline(Duration.ofSeconds(60))");
+    Matcher example = EXAMPLE.matcher(text);
     while (example.find()) {
       for (String line : example.group(1).split("\n")) {
         (line.startsWith("import ") ? imports : statements).append(line).append('\n');
+      }
+      if (example.group(1).contains("reportLoans")) {
+        int running = example.group(1).contains("SETTLED") ? 0 : 1;
+        statements.append(AWAIT_LOANS.formatted(running));
       }
     }
     Path source = directory.resolve("Main.java");
@@ -67,7 +79,8 @@ final class Page {
     ProcessBuilder program =
         new ProcessBuilder(
             List.of(java, "-cp", directory + ":" + classes, "Main", database.name()));
-    program.environment().put("INTERLOCK_NODE", target);
+    program.environment().put("INTERLOCK_NODE", sandbox.address());
+    program.environment().put("INTERLOCK_TOKEN", sandbox.token());
     Process process = program.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes());
     assertTrue(process.waitFor() == 0, output);

@@ -13,8 +13,6 @@ import javax.sql.DataSource;
 
 /** Checks applications, and checks them again before paying out. */
 record Applications(InterlockClient node, DataSource database, Clock clock) {
-  private static final LookupOptions OPTIONS =
-      LookupOptions.defaults().purpose("loan application").onUnavailable(Measure.REVIEW);
   private static final long RETRY_AFTER_MS = 60_000;
   private static final String FIND = "SELECT * FROM application WHERE id = ?";
 
@@ -36,7 +34,7 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
       throw new IllegalArgumentException("expected an amount of at least 1");
     }
     long now = clock.millis();
-    ApplicationAnswer answer = node.checkApplication(application(id, customer), OPTIONS);
+    ApplicationAnswer answer = node.checkApplication(application(id, customer), options(id));
     Long checkAt = answer.fallback().isPresent() ? now + RETRY_AFTER_MS : null;
     return Sql.transaction(
         database,
@@ -60,7 +58,7 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
     Stored stored = Sql.transaction(database, sql -> sql.one(FIND, Stored::read, id));
     // Others may have lent since the first check. The same ID is not counted twice.
     ApplicationAnswer answer =
-        node.checkApplication(application(stored.id(), stored.customer()), OPTIONS);
+        node.checkApplication(application(stored.id(), stored.customer()), options(stored.id()));
     return Sql.transaction(
         database,
         sql -> {
@@ -93,10 +91,19 @@ record Applications(InterlockClient node, DataSource database, Clock clock) {
       scheduleCheck(stored.id(), clock.millis() + RETRY_AFTER_MS);
       Application original =
           application(stored.id(), stored.customer()).observedAt(stored.appliedAt());
-      if (node.checkApplication(original, OPTIONS).fallback().isEmpty()) {
+      if (node.checkApplication(original, options(stored.id())).fallback().isEmpty()) {
         scheduleCheck(stored.id(), null);
       }
     }
+  }
+
+  private static LookupOptions options(String id) {
+    // This lender's form includes the consent, so it is filed with the application. Refer to your
+    // own record.
+    return LookupOptions.defaults()
+        .purpose("loan application")
+        .consent("form/" + id)
+        .onUnavailable(Measure.REVIEW);
   }
 
   private void scheduleCheck(String id, Long time) throws SQLException {

@@ -51,6 +51,11 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
       return status == LoanStatus.CURRENT || IN_ARREARS.contains(status);
     }
 
+    /** Identifies the letters that tell a borrower that the loan's arrears will be reported. */
+    String noticeSubject() {
+      return "arrears/" + loan;
+    }
+
     /** The state on a later day, if nothing has been paid since. */
     State aged(ZonedDateTime midnight) {
       LocalDate since = LocalDate.ofInstant(Instant.ofEpochMilli(asOf), midnight.getZone());
@@ -83,7 +88,9 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
               state.loan(), borrower, Instant.ofEpochMilli(state.asOf()), state.status())
           .daysOverdue(state.daysOverdue())
           .appliedMeasure(IN_ARREARS.contains(state.status()) ? Measure.LOCK : Measure.NONE)
+          .noticeRef(IN_ARREARS.contains(state.status()) ? state.noticeSubject() : "")
           .buyer(state.buyer())
+          // Without this, other lenders' checks do not count the loan.
           .recordActivity(Instant.ofEpochMilli(grantedAt));
     }
   }
@@ -120,7 +127,19 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
           return new State(row.getString("id"), asOf, status, daysOverdue, buyer);
         };
     String lock = "SELECT * FROM loan WHERE id = ? FOR UPDATE";
-    Sql.transaction(database, sql -> store(sql, sql.one(lock, next, loan), clock.millis()));
+    Sql.transaction(
+        database,
+        sql -> {
+          State state = sql.one(lock, next, loan);
+          if (IN_ARREARS.contains(status)) {
+            // If your law sets a notice period, delay this report and the nightly one.
+            sql.update(
+                "INSERT INTO letter SELECT customer, ? FROM loan WHERE id = ?",
+                state.noticeSubject(),
+                loan);
+          }
+          return store(sql, state, clock.millis());
+        });
   }
 
   /** Sends a batch of changes, and of reports that have waited for the quota. */

@@ -13,6 +13,10 @@ CREATE TABLE IF NOT EXISTS account_history (
     measure_after  VARCHAR(32) NOT NULL,
     why            VARCHAR(32) NOT NULL
 );
+CREATE TABLE IF NOT EXISTS letter (
+    customer VARCHAR(64) NOT NULL,
+    subject  VARCHAR(64) NOT NULL       -- what your mail system must tell the customer
+);
 CREATE TABLE IF NOT EXISTS application (
     id         VARCHAR(36) NOT NULL PRIMARY KEY,
     customer   VARCHAR(64) NOT NULL,

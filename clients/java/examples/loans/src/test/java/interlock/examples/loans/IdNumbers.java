@@ -1,6 +1,6 @@
 package interlock.examples.loans;
 
-/** Identity numbers that are well-formed and of nobody. People 1 to 12 are the sandbox's. */
+/** Identity numbers that are well-formed and of nobody. People 1 to 13 are the sandbox's. */
 final class IdNumbers {
   private static final int[] WEIGHTS = {7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2};
 

@@ -2,7 +2,6 @@ package interlock.examples.loans;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import interlock.client.Application;
 import interlock.client.Borrower;
@@ -17,6 +16,7 @@ import interlock.client.LoanStatus;
 import interlock.client.LookupOptions;
 import interlock.client.Measure;
 import interlock.client.Reason;
+import interlock.client.Sandbox;
 import interlock.client.Severity;
 import interlock.client.Subject;
 import interlock.v1.LoansGrpc;
@@ -43,9 +43,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Applications and the nightly job, at a sandbox with a counter. */
+/** Applications and the nightly job, at a production sandbox and with a backend's token. */
 class SandboxTest {
-  private static Process sandbox;
+  private static final LookupOptions CONSENT =
+      LookupOptions.defaults().purpose("test").consent("K-1");
+
+  private static Sandbox sandbox;
   private static InterlockClient node;
 
   private final Clock today = Clock.fixed(Instant.now(), LoanService.CLOCK.getZone());
@@ -54,14 +57,13 @@ class SandboxTest {
 
   @BeforeAll
   static void start() throws Exception {
-    String program = System.getenv("INTERLOCK");
-    assumeTrue(program != null, "INTERLOCK is not set: run clients/java/test");
-    sandbox =
-        new ProcessBuilder(program, "dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json")
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String target = sandbox.inputReader().readLine().replaceAll(".*\"(unix:[^\"]*)\".*", "$1");
-    node = InterlockClient.builder().target(target).deadline(Duration.ofSeconds(60)).build();
+    sandbox = Sandbox.start();
+    node =
+        InterlockClient.builder()
+            .target(sandbox.address())
+            .token(sandbox.token())
+            .deadline(Duration.ofSeconds(60))
+            .build();
   }
 
   @AfterAll
@@ -70,8 +72,7 @@ class SandboxTest {
       node.close();
     }
     if (sandbox != null) {
-      sandbox.destroy();
-      sandbox.waitFor();
+      sandbox.close();
     }
   }
 
@@ -113,9 +114,9 @@ class SandboxTest {
   @CsvSource({
     "1, dev-locked, REFUSED 0",
     "2, dev-review, REVIEW 1000",
-    "4, dev-waits, REFUSED 0",
+    "4, dev-reduced, REVIEW 500",
     "8, dev-asks, REVIEW 1000",
-    "9, dev-owes, REVIEW 500",
+    "9, dev-owes, REVIEW 1000",
     "10, dev-ring, REVIEW 1000",
     "11, dev-family, PAID 1000",
     "12, dev-outage, REVIEW 1000"
@@ -128,12 +129,41 @@ class SandboxTest {
   }
 
   @Test
+  void aLoanCountsAndItsDefaultLocksUntilItIsRepaid() throws Exception {
+    use(Database.POSTGRES);
+    LoanBook book = new LoanBook(node, database, today);
+    assertEquals("APPROVED 1000", apply(13, "dev-defaults"));
+    awaitDefaulter(book, Measure.NONE, 1);
+    assertEquals("PAID 1000", applications.payOut("A-13").toString());
+    awaitDefaulter(book, Measure.NONE, 2);
+    book.setStatus("A-13", LoanStatus.OVERDUE, 95, "");
+    awaitDefaulter(book, Measure.LOCK, 2);
+    String letter = "SELECT subject FROM letter WHERE customer = ?";
+    assertEquals(
+        "arrears/A-13",
+        Sql.transaction(database, sql -> sql.one(letter, row -> row.getString(1), "K-13")));
+    book.setStatus("A-13", LoanStatus.SETTLED, 0, "");
+    awaitDefaulter(book, Measure.NONE, 1);
+  }
+
+  private static void awaitDefaulter(LoanBook book, Measure measure, int loans) throws Exception {
+    book.reportDue();
+    Eventually.holds(
+        measure + " with " + loans + " loans",
+        () -> {
+          var answer =
+              node.checkApplication(Application.of("A-13", List.of(document(13))), CONSENT);
+          return answer.apply() == measure && answer.counts().orElseThrow().loans() == loans;
+        });
+  }
+
+  @Test
   void stopsAPayoutIfARingHasUsedTheDeviceSince() throws Exception {
     use(Database.POSTGRES);
     assertEquals("APPROVED 1000", apply(110, "dev-110"));
     for (int person = 111; person < 118; person++) {
       List<Subject> applicant = List.of(document(person), Subject.device("dev-110"));
-      node.checkApplication(Application.of("A-" + person, applicant), LookupOptions.defaults());
+      node.checkApplication(Application.of("A-" + person, applicant), CONSENT);
     }
     assertEquals("REVIEW 1000", applications.payOut("A-110").toString());
   }
@@ -142,9 +172,11 @@ class SandboxTest {
   void verifiesAVictimOfIdentityTheft() throws Exception {
     use(Database.POSTGRES);
     node.raiseFlag(
-        Flag.on(document(120), Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW));
+        Flag.on(document(120), Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)
+            .noticeRef("N-120"));
     Eventually.holds(
-        "the marker is in force", () -> node.lookupApplicant(document(120)).verifyIdentity());
+        "the marker is in force",
+        () -> node.lookupApplicant(List.of(document(120)), CONSENT).verifyIdentity());
     assertEquals("VERIFY_IDENTITY 1000", apply(120, "dev-120"));
   }
 
@@ -158,7 +190,7 @@ class SandboxTest {
     }
     applications.repeatCheck();
     Application same = Application.of("A-140", List.of(document(140)));
-    assertTrue(node.checkApplication(same, LookupOptions.defaults()).isRepeated());
+    assertTrue(node.checkApplication(same, CONSENT).isRepeated());
   }
 
   @ParameterizedTest

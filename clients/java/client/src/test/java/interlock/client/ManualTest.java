@@ -1,0 +1,36 @@
+package interlock.client;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The guide's examples, at a production sandbox and with a backend's token. */
+class ManualTest {
+  @ParameterizedTest
+  @CsvSource({"POSTGRES, 4.36.2", "MARIADB, 3.21.9", "MYSQL, 3.25.1"})
+  void theExamplesWork(Database database, String protobuf, @TempDir Path directory)
+      throws Exception {
+    Path page = Consortium.root().resolve("docs/guides/java.md");
+    try (Sandbox sandbox = Sandbox.start()) {
+      String output = Page.run(page, directory, sandbox, database, protobuf);
+      for (String expected :
+          List.of(
+              "NONE, asked 1 lender",
+              "decide as usual",
+              "SETTLED as of",
+              "OVERDUE by you",
+              "FRAUD_SUSPECTED by you",
+              "NONE as of",
+              "BAD_REQUEST [applicants[0]")) {
+        assertTrue(output.contains(expected), expected + " is not in: " + output);
+      }
+      Eventually.holds(
+          "the explanation is logged",
+          () -> sandbox.lookupLog().matches("(?s).*borrower's request +K-2041.*"));
+    }
+  }
+}

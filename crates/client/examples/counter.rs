@@ -1,5 +1,5 @@
 //! Checks two applications at a counter, one of them during an outage. Run it against
-//! `interlock dev --counter`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
+//! `interlock dev --production`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
 #![expect(clippy::disallowed_macros, clippy::disallowed_methods, reason = "this is a program")]
 
 use std::env;
@@ -20,6 +20,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         let request = v1::CheckApplicationRequest {
             applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
             case_ref: case.to_owned(),
+            purpose: "loan application".to_owned(),
+            consent: "K-2041".to_owned(),
             allow_unknown_counts: true,
             ..Default::default()
         };

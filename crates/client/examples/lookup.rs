@@ -1,5 +1,5 @@
 //! Looks up four applicants concurrently, and decides what to do with each. Run it against
-//! `interlock dev`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
+//! `interlock dev --production`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
 #![expect(clippy::disallowed_macros, clippy::disallowed_methods, reason = "this is a program")]
 
 use std::env;
@@ -12,18 +12,29 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let options = Options { token: env::var("INTERLOCK_TOKEN").ok(), ..Options::default() };
     let client = Client::connect(&address, options).await?;
 
-    let devices = ["dev-locked", "dev-review", "dev-7", "dev-error"];
-    let tasks = devices.map(|device| (device, tokio::spawn(decide(client.clone(), device))));
-    for (device, task) in tasks {
-        println!("{device}: {}", task.await??);
+    let people = [
+        ("locked", "999999199001010016"),
+        ("flagged", "999999199001010024"),
+        ("unknown", "11010519491231002X"),
+        ("failing", "999999199001010067"),
+    ];
+    let tasks = people.map(|(name, number)| (name, tokio::spawn(decide(client.clone(), number))));
+    for (name, task) in tasks {
+        println!("{name}: {}", task.await??);
     }
     Ok(())
 }
 
-async fn decide(client: Client, device: &'static str) -> Result<&'static str, Error> {
-    let identifiers = vec![identifier(IdType::Device, device)];
+async fn decide(client: Client, id_number: &'static str) -> Result<&'static str, Error> {
+    let identifiers = vec![identifier(IdType::IdNumber, id_number)];
     let applicants = vec![v1::Applicant { identifiers, ..Default::default() }];
-    let found = match client.lookup(v1::LookupRequest { applicants, ..Default::default() }).await {
+    let request = v1::LookupRequest {
+        applicants,
+        purpose: "loan application".to_owned(),
+        consent: "K-2041".to_owned(),
+        ..Default::default()
+    };
+    let found = match client.lookup(request).await {
         Ok(found) => found,
         Err(error) if error.is_unavailable() => return Ok("no answer, so a person decides"),
         Err(error) => return Err(error),

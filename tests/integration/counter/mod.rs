@@ -2,11 +2,13 @@
 
 mod checks;
 mod doctor;
+mod documents;
 mod erasures;
 mod faults;
 mod from_feeds;
 mod gaps;
 mod histories;
+mod json_codes;
 mod loan_checks;
 mod loan_reports;
 mod losses;

@@ -1,13 +1,19 @@
 //! Resending lost calls to a restored node changes no count, at any point of the replay.
 
+use std::collections::BTreeSet;
+
 use interlock_node::system::clock::now;
 use interlock_record::{Span, Time};
+use interlock_wire::counter::List;
+use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::list::Of;
 use interlock_wire::timestamp;
 use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::{self, IdType, LoanStatus, WithdrawCause};
 
 use super::loan_checks::restore;
 use super::losses::{database, erase, has_copied};
+use super::members::Caller;
 use super::{
     Backing, Rig, about, all_sent, counts, document, found, identifier, open_disputes, report,
 };
@@ -146,21 +152,53 @@ async fn send(node: &Node, round: &Round) -> Vec<String> {
     unknown
 }
 
+/// The number and tag of each open entry. The counter has the states, and the node unseals the same list.
+async fn open_entries(node: &Node, counter: &Caller) -> BTreeSet<(String, Vec<u8>)> {
+    let mut entries = Vec::new();
+    let mut list = List { of: Some(Of::Prefix(Vec::new())), from: Vec::new() };
+    loop {
+        let page =
+            Box::pin(counter.try_call(Operation::List(list.clone()))).await.expect("it answers");
+        entries.extend(page.entries);
+        list.from = page.next;
+        if list.from.is_empty() {
+            break;
+        }
+    }
+    let mut cases = Vec::new();
+    let mut request = v1::ListActivityRequest::default();
+    loop {
+        let answer = node.activities().await.list_activity(request.clone()).await;
+        let page = answer.expect("it answers").into_inner();
+        cases.extend(page.activities);
+        request.page_token = page.next_page_token;
+        if request.page_token.is_empty() {
+            break;
+        }
+    }
+    assert_eq!(entries.len(), cases.len());
+    let mut open = BTreeSet::new();
+    for (entry, case) in entries.iter().zip(cases) {
+        if entry.closed_at.is_none()
+            && let Some(v1::subject::By::Tag(tag)) = case.subject.and_then(|it| it.by)
+        {
+            open.insert((case.case_ref, tag));
+        }
+    }
+    open
+}
+
 /// Under which of its documents each loan is running at the counter.
-async fn running(node: &Node, loans: &[Loan]) -> Vec<[bool; 3]> {
+async fn running(node: &Node, counter: &Caller, loans: &[Loan]) -> Vec<[bool; 3]> {
     all_sent(node).await;
+    let open = open_entries(node, counter).await;
     let mut found = vec![[false; 3]; loans.len()];
     for document in 0..3 {
-        let drafts = loans.iter().map(|loan| v1::ActivityDraft {
-            subject: Some(loan.documents[document].clone()),
-            kind: v1::ActivityKind::Granted.into(),
-            case_ref: loan.number.clone(),
-            ..Default::default()
-        });
-        let request = v1::PreviewActivityRequest { record: drafts.collect(), ..Default::default() };
-        let answer = node.activities().await.preview_activity(request).await.expect("it answers");
-        for (loan, preview) in found.iter_mut().zip(answer.into_inner().previews) {
-            loan[document] = preview.state() == v1::ActivityState::Open;
+        let subjects = loans.iter().map(|loan| loan.documents[document].clone()).collect();
+        let request = v1::LookupRequest { subjects, ..Default::default() };
+        let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
+        for ((running, loan), decision) in found.iter_mut().zip(loans).zip(answer.decisions) {
+            running[document] = open.contains(&(loan.number.clone(), decision.subject));
         }
     }
     found
@@ -179,6 +217,7 @@ async fn no_replay_of_four_calls_changes_where_a_recorded_loan_counts() {
 /// The acknowledgement releases several pages of deferred items.
 async fn replay_all_histories(first: Step) {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    let counter = Box::pin(Caller::connect(&rig, 0)).await;
     let acme = &mut rig.consortium.nodes[0];
     let (backup, granted_at) = (back_up(acme, "backup"), now().minus(Span::from_secs(86_400)));
     let mut loans: Vec<_> = (0..STEPS.len().pow(3)).map(|it| Loan::new(first, it)).collect();
@@ -195,7 +234,7 @@ async fn replay_all_histories(first: Step) {
         }
         all_sent(acme).await;
     }
-    let expected = running(acme, &loans).await;
+    let expected = running(acme, &counter, &loans).await;
     assert!((0..3).all(|document| expected.iter().any(|it| it[document])));
 
     restore(acme, &backup).await;
@@ -205,7 +244,8 @@ async fn replay_all_histories(first: Step) {
             Some(round) => drop(send(acme, round).await),
             None => drop(acme.ask("store acknowledge --why resent").success()),
         }
-        for ((loan, got), expected) in loans.iter().zip(running(acme, &loans).await).zip(&expected)
+        for ((loan, got), expected) in
+            loans.iter().zip(running(acme, &counter, &loans).await).zip(&expected)
         {
             if got != *expected {
                 wrong.push(format!(

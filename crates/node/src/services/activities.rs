@@ -24,7 +24,7 @@ use self::drafts::{optional_kind, statements};
 use self::own::OwnCase;
 use self::sharing::ActivityDispute;
 use super::borrower::{Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store};
 use crate::system::threads::run_batch;
 
 /// The `Activities` service.
@@ -69,11 +69,19 @@ impl Activities for ActivitiesService {
         resolver.check_key(&request.idempotency_key, &mut violations);
         let cause = violations.check("cause", request.cause().try_into());
         let cases = OwnCase::read_all(&resolver, &mut request.activities, &mut violations);
-        let (cause, cases) = violations.finish(cause.zip(cases))?;
+        let (cause, mut cases) = violations.finish(cause.zip(cases))?;
         resolver.check_audited(&origin, &[])?;
         need_rules(resolver.rules)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
+        let node = self.read.clone();
+        let cases = read_store(move || {
+            for case in &mut cases {
+                node.add_loan_identifiers(&mut case.borrower, &case.case_ref)?;
+            }
+            Ok(cases)
+        })
+        .await?;
         self.write.sharing()?.close(&origin, asked, cases, cause).await.map(Response::new)
     }
 
@@ -157,6 +165,8 @@ impl ActivitiesService {
         }
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
+        let node = self.read.clone();
+        let drafted = read_store(move || node.with_loan_identifiers(drafted)).await?;
         let answer = self.write.sharing()?.record(origin, request, drafted).await?;
         Ok(answer.map(|answer| super::publish::with_malformed(answer, malformed)))
     }

@@ -2,6 +2,7 @@
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow};
+use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
 use interlock_record::{
     ActivityKind, Statement, StatementId, SubjectTag, Time, Withdraw, WithdrawCause,
@@ -60,6 +61,51 @@ impl OwnCase {
 }
 
 impl ReadContext {
+    /// Adds the other identifiers of the reported loan with this number, if it is this borrower's. A report
+    /// that adds a document may have moved the loan's activity to it. Blocks.
+    pub(super) fn add_loan_identifiers(
+        &self,
+        borrower: &mut Borrower,
+        number: &str,
+    ) -> Result<(), LedgerError> {
+        let charters = self.charters.now();
+        let Some(loan) = self.evidence_reader(&charters).loan(number)? else { return Ok(()) };
+        let reported = loan.identifiers();
+        let mut person = self.expand(borrower.clone())?;
+        IdentifierTags::retain_personal(&mut person.identifiers);
+        if !person.tags().any(|tag| reported.iter().any(|it| it.all.contains(&tag))) {
+            return Ok(());
+        }
+        let tags: Vec<_> = borrower.tags().collect();
+        for mut identifier in reported {
+            identifier.all.retain(|tag| !tags.contains(tag));
+            if let Some(newest) = identifier.all.last() {
+                identifier.current = *newest;
+                borrower.identifiers.push(identifier);
+            }
+        }
+        Ok(())
+    }
+
+    /// The same for each loan that is being recorded, so that it does not count twice. Blocks.
+    pub(super) fn with_loan_identifiers(
+        &self,
+        mut drafts: Vec<Draft>,
+    ) -> Result<Vec<Draft>, LedgerError> {
+        for draft in &mut drafts {
+            if let Statement::Activity(activity) = &draft.statement
+                && activity.kind == ActivityKind::Granted
+                && let Some(number) = &activity.case_ref
+            {
+                let identifiers = std::mem::take(&mut draft.borrower);
+                let mut borrower = Borrower { identifiers, ..Borrower::default() };
+                self.add_loan_identifiers(&mut borrower, number)?;
+                draft.borrower = borrower.identifiers;
+            }
+        }
+        Ok(drafts)
+    }
+
     /// The applications with this number whose checks a withdrawal may not reach: those that were never
     /// recorded, and those of which a loan keeps a summary after they expire.
     pub(super) fn kept_applications(

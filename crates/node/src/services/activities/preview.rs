@@ -8,7 +8,7 @@ use interlock_engine::local::Mode;
 use interlock_engine::replica::{
     ActivityChange, ActivityState, StoredActivity, UndoScope, WriteMode,
 };
-use interlock_record::{Measure, Statement, SubjectTag, Time, WithdrawCause};
+use interlock_record::{ActivityKind, Measure, Statement, SubjectTag, Time, WithdrawCause};
 use interlock_wire::{Violations, sentence_and_code, timestamp, v1};
 use tonic::Status;
 
@@ -75,7 +75,24 @@ impl ActivitiesService {
         need_rules(resolver.rules)?;
         let store = self.store.clone();
         let undo = read_store(move || ImportRow::find(&store, undo_import)).await?;
-        let valid = changes.iter().flatten().cloned().collect();
+        let mut valid: Vec<_> = changes.iter().flatten().cloned().collect();
+        let node = self.read.clone();
+        let valid = read_store(move || {
+            for (borrower, change) in &mut valid {
+                let number = match &*change {
+                    ActivityChange::Record(it) if it.kind == ActivityKind::Granted => {
+                        it.case_ref.as_ref()
+                    }
+                    ActivityChange::Record(_) => None,
+                    ActivityChange::Close(_, number, _) => Some(number),
+                };
+                if let Some(number) = number {
+                    node.add_loan_identifiers(borrower, number)?;
+                }
+            }
+            Ok(valid)
+        })
+        .await?;
         let mut response = self.write.sharing()?.preview(valid, undo).await?;
         for (index, status) in
             changes.into_iter().enumerate().filter_map(|(index, it)| Some((index, it.err()?)))

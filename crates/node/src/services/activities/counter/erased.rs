@@ -87,13 +87,9 @@ impl ReadContext {
             return Ok(Vec::new());
         };
         let charters = self.charters.now();
-        let loan = self.evidence_reader(&charters).loan(&case_ref)?;
-        let reported = loan.map(|it| it.identifiers()).unwrap_or_default();
-        let mut tags: BTreeSet<_> = reported.into_iter().flat_map(|it| it.all).collect();
-        if !tags.contains(&subject) {
-            tags.clear();
-        }
-        tags.extend(self.expand(Borrower::of_tag(subject))?.tags());
+        let mut borrower = Borrower::of_tag(subject);
+        self.add_loan_identifiers(&mut borrower, &case_ref)?;
+        let tags: BTreeSet<_> = self.expand(borrower)?.tags().collect();
         let mut copies = Vec::new();
         for tag in tags {
             let known = subject_evidence(&self.store, &charters, tag)?;

@@ -113,6 +113,7 @@ mod voting;
 mod watching;
 mod withholding;
 mod writing;
+mod year;
 
 use interlock_test_support::wait::{DEADLINE, POLL, eventually};
 

@@ -1,0 +1,163 @@
+//! A lender's backend as the manual describes it: it checks applications, reports loans and follows its customers.
+
+use std::collections::BTreeMap;
+
+use interlock_client::Client;
+use interlock_record::{Span, Time};
+use interlock_wire::v1::watch_decisions_response::Kind;
+use interlock_wire::v1::{self, Measure};
+use tokio::sync::watch;
+
+use super::book::{Loan, id_number, loan_number, passport};
+use crate::approvals::owner;
+use crate::node::Node;
+use crate::tokens::{create, with_token};
+
+pub(super) struct Backend {
+    pub(super) book: BTreeMap<usize, Loan>,
+    client: Client,
+    token: String,
+    /// Each customer's measure, as the stream has told it.
+    accounts: watch::Receiver<BTreeMap<String, Measure>>,
+}
+
+impl Backend {
+    /// Registers every borrower as a customer, so that each story is checked in all five streams.
+    pub(super) async fn start(node: &Node, borrowers: usize) -> Self {
+        let token = create(node, "loans", &["--backend", "--role", "lookup,watch,flag,apply"]);
+        let client = owner(node).with_token(&token).expect("the token is valid");
+        let client = client.with_timeout(crate::DEADLINE);
+        let customers = (0..borrowers).map(|who| v1::Customer {
+            reference: format!("C-{who}"),
+            identifiers: vec![id_number(who)],
+            ..Default::default()
+        });
+        let request =
+            v1::AddCustomersRequest { customers: customers.collect(), ..Default::default() };
+        client.call(&request).await.expect("the customers are valid");
+        let accounts = follow(node, &token).await;
+        Self { book: BTreeMap::new(), client, token, accounts }
+    }
+
+    /// Starts again from a snapshot, because a restore makes cursors invalid.
+    pub(super) async fn follow_again(&mut self, node: &Node) {
+        self.accounts = follow(node, &self.token).await;
+    }
+
+    pub(super) fn enforced(&self, who: usize) -> Measure {
+        self.accounts.borrow().get(&format!("C-{who}")).copied().unwrap_or(Measure::None)
+    }
+
+    pub(super) fn loan(&mut self, who: usize) -> &mut Loan {
+        self.book.get_mut(&who).expect("the story has a loan at this lender")
+    }
+
+    pub(super) async fn look_up(&self, borrowers: usize) -> Vec<Measure> {
+        let request = v1::LookupRequest {
+            applicants: (0..borrowers).map(applicant).collect(),
+            purpose: "account review".to_owned(),
+            consent: "terms-1".to_owned(),
+            brief: true,
+            ..Default::default()
+        };
+        let answer = self.client.call(&request).await.expect("the look-up is answered");
+        answer.applicants.iter().map(v1::ApplicantDecision::apply).collect()
+    }
+
+    /// Checks on the same day are about the same application.
+    pub(super) async fn check(&self, who: usize, now: Time) -> v1::CheckApplicationResponse {
+        let request = v1::CheckApplicationRequest {
+            applicant: Some(applicant(who)),
+            case_ref: format!("A-{who}-{}", now.micros() / Span::from_days(1).micros()),
+            purpose: "loan application".to_owned(),
+            consent: format!("consent-{who}"),
+            attributes: true,
+            ..Default::default()
+        };
+        let answer = self.client.call(&request).await.expect("the check is answered");
+        // Readiness is not tested: after each step of the clock, peers seem to have been silent.
+        assert!(answer.complete && !answer.counts_partial, "{answer:?}");
+        answer
+    }
+
+    /// Checks before paying out, and shares the loan at once.
+    pub(super) async fn lend(&mut self, who: usize, now: Time) {
+        let measure = self.check(who, now).await.apply();
+        assert!(measure < Measure::Review, "borrower {who} gets no loan: {measure:?}");
+        self.book.insert(who, Loan::new(who, now));
+        let report = self.loan(who).report(now);
+        assert_eq!(self.send(vec![report]).await, []);
+    }
+
+    pub(super) async fn lend_by_passport(&mut self, who: usize, now: Time) {
+        let activities = vec![v1::ActivityDraft {
+            subject: Some(passport(who)),
+            kind: v1::ActivityKind::Granted.into(),
+            case_ref: loan_number(who),
+            ..Default::default()
+        }];
+        let request = v1::RecordActivityRequest { activities, ..Default::default() };
+        self.client.call(&request).await.expect("the loan is recorded");
+        self.book.insert(who, Loan::new(who, now));
+        self.loan(who).documents.push(passport(who));
+    }
+
+    pub(super) async fn close_by_passport(&mut self, who: usize) {
+        let activities = vec![v1::ActivityCase {
+            subject: Some(passport(who)),
+            case_ref: loan_number(who),
+            ..Default::default()
+        }];
+        let cause = v1::WithdrawCause::Repaid.into();
+        let request = v1::CloseActivityRequest { activities, cause, ..Default::default() };
+        self.client.call(&request).await.expect("the close is answered");
+        self.book.remove(&who);
+    }
+
+    /// The nightly job. Returns the outcomes that are not successes.
+    pub(super) async fn report_book(&mut self, as_of: Time) -> Vec<v1::LoanOutcome> {
+        let listed = self.book.values_mut().filter(|it| it.is_listed());
+        let reports = listed.map(|it| it.report(as_of)).collect();
+        self.send(reports).await
+    }
+
+    /// Returns the outcomes that are not successes.
+    pub(super) async fn send(&self, loans: Vec<v1::LoanReport>) -> Vec<v1::LoanOutcome> {
+        if loans.is_empty() {
+            return Vec::new();
+        }
+        let request = v1::ReportLoansRequest { loans, ..Default::default() };
+        let mut outcomes = self.client.call(&request).await.expect("it is answered").outcomes;
+        outcomes.retain(|it| it.result() != v1::LoanResult::Applied);
+        outcomes
+    }
+}
+
+fn applicant(who: usize) -> v1::Applicant {
+    v1::Applicant { identifiers: vec![id_number(who)], ..Default::default() }
+}
+
+/// Mirrors the customers' stream until the node stops.
+async fn follow(node: &Node, token: &str) -> watch::Receiver<BTreeMap<String, Measure>> {
+    let request = v1::WatchDecisionsRequest {
+        customers: true,
+        early_warnings: true,
+        changes: vec![v1::DecisionChange::Applied.into()],
+        ..Default::default()
+    };
+    let response = node.platform().await.watch_decisions(with_token(request, token)).await;
+    let mut stream = response.expect("the stream opens").into_inner();
+    let (sender, accounts) = watch::channel(BTreeMap::new());
+    tokio::spawn(async move {
+        while let Ok(Some(message)) = stream.message().await {
+            let customers = match message.kind {
+                Some(Kind::State(state)) => state.customers,
+                Some(Kind::Event(event)) => event.customers,
+                _ => continue,
+            };
+            let measures = customers.iter().map(|it| (it.reference.clone(), it.apply()));
+            sender.send_modify(|accounts| accounts.extend(measures));
+        }
+    });
+    accounts
+}

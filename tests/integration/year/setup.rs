@@ -1,0 +1,181 @@
+//! The recommended set-up, on stepped clocks: `init --production`, the policy `fast` and a counter in the charter.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use interlock_counter::{Counter, Limits, Options, Store};
+use interlock_node::CounterKey;
+use interlock_node::system::clock::Clock;
+use interlock_record::{SigningKey, Span, Time, hex};
+use interlock_test_support::process;
+use interlock_test_support::program::write_secret;
+use interlock_wire::v1::operator_client::OperatorClient;
+use interlock_wire::v1::stepping_client::SteppingClient;
+use interlock_wire::{timestamp, v1};
+use serde_json::Value;
+use tempfile::TempDir;
+use tonic::transport::Channel;
+
+use crate::consortium::all_connected;
+use crate::node::{Node, program};
+use crate::process::reserve_address;
+use crate::{eventually, soon};
+
+pub(super) const LENDERS: [&str; 5] = ["acme", "bolt", "coin", "dune", "echo"];
+
+const COUNTER_KEY: [u8; 32] = [5; 32];
+const COUNTER_SIGNING_KEY: [u8; 32] = [6; 32];
+
+pub(super) struct Setup {
+    pub(super) nodes: Vec<Node>,
+    channels: Vec<Channel>,
+    /// The counter's clock, which the nodes' clocks follow.
+    clock: Clock,
+    /// It runs in this process, because the program cannot step a counter's clock.
+    _counter: Counter,
+    dir: TempDir,
+}
+
+impl Setup {
+    pub(super) async fn start(now: Time, store: Store) -> Self {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let mut nodes = found(dir.path());
+        let clock = Clock::standing_at(now);
+        let options = Options {
+            charter: std::fs::read_to_string(dir.path().join("charter.json")).expect("it exists"),
+            key_check: CounterKey::new(&COUNTER_KEY).check(),
+            signer: Arc::new(SigningKey::from_seed(COUNTER_SIGNING_KEY)),
+            store,
+            limits: Limits::default(),
+            clock: clock.clone(),
+        };
+        options.initialise().await.expect("the store is set up");
+        let address = reserve_address();
+        let counter = Counter::start(options, &address).await.expect("the counter starts");
+        for node in &mut nodes {
+            configure(node, &address, now);
+            node.start();
+        }
+        let channels = connect(&nodes).await;
+        Self { nodes, channels, clock, _counter: counter, dir }
+    }
+
+    pub(super) fn now(&self) -> Time {
+        self.clock.now()
+    }
+
+    /// Lets the notice delay pass.
+    pub(super) async fn settle(&self) {
+        self.advance(self.now().plus(Span::from_secs(10))).await;
+    }
+
+    /// Waits until the counter and all nodes have every write, and then sets the clocks.
+    pub(super) async fn advance(&self, to: Time) {
+        let mut after = Vec::new();
+        for (name, channel) in LENDERS.into_iter().zip(&self.channels) {
+            let mut client = OperatorClient::new(channel.clone());
+            let frontier = eventually("the outbox is sent", async || {
+                let status = client.get_status(v1::GetStatusRequest {}).await;
+                let status = status.expect("the node answers").into_inner();
+                let counter = status.counter.expect("the node has a counter");
+                if counter.unsent == 0 { Ok(status.frontier) } else { Err(format!("{counter:?}")) }
+            });
+            for v1::FeedHead { member, feed, sequence, .. } in frontier.await {
+                if member == name && sequence > 0 {
+                    after.push(v1::KnownRecord { member, feed, sequence });
+                }
+            }
+        }
+        self.clock.stepped().expect("the clock is stepped").move_to(to);
+        for channel in &self.channels {
+            let mut client = SteppingClient::new(channel.clone());
+            let request = v1::StepRequest { to: Some(timestamp(to)), after: after.clone() };
+            soon("the clock moves", client.step(request)).await.expect("the time is later");
+        }
+    }
+
+    /// Restores a node from a backup that lacks its latest record. The loss is not acknowledged yet.
+    pub(super) async fn restore(&mut self, lender: usize) {
+        let name = LENDERS[lender];
+        let backup = format!("{name}-{}.backup", self.now().micros());
+        let api = self.nodes[lender].api();
+        run(self.dir.path(), &format!("store backup --out {backup} --node {api}"));
+        self.settle().await;
+        let unrelated_flag = "flag raise --device dev-1 --reason FRAUD_SUSPECTED --severity LOW \
+                              --confidence 50 --applied-measure REVIEW --notice-ref N-0";
+        self.nodes[lender].ask(unrelated_flag).success();
+        self.settle().await;
+
+        let now = self.now();
+        let node = &mut self.nodes[lender];
+        node.kill();
+        std::fs::remove_dir_all(node.path("state/data")).expect("the store exists");
+        run(self.dir.path(), &format!("store restore --backup {backup} --data {name}/state/data"));
+        node.reconfigure(|config| config["clock"]["stands_at"] = now.to_string().into());
+        node.start();
+        self.channels = connect(&self.nodes).await;
+    }
+}
+
+/// Creates the nodes' directories and their charter.
+fn found(dir: &Path) -> Vec<Node> {
+    let mut nodes = Vec::new();
+    let mut members = Vec::new();
+    for name in LENDERS {
+        let address = reserve_address();
+        run(dir, &format!("key generate --governance {name}-governance"));
+        run(dir, &format!("key generate --governance {name}-recovery"));
+        let init = format!(
+            "init -o json --production --member {name} --address {address} --metrics-listen {} \
+             --governance-key {name}-governance/governance.pub --recovery-key {name}-recovery/governance.pub \
+             --country CN --time-zone Asia/Shanghai --borrower-contact help@{name}.example",
+            reserve_address()
+        );
+        let created: Value = serde_json::from_str(&run(dir, &init)).expect("the output is JSON");
+        members.push(format!("--member {}", created["line"].as_str().expect("the member's line")));
+        nodes.push(Node::new(name, dir.join(name), address));
+    }
+    run(dir, "key generate --pepper pepper.key");
+    write_secret(&dir.join("counter.key"), &hex(&COUNTER_KEY));
+    std::fs::write(dir.join("policy.toml"), run(dir, "policy show fast")).expect("it is writable");
+    let files = "--policy policy.toml --pepper pepper.key --counter-key counter.key";
+    run(
+        dir,
+        &format!("charter init --name north {files} {} --out charter.json", members.join(" ")),
+    );
+    for node in &nodes {
+        for file in ["charter.json", "pepper.key", "counter.key"] {
+            std::fs::copy(dir.join(file), node.path(file)).expect("the directory is writable");
+        }
+    }
+    nodes
+}
+
+/// Adds the counter and the stepped clock to the production settings.
+fn configure(node: &Node, counter: &str, now: Time) {
+    let public_key = SigningKey::from_seed(COUNTER_SIGNING_KEY).public();
+    node.reconfigure(|config| {
+        config["counter"]["addresses"] = toml_edit::value(toml_edit::Array::from_iter([counter]));
+        config["counter"]["public_key"] = public_key.to_string().into();
+        config["counter"]["key"] = "counter.key".into();
+        config["counter"]["timeout"] = "30s".into();
+        config["clock"]["stands_at"] = now.to_string().into();
+        // A stepped clock stops at every timer, and by default these are due every minute and every hour.
+        config["seen_every"] = "7d".into();
+        config["retention_every"] = "7d".into();
+    });
+}
+
+/// Waits until the nodes reach each other, and connects to each.
+async fn connect(nodes: &[Node]) -> Vec<Channel> {
+    all_connected(nodes).await;
+    let mut channels = Vec::new();
+    for node in nodes {
+        channels.push(node.channel().await.expect("the node listens"));
+    }
+    channels
+}
+
+fn run(dir: &Path, line: &str) -> String {
+    process::run(program().current_dir(dir).args(line.split_whitespace())).expect(line)
+}

@@ -1,0 +1,137 @@
+//! Reads `stories.txt`, and defines its words.
+
+use interlock_wire::v1::{self, Measure};
+
+use super::setup::LENDERS;
+
+/// One borrower's year.
+pub(super) struct Story {
+    pub(super) title: &'static str,
+    pub(super) lines: Vec<Line>,
+}
+
+pub(super) struct Line {
+    pub(super) day: u16,
+    /// An index into [`LENDERS`], and what happens there.
+    pub(super) event: Option<(usize, Event)>,
+    measure: Option<Measure>,
+    /// Keys and their expected values.
+    pub(super) answer: Vec<(&'static str, &'static str)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Event {
+    Applies,
+    Borrows,
+    BorrowsByPassport,
+    RepaysByPassport,
+    MissesPayment,
+    PaysInstalment,
+    CatchesUp,
+    Repays,
+    IsWrittenOff,
+    IsSold,
+    WasNeverLate,
+    LeavesBook,
+    AsksWhy,
+    DisputesArrears,
+    DisownsLoans,
+    WinsDispute,
+    NodeIsRestored,
+}
+
+pub(super) fn stories() -> Vec<Story> {
+    let mut stories = Vec::new();
+    for paragraph in include_str!("stories.txt").split("\n\n") {
+        let mut lines = paragraph.lines().filter(|line| !line.starts_with('#'));
+        let Some(title) = lines.next() else { continue };
+        let lines: Vec<_> = lines.map(line).collect();
+        assert!(lines.is_sorted_by_key(|it| it.day), "{title}: the days are out of order");
+        stories.push(Story { title, lines });
+    }
+    stories
+}
+
+impl Event {
+    /// Whether it makes a write that must reach the other lenders before the next event.
+    pub(super) const fn is_shared_at_once(self) -> bool {
+        matches!(
+            self,
+            Self::Borrows
+                | Self::BorrowsByPassport
+                | Self::RepaysByPassport
+                | Self::WasNeverLate
+                | Self::DisputesArrears
+                | Self::DisownsLoans
+                | Self::WinsDispute
+        )
+    }
+}
+
+impl Story {
+    /// The measure after the night of this day.
+    pub(super) fn measure(&self, day: u16) -> Measure {
+        let past = self.lines.iter().filter(|it| it.day <= day);
+        past.rev().find_map(|it| it.measure).unwrap_or(Measure::None)
+    }
+}
+
+/// The value of a key in the answer to a check.
+pub(super) fn value(check: &v1::CheckApplicationResponse, key: &str) -> String {
+    let attributes = check.attributes.as_ref().expect("the check asked for attributes");
+    match key {
+        "apply" => check.apply().as_str_name().replace("MEASURE_", ""),
+        "applied" => check.counts.expect("the counter answered").lenders.to_string(),
+        "loans" => attributes.running_loans.to_string(),
+        "late" => attributes.overdue_lenders.to_string(),
+        "ever_late" => attributes.overdue.last().expect("a window").lenders.to_string(),
+        "repaid" => attributes.repaid_lenders.map_or("unset".to_owned(), |it| it.to_string()),
+        _ => panic!("unknown key {key:?}"),
+    }
+}
+
+fn line(text: &'static str) -> Line {
+    let mut cells = text.split('|').map(str::trim);
+    let [day, lender, words, measure, answer] = [(); 5].map(|()| cells.next().unwrap_or_default());
+    let event = (!lender.is_empty()).then(|| {
+        let index = LENDERS.iter().position(|it| *it == lender);
+        (index.unwrap_or_else(|| panic!("unknown lender: {text}")), event(words))
+    });
+    assert!(event.is_some() || answer.is_empty(), "an answer needs a lender: {text}");
+    let measure = (!measure.is_empty()).then(|| {
+        Measure::from_str_name(&format!("MEASURE_{measure}"))
+            .unwrap_or_else(|| panic!("unknown measure: {text}"))
+    });
+    let pairs = answer.split_terminator(';').map(|it| it.trim().split_once('='));
+    Line {
+        day: day.parse().unwrap_or_else(|_| panic!("expected a day: {text}")),
+        event,
+        measure,
+        answer: pairs
+            .map(|it| it.unwrap_or_else(|| panic!("expected key=value: {text}")))
+            .collect(),
+    }
+}
+
+fn event(words: &str) -> Event {
+    match words {
+        "applies" => Event::Applies,
+        "borrows" => Event::Borrows,
+        "borrows by passport" => Event::BorrowsByPassport,
+        "repays by passport" => Event::RepaysByPassport,
+        "misses a payment" => Event::MissesPayment,
+        "pays an instalment" => Event::PaysInstalment,
+        "catches up" => Event::CatchesUp,
+        "repays" => Event::Repays,
+        "is written off" => Event::IsWrittenOff,
+        "is sold" => Event::IsSold,
+        "was never late" => Event::WasNeverLate,
+        "leaves the book" => Event::LeavesBook,
+        "asks why" => Event::AsksWhy,
+        "says \"I have paid\"" => Event::DisputesArrears,
+        "says \"not my loans\"" => Event::DisownsLoans,
+        "wins the dispute" => Event::WinsDispute,
+        "node is restored" => Event::NodeIsRestored,
+        _ => panic!("unknown event {words:?}"),
+    }
+}

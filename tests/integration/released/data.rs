@@ -274,6 +274,10 @@ async fn restore_beside_peers(release: &Release) {
     for query in [release.watch, JOURNAL, "status", "charter show"] {
         expected.remove(query);
     }
+    // Stored checks are in no backup.
+    for answer in expected.values_mut().filter_map(Value::as_object_mut) {
+        answer.remove("last_check");
+    }
     let answers = ask(coil, expected.keys().cloned()).await;
     compare(&expected, &answers, &|path| {
         of_the_program(path) || path.ends_with("/freshness") || path.ends_with("/cursor")

@@ -43,6 +43,7 @@ fn after_an_upheld_repayment_only_new_arrears_count() {
         ),
         ("the repayment arrives late", vec![overdue(60, 90), current(21)], true),
         ("a write-off without days", vec![overdue(56, 21), current(22), write_off()], true),
+        ("paid early, written off without days", vec![current(19), write_off()], true),
         ("never current since", vec![overdue(60, 90), write_off()], false),
         ("settled", vec![report(Settled, 21), write_off()], false),
         ("began just before the answer", vec![current(21), overdue(70, 90)], false),

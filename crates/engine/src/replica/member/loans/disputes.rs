@@ -101,15 +101,19 @@ impl<'a> Derivation<'a> {
         // A lender often books the payment before it answers.
         let disputed_at = self.last_flagged_by(upheld_at).unwrap_or(Time::MIN);
         let states = self.loan.row.states_from(disputed_at.micros());
-        let mut earliest_start = Time::MIN;
+        let mut began_at = None;
         for dated in states.skip_while(|it| it.state.status() != LoanStatus::Current) {
             let state = &dated.state;
-            // A write-off need not state its days overdue, and then continues the previous report.
-            if state.status() == LoanStatus::Current || state.days_overdue > 0 {
-                let days = u16::try_from(state.days_overdue).unwrap_or(u16::MAX);
-                earliest_start = time(state.as_of).minus(Span::from_days(days));
+            if state.status() == LoanStatus::Current {
+                began_at = None;
+                continue;
             }
-            if earliest_start > upheld_at && self.severity(state).is_some() {
+            // A write-off need not state its days overdue, and then continues any earlier arrears.
+            if began_at.is_none() || state.days_overdue > 0 {
+                let days = u16::try_from(state.days_overdue).unwrap_or(u16::MAX);
+                began_at = Some(time(state.as_of).minus(Span::from_days(days)));
+            }
+            if began_at > Some(upheld_at) && self.severity(state).is_some() {
                 return Some(time(dated.observed_at()));
             }
         }

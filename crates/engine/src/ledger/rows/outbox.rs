@@ -140,9 +140,9 @@ pub struct CounterWrite {
     /// Whether it closes entries.
     #[prost(bool, tag = "5")]
     pub closes: bool,
-    /// The number of the upheld dispute's ground; 0 if it has none.
-    #[prost(uint32, tag = "6")]
-    pub upheld_ground: u32,
+    /// The number of the upheld dispute's ground; 0 if it has none. Absent in a request stored by 0.4.0.
+    #[prost(uint32, optional, tag = "6")]
+    pub upheld_ground: Option<u32>,
 }
 
 /// The change of one entry.

@@ -47,8 +47,7 @@ impl<'a> EvidenceReader<'a> {
         self,
         write: &CounterWrite,
     ) -> Result<Vec<Statement>, LedgerError> {
-        if write.upholds_until.is_some()
-            && denies_loan(DisputeGround::from_number(write.upheld_ground))
+        if upholds_denial(write)
             && let [item] = &write.items[..]
             && let Some(number) = &item.loan
             && let Some(tag) = SubjectTag::from_slice(&item.subject)
@@ -79,6 +78,12 @@ impl<'a> EvidenceReader<'a> {
     }
 }
 
+/// An answer that was stored without its ground withdraws nothing, because the arrears may be true.
+fn upholds_denial(write: &CounterWrite) -> bool {
+    write.upholds_until.is_some()
+        && write.upheld_ground.is_some_and(|it| denies_loan(DisputeGround::from_number(it)))
+}
+
 /// A dispute of activity says "this is not mine", unless it gives another ground.
 fn denies_loan(ground: Option<DisputeGround>) -> bool {
     ground.is_none_or(|it| it == DisputeGround::NotMine)
@@ -96,4 +101,21 @@ fn withdrawals(history: &History<'_>, number: &str, answered: Option<Reason>) ->
         !is_kept && Some(it.flag.reason) != answered && it.is_of_loan(number) && it.stands()
     });
     flags.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use prost::Message as _;
+
+    use super::*;
+
+    #[test]
+    fn a_stored_answer_without_the_field_differs_from_a_dispute_without_a_ground() {
+        for (upheld_ground, denies) in [(None, false), (Some(0), true)] {
+            let write =
+                CounterWrite { upholds_until: Some(1), upheld_ground, ..Default::default() };
+            let stored = CounterWrite::decode(&write.encode_to_vec()[..]).expect("it decodes");
+            assert_eq!(upholds_denial(&stored), denies);
+        }
+    }
 }

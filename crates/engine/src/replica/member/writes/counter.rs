@@ -143,7 +143,8 @@ impl WriteExecutor<'_, '_> {
     ) -> Result<(), LedgerError> {
         let Some(number) = item.loan.as_ref().filter(|_| !item.is_repeat) else { return Ok(()) };
         if let Some(tag) = write.upholds_until.and(SubjectTag::from_slice(&item.subject)) {
-            keep_upheld(number, tag, DisputeGround::from_number(write.upheld_ground), self.work);
+            let ground = write.upheld_ground.and_then(DisputeGround::from_number);
+            keep_upheld(number, tag, ground, self.work);
         }
         let (row, now) =
             (reader(self.feeds, self.work).loan_row(number)?, Some(self.work.now.micros()));

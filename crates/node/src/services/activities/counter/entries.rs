@@ -107,7 +107,7 @@ impl WriteContext {
                 })?;
                 write.upholds_until =
                     (is_loan && it.outcome == Outcome::Upheld).then_some(open.deadline);
-                write.upheld_ground = open.ground.try_into().unwrap_or_default();
+                write.upheld_ground = open.ground.try_into().ok();
                 (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
             }
             Statement::Dispute(it) if entry.dispute.is_none() && entry.closed_at.is_none() => (

@@ -69,8 +69,8 @@ database = "$cluster_database"
 password_file = "postgres.password"
 listen = "127.0.0.1:$((at + 2))"
 END
-        edits+=(-e "s/192.0.2.$number:7100 port 9100/127.0.0.1:$at port $metrics/")
-        edits+=(-e "s/192.0.2.$number:7200 port 9100/127.0.0.1:$((at + 1)) port $metrics/")
+        edits+=(-e "s/192.0.2.$number:7100 port 7600/127.0.0.1:$at port $metrics/")
+        edits+=(-e "s/192.0.2.$number:7200 port 7600/127.0.0.1:$((at + 1)) port $metrics/")
         at=$((at + 4)) number=$((number + 1))
         cluster_homes+=("$home")
         if [ ! -e "$home/cluster.keys" ]; then

@@ -44,7 +44,7 @@ pub fn start(
     for (host, backend) in (11..).zip(backends) {
         for (port, address) in [(7200, backend.api), (7100, backend.members)] {
             let server = format!("{address} port {}", backend.metrics.port());
-            text = text.replace(&format!("192.0.2.{host}:{port} port 9100"), &server);
+            text = text.replace(&format!("192.0.2.{host}:{port} port 7600"), &server);
         }
     }
     if text.contains("192.0.2.") || text.contains("bind :") {

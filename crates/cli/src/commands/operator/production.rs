@@ -9,7 +9,7 @@ use interlock_node::config::RequiredField;
 use interlock_record::Country;
 use toml_edit::{DocumentMut, Value};
 
-/// The metrics address that the manual's examples use.
+/// The released default. The manual avoids it, because Prometheus' node exporter has the same port.
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
 /// The brake's initial threshold, per hour.
 pub(super) const BRAKE_CUSTOMERS: i64 = 200;

@@ -97,3 +97,20 @@ fn following_the_doctor_gives_every_production_setting() {
     expect_exit(at, "node run --check --config acme/node.toml", 0, "");
     assert_eq!(findings(at, "--production", "PRODUCTION_SETTING")[0]["state"], "GOOD", "{text}");
 }
+
+#[test]
+fn mistakes_while_founding_name_their_cause() {
+    let directory = tempfile::tempdir().expect("a temporary directory can be created");
+    let at = directory.path();
+    expect_exit(at, "init --member acme --address 127.0.0.1:7100", 0, "");
+    expect_exit(at, "join --dir acme", 3, "save the consortium's charter there");
+    expect_exit(at, "key generate --pepper pepper", 0, "");
+    fs::write(at.join("policy"), interlock(at, "policy show fast").stdout).expect("it is writable");
+    let init = "charter init --name north --policy policy --pepper pepper --out charter";
+    let wrong_file = format!("{init} --member-file pepper");
+    expect_exit(at, &wrong_file, 3, "pepper:1: expected the .member file");
+    let secret = fs::read_to_string(at.join("pepper")).expect("it was written");
+    assert!(!String::from_utf8_lossy(&interlock(at, &wrong_file).stderr).contains(secret.trim()));
+    let one_secret = format!("{init} --member-file acme/acme.member --counter-key pepper");
+    expect_exit(at, &one_secret, 0, "are the same secret");
+}

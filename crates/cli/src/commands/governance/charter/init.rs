@@ -9,6 +9,7 @@ use interlock_engine::charter::{
     CHARTER_FORMAT, COUNTER_RULES, Charter, CounterTerms, DEFAULT_CHARTER_RULES,
 };
 use interlock_engine::policy::Policy;
+use interlock_node::CounterKey;
 use interlock_record::{Digest, Pepper, Span};
 use serde::Serialize;
 
@@ -16,7 +17,7 @@ use super::counter::{read_key_check, table_of};
 use super::member::MemberLine;
 use super::warnings::warn_founders;
 use crate::clock::now;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::file::read_policy_text;
 use crate::manual;
 use crate::output::{Output, quoted};
@@ -161,6 +162,11 @@ impl Init {
         let policy = (self.policy.display().to_string(), read_policy_text(&self.policy)?);
         let pepper = read_secret(&self.pepper)?;
         let key_check = self.counter_key.as_deref().map(read_key_check).transpose()?;
+        if key_check == Some(CounterKey::new(&pepper).check()) {
+            say(
+                "warning: --pepper and --counter-key are the same secret. Generate a separate key with `interlock counter key`",
+            );
+        }
         let counter = key_check.map(|key_check| CounterTerms { key_check, from: now() });
         let Self { name, mut members, member_files, quorum, release_k, max_clock_skew, .. } = self;
         for file in &member_files {

@@ -68,11 +68,14 @@ impl MemberLine {
 
     /// Reads the file that `interlock init` writes for the founder.
     pub(super) fn read(file: &Path) -> anyhow::Result<Self> {
-        toml::from_str(&read_text(file)?).map_err(|error| {
+        let text = read_text(file)?;
+        toml::from_str(&text).map_err(|error| {
             // The whole error would quote a line, and the file may be a secret key.
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             let why = format!(
-                "{}: expected the .member file that `interlock init` wrote: {}",
+                "{}:{}: expected the .member file that `interlock init` wrote, unchanged: {}",
                 file.display(),
+                before.split('\n').count(),
                 error.message()
             );
             Failure::bad_input(why).into()

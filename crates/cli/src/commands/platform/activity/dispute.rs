@@ -95,7 +95,10 @@ impl Dispute {
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(deadline) = self.deadline.filter(|_| self.disputed > 0) else {
-            return f.write_str("nothing is counted that was not objected to before");
+            return f.write_str(crate::screen::worded(
+                "no application or running loan is left to dispute. For the arrears of a loan that has ended, dispute its flag",
+                "nothing is counted that was not objected to before",
+            ));
         };
         if self.over_limit == self.disputed {
             return f.write_str("no dispute was opened");

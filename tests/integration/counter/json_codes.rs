@@ -1,4 +1,4 @@
-//! A client that was generated from the OpenAPI document of 0.4.0 can read a warning that is newer.
+//! A client that was generated from the `OpenAPI` document of 0.4.0 can read a warning that is newer.
 
 use interlock_node::system::clock::now;
 use serde_json::json;

@@ -19,11 +19,11 @@ pub(super) struct Loan {
 }
 
 pub(super) fn id_number(who: usize) -> v1::Subject {
-    identifier(IdType::IdNumber, &person(who))
+    identifier(IdType::IdNumber, person(who))
 }
 
 pub(super) fn passport(who: usize) -> v1::Subject {
-    identifier(IdType::Passport, &format!("CHN EJ4829{who:03}"))
+    identifier(IdType::Passport, format!("CHN EJ4829{who:03}"))
 }
 
 pub(super) fn loan_number(who: usize) -> String {

@@ -1,6 +1,6 @@
 //! Replaces the diagnostic codes that 0.4.0 lacks with `UNSPECIFIED`. Their messages and arguments stay.
 //!
-//! That release's OpenAPI document has the codes as a closed list. A client that was generated from it rejects a whole
+//! That release's `OpenAPI` document has the codes as a closed list. A client that was generated from it rejects a whole
 //! response with any other code, even if the write has been stored.
 
 use hyper::header::{HeaderMap, HeaderValue};

@@ -181,7 +181,9 @@ async fn every_decision_is_sent_once_and_who_does_not_read_holds_up_no_thread() 
 
 #[test]
 fn an_event_is_evaluated_at_its_own_time_only_if_that_is_slightly_ahead() {
-    let at = |millis: i64| Time::from_micros(1_767_225_600_000_000 + millis * 1_000).unwrap();
+    let at = |millis: i64| {
+        Time::from_micros(1_767_225_600_000_000 + millis * 1_000).expect("the time is in range")
+    };
     for (recorded, expected) in [(-400, 0), (400, 400), (5_000, 5_000), (5_001, 0)] {
         assert_eq!(evaluation_time(at(0), at(recorded)), at(expected));
     }

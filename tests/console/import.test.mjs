@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -12,6 +12,7 @@ import {
   checkAllWidths,
   eventually,
   idNumber,
+  interlock,
   navigating,
   signIn,
   startConsortium,
@@ -406,4 +407,22 @@ test("revoking the token stops its import", async (t) => {
   assert.ok(imported < 2500, `${imported} customers`);
   await page.reload();
   assert.match(page.url(), /sign-in/);
+});
+
+test("after a restore, the plan counts the withheld arrears and names both remedies", async (t) => {
+  const [restored, peer] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }] });
+  const [backup, data] = ["backup", "data"].map((name) => join(restored.directory, name));
+  await restored.cli(["backup", "--out", backup]);
+  await restored.flag(idNumber(1));
+  await peer.waitForMeasure(idNumber(1), "REVIEW");
+  await restored.stop();
+  rmSync(data, { recursive: true });
+  await interlock(["restore", "--from", backup, "--data", data]);
+  await restored.start();
+  await eventually("the node signs", async () => !(await restored.call("Operator/GetStatus")).notSigning);
+
+  const page = await signIn(t, await restored.startConsole(), await restored.createToken("li"), { language: "en" });
+  await upload(page, "LOANS", table("loan,id_number,days_overdue", 2, (n) => `R-${n},${idNumber(2 + n)},65`));
+  await planLoans(page);
+  assert.match(await text(page), /2 loans are withheld[^]*The next list flags them[^]*as a correction/);
 });

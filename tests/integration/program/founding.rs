@@ -53,14 +53,15 @@ fn a_mistake_leaves_nothing_behind() {
     assert_eq!(names(&at.join("acme")), ["pepper.key"]);
     fs::remove_file(at.join("acme/pepper.key")).expect("ours");
     let made = run_in(at, &FOUND);
-    assert!(made.ended(0).contains("interlock node run --config acme/node.toml"), "{made:?}");
+    let text = made.warned("too few lenders");
+    assert!(text.contains("interlock node run --config acme/node.toml"), "{made:?}");
 }
 
 #[test]
 fn who_joins_is_checked_against_the_charter() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let at = dir.path();
-    run_in(at, &FOUND).ended(0);
+    run_in(at, &FOUND).warned("too few lenders");
     let join = |member: &'static str| {
         ["join", "acme/charter.json", "--member", member, "--address", "127.0.0.31:7112"]
     };

@@ -45,6 +45,12 @@ impl ProgramExit {
         assert!(self.stderr.contains(expected), "{self:?}");
     }
 
+    /// Asserts that it succeeded with one warning, and returns its stdout.
+    fn warned(&self, expected: &str) -> &str {
+        self.failed(0, &format!("warning: {expected}"));
+        &self.stdout
+    }
+
     /// Asserts that it ended so, without a word on stderr.
     fn ended(&self, code: i32) -> &str {
         assert_eq!((self.code, self.stderr.as_str()), (Some(code), ""), "{self:?}");

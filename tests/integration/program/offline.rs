@@ -144,7 +144,7 @@ fn keys_and_a_charter_are_made_and_shown() {
     let (policy, charter) = (case.text("p@1.toml"), case.text("charter.toml"));
     let words = ["charter", "init", "--name", "north", "--policy", &policy, "--pepper", &pepper];
     let words = [&words[..], &["--out", &charter, &members[0], &members[1]]].concat();
-    let id = run(&words).ended(0).trim().to_owned();
+    let id = run(&words).warned("no activity rule reaches REVIEW").trim().to_owned();
     run(&words).failed(3, "is there already");
     let shown = run(&["charter", "show", &charter, "-o", "json"]);
     assert!(shown.ended(0).contains(&format!("\"hash\":\"{id}\"")), "{shown:?}");

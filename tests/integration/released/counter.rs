@@ -42,10 +42,12 @@ impl Counter {
             address: released.counter_address.clone(),
             dir,
         };
-        // Entries get their time from the database, where this function hides the built-in one.
+        // Entries get their time from the database, where this function hides the built-in one. Commits keep
+        // the real clock: it gives rows their versions, and equal versions would hide a concurrent write.
         this.sql(&format!(
             "CREATE FUNCTION public.clock_timestamp() RETURNS timestamptz \
-             LANGUAGE sql AS $$SELECT timestamptz '{now}'$$; \
+             LANGUAGE sql AS $$SELECT CASE WHEN current_query() LIKE '%counter_commit%' \
+             THEN pg_catalog.clock_timestamp() ELSE timestamptz '{now}' END$$; \
              ALTER DATABASE {DATABASE} SET search_path = public, pg_catalog"
         ));
         // Certificates get theirs from the process.

@@ -65,6 +65,7 @@ test("an ID number, a customer reference and a loan number find the same answer"
     assert.equal(await measure(page), "Locked", text);
     assert.match(await page.locator("#answer").innerText(), /Since.*Until.*\d{4} at the earliest.*Why.*overdue/is);
   }
+  assert.match(await page.locator("#answer").innerText(), /Our own decision, “Locked”, stays in force/);
   assert.match(await page.locator("#letter").innerText(), /service@\w+\.example/);
   assert.match(await acme.cli(["lookup-log"]), /chen.*Customer enquiry/);
 });

@@ -142,6 +142,7 @@ notice_next_measure =
 # $measure is notice_next_measure.
 notice_next_change = This measure changes on { $date }, unless new reports arrive. From then on, { $measure }.
 notice_next_lifted = This measure ends on { $date }, unless new reports arrive.
+notice_own_stays = However, our own decision stays in force until we change it: { $measure }. Contact us to have it reviewed.
 notice_no_change = No automatic change is scheduled.
 # While a dispute is open, the next change assumes that it lapses.
 notice_depends_on_dispute = The answer to your dispute may change the measure and this date.
@@ -716,6 +717,7 @@ report_enforced = Enforced here
 report_would_enforce = Simulated, not enforced
 report_consortium = Consortium's decision
 report_since = Since
+report_own_measure = Our own decision, until we lift it
 report_next_change = Next change
 report_reasons = Main reasons
 report_protection = Identity theft protection

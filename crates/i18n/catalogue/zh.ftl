@@ -149,6 +149,7 @@ notice_next_measure =
 # $measure is notice_next_measure.
 notice_next_change = 如无新的报送记录，该措施将于 { $date } 改为{ $measure }。
 notice_next_lifted = 如无新的报送记录，该措施将于 { $date } 解除。
+notice_own_stays = 但本机构自行作出的决定在变更前仍然有效：{ $measure }。如需复核，请与我们联系。
 notice_no_change = 该措施暂无自动调整的日期。
 # While a dispute is open, the next change assumes that it lapses.
 notice_depends_on_dispute = 上述措施和日期可能随异议处理结果变化。
@@ -696,6 +697,7 @@ report_enforced = 本机构执行
 report_would_enforce = 试运行，未执行
 report_consortium = 联盟决定
 report_since = 起始时间
+report_own_measure = 本机构自行决定的措施（解除前有效）
 report_next_change = 预计变化
 report_reasons = 主要原因
 report_protection = 身份冒用保护

@@ -31,6 +31,24 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*本机构自行作出的决定*另有一项较轻的措施*",
         extent: Extent::Value,
     },
+    Permitted {
+        corrects: "A letter announced a milder measure without saying that the lender's own stays.",
+        run: "*",
+        call: "* GetCase *",
+        path: "/body/notice/text",
+        released: "*unless new reports arrive*",
+        today: "*unless new reports arrive*our own decision stays in force*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "A Chinese letter announced a milder measure without saying that the lender's own stays.",
+        run: "*",
+        call: "* GetCase *",
+        path: "/body/notice/text",
+        released: "*如无新的报送记录*",
+        today: "*如无新的报送记录*在变更前仍然有效*",
+        extent: Extent::Value,
+    },
 ];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.

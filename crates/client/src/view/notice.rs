@@ -47,6 +47,9 @@ pub struct BorrowerView {
     pub disputes_resume_at: Option<Time>,
     /// A more severe measure that this member has reported applying on its own grounds.
     pub reported_measure: Option<ReportedMeasureView>,
+    /// The measure in this member's own flags, which no planned change lifts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own_measure: Option<Term<Measure>>,
     /// What scorecard attributes show of the past, if anything.
     pub scored_history: Option<ScoredHistoryView>,
     /// With a counter: why this member's latest check called for a measure, if it did.
@@ -214,6 +217,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
                 measure: Term::from_wire(it.measure),
                 reported_at: time(it.reported_at),
             }),
+            own_measure: part.own_measure.map(Term::from_wire),
             scored_history: part.scored_history.map(|it| ScoredHistoryView {
                 last_overdue: time(it.last_overdue),
                 reporters: it.reporters.into_iter().map(reporter).collect(),

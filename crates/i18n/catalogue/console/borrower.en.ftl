@@ -82,6 +82,7 @@ ui_answer_no_end = No end date
 ui_answer_own_until = We lift it
 ui_answer_own_how = in our loan system, which must then report the change
 ui_answer_own = This is our own decision, as we reported it on { $date }. Without it, “{ $measure }” would apply.
+ui_answer_own_stays = Our own decision, “{ $measure }”, stays in force until we lift it in our loan system.
 ui_answer_then = then here: { $measure }
 ui_answer_why = Why
 ui_answer_no_flags = No lender has flagged this person.

@@ -82,6 +82,7 @@ ui_answer_no_end = 暂无结束日期
 ui_answer_own_until = 本机构解除为止
 ui_answer_own_how = 须在本机构的贷款系统中解除，并重新报送
 ui_answer_own = 这是本机构自行作出的决定，报送于 { $date }。如无该决定，适用的是“{ $measure }”。
+ui_answer_own_stays = 本机构自行决定的“{ $measure }”在贷款系统中解除之前仍然有效。
 ui_answer_then = 之后本机构执行：{ $measure }
 ui_answer_why = 原因
 ui_answer_no_flags = 没有任何机构标记过此人。

@@ -89,6 +89,7 @@ impl PersonReport {
                 part.since.filter(|_| is_restricted).map(|at| self.time(Some(at))),
             ),
             (msg!(report_next_change), next.map(Cell::words)),
+            (msg!(report_own_measure), part.own_measure.map(Cell::measure)),
             (msg!(report_reasons), listed(reasons)),
             (msg!(report_consortium), Some(Cell::measure(consortium.effective))),
             (msg!(ui_check_title), self.last_check()),

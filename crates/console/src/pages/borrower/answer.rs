@@ -124,6 +124,10 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     if let Some(own) = own {
         let date = own.reported_at.map(|at| staff.locale.date(at)).unwrap_or_default();
         notes.push(msg!(ui_answer_own, date, measure = name(decision.apply)));
+    } else if let Some(measure) = part.own_measure
+        && part.next_measure.is_some_and(|next| next < measure)
+    {
+        notes.push(msg!(ui_answer_own_stays, measure = name(measure)));
     }
     if case.flags.is_empty()
         && decision.apply == Measure::None

@@ -92,7 +92,9 @@ impl ReadContext {
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
         let reported = reported_measure(person, &reports);
+        let own = reports.own_measure(person.has_document()).map(|(measure, _)| measure);
         let mut part = v1::BorrowerPart {
+            own_measure: own.filter(|it| *it > Measure::Observe).map(responses::measure_number),
             reported_measure: reported.map(|(measure, at)| v1::ReportedMeasure {
                 measure: responses::measure_number(measure),
                 reported_at: Some(timestamp(at)),

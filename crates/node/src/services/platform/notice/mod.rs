@@ -171,7 +171,7 @@ impl Notice<'_> {
         lines
     }
 
-    /// The next change, unless the lender's own measure would still be more severe.
+    /// The next change, and the lender's own measure if it outlasts that. Nothing if the letter leads with it.
     fn forecast(&self) -> Vec<Message> {
         let part = self.part;
         let mut lines = Vec::new();
@@ -191,6 +191,9 @@ impl Notice<'_> {
         }
         let is_disputed = part.disputes.iter().any(|it| it.closed_at.is_none() && !it.moot);
         lines.extend((is_disputed && change.at.is_some()).then(|| msg!(notice_depends_on_dispute)));
+        if change.at.is_some() && part.own_measure() > change.measure() {
+            lines.push(msg!(notice_own_stays, measure = measure(part.own_measure())));
+        }
         lines
     }
 

@@ -27,6 +27,7 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::DisputeMoot => msg!(node_dispute_moot),
         Code::LoanDisputeUpheld => msg!(node_loan_dispute_upheld),
         Code::LoanDisowned => msg!(node_loan_disowned),
+        Code::LoanFlagsStay => msg!(node_loan_flags_stay),
         Code::LoanNotShared => msg!(node_loan_not_shared),
         Code::LoanNotRepayment => msg!(node_loan_not_repayment),
         Code::LoanRepaymentUnmatched => msg!(node_loan_repayment_unmatched),

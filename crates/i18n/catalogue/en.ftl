@@ -957,6 +957,7 @@ node_review_records_missing = the draft may make records count that this node ha
 node_flag_not_restored = an earlier flag is not restored, because it has ended or a newer flag has superseded it
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
 node_loan_dispute_upheld = a dispute of this loan was upheld: if the arrears are new, report the loan with a date after that answer, and tick “These are new arrears”
+node_loan_flags_stay = the loan never counts as running again, but its flags and history stay: if they are wrong, report the repayment or correct the loan
 node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too
 node_loan_not_shared = this report does not share the new loan with the counter: to share it, import a later list with “Let other members count the running loans”
 node_loan_not_repayment = a trustee can only report that a loan is settled or no longer overdue: if a flag is a mistake, withdraw it

@@ -1,9 +1,10 @@
 //! What a loan report says about the loan's entry at the counter, and about its upheld disputes.
 
 use interlock_node::system::clock::now;
-use interlock_wire::v1::Outcome;
+use interlock_wire::v1::{self, DiagnosticCode, Outcome};
 
-use super::{Backing, Rig, about, all_sent, found, open_disputes, report, resolve};
+use super::{Backing, Rig, about, all_sent, check, found, open_disputes, report, resolve};
+use crate::approvals::owner;
 use crate::importing::{day, person};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -57,4 +58,43 @@ async fn new_arrears_need_new_facts_unless_the_entry_was_disputed_as_repaid() {
         assert_eq!(outcome["result"], result, "{outcome}");
         assert_eq!(outcome.to_string().contains("--new-facts"), ground == "NOT_MINE");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn conceding_a_dispute_warns_if_the_flags_stay() {
+    const OVERDUE: &str = "OVERDUE --days-overdue 3 --applied-measure LOCK";
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    for (who, state, ground, expected) in [
+        (1, OVERDUE, "REPAID", Some(DiagnosticCode::LoanFlagsStay)),
+        (2, "CURRENT", "REPAID", None),
+        (3, OVERDUE, "NOT_MINE", Some(DiagnosticCode::LoanDisowned)),
+    ] {
+        report(acme, who, state);
+        all_sent(acme).await;
+        about(rig.node(1), who, &format!("activity dispute --ground {ground}"));
+        let entry = open_disputes(acme).await.remove(0).flag;
+        let answer = v1::ResolveDisputeRequest {
+            flag: entry.clone(),
+            outcome: Outcome::Upheld.into(),
+            ..Default::default()
+        };
+        let action = Some(v1::preview_action_request::Action::ResolveDispute(answer));
+        let request = v1::PreviewActionRequest { action, ..Default::default() };
+        let preview = owner(acme).call(&request).await.expect("it answers");
+        let warning = preview.effect.expect("an effect").warnings.pop();
+        assert_eq!(warning.and_then(|it| it.why_diagnostic), expected.map(Into::into), "{who}");
+        resolve(acme, &entry, Outcome::Upheld).await.expect("it is answered");
+    }
+
+    // A close needs no right to withdraw flags. The remedy that it names removes the arrears.
+    report(acme, 4, OVERDUE);
+    let case = format!("--id-number {} --case-ref L-4", person(4));
+    let closed = acme.ask(&format!("activity close {case} --cause DISPUTE_UPHELD"));
+    assert!(closed.stderr.contains("REPORTED_IN_ERROR"), "{closed:?}");
+    let arrears =
+        async || check(acme, 4, &[]).await.attributes.expect("attributes").days_since_overdue;
+    assert!(arrears().await.is_some());
+    report(acme, 4, "REPORTED_IN_ERROR");
+    assert_eq!(arrears().await, None);
 }

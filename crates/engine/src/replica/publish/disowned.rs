@@ -9,6 +9,7 @@ use crate::ledger::rows::CounterWrite;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::fan_out::withdrawal;
+use crate::replica::step::interface::Write;
 
 impl<'a> EvidenceReader<'a> {
     /// The withdrawals that an answer in the feeds calls for, beyond the flags that its dispute covers.
@@ -48,13 +49,34 @@ impl<'a> EvidenceReader<'a> {
         write: &CounterWrite,
     ) -> Result<Vec<Statement>, LedgerError> {
         if upholds_denial(write)
-            && let [item] = &write.items[..]
-            && let Some(number) = &item.loan
-            && let Some(tag) = SubjectTag::from_slice(&item.subject)
+            && let Some((tag, number)) = upheld_loan(write)
         {
             return Ok(withdrawals(&self.loan_history(tag, number)?, number, None));
         }
         Ok(Vec::new())
+    }
+
+    /// Whether a write upholds the dispute of a loan's activity, on any ground, and that loan has flags.
+    pub(crate) fn upholds_flagged_loan(self, write: &Write) -> Result<bool, LedgerError> {
+        let has_flags = |tag, number: &str| {
+            Ok(!withdrawals(&self.loan_history(tag, number)?, number, None).is_empty())
+        };
+        if let Write::Counter(write) = write
+            && let Some((tag, number)) = upheld_loan(write)
+        {
+            return has_flags(tag, number);
+        }
+        if let Write::Statements { drafts, .. } = write
+            && let [draft] = &drafts[..]
+            && let Statement::Resolve(Resolve { flag: id, outcome: Outcome::Upheld }) =
+                draft.statement
+            && let Some(Statement::Activity(loan)) = self.statement(id)?
+            && loan.kind == ActivityKind::Granted
+            && let Some(number) = own_case_number(self.ledger, id)?
+        {
+            return has_flags(loan.subject, &number);
+        }
+        Ok(false)
     }
 
     /// The evidence on every tag under which a loan may be held against the person with this tag.
@@ -75,6 +97,16 @@ impl<'a> EvidenceReader<'a> {
         }
         history.add_siblings(number, |id| !row.has_derived(id))?;
         Ok(history)
+    }
+}
+
+/// The borrower and the number of the loan whose dispute at the counter a write upholds.
+fn upheld_loan(write: &CounterWrite) -> Option<(SubjectTag, &str)> {
+    match &write.items[..] {
+        [item] if write.upholds_until.is_some() => {
+            SubjectTag::from_slice(&item.subject).zip(item.loan.as_deref())
+        }
+        _ => None,
     }
 }
 

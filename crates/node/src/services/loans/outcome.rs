@@ -145,6 +145,10 @@ pub(in crate::services) fn describe(
             Code::LoanDisowned.into(),
             "the loan is not this borrower's, so its flags and its history of arrears are withdrawn too".into(),
         ),
+        LoanCaveat::FlagsStay => (
+            Code::LoanFlagsStay.into(),
+            "the loan never counts as running again, but its flags and history stay: if they are wrong, report the repayment or correct the loan".into(),
+        ),
         LoanCaveat::NotCounted => (
             Code::LoanNotCounted.into(),
             "not counted as running: it was granted too long ago, or was disputed or closed".into(),

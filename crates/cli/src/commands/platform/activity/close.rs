@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, ReasonArgs};
 use crate::exit::Exit;
+use crate::exit::say;
 use crate::output::Output;
 use crate::term::{term, wire};
 
@@ -62,6 +63,11 @@ impl Close {
         };
         let node = self.audit.attach(&self.node.connect().await?);
         let v1::CloseActivityResponse { closed, unknown } = node.close_activity(request).await?;
+        if closed > 0 && self.cause == WithdrawCause::DisputeUpheld {
+            say(
+                "warning: closing withdraws no flags. If a loan is not this borrower's, also report it as REPORTED_IN_ERROR",
+            );
+        }
         let is_removed = is_mistake(self.cause) && unknown.is_empty();
         output.result(&Closed { closed, is_removed })?;
         Ok(if closed > 0 || is_removed { Exit::Done } else { Exit::No })

@@ -22,7 +22,7 @@ impl WriteExecutor<'_, '_> {
     ) -> Outcome {
         if let Some(notes) = &mut self.notes {
             notes.note_write(&write, self.work)?;
-            notes.note_disowned_loan(&write, reader(self.feeds, self.work))?;
+            notes.note_upheld_loan(&write, reader(self.feeds, self.work))?;
         }
         let answered = answered_by(&write, self.work)?;
         let Self { feeds, decisions, publisher, work, .. } = self;

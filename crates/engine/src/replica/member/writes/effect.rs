@@ -76,8 +76,8 @@ impl EffectNotes {
         Ok(())
     }
 
-    /// Warns of an answer that withdraws a loan's flags. Measures alone do not show that its history goes too.
-    pub(super) fn note_disowned_loan(
+    /// Says whether an answer withdraws a loan's flags. Measures alone do not show what happens to its history.
+    pub(super) fn note_upheld_loan(
         &mut self,
         write: &Write,
         reader: EvidenceReader<'_>,
@@ -91,6 +91,8 @@ impl EffectNotes {
         };
         if !withdrawals.is_empty() {
             self.warnings.push(EffectWarning::Loan(LoanCaveat::Disowned));
+        } else if reader.upholds_flagged_loan(write)? {
+            self.warnings.push(EffectWarning::Loan(LoanCaveat::FlagsStay));
         }
         Ok(())
     }

@@ -290,6 +290,8 @@ pub enum LoanCaveat {
     NotShared,
     /// An answer agrees that the loan is not the borrower's, and withdraws its flags.
     Disowned,
+    /// An answer ends the loan's activity on another ground, which leaves its flags.
+    FlagsStay,
     /// The loan is not shared, because its entry at the counter was erased.
     Erased,
     /// An undo leaves the flag that was observed at this time, which belongs to no stored report.

@@ -189,8 +189,8 @@ impl LenderResults {
             LoanCheckRow::of_best_check(ledger, key, loan, self.now)?,
         ];
         let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
-        let (outcome, balance) = self.criteria.judge(loan, granted_at, self.now);
-        if outcome == LoanOutcome::Unknown && self.criteria.is_truncated(loan, granted_at) {
+        let (outcome, balance) = judge(self.criteria, loan, granted_at, self.now);
+        if outcome == LoanOutcome::Unknown && is_truncated(self.criteria, loan, granted_at) {
             self.last_truncated = self.last_truncated.max(Some(granted_at));
         }
         let performance =
@@ -211,60 +211,67 @@ impl BadLoanCriteria {
     pub const DEFAULT: Self = Self { window_days: 90, bad_days: 30 };
     /// The longest window.
     pub const MAX_WINDOW_DAYS: u16 = 730;
+}
 
-    /// A loan's outcome, with the balance in its first bad state or else in its latest.
-    fn judge(self, loan: &LoanRow, granted_at: i64, now: Time) -> (LoanOutcome, Option<u64>) {
-        let (end, balance) = (granted_at + days(self.window_days.into()), loan.shown().balance);
-        if now.micros() < end {
-            return (LoanOutcome::Immature, balance);
-        }
-        // The remaining states could prove the loan bad but never good, which would bias the rates.
-        if self.is_truncated(loan, granted_at) {
-            return (LoanOutcome::Unknown, balance);
-        }
-        // All states of a packed run have one status.
-        let unpaid = loan.history.iter().filter(|it| {
-            !it.state.is_caught_up() && it.state.status() != LoanStatus::ReportedInError
-        });
-        let bad =
-            unpaid.flat_map(|it| it.run_from(granted_at)).find(|it| self.is_bad(&it.state, end));
-        match bad {
-            Some(first) => (LoanOutcome::Bad, first.state.balance),
-            None if self.is_observed(loan, granted_at, end) => (LoanOutcome::Good, balance),
-            None => (LoanOutcome::Unknown, balance),
-        }
+/// A loan's outcome, with the balance in its first bad state or else in its latest.
+fn judge(
+    criteria: BadLoanCriteria,
+    loan: &LoanRow,
+    granted_at: i64,
+    now: Time,
+) -> (LoanOutcome, Option<u64>) {
+    let (end, balance) = (granted_at + days(criteria.window_days.into()), loan.shown().balance);
+    if now.micros() < end {
+        return (LoanOutcome::Immature, balance);
     }
+    // The remaining states could prove the loan bad but never good, which would bias the rates.
+    if is_truncated(criteria, loan, granted_at) {
+        return (LoanOutcome::Unknown, balance);
+    }
+    // All states of a packed run have one status.
+    let unpaid = loan
+        .history
+        .iter()
+        .filter(|it| !it.state.is_caught_up() && it.state.status() != LoanStatus::ReportedInError);
+    let bad =
+        unpaid.flat_map(|it| it.run_from(granted_at)).find(|it| is_bad(criteria, &it.state, end));
+    match bad {
+        Some(first) => (LoanOutcome::Bad, first.state.balance),
+        None if is_observed(criteria, loan, granted_at, end) => (LoanOutcome::Good, balance),
+        None => (LoanOutcome::Unknown, balance),
+    }
+}
 
-    /// Whether states that could have been bad were dropped for lack of room.
-    fn is_truncated(self, loan: &LoanRow, granted_at: i64) -> bool {
-        loan.state_count() >= LoanRow::MAX_STATES
-            && loan.history[0].state.as_of > granted_at + days(self.bad_days.into())
-    }
+/// Whether states that could have been bad were dropped for lack of room.
+fn is_truncated(criteria: BadLoanCriteria, loan: &LoanRow, granted_at: i64) -> bool {
+    loan.state_count() >= LoanRow::MAX_STATES
+        && loan.history[0].state.as_of > granted_at + days(criteria.bad_days.into())
+}
 
-    /// Whether a state, even a later one, shows that the loan had turned bad by `end`.
-    fn is_bad(self, state: &LoanState, end: i64) -> bool {
-        (state.status() == LoanStatus::WrittenOff && state.as_of <= end)
-            || self.turns_bad_at(state) <= end.min(state.as_of)
-    }
+/// Whether a state, even a later one, shows that the loan had turned bad by `end`.
+fn is_bad(criteria: BadLoanCriteria, state: &LoanState, end: i64) -> bool {
+    (state.status() == LoanStatus::WrittenOff && state.as_of <= end)
+        || turns_bad_at(criteria, state) <= end.min(state.as_of)
+}
 
-    /// Whether the reports reach `end`, or come too close to it for the loan to turn bad.
-    fn is_observed(self, loan: &LoanRow, granted_at: i64, end: i64) -> bool {
-        let is_on_books = |it: &LoanState| it.is_caught_up() || it.status() == LoanStatus::Overdue;
-        let next = loan.states_from(end).next().map(|it| it.state);
-        if next.is_some_and(|it| is_on_books(&it) && it.as_of <= end + MAX_REPORT_DELAY.micros()) {
-            return true;
-        }
-        let last =
-            loan.states_from(granted_at).map(|it| it.state).take_while(|it| it.as_of < end).last();
-        last.is_some_and(|it| {
-            it.status() == LoanStatus::Settled || (is_on_books(&it) && end < self.turns_bad_at(&it))
-        })
+/// Whether the reports reach `end`, or come too close to it for the loan to turn bad.
+fn is_observed(criteria: BadLoanCriteria, loan: &LoanRow, granted_at: i64, end: i64) -> bool {
+    let is_on_books = |it: &LoanState| it.is_caught_up() || it.status() == LoanStatus::Overdue;
+    let next = loan.states_from(end).next().map(|it| it.state);
+    if next.is_some_and(|it| is_on_books(&it) && it.as_of <= end + MAX_REPORT_DELAY.micros()) {
+        return true;
     }
+    let last =
+        loan.states_from(granted_at).map(|it| it.state).take_while(|it| it.as_of < end).last();
+    last.is_some_and(|it| {
+        it.status() == LoanStatus::Settled
+            || (is_on_books(&it) && end < turns_bad_at(criteria, &it))
+    })
+}
 
-    /// When a loan in this state reached the days overdue, or can reach them at the earliest.
-    fn turns_bad_at(self, state: &LoanState) -> i64 {
-        state.as_of + days(self.bad_days.into()) - days(state.days_overdue)
-    }
+/// When a loan in this state reached the days overdue, or can reach them at the earliest.
+fn turns_bad_at(criteria: BadLoanCriteria, state: &LoanState) -> i64 {
+    state.as_of + days(criteria.bad_days.into()) - days(state.days_overdue)
 }
 
 fn is_complete(check: &CheckSummary) -> bool {

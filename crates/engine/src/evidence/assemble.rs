@@ -9,7 +9,7 @@ use super::{
     Activity, Cure, Dispute, Evidence, Flag, Hold, Ids, Origin, Receipt, ReceiptBasis, Resolve,
     Withdrawal, recalls,
 };
-use crate::ledger::rows::PositionedStatement;
+use crate::evidence::PositionedStatement;
 
 /// The statements that say something about others.
 #[derive(Default)]

@@ -4,6 +4,7 @@
 mod assemble;
 pub mod jsonl;
 mod orphans;
+mod positioned;
 
 pub use assemble::assemble;
 use interlock_record::{
@@ -11,6 +12,7 @@ use interlock_record::{
     Recall, Severity, Time, WithdrawCause,
 };
 pub(crate) use orphans::orphans;
+pub use positioned::PositionedStatement;
 
 /// Everything known about one subject. Every list is in the order of statements.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

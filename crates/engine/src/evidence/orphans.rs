@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_record::{Release, Statement};
 
 use super::recalls;
-use crate::ledger::rows::PositionedStatement;
+use crate::evidence::PositionedStatement;
 
 /// Those of a subject's statements that refer to none of the others. They count nowhere.
 pub(crate) fn orphans(

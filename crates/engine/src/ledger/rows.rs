@@ -62,7 +62,7 @@ pub use trust::{
 };
 pub use upkeep::{
     ClockRow, DestroyingRow, JumpRow, LossRow, PurgeRow, PurgedColumnRow, RecallTaskRow,
-    RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow,
+    RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow, loss_awaiting_replay,
 };
 
 use super::{Column, LedgerError};

@@ -163,3 +163,20 @@ impl LocalSettings {
         Digest(hash.finalize().into())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decay_step_that_keeps_all_points_does_not_shorten_renewals() {
+        let text = r#"version = 3
+[reason.OVERDUE]
+points = { LOW = 1, MEDIUM = 1, HIGH = 1, CRITICAL = 1 }
+max_life = "1d"
+ceiling = "LOCK"
+decay = [{ after = "3h", percent = 100 }, { after = "6h", percent = 50 }]"#;
+        let policy = Policy::from_toml("p", text).expect("valid");
+        assert_eq!(LoanSettings::max_renewal(&policy), Span::from_secs(2 * 3_600));
+    }
+}

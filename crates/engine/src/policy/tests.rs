@@ -316,14 +316,6 @@ fn with_reason(version: u32, reason: &str, rest: &str) -> Result<Policy, FileErr
 }
 
 #[test]
-fn a_decay_step_that_keeps_all_points_does_not_shorten_renewals() {
-    let rest = r#"ceiling = "LOCK"
-decay = [{ after = "3h", percent = 100 }, { after = "6h", percent = 50 }]"#;
-    let policy = with_reason(3, "OVERDUE", rest).expect("valid");
-    assert_eq!(crate::local::LoanSettings::max_renewal(&policy), Span::from_secs(2 * 3_600));
-}
-
-#[test]
 fn days_overdue_map_to_severities() {
     for (version, days, thresholds) in [(1, "", [1, 30, 60, 90]), (3, DAYS, [3, 10, 20, 21])] {
         let policy = with_reason(version, "OVERDUE", &format!("ceiling = \"LOCK\"\n{days}"));

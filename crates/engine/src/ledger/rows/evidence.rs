@@ -6,6 +6,7 @@ use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag};
 use super::compact::{Reader, Writer};
 use super::packed::{pack, unpack};
 use super::{Encoding, StoredRow, corrupt};
+pub use crate::evidence::PositionedStatement;
 use crate::ledger::{Column, LedgerError};
 
 /// An accepted statement and its position.
@@ -23,19 +24,6 @@ pub struct StatementRow {
     pub of_day: u64,
     /// Whether it is erased: then it counts as if it had never been made.
     pub erased: bool,
-}
-
-/// A decoded statement.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PositionedStatement {
-    /// Its position among all statements.
-    pub position: Position,
-    /// Its id.
-    pub id: StatementId,
-    /// Its content.
-    pub statement: Statement,
-    /// Whether the breaker holds its record.
-    pub held: bool,
 }
 
 /// The first byte of a row: three flags, and where the subject was cut out of the statement.

@@ -170,20 +170,20 @@ impl LossRow {
         Self { found_at, since: Some(made_at), restored: true, ..Self::default() }
     }
 
-    /// The stored loss, if it degrades the node until the lost writes are resent and it is acknowledged.
-    ///
-    /// # Errors
-    /// [`LedgerError`].
-    pub fn awaiting_replay(ledger: &dyn Ledger) -> Result<Option<Self>, LedgerError> {
-        Ok(row::<Self>(ledger, MetaKey::Loss.bytes())?.filter(|it| it.degrades))
-    }
-
     /// Stable names for the kinds of data that may be missing and that peers cannot resend.
     pub fn kinds(&self) -> Vec<String> {
         let local = LOCAL_DATA.into_iter().filter(|_| !self.is_store_intact);
         let voided = (self.voided_records > 0).then_some(Self::VOIDED_RECORDS);
         local.chain(voided).map(str::to_owned).collect()
     }
+}
+
+/// The stored loss, if it degrades the node until the lost writes are resent and it is acknowledged.
+///
+/// # Errors
+/// [`LedgerError`].
+pub fn loss_awaiting_replay(ledger: &dyn Ledger) -> Result<Option<LossRow>, LedgerError> {
+    Ok(row::<LossRow>(ledger, MetaKey::Loss.bytes())?.filter(|it| it.degrades))
 }
 
 const LOCAL_DATA: [&str; 14] = [

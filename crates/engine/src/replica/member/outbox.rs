@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, VerifiedRecord};
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{DisputeRow, LossRow, OutboxItem, OutboxRow, StoredRow as _};
+use crate::ledger::rows::{
+    DisputeRow, OutboxItem, OutboxRow, StoredRow as _, loss_awaiting_replay,
+};
 use crate::ledger::{
     Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key, number_key, number_of_key,
 };
@@ -104,7 +106,7 @@ pub fn outbox_barrier(
 pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
-    let loss = if item.loan.is_some() { LossRow::awaiting_replay(&work.draft)? } else { None };
+    let loss = if item.loan.is_some() { loss_awaiting_replay(&work.draft)? } else { None };
     let item = OutboxItem { queued_at: work.now.micros(), loss, ..item.clone() };
     if loss.is_some() {
         deferred::store(outbox.last, &item, work);

@@ -8,7 +8,9 @@ use std::collections::btree_map::Entry;
 
 use interlock_record::{MAX_STATEMENTS, Position};
 
-use crate::ledger::rows::{ImportKind, ImportRow, ImportedRecord, LoanRow, LossRow, ReturnedRow};
+use crate::ledger::rows::{
+    ImportKind, ImportRow, ImportedRecord, LoanRow, ReturnedRow, loss_awaiting_replay,
+};
 use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
 use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;
@@ -133,7 +135,7 @@ impl<'a> UndoScope<'a> {
 /// The repeats that were resent after a restore, the newest first. A lost undo has destroyed the keys of
 /// the import's loans, so they were not restored, and a repeat has created them again.
 fn resent_repeats(import: &ImportRow, ledger: &dyn Ledger) -> Result<Vec<ImportRow>, LedgerError> {
-    let loss = LossRow::awaiting_replay(ledger)?;
+    let loss = loss_awaiting_replay(ledger)?;
     let Some(loss) = loss.filter(|it| it.restored && import.started_at < it.found_at) else {
         return Ok(Vec::new());
     };

@@ -1,7 +1,6 @@
 //! Late siblings and superseding versions, under rules 3 and 4.
 
 use super::*;
-use crate::local::CounterUse;
 
 fn extended(charters: &Charters, secs: u32, edit: impl Fn(String) -> String) -> Charters {
     taken(charters, &sign(next(charters, secs, edit), "abc"))
@@ -254,8 +253,7 @@ fn a_counter_can_be_moved_or_cancelled_only_before_it_starts() {
     for from in [None, Some(70)] {
         let changed = extended(&named, 49, with_counter(from));
         assert_eq!(changed.counter().map(|it| it.from), from.map(at));
-        assert!(!CounterUse::AwaitsCharter.has_switched(&changed, at(60)));
-        assert!(CounterUse::Permanent.has_switched(&changed, at(60)));
+        assert!(changed.counter_at(at(60)).is_none());
         let error = refused(&named, &sign(next(&named, 50, with_counter(from)), "abc"));
         assert!(matches!(error, BadCharter::NotASuccessor(NotASuccessor::CounterStarted)));
     }

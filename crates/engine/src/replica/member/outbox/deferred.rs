@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::{enqueue, take};
 use crate::ledger::rows::{
     CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
-    StoredRow as _,
+    StoredRow as _, loss_awaiting_replay,
 };
 use crate::ledger::{Column, Ledger, LedgerError, Row, loan_key, row};
 use crate::replica::step::work::Work;
@@ -30,7 +30,7 @@ fn index_key(entry: &[u8], item_key: &[u8]) -> Vec<u8> {
 /// # Errors
 /// [`LedgerError`].
 pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
-    Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || LossRow::awaiting_replay(ledger)?.is_some())
+    Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || loss_awaiting_replay(ledger)?.is_some())
 }
 
 /// An entry's deferred updates and barriers, the oldest first.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{
-    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem,
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, OutboxItem, loss_awaiting_replay,
 };
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
@@ -203,7 +203,7 @@ impl ReadContext {
             if node.settings.mode == Mode::Simulated || !is_replaying(store)? {
                 return Ok(replay);
             }
-            replay.lost = LossRow::awaiting_replay(store)?.map(lost_period);
+            replay.lost = loss_awaiting_replay(store)?.map(lost_period);
             let imports = ImportRow::list(store, u64::MAX, usize::MAX)?;
             replay.imports = imports.iter().map(sender_of).collect();
             let is_old =

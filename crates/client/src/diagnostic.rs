@@ -128,8 +128,9 @@ fn connection(diagnostic: &DiagnosticView) -> Option<Message> {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::replica::{ClockProblem, NotSigning};
     use interlock_i18n::Language;
+    use interlock_types::clock::ClockProblem;
+    use interlock_types::not_signing::NotSigning;
     use interlock_wire::Diagnose as _;
     use interlock_wire::v1::Diagnostic;
 

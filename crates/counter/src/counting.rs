@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Activity, Evidence};
-use interlock_engine::timeline::{
+use interlock_record::{IdType, MemberId, Position, Span, hex};
+use interlock_rules::evidence::{Activity, Evidence};
+use interlock_rules::timeline::{
     Coverage, EvaluationContext, activity_accounts, activity_counts, attributes,
 };
-use interlock_record::{IdType, MemberId, Position, Span, hex};
 use interlock_wire::counter::{
     Answer, Entry, Identifier, MAX_PEOPLE, MIN_PEOPLE, MetRule, WINDOW_DAYS, time,
 };

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::charter::{Charters, file};
 use interlock_node::system::clock::Clock;
 use interlock_record::{Digest, MemberId, Signer, Span};
+use interlock_rules::charter::{Charters, file};
 use interlock_wire::counter::Recovery;
 use prost::Message as _;
 

@@ -1,7 +1,7 @@
 //! Detects that the database has lost commits, and tracks who has yet to send their entries again.
 
-use interlock_engine::charter::Charters;
 use interlock_record::Span;
+use interlock_rules::charter::Charters;
 use interlock_wire::counter::{self, Mark, Recovery};
 
 use crate::store::HistoryQuery;

@@ -1,7 +1,7 @@
 //! The index rows that keep an old copy from reviving a deleted entry. They have no pseudonym.
 
-use interlock_engine::replica::activity_kept;
 use interlock_record::ActivityKind;
+use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::{LoanVersion, MAX_BATCH, Tombstone};
 use prost::Message as _;
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_node::system::clock::random;
 use interlock_record::{MemberId, Span};
+use interlock_rules::charter::Charters;
 use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow};
 use prost::Message as _;
 

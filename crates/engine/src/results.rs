@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use interlock_record::{ActivityKind, Measure, Span, Time};
+pub use interlock_types::loans::BadLoanCriteria;
 
 use self::applications::{ApplicationBatch, MAX_APPLICATIONS};
 use crate::ledger::rows::{
@@ -17,15 +18,6 @@ use crate::replica::activity_kept;
 
 /// How long after the end of its window a report still shows that a loan was good. It allows for monthly lists.
 const MAX_REPORT_DELAY: Span = Span::from_days(35);
-
-/// What counts as a bad loan.
-#[derive(Debug, Clone, Copy)]
-pub struct BadLoanCriteria {
-    /// For how many days after its grant a loan is observed.
-    pub window_days: u16,
-    /// The days overdue from which it is bad.
-    pub bad_days: u16,
-}
 
 /// The counts so far.
 #[derive(Debug)]
@@ -204,13 +196,6 @@ impl LenderResults {
         total.balance += u128::from(balance.unwrap_or(0));
         Ok(())
     }
-}
-
-impl BadLoanCriteria {
-    /// What applies unless a request says otherwise.
-    pub const DEFAULT: Self = Self { window_days: 90, bad_days: 30 };
-    /// The longest window.
-    pub const MAX_WINDOW_DAYS: u16 = 730;
 }
 
 /// A loan's outcome, with the balance in its first bad state or else in its latest.

@@ -3,8 +3,8 @@
 use std::io;
 
 use interlock_client::view::ChangeView;
-use interlock_engine::text::FileError;
 use interlock_tables::FileErrors;
+use interlock_text::FileError;
 
 /// Why an import stopped. A problem with single rows is not an error: see [`Rows`](crate::Rows).
 #[derive(Debug, thiserror::Error)]

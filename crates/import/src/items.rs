@@ -3,8 +3,8 @@
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
 use interlock_client::identifier;
-use interlock_engine::local::ID_PREFERENCE;
 use interlock_record::IdType;
+use interlock_types::identifiers::ID_PREFERENCE;
 use interlock_wire::v1;
 
 use crate::node::MAX_BATCH;

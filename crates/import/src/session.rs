@@ -5,8 +5,8 @@ use std::io::{BufRead as _, BufReader};
 
 use interlock_client::view::ImportView;
 use interlock_client::{Client, Rpc};
-use interlock_engine::local::identifier_in;
 use interlock_tables::mask_identifiers;
+use interlock_types::identifiers::identifier_in;
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::send_import_batch_response::Outcome;

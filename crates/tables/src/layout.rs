@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use interlock_engine::text::FileError;
 use interlock_record::Country;
+use interlock_text::FileError;
 
 use crate::decode::Script;
 use crate::limits::Limits;

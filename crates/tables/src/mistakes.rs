@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_engine::text::FileError;
+use interlock_text::FileError;
 
 /// The most mistakes that are listed.
 const MAX_LISTED: usize = 20;

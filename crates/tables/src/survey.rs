@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use interlock_engine::text::FileError;
 use interlock_record::{Country, IdType};
+use interlock_text::FileError;
 
 use crate::cell::{clean, is_placeholder};
 use crate::country::resembles;

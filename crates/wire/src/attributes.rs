@@ -1,9 +1,9 @@
 //! Scorecard attributes and counts of activity as messages.
 
-use interlock_engine::timeline::{
+use interlock_record::{Severity, Span};
+use interlock_rules::timeline::{
     ActivityAccount, ActivityCounts, Attributes, LenderWindow, OverdueWindow,
 };
-use interlock_record::{Severity, Span};
 
 use crate::{timestamp, v1};
 

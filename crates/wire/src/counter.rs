@@ -182,7 +182,7 @@ impl Expiry {
     /// When one of them expires.
     pub fn of(&self, entry: &Entry) -> i64 {
         let (from, life) = match (entry.kind().try_into(), self.linked.get(&entry.id)) {
-            (Ok(kind), None) => (entry.observed_at, interlock_engine::replica::activity_kept(kind)),
+            (Ok(kind), None) => (entry.observed_at, interlock_rules::limits::activity_kept(kind)),
             (_, added_at) => (entry.observed_at.max(added_at.map_or(0, |it| *it)), LINK_LIFE),
         };
         from.saturating_add(life.micros())
@@ -191,6 +191,6 @@ impl Expiry {
 
 impl WithdrawCause {
     fn retracts(self) -> bool {
-        self.try_into().is_ok_and(interlock_engine::evidence::retracts)
+        self.try_into().is_ok_and(interlock_rules::evidence::retracts)
     }
 }

@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use interlock_engine::proof::Difference;
-use interlock_engine::replica::{ClockProblem, MissingHead, NotSigning, ReviewCaveat, SignedHead};
 use interlock_record::{IdentifierError, NumberFault};
+use interlock_types::claims::{MissingHead, SignedHead};
+use interlock_types::clock::ClockProblem;
+use interlock_types::drafts::ReviewCaveat;
+use interlock_types::not_signing::NotSigning;
+use interlock_types::proof::Difference;
 
 use crate::v1::{Diagnostic, DiagnosticCode as Code};
 

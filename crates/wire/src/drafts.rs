@@ -2,11 +2,9 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charter, CharterSignature, MAX_SIGNATURES, Signers};
-use interlock_engine::mailbox::{
-    DraftOffer, MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE, OfferedDraft,
-};
 use interlock_record::Digest;
+use interlock_rules::charter::{Charter, CharterSignature, MAX_SIGNATURES, Signers};
+use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE, OfferedDraft};
 
 use crate::peer_frames::signer_key;
 use crate::{BadFrame, charter_signature, peer, v1};

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::{CharterSignature, Role, SignedCharter, SignerKey};
-use interlock_engine::replica::{
-    CharterClaim, FrameTimes, HeadClaim, LastFrame, MissingContent, PullRange, RequestedRange,
-};
 use interlock_record::{
     Digest, FeedId, FeedNumber, PublicKey, RecordId, Signature, SignedHeader, Time,
 };
+use interlock_rules::charter::{CharterSignature, Role, SignedCharter, SignerKey};
+use interlock_types::claims::{CharterClaim, HeadClaim, MissingContent, PullRange, RequestedRange};
+use interlock_types::clock::{FrameTimes, LastFrame};
 
 use crate::peer;
 

@@ -1,8 +1,10 @@
 //! Codes and their arguments.
 
-use interlock_engine::proof::Difference;
-use interlock_engine::replica::{ClockProblem, MissingHead, NotSigning, SignedHead};
 use interlock_record::{FeedId, FeedNumber, IdType, IdentifierError, RecordId, Time};
+use interlock_types::claims::{MissingHead, SignedHead};
+use interlock_types::clock::ClockProblem;
+use interlock_types::not_signing::NotSigning;
+use interlock_types::proof::Difference;
 use interlock_wire::v1::DiagnosticCode;
 use interlock_wire::{Diagnose, Violations, first_violation};
 

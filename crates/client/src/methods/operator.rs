@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::{Charter, Charters, SignedCharter};
 use interlock_record::{Country, FeedId};
+use interlock_rules::charter::{Charter, Charters, SignedCharter};
 use interlock_wire::{charter_signature, v1};
 use tonic::{Code, Status};
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::proof::MAX_BUNDLE_BYTES;
 use interlock_i18n::Language;
 use interlock_record::Time;
+use interlock_types::proof::MAX_BUNDLE_BYTES;
 use interlock_wire::{timestamp, v1};
 
 use crate::view::{

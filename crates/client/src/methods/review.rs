@@ -1,7 +1,7 @@
 //! The review queue, disputes and the audit log.
 
-use interlock_engine::local::{AuditBroken, AuditChain, AuditHead};
 use interlock_record::{Digest, hex};
+use interlock_types::audit::{AuditBroken, AuditChain, AuditHead};
 use interlock_wire::v1;
 use interlock_wire::v1::subject::By;
 use prost_types::Timestamp;

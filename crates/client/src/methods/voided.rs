@@ -1,7 +1,7 @@
 //! Finding the records that the retirement of a feed voids.
 
-use interlock_engine::replica::MAX_VOIDED_RECORDS;
 use interlock_record::FeedId;
+use interlock_types::loss::MAX_VOIDED_RECORDS;
 use interlock_wire::v1;
 use tonic::Code;
 

@@ -1,9 +1,9 @@
 //! The arithmetic behind a decision: what each flag weighs, what the rules take, how the measure
 //! changed. `explain` has it from a node and `decision verify` from a file; both show it with this.
 
-use interlock_engine::policy::Rule;
-use interlock_engine::timeline;
 use interlock_record::{IdType, Measure, Reason, Severity, Time, hex};
+use interlock_rules::policy::Rule;
+use interlock_rules::timeline;
 use interlock_wire::v1;
 use serde::Serialize;
 

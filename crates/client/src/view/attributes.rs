@@ -1,7 +1,7 @@
 //! Scorecard attributes. Unlike the engine's, they can say that applications and loans are unknown.
 
-use interlock_engine::timeline::LenderWindow;
 use interlock_record::Severity;
+use interlock_rules::timeline::LenderWindow;
 use interlock_wire::v1;
 use serde::Serialize;
 

@@ -1,7 +1,7 @@
 //! What a draft of the charter would do at one member.
 
-use interlock_engine::charter::KeyChange;
 use interlock_record::Time;
+use interlock_rules::charter::KeyChange;
 use interlock_wire::v1;
 use serde::Serialize;
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_engine::timeline;
+use interlock_rules::timeline;
 use interlock_wire::v1;
 use serde::{Serialize, Serializer};
 

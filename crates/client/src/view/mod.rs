@@ -34,6 +34,8 @@ mod voided;
 mod watch;
 
 use interlock_record::{Time, hex};
+pub use interlock_rules::timeline::LenderWindow;
+pub use interlock_wire::ErrorReason;
 use prost_types::Timestamp;
 
 pub use crate::term::Term;
@@ -65,8 +67,6 @@ pub use enums::{
 };
 pub use hint::Hint;
 pub use import::{ImportEventView, ImportFileView, ImportView, UndoPreviewView};
-pub use interlock_engine::timeline::LenderWindow;
-pub use interlock_wire::ErrorReason;
 pub use journal::{
     AcceptedView, AppliedView, JournalEntryView, JournalEventView, MeasureChangeView, RecordView,
     StatementKind,

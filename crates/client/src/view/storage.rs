@@ -1,7 +1,7 @@
 //! The node's store: what it has lost, and the room on its disk.
 
-use interlock_engine::ledger::rows::LossRow;
 use interlock_record::Time;
+use interlock_types::loss::LossRow;
 use interlock_wire::v1;
 use serde::Serialize;
 

@@ -2,9 +2,9 @@
 //! for the borrower.
 
 use interlock_client::{Language, Time, timestamp, v1};
-use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
 use interlock_record::{IdType, normalise_in};
+use interlock_types::identifiers::identifier_in;
 use jiff::civil::{self, Date};
 use serde::{Deserialize, Serialize};
 

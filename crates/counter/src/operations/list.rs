@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_record::MemberId;
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{
     self, CallResponse, DisputeTotal, Entry, Identifier, MAX_BATCH, Usage, time,

@@ -14,9 +14,9 @@ mod restore;
 use std::collections::BTreeSet;
 use std::slice::from_ref;
 
-use interlock_engine::charter::SignedCharter;
-use interlock_engine::charter::file::{self, ChainFile};
 use interlock_record::{Digest, FeedId, IdType, Span};
+use interlock_rules::charter::SignedCharter;
+use interlock_rules::charter::file::{self, ChainFile};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{

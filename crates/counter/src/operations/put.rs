@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::slice::from_ref;
 
-use interlock_engine::replica::activity_kept;
+use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
     CallResponse, Draft, Entry, EntryDispute, LINK_LIFE, Loan, LoanDefault, LoanVersion,

@@ -1,17 +1,7 @@
 //! An identifier as the engine sees it: its type, and its tag under each pepper.
 
 use interlock_record::{IdType, Normalised, SubjectTag};
-
-/// Identifier types in the order in which all members prefer them as the subject of a statement.
-pub const ID_PREFERENCE: [IdType; 7] = [
-    IdType::IdNumber,
-    IdType::ResidencePermit,
-    IdType::TravelPermit,
-    IdType::Passport,
-    IdType::Phone,
-    IdType::BankCard,
-    IdType::Device,
-];
+pub use interlock_types::identifiers::ID_PREFERENCE;
 
 /// All tags of one identifier.
 #[derive(Debug, Clone, PartialEq, Eq)]

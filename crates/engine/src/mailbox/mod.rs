@@ -12,16 +12,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId, MemberId, Span, Time};
+pub use interlock_types::drafts::{MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE};
 
 pub use list::{MailboxGaps, OpenDraft};
 pub use offer::{DraftOffer, OfferedDraft};
 
 use crate::charter::{BadCharter, Charter, CharterSignature, Charters, Status, UnreadableCharter};
 
-/// The most open drafts that one node may have published.
-pub const MAX_DRAFTS_PER_NODE: usize = 2;
-/// The most votes that a node keeps. A further one replaces the oldest.
-pub const MAX_VOTES_PER_NODE: usize = 32;
 /// How long after its `effective_from` a draft expires.
 pub const DRAFT_EXPIRY: Span = Span::from_days(14);
 

@@ -1,40 +1,12 @@
 //! What one node tells another about its mailbox.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use interlock_record::{Digest, FeedId};
+use interlock_record::FeedId;
+pub use interlock_types::drafts::{DraftOffer, OfferedDraft};
 
 use super::{Mailbox, OwnDraft, may_govern};
-use crate::charter::{Charter, CharterSignature, Charters, SignerKey};
-
-/// All that a node has for one peer. It replaces the previous offer.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct DraftOffer {
-    /// The sender's own drafts.
-    pub drafts: Vec<OfferedDraft>,
-    /// Whether the sender has another draft, which this program cannot parse.
-    pub has_unreadable_draft: bool,
-    /// Signatures of the receiver's drafts, each with the draft's hash.
-    pub votes: Vec<(Digest, CharterSignature)>,
-}
-
-/// A draft without its signatures.
-#[derive(Debug, Clone)]
-pub struct OfferedDraft {
-    /// The proposed version.
-    pub charter: Arc<Charter>,
-    /// The keys whose signatures the proposer claims to have.
-    pub signers: BTreeSet<SignerKey>,
-}
-
-impl PartialEq for OfferedDraft {
-    fn eq(&self, other: &Self) -> bool {
-        self.charter.id() == other.charter.id() && self.signers == other.signers
-    }
-}
-
-impl Eq for OfferedDraft {}
+use crate::charter::Charters;
 
 impl Mailbox {
     /// The offer for the node of a feed.

@@ -1,5 +1,6 @@
 //! The file of a bundle: magic bytes, the canonical encoding of the bundle, and a digest over both.
 
+pub use interlock_types::proof::MAX_BUNDLE_BYTES;
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
@@ -10,8 +11,6 @@ use super::proto::Bundle;
 pub const MAGIC: &[u8; 20] = b"interlock/proof/v1\r\n";
 /// The length of the digest at its end.
 pub const DIGEST_BYTES: usize = 32;
-/// The largest file, in bytes: only charters can take up so much.
-pub const MAX_BUNDLE_BYTES: usize = 64 * 1024 * 1024;
 /// The version of the bundle's message.
 pub(super) const BUNDLE_VERSION: u32 = 1;
 

@@ -5,9 +5,9 @@
 //! not grow with the log. If the node keeps writing meanwhile, the new records are included too.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use interlock_record::{FeedHead, FeedId, SignedRecord, SubjectTag, Time, VerifiedRecord};
+pub use interlock_types::proof::Difference;
 
 use crate::charter::{Charter, Charters};
 use crate::ledger::rows::{
@@ -30,73 +30,6 @@ const MAX_ROUNDS: usize = 8;
 pub(super) const MAX_DIFFERENCES: usize = 1_000;
 /// How many rows are read at once.
 pub(super) const MAX_ROWS_AT_ONCE: usize = 1_024;
-
-/// A difference between the ledger and what follows from its log.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Difference {
-    /// A record in the log is not valid.
-    Record {
-        /// Its arrival number.
-        arrival: u64,
-        /// What is wrong.
-        why: String,
-    },
-    /// A feed's head.
-    Head {
-        /// The feed.
-        feed: FeedId,
-        /// The stored sequence number.
-        kept: u64,
-        /// The recomputed one.
-        recomputed: u64,
-    },
-    /// The statements on a subject.
-    Evidence {
-        /// The subject.
-        subject: SubjectTag,
-    },
-    /// The consortium's decision on a subject.
-    Decision {
-        /// The subject.
-        subject: SubjectTag,
-        /// The stored one.
-        kept: String,
-        /// The recomputed one.
-        recomputed: String,
-    },
-}
-
-impl Difference {
-    /// The subject whose decision or evidence differs; none: a record or a feed differs.
-    pub const fn subject(&self) -> Option<SubjectTag> {
-        match self {
-            Self::Decision { subject, .. } | Self::Evidence { subject } => Some(*subject),
-            Self::Record { .. } | Self::Head { .. } => None,
-        }
-    }
-}
-
-impl fmt::Display for Difference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Record { arrival, why } => {
-                write!(f, "record with arrival number {arrival}: {why}")
-            }
-            Self::Head { feed, kept, recomputed } => {
-                write!(
-                    f,
-                    "feed {feed}: #{kept} is kept as its head, the log leads to #{recomputed}"
-                )
-            }
-            Self::Evidence { subject } => {
-                write!(f, "subject {subject}: other statements are kept than the log has")
-            }
-            Self::Decision { subject, kept, recomputed } => {
-                write!(f, "subject {subject}: kept is {kept}; the log makes {recomputed}")
-            }
-        }
-    }
-}
 
 /// The result.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -26,6 +26,7 @@ pub use evidence::known::{EvidenceReader, is_case, is_history_of};
 pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
+pub use interlock_types::not_signing::NotSigning;
 pub use member::loans::{FeedActivity, LoanReplay, ReplayError, StoredLoan};
 pub use member::outbox::deferred::{deferred_items, deferred_updates, is_replaying};
 pub use member::outbox::{counter_disputes, outbox_barrier};
@@ -81,7 +82,6 @@ pub use step::journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
     LocalEvent, LogPlace, journal_floor, journal_row, read_journal, read_retained_journal,
 };
-pub use step::not_signing::NotSigning;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use interlock_record::{
     Digest, FeedHead, FeedId, Measure, MemberId, Span, Statement, SubjectTag, Time,
 };
+use interlock_types::not_signing::NotSigning;
 
 use crate::charter::{Charters, UnreadableCharter};
 use crate::ledger::rows::{CountersRow, CustomerCountsRow, LossRow};
@@ -16,7 +17,6 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::gossip::{FeedGap, PeerView, Withholding, WithholdingSign};
 use crate::replica::step::clock::{ClockSample, ClockStatus};
 use crate::replica::step::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
-use crate::replica::step::not_signing::NotSigning;
 
 impl Replica {
     /// The commits that the ledger has lost, until an operator acknowledges it.

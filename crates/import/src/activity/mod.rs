@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 
 use interlock_client::term::wire;
 use interlock_client::{Borrower, Client};
-use interlock_engine::replica::activity_kept;
 use interlock_record::{ActivityKind, Time, WithdrawCause};
+use interlock_rules::limits::activity_kept;
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 use tonic::Code;

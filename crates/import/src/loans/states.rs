@@ -1,7 +1,7 @@
 //! The loans of a list, for use without a node.
 
-use interlock_engine::ledger::rows;
 use interlock_record::{IdType, Measure, MemberId, Time};
+use interlock_types::loans;
 use interlock_wire::v1::LoanStatus;
 
 use super::{Amounts, LoanList};
@@ -31,9 +31,9 @@ pub struct LoanState {
 
 impl LoanState {
     /// The state that `lender`'s node gets from an import of the list.
-    pub fn reported(&self, lender: MemberId, as_of: Time) -> rows::LoanState {
+    pub fn reported(&self, lender: MemberId, as_of: Time) -> loans::LoanState {
         let ten_thousandths = |hundredths: u64| hundredths.saturating_mul(100);
-        rows::LoanState {
+        loans::LoanState {
             as_of: as_of.micros(),
             status: self.status.into(),
             days_overdue: self.days_overdue.into(),
@@ -42,7 +42,7 @@ impl LoanState {
             buyer: self.buyer.clone().filter(|it| !it.eq_ignore_ascii_case(lender.as_str())),
             balance: self.amounts.balance.map(ten_thousandths),
             overdue_amount: self.amounts.overdue.map(ten_thousandths),
-            ..rows::LoanState::default()
+            ..loans::LoanState::default()
         }
     }
 }

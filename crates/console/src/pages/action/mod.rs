@@ -18,10 +18,11 @@ use axum::{Extension, Form, Router};
 use interlock_client::term::from_wire;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Borrower, Error, IdType, Time, identifier, v1};
-use interlock_engine::local::{MAX_WHY_BYTES, identifier_in, refused_identifier};
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise_in, unhex};
 use interlock_tables::{has_foreign_number, mask_identifiers};
+use interlock_types::audit::MAX_WHY_BYTES;
+use interlock_types::identifiers::{identifier_in, refused_identifier};
 use jiff::civil::Date;
 use serde::Deserialize;
 

@@ -1,9 +1,9 @@
 //! The identifiers that a searched text can be.
 
-use interlock_engine::local::identifier_in;
 use interlock_record::{
     Country, IdType, IdentifierError, Normalised, NumberFault, normalise, normalise_in,
 };
+use interlock_types::identifiers::identifier_in;
 
 /// Shorter numbers are more likely a mistyped reference than an old Kenyan ID number.
 const MIN_CERTAIN_DIGITS: usize = 7;

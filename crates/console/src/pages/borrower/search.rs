@@ -12,10 +12,10 @@ use axum::Form;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::{Borrower, Error, IdType, identifier, v1};
-use interlock_engine::local::refused_identifier;
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{Normalised, normalise, normalise_in};
 use interlock_tables::{clean, mask, mask_identifiers};
+use interlock_types::identifiers::refused_identifier;
 use serde::Deserialize;
 
 use super::case::Case;

@@ -6,10 +6,10 @@ use std::sync::{Arc, Mutex};
 use interlock_client::term::from_wire;
 use interlock_client::v1::{self, identifier::By};
 use interlock_client::{Borrower, IdType};
-use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
 use interlock_tables::{has_foreign_number, mask};
+use interlock_types::identifiers::identifier_in;
 
 use crate::problem::Problem;
 use crate::session::{lock, secret};

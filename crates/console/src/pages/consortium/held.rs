@@ -7,9 +7,9 @@ use axum::extract::{Form, Path};
 use axum::http::Uri;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::HeldView;
-use interlock_engine::charter::Charter;
 use interlock_i18n::{Message, msg};
 use interlock_record::{FeedId, FeedNumber};
+use interlock_rules::charter::Charter;
 use serde::Deserialize;
 
 use crate::effect::EffectSummary;

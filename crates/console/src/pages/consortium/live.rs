@@ -2,9 +2,9 @@
 
 use askama::Template;
 use interlock_client::view::{StatementKind, SubjectsAt};
-use interlock_engine::charter::Charter;
 use interlock_i18n::{Message, msg};
 use interlock_record::{Measure, Time};
+use interlock_rules::charter::Charter;
 use tokio::sync::Mutex;
 
 use super::cascade::{Decision, Lane, Statement, Step, StepKind};

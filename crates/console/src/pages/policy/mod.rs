@@ -13,8 +13,8 @@ use askama::Template;
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::routing::get;
-use interlock_engine::charter::Charter;
 use interlock_i18n::{Message, msg};
+use interlock_rules::charter::Charter;
 
 use crate::filters;
 use crate::layout::Section;

@@ -8,11 +8,11 @@ use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse as _;
 use interlock_client::v1::Role;
 use interlock_client::view::{PolicyEffectView, PolicyPreviewView};
-use interlock_engine::charter::Charter;
-use interlock_engine::limits::MAX_POLICY_BYTES;
-use interlock_engine::policy::{self, Policy};
-use interlock_engine::text::{FileError, parse_toml};
 use interlock_i18n::{Message, msg};
+use interlock_rules::charter::Charter;
+use interlock_rules::limits::MAX_POLICY_BYTES;
+use interlock_rules::policy::{self, Policy};
+use interlock_text::{FileError, parse_toml};
 use toml_edit::{DocumentMut, Item};
 
 use super::drafts::effect::caveat;

@@ -2,11 +2,11 @@
 
 use askama::Template;
 use interlock_client::explanation::duration;
-use interlock_engine::charter::ProtectionGap;
-use interlock_engine::policy::warnings::{
+use interlock_i18n::{Message, msg};
+use interlock_rules::charter::ProtectionGap;
+use interlock_rules::policy::warnings::{
     ActivityWarning, MeasureWarning, ReasonWarning, Unreachable, Warning,
 };
-use interlock_i18n::{Message, msg};
 
 use crate::{filters, words};
 

@@ -5,13 +5,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_client::explanation::{duration, percent};
-use interlock_engine::charter::{Charter, Limits};
-use interlock_engine::policy::{
+use interlock_i18n::{Language, Message, msg};
+use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Reason, Severity, Span};
+use interlock_rules::charter::{Charter, Limits};
+use interlock_rules::policy::{
     ActivityRule, Confirm, CurePolicy, CureScope, DecayStep, MeasurePolicy, PeerReceipts, Policy,
     ReasonPolicy, Rule,
 };
-use interlock_i18n::{Language, Message, msg};
-use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Reason, Severity, Span};
 
 use super::table::{Row, Table};
 use crate::words::{self, items};

@@ -6,9 +6,9 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use interlock_client::timestamp;
 use interlock_client::v1::{self, Role};
-use interlock_engine::results::BadLoanCriteria;
 use interlock_i18n::{Message, msg};
 use interlock_report::results::ResultsReport;
+use interlock_types::loans::BadLoanCriteria;
 use serde::Deserialize;
 
 use super::{Failure, document, form_problem, period, reason};

@@ -1,45 +1,17 @@
 //! What a write does to people, as approvals and the audit log keep it. Older programs ignore it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
+pub use interlock_types::effects::EffectRow;
 use prost::Message;
 
-use super::{MeasureChangeRow, StoredRow};
+use super::StoredRow;
 use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix};
 use crate::local::LEAST_GUARDED;
 
 /// How many links are read at once. Each has the tags of one batch.
 const LINKS_PER_PAGE: usize = 256;
-
-/// The people whose measure a write changes.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct EffectRow {
-    /// Their number for each pair of different measures, in ascending order.
-    #[prost(message, repeated, tag = "1")]
-    pub measures: Vec<MeasureChangeRow>,
-    /// Whether the write achieves nothing at all.
-    #[prost(bool, tag = "2")]
-    pub no_effect: bool,
-    /// Whether only a part of the write was counted.
-    #[prost(bool, tag = "3")]
-    pub is_partial: bool,
-    /// Its warnings, as the node has encoded them for the audit log.
-    #[prost(bytes = "vec", repeated, tag = "4")]
-    pub warnings: Vec<Vec<u8>>,
-}
-
-impl FromIterator<MeasureChangeRow> for EffectRow {
-    fn from_iter<I: IntoIterator<Item = MeasureChangeRow>>(moves: I) -> Self {
-        let mut sums = BTreeMap::<_, u64>::new();
-        for it in moves.into_iter().filter(|it| it.from != it.to && it.subjects > 0) {
-            let sum = sums.entry((it.from, it.to)).or_default();
-            *sum = sum.saturating_add(it.subjects);
-        }
-        let row = |((from, to), subjects)| MeasureChangeRow { from, to, subjects };
-        Self { measures: sums.into_iter().map(row).collect(), ..Self::default() }
-    }
-}
 
 /// The part of an effect that an approval limits.
 #[derive(Clone, PartialEq, Eq, Message)]

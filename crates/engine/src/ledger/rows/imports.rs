@@ -1,24 +1,12 @@
 //! The imports that this member has made. Older programs ignore these rows.
 
+pub use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
 use prost::{Enumeration, Message};
 
-use super::EffectRow;
 use super::StoredRow;
 use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix, row};
 
 const PREFIX: &[u8] = b"import/";
-
-/// What a file contains. The numbers are those of the API.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
-#[repr(i32)]
-pub enum ImportKind {
-    /// Loan reports.
-    Loans = 1,
-    /// Applications and granted loans.
-    Activity = 2,
-    /// Customers.
-    Customers = 3,
-}
 
 /// How far an import has come. The numbers are those of the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
@@ -36,78 +24,6 @@ pub enum ImportState {
     Undoing = 5,
     /// It is undone.
     Undone = 6,
-}
-
-/// A file, and the plan that its importer has made for it.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct ImportFile {
-    /// What it contains.
-    #[prost(enumeration = "ImportKind", required, tag = "1")]
-    pub kind: i32,
-    /// Its name.
-    #[prost(string, tag = "2")]
-    pub name: String,
-    /// A keyed digest of its bytes.
-    #[prost(bytes = "vec", tag = "3")]
-    pub digest: Vec<u8>,
-    /// A keyed digest of the Merkle root of the items that may be sent.
-    #[prost(bytes = "vec", tag = "4")]
-    pub items_digest: Vec<u8>,
-    /// How many items that root covers.
-    #[prost(uint64, tag = "5")]
-    pub items: u64,
-    /// How many of them change something.
-    #[prost(uint64, tag = "6")]
-    pub changes: u64,
-    /// How many rows were refused.
-    #[prost(uint64, tag = "7")]
-    pub refused: u64,
-    /// The planned changes of measures.
-    #[prost(message, repeated, tag = "8")]
-    pub measures: Vec<MeasureChangeRow>,
-    /// The date of a list of loans, µs.
-    #[prost(sint64, optional, tag = "9")]
-    pub as_of: Option<i64>,
-    /// The number of the applied measure for the loans whose rows give none.
-    #[prost(int32, optional, tag = "10")]
-    pub applied_measure: Option<i32>,
-    /// Whether it corrects earlier reports or registrations.
-    #[prost(bool, tag = "11")]
-    pub correction: bool,
-    /// Whether it is a past list of loans.
-    #[prost(bool, tag = "12")]
-    pub backfill: bool,
-    /// Whether the importer could not count the changes of measures.
-    #[prost(bool, tag = "13")]
-    pub measures_unknown: bool,
-    /// The plan's warnings; see [`EffectRow::warnings`].
-    #[prost(bytes = "vec", repeated, tag = "14")]
-    pub warnings: Vec<Vec<u8>>,
-}
-
-impl ImportFile {
-    /// The planned effect.
-    pub(crate) fn plan(&self) -> EffectRow {
-        EffectRow {
-            is_partial: self.measures_unknown,
-            warnings: self.warnings.clone(),
-            ..self.measures.iter().copied().collect()
-        }
-    }
-}
-
-/// How many borrowers go from one measure to another.
-#[derive(Clone, Copy, PartialEq, Eq, Message)]
-pub struct MeasureChangeRow {
-    /// The number of the measure before.
-    #[prost(int32, tag = "1")]
-    pub from: i32,
-    /// The number of the measure after.
-    #[prost(int32, tag = "2")]
-    pub to: i32,
-    /// How many.
-    #[prost(uint64, tag = "3")]
-    pub subjects: u64,
 }
 
 /// An import. Its author and reason are in the audit entry with the same number.

@@ -2,118 +2,12 @@
 
 mod repeats;
 
-use interlock_record::{IdType, Severity, Span, StatementId, SubjectTag, Time};
-use prost::{Enumeration, Message};
+use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
+pub use interlock_types::loans::{LoanState, LoanStatus};
+use prost::Message;
 
 pub use self::repeats::{PackedLoanRow, RepeatedStates};
 use crate::local::IdentifierTags;
-use crate::policy::Policy;
-
-/// The status of a loan. The numbers are those of the API.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
-#[repr(i32)]
-pub enum LoanStatus {
-    /// Running, with nothing overdue.
-    Current = 1,
-    /// Past due.
-    Overdue = 2,
-    /// Repaid in full.
-    Settled = 3,
-    /// Written off.
-    WrittenOff = 4,
-    /// Sold to another creditor.
-    Sold = 5,
-    /// It should never have been reported.
-    ReportedInError = 6,
-}
-
-impl LoanStatus {
-    /// Whether the status says that the borrower is in arrears.
-    pub const fn is_in_arrears(self) -> bool {
-        matches!(self, Self::Overdue | Self::WrittenOff)
-    }
-
-    /// Whether the status says that the loan no longer runs at this lender.
-    pub const fn has_ended(self) -> bool {
-        matches!(self, Self::Settled | Self::Sold | Self::ReportedInError)
-    }
-
-    /// Whether the status says that everything due has been paid.
-    pub const fn is_paid(self) -> bool {
-        matches!(self, Self::Current | Self::Settled)
-    }
-}
-
-/// The state of a loan in one report.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct LoanState {
-    /// When the loan was in this state.
-    #[prost(sint64, tag = "1")]
-    pub as_of: i64,
-    /// Its status.
-    #[prost(enumeration = "LoanStatus", required, tag = "2")]
-    pub status: i32,
-    /// Days past due.
-    #[prost(uint32, tag = "3")]
-    pub days_overdue: u32,
-    /// The measure that the lender applied.
-    #[prost(uint32, tag = "4")]
-    pub applied_measure: u32,
-    /// The grant date, if the report asks to record the loan's activity.
-    #[prost(sint64, optional, tag = "5")]
-    pub granted_at: Option<i64>,
-    /// The reference of the notice to the borrower.
-    #[prost(string, optional, tag = "6")]
-    pub notice: Option<String>,
-    /// The rule version for the flag.
-    #[prost(string, optional, tag = "7")]
-    pub rule_version: Option<String>,
-    /// Who bought the loan.
-    #[prost(string, optional, tag = "8")]
-    pub buyer: Option<String>,
-    /// The outstanding balance, in ten-thousandths of the currency unit.
-    #[prost(uint64, optional, tag = "9")]
-    pub balance: Option<u64>,
-    /// The amount past due, in the same unit.
-    #[prost(uint64, optional, tag = "10")]
-    pub overdue_amount: Option<u64>,
-    /// Whether the amount past due was below the member's minimum when the report arrived.
-    #[prost(bool, tag = "11")]
-    pub is_trivial: bool,
-}
-
-impl LoanState {
-    /// Sets [`Self::is_trivial`] from a member's `min_overdue_amount`, in the unit of the amounts.
-    /// Arrears of an unknown amount are never trivial.
-    #[must_use]
-    pub fn with_minimum(self, minimum: Option<u64>) -> Self {
-        let owed = match self.status() {
-            LoanStatus::Overdue => self.overdue_amount,
-            // A write-off may clear the overdue amount in the books, and makes the whole balance due.
-            LoanStatus::WrittenOff => {
-                let amounts = self.overdue_amount.filter(|it| *it > 0).zip(self.balance);
-                amounts.map(|(overdue, balance)| overdue.max(balance))
-            }
-            _ => None,
-        };
-        Self { is_trivial: owed.is_some() && owed < minimum, ..self }
-    }
-
-    /// The severity of the flag that it calls for, if any.
-    pub(crate) fn severity(&self, policy: &Policy) -> Option<Severity> {
-        match self.status() {
-            _ if self.is_trivial => None,
-            LoanStatus::WrittenOff => Some(Severity::Critical),
-            LoanStatus::Overdue => policy.overdue_severity(self.days_overdue),
-            _ => None,
-        }
-    }
-
-    /// Whether it says that nothing is overdue, or less than the member's minimum.
-    pub(crate) fn is_caught_up(&self) -> bool {
-        self.status().is_paid() || self.is_trivial
-    }
-}
 
 /// One state in a loan's history, and what the node has done about it.
 #[derive(Clone, PartialEq, Eq, Message)]

@@ -2,6 +2,7 @@
 //! the audit log.
 
 use interlock_record::{Digest, Measure, SubjectTag, Time};
+pub use interlock_types::audit::{AuditFacts, AuditHeadRow, AuditRow};
 use prost::Message;
 
 use super::{MembershipRow, ScopeRow, StoredRow, measure};
@@ -270,92 +271,6 @@ pub struct DisputeRow {
     pub entry: Vec<u8>,
 }
 
-/// One entry of the audit log. Exactly these bytes are hashed.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct AuditRow {
-    /// Its number, from 1.
-    #[prost(uint64, tag = "1")]
-    pub number: u64,
-    /// When it was written, µs.
-    #[prost(sint64, tag = "2")]
-    pub at: i64,
-    /// Who, as the caller said.
-    #[prost(string, tag = "3")]
-    pub by: String,
-    /// Under which user id of the machine the call came, if that is known.
-    #[prost(uint32, optional, tag = "4")]
-    pub uid: Option<u32>,
-    /// What was done: a stable name.
-    #[prost(string, tag = "5")]
-    pub act: String,
-    /// About which subject, 32 bytes; empty: about none in particular.
-    #[prost(bytes = "vec", tag = "6")]
-    pub subject: Vec<u8>,
-    /// More about it.
-    #[prost(string, tag = "7")]
-    pub detail: String,
-    /// Why, as the caller said.
-    #[prost(string, tag = "8")]
-    pub why: String,
-    /// The hash of the entry before, 32 bytes; zeros before the first.
-    #[prost(bytes = "vec", tag = "9")]
-    pub previous: Vec<u8>,
-    /// The person whom the node authenticated.
-    #[prost(string, optional, tag = "10")]
-    pub person: Option<String>,
-    /// Absent in entries up to 0.2.0: read it with [`Self::facts`].
-    #[prost(message, optional, tag = "11")]
-    pub facts: Option<AuditFacts>,
-}
-
-/// The typed values of an audit entry. Each action has only some of them.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct AuditFacts {
-    /// The number of the measure.
-    #[prost(uint32, optional, tag = "1")]
-    pub measure: Option<u32>,
-    /// When an exemption or override ends, µs.
-    #[prost(sint64, optional, tag = "2")]
-    pub until: Option<i64>,
-    /// When a remedied measure ended, µs.
-    #[prost(sint64, optional, tag = "3")]
-    pub ended_at: Option<i64>,
-    /// The id of the request for approval.
-    #[prost(uint64, optional, tag = "4")]
-    pub approval: Option<u64>,
-    /// The id of the statement that was signed.
-    #[prost(bytes = "vec", tag = "5")]
-    pub statement: Vec<u8>,
-    /// The id of the import.
-    #[prost(uint64, optional, tag = "6")]
-    pub import: Option<u64>,
-    /// The file, in the entry that starts an import.
-    #[prost(message, optional, boxed, tag = "7")]
-    pub file: Option<Box<super::ImportFile>>,
-    /// A customer's new group; empty for none.
-    #[prost(string, optional, tag = "8")]
-    pub group: Option<String>,
-    /// The name of the action that an entry about an approval refers to.
-    #[prost(string, tag = "9")]
-    pub requested: String,
-    /// The effect of the whole write that the entry belongs to.
-    #[prost(message, optional, tag = "10")]
-    pub effect: Option<super::EffectRow>,
-    /// Who approved that write.
-    #[prost(string, optional, tag = "11")]
-    pub approved_by: Option<String>,
-    /// The loss that was acknowledged. Releases up to 0.3.0 do not record it.
-    #[prost(message, optional, boxed, tag = "20")]
-    pub loss: Option<Box<super::LossRow>>,
-}
-
-impl AuditRow {
-    /// The subject, if it is about one.
-    pub fn subject(&self) -> Option<SubjectTag> {
-        SubjectTag::from_slice(&self.subject)
-    }
-}
-
 /// An entry's bytes with their hash, as stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SealedRow {
@@ -383,17 +298,6 @@ impl StoredRow for SealedRow {
                 what: "an entry without its hash".to_owned(),
             })
     }
-}
-
-/// The last entry of the audit log.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct AuditHeadRow {
-    /// Its number; 0: there is none.
-    #[prost(uint64, tag = "1")]
-    pub number: u64,
-    /// Its hash, 32 bytes.
-    #[prost(bytes = "vec", tag = "2")]
-    pub hash: Vec<u8>,
 }
 
 /// The member's settings under which all subjects were decided.

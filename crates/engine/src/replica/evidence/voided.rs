@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, MemberId, NEWEST_RULES, Statement, Time};
+pub use interlock_types::loss::MAX_VOIDED_RECORDS;
 
 use crate::charter::Charter;
 use crate::ledger::rows::RequestRow;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::step::heads::record_at;
-
-/// The most records that [`voided_records`] returns.
-pub const MAX_VOIDED_RECORDS: usize = 1_000;
 
 /// A record after the end of its feed.
 #[derive(Debug, Clone, PartialEq, Eq)]

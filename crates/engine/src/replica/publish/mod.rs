@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 
 use interlock_record::{Dispute, SALT_BYTES, Signer, SigningKey, Statement, StatementId, Time};
+use interlock_types::not_signing::NotSigning;
 
 use crate::ledger::{Column, LedgerError};
 use crate::replica::evidence::known::EvidenceReader;
@@ -19,7 +20,6 @@ use crate::replica::publish::skip::{QuotaRoom, WrittenPart};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::gossip::UnprovenClaim;
 use crate::replica::step::interface::{IdempotencyKey, SaltedDraft, Seed};
-use crate::replica::step::not_signing::NotSigning;
 use crate::replica::step::work::Work;
 
 mod activities;

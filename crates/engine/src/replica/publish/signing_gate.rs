@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Time};
+use interlock_types::not_signing::NotSigning;
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerError};
@@ -22,7 +23,6 @@ use crate::replica::step::interface::{
     CharterClaim, FrontierCompleteness, MissingHead, SignedHead,
 };
 use crate::replica::step::journal::JournalEvent;
-use crate::replica::step::not_signing::NotSigning;
 
 /// What a replica waits for before it signs.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,6 +9,7 @@ mod customers;
 mod forecast;
 
 use interlock_record::{FeedId, Time};
+pub use interlock_types::drafts::ReviewCaveat;
 
 pub use announced::{AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, ComparedTag};
 use customers::CustomerComparison;
@@ -89,54 +90,6 @@ pub struct VoidedFeed {
     pub repaid_loans: usize,
     /// Whether the numbers are only lower bounds.
     pub is_partial: bool,
-}
-
-/// Something that a review does not cover.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum ReviewCaveat {
-    /// No customers are registered.
-    #[error("no customers are registered, so only the figures for all borrowers show the effect")]
-    NoCustomers,
-    /// See [`AnnouncedMoves::unjudged`].
-    #[error(
-        "applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: {0}"
-    )]
-    UnjudgedApplicants(u64),
-    /// Recent checks would have had other results.
-    #[error(
-        "in your application checks of the last 30 days, the activity rules would have been stricter for {stricter} and milder for {milder}"
-    )]
-    ChangedChecks {
-        /// See [`AnnouncedMoves::stricter_checks`].
-        stricter: u64,
-        /// See [`AnnouncedMoves::milder_checks`].
-        milder: u64,
-    },
-    /// The node is in simulated mode.
-    #[error(
-        "this node applies nothing in simulated mode, so only the figures for all borrowers show the effect"
-    )]
-    Simulated,
-    /// The draft has a new pepper.
-    #[error(
-        "flags under the new pepper will reach only the customers that you import after installing it"
-    )]
-    NewPepper,
-    /// Activity goes to a counter.
-    #[error(
-        "with a counter, the figures cover applications and loans only for your own applicants, as counted at their last check"
-    )]
-    Counter,
-    /// The draft names a counter, which this member does not use yet.
-    #[error(
-        "once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back. Counts are partial until every member has moved its earlier activity"
-    )]
-    NewCounter,
-    /// The draft resolves a conflict, or ends a feed at a record that this node lacks.
-    #[error(
-        "the draft may make records count that this node has not accepted yet, and the figures leave those out"
-    )]
-    RecordsMissing,
 }
 
 /// Why there is no review. Nothing has changed.

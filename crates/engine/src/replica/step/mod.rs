@@ -7,5 +7,4 @@ pub(super) mod heads;
 pub(super) mod idempotency;
 pub(super) mod interface;
 pub(super) mod journal;
-pub(super) mod not_signing;
 pub(super) mod work;

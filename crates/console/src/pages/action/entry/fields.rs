@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use interlock_client::{Measure, Time};
-use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
 use interlock_tables::{has_foreign_number, mask_identifiers};
+use interlock_types::identifiers::identifier_in;
 use serde::Deserialize;
 
 use crate::pages::borrower::case::Case;

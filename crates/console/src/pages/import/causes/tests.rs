@@ -156,7 +156,9 @@ fn sources(path: &Path) -> String {
 #[test]
 fn no_cause_is_lost_when_its_sentence_is_reworded() {
     let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let names = ["client", "engine", "import", "node", "record", "tables", "wire"];
+    let names = [
+        "client", "engine", "import", "node", "record", "rules", "tables", "text", "types", "wire",
+    ];
     let text = names.map(|name| sources(&crates.join(name).join("src"))).concat();
     for (code, phrases) in PHRASES {
         assert!(phrases.iter().any(|it| text.contains(it)), "{code}: {phrases:?}");

@@ -1,9 +1,9 @@
 //! What a charter says other than its policy and limits, in plain words for a draft's list of changes.
 
 use interlock_client::explanation::duration;
-use interlock_engine::charter::{Charter, Feed, Member, Status};
 use interlock_i18n::{Message, msg};
 use interlock_record::PublicKey;
+use interlock_rules::charter::{Charter, Feed, Member, Status};
 
 use crate::locale::Locale;
 use crate::pages::policy::table::{Row, Table};

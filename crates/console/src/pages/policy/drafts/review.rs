@@ -5,9 +5,9 @@ use axum::extract::Path;
 use axum::http::{StatusCode, Uri};
 use interlock_client::view::time;
 use interlock_client::{Error, Time, v1};
-use interlock_engine::charter::{Charter, KeyChange};
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
+use interlock_rules::charter::{Charter, KeyChange};
 
 use super::effect::DraftEffect;
 use super::{DraftSummary, members, names, stage, unreachable_members};

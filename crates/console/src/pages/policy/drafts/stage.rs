@@ -1,9 +1,9 @@
 //! How far the vote on a draft has come, and what this member does next.
 
 use interlock_client::v1;
-use interlock_engine::charter::Signers;
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
+use interlock_rules::charter::Signers;
 
 use crate::words;
 

@@ -1,8 +1,8 @@
 use interlock_client::view::CharterReviewView;
 use interlock_client::{NodeAddress, Time};
-use interlock_engine::charter::{Allowance, Charter, Feed, LastHead, Member, Quota, Status};
 use interlock_i18n::Language;
 use interlock_record::{SigningKey, Span};
+use interlock_rules::charter::{Allowance, Charter, Feed, LastHead, Member, Quota, Status};
 use jiff::tz::TimeZone;
 
 use super::*;

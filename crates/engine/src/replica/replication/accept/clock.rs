@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, Time};
+use interlock_types::not_signing::NotSigning;
 
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::clock::{
     CLOCK_MARGIN, CheckMode, ClockCheck, ClockEvidence, ClockSample, ClockSet, MAX_SET_BACK,
     StepTime,
 };
-use crate::replica::step::not_signing::NotSigning;
 
 impl Feeds {
     /// Begins a step when this node's clock shows `clock`: by which time the step goes. Checks the

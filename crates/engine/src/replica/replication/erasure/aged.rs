@@ -2,9 +2,10 @@
 //! that asks for it: what a node says of times before that is without them.
 
 use interlock_record::{
-    Activity, ActivityKind, Entry, NEWEST_RULES, Position, Span, Statement, StatementId,
-    SubjectTag, Time, statement_id,
+    Activity, ActivityKind, Entry, NEWEST_RULES, Position, Statement, StatementId, SubjectTag,
+    Time, statement_id,
 };
+pub use interlock_rules::limits::activity_kept;
 
 use crate::charter::day_of;
 use crate::ledger::rows::LogRow;
@@ -17,14 +18,6 @@ use crate::replica::step::work::Work;
 
 /// A step starts no further record once it has looked through this many statements.
 const MAX_STATEMENTS_PER_STEP: usize = 256;
-
-/// How long an activity is kept after it was observed: longer than any policy counts it, since records may come late.
-pub const fn activity_kept(kind: ActivityKind) -> Span {
-    match kind {
-        ActivityKind::Applied => Span::from_days(90),
-        ActivityKind::Granted => Span::from_days(1_130),
-    }
-}
 
 /// The day after which an activity is destroyed.
 const fn last_day(activity: &Activity) -> i64 {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use interlock_record::{MemberId, Span, Time};
+pub use interlock_types::clock::{FrameTimes, LastFrame};
 
 /// A comparison that took longer says too little.
 pub const MAX_ROUND_TRIP: Span = Span::from_secs(10);
@@ -15,24 +16,6 @@ const SAMPLE_VALID: Span = Span::from_secs(60);
 /// How far two clocks drift apart at most while a comparison counts, µs. NTP adjusts a clock by at
 /// most 500 µs a second.
 const MAX_DRIFT: i64 = 2 * 500 * 60;
-
-/// The times in a frame between two nodes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct FrameTimes {
-    /// When it was sent, by the sender's clock.
-    pub sent: Time,
-    /// The last frame that the sender has had from the receiver, if any.
-    pub last: Option<LastFrame>,
-}
-
-/// The last frame from a peer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LastFrame {
-    /// When the peer sent it, by the peer's clock.
-    pub sent: Time,
-    /// When it arrived, by the clock of the node that got it.
-    pub arrived: Time,
-}
 
 /// A comparison of this node's clock with a peer's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,9 +2,8 @@
 //! wrong if more than half of the other groups, and at least two, say so: with their clocks or with
 //! their records. Members of one group are one voice.
 
-use std::fmt;
-
 use interlock_record::{Span, Time};
+pub use interlock_types::clock::ClockProblem;
 
 use super::compare::ClockSample;
 use crate::ledger::rows::JumpRow;
@@ -74,52 +73,6 @@ impl ClockStatus {
             ClockState::Unconfirmed => Some(ClockProblem::Unconfirmed(ahead)),
             ClockState::Jumped => self.jump.map(|jump| ClockProblem::Jumped(jump.size())),
         }
-    }
-}
-
-/// Why the clock is unreliable, and how far it is ahead in µs (negative: behind).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum ClockProblem {
-    /// See [`ClockState::Uncertain`].
-    #[error(
-        "this node's clock is {} those of the reachable members, which are too few to tell which clock is wrong",
-        Offset(*.0)
-    )]
-    Uncertain(i64),
-    /// See [`ClockState::Apart`].
-    #[error(
-        "this node's clock is {} those of more than half of the other groups: correct it",
-        Offset(*.0)
-    )]
-    Apart(i64),
-    /// See [`ClockState::BehindRecords`].
-    #[error(
-        "this node's clock is at least {} records of more than half of the other groups: correct it",
-        Offset(*.0)
-    )]
-    BehindRecords(i64),
-    /// See [`ClockState::Unconfirmed`].
-    #[error(
-        "this node's clock is {} the time that it was using before, and no other member's clock confirms it yet",
-        Offset(*.0)
-    )]
-    Unconfirmed(i64),
-    /// The clock awaits confirmation after a jump or downtime.
-    #[error(
-        "this node's clock is {} its last trusted time, and no other group confirms it: correct it, or run `interlock node clock confirm`",
-        Offset(*.0)
-    )]
-    Jumped(i64),
-}
-
-/// An offset in words: `3600.000 s ahead of`.
-struct Offset(i64);
-
-impl fmt::Display for Offset {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ms = self.0.unsigned_abs() / 1_000;
-        let side = if self.0 < 0 { "behind" } else { "ahead of" };
-        write!(f, "{}.{:03} s {side}", ms / 1_000, ms % 1_000)
     }
 }
 

@@ -4,12 +4,12 @@ use interlock_record::{
     Digest, FeedId, MemberId, StatementId, SubjectTag, Time, VerifiedFork, VerifiedHeader,
     VerifiedRecord,
 };
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
 use crate::charter::SignedCharter;
 use crate::local::{Actor, AuditDetail};
 use crate::mailbox::{DraftAction, DraftOffer};
 use crate::replica::step::clock::ClockSample;
-use crate::replica::step::interface::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 use crate::replica::step::interface::publishing::{IdempotencyKey, SaltedDraft};
 use crate::replica::step::interface::upkeep::RetentionMark;
 use crate::replica::step::interface::writes::WriteRequest;

@@ -1,7 +1,6 @@
 //! The replica's interface: inputs, outputs, and the values in them. No logic.
 
 mod actions;
-mod claims;
 mod counting;
 mod customers;
 mod effect;
@@ -15,10 +14,6 @@ mod upkeep;
 mod writes;
 
 pub use actions::{ActRequest, Action};
-pub use claims::{
-    CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
-    RequestedRange, SignedHead,
-};
 pub use counting::{EffectCount, EffectCountJob, EffectCountMode, UnfinishedEffectCount};
 pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
@@ -26,6 +21,10 @@ pub use customers::{
 pub use effect::{Effect, Step};
 pub use ending::{EndCause, Ending, WrongfulMeasure};
 pub use input::{ContentAnswer, Input, PullEnd};
+pub use interlock_types::claims::{
+    CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
+    RequestedRange, SignedHead,
+};
 pub(crate) use limits::CONTENT_PULL_INTERVAL;
 pub use limits::{BatchLimits, PULLS_PER_SECOND};
 pub use loans::{

@@ -1,4 +1,0 @@
-//! The integration tests of this crate. They share one binary, so that it is linked once.
-
-mod layers;
-mod reading;

@@ -1,0 +1,88 @@
+//! Whether new charter versions can change a decision.
+
+use super::{Charter, Charters, Feed, Limits};
+use crate::policy::{PeerReceipts, Policy, Schedule};
+
+impl Charters {
+    /// Whether every decision is the same as when `earlier` was the newest version. If in doubt, it is not.
+    /// `own` is the charter's policies with this member's overlay.
+    pub fn decides_like(&self, earlier: &Charter, own: &Schedule) -> bool {
+        let Some(start) = self.chain().iter().position(|it| it.id() == earlier.id()) else {
+            return false;
+        };
+        // A feed that is added has no records yet, unless a rival version named it too.
+        let has_rivals = self.known().count() > self.chain().len();
+        let counts_peers = self
+            .policies()
+            .all()
+            .chain(own.all())
+            .any(|it| it.peer_receipts == PeerReceipts::Count);
+        self.chain()[start..].windows(2).all(|pair| {
+            let (old, new) = (&*pair[0], &*pair[1]);
+            has_same_terms(old, new)
+                // An earlier date brings pending terms forward.
+                && old.effective_from <= new.effective_from
+                && has_same_feeds(old, new)
+                && (!has_rivals || has_same_feeds(new, old))
+                && (!counts_peers
+                    || (old.members.keys().eq(new.members.keys())
+                        && old.policy.peers == new.policy.peers))
+        })
+    }
+}
+
+fn has_same_terms(old: &Charter, new: &Charter) -> bool {
+    let terms = |charter: &Charter| {
+        // No `..`, so that whoever adds a field must decide here whether it matters.
+        let Charter {
+            rules,
+            pepper_epoch,
+            limits,
+            policy,
+            // Pending erasures are checked after every version, and `release_k` is also in the policy.
+            quorum: _,
+            release_k: _,
+            members: _,
+            id: _,
+            text: _,
+            name: _,
+            version: _,
+            previous: _,
+            pepper_check: _,
+            // It changes what a node publishes, and not how records are read.
+            counter: _,
+            issued_at: _,
+            effective_from: _,
+            resolves: _,
+        } = charter;
+        let Limits {
+            statements_a_day,
+            disputes_a_day,
+            max_clock_skew: _,
+            min_keep: _,
+            retention: _,
+        } = *limits;
+        (*rules, *pepper_epoch, statements_a_day, disputes_a_day, without_member_lists(policy))
+    };
+    terms(old) == terms(new)
+}
+
+/// The policy without what merely lists the members, and so changes when one joins.
+fn without_member_lists(policy: &Policy) -> Policy {
+    let mut policy = policy.clone();
+    policy.groups.retain(|group| group.len() > 1);
+    policy.peers.clear();
+    policy
+}
+
+/// Whether the same statements count in each feed of `old`.
+fn has_same_feeds(old: &Charter, new: &Charter) -> bool {
+    // Whether the breaker holds a record is settled when the record is accepted.
+    let terms = |&Feed { last, trustee, key: _, quota: _, allowance: _ }: &Feed| (last, trustee);
+    old.members.iter().all(|(id, member)| {
+        member.feeds.iter().all(|(number, feed)| {
+            let same = new.members.get(id).and_then(|member| member.feeds.get(number));
+            same.map(terms) == Some(terms(feed))
+        })
+    })
+}

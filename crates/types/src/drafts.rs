@@ -1,0 +1,89 @@
+//! What nodes tell each other about charter drafts, and the caveats of a review.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use interlock_record::Digest;
+use interlock_rules::charter::{Charter, CharterSignature, SignerKey};
+
+/// The most open drafts that one node may have published.
+pub const MAX_DRAFTS_PER_NODE: usize = 2;
+
+/// The most votes that a node keeps. A further one replaces the oldest.
+pub const MAX_VOTES_PER_NODE: usize = 32;
+
+/// All that a node has for one peer. It replaces the previous offer.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct DraftOffer {
+    /// The sender's own drafts.
+    pub drafts: Vec<OfferedDraft>,
+    /// Whether the sender has another draft, which this program cannot parse.
+    pub has_unreadable_draft: bool,
+    /// Signatures of the receiver's drafts, each with the draft's hash.
+    pub votes: Vec<(Digest, CharterSignature)>,
+}
+
+/// A draft without its signatures.
+#[derive(Debug, Clone)]
+pub struct OfferedDraft {
+    /// The proposed version.
+    pub charter: Arc<Charter>,
+    /// The keys whose signatures the proposer claims to have.
+    pub signers: BTreeSet<SignerKey>,
+}
+
+impl PartialEq for OfferedDraft {
+    fn eq(&self, other: &Self) -> bool {
+        self.charter.id() == other.charter.id() && self.signers == other.signers
+    }
+}
+
+impl Eq for OfferedDraft {}
+
+/// Something that a review does not cover.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ReviewCaveat {
+    /// No customers are registered.
+    #[error("no customers are registered, so only the figures for all borrowers show the effect")]
+    NoCustomers,
+    /// See [`AnnouncedMoves::unjudged`].
+    #[error(
+        "applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: {0}"
+    )]
+    UnjudgedApplicants(u64),
+    /// Recent checks would have had other results.
+    #[error(
+        "in your application checks of the last 30 days, the activity rules would have been stricter for {stricter} and milder for {milder}"
+    )]
+    ChangedChecks {
+        /// See [`AnnouncedMoves::stricter_checks`].
+        stricter: u64,
+        /// See [`AnnouncedMoves::milder_checks`].
+        milder: u64,
+    },
+    /// The node is in simulated mode.
+    #[error(
+        "this node applies nothing in simulated mode, so only the figures for all borrowers show the effect"
+    )]
+    Simulated,
+    /// The draft has a new pepper.
+    #[error(
+        "flags under the new pepper will reach only the customers that you import after installing it"
+    )]
+    NewPepper,
+    /// Activity goes to a counter.
+    #[error(
+        "with a counter, the figures cover applications and loans only for your own applicants, as counted at their last check"
+    )]
+    Counter,
+    /// The draft names a counter, which this member does not use yet.
+    #[error(
+        "once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back. Counts are partial until every member has moved its earlier activity"
+    )]
+    NewCounter,
+    /// The draft resolves a conflict, or ends a feed at a record that this node lacks.
+    #[error(
+        "the draft may make records count that this node has not accepted yet, and the figures leave those out"
+    )]
+    RecordsMissing,
+}

@@ -12,7 +12,7 @@ use interlock_wire::counter::Recovery;
 use prost::Message as _;
 
 use crate::recovery;
-use crate::store::{HISTORY_SCHEMA, Query, Settings, Store, StoreError};
+use crate::store::{HISTORY_SCHEMA, Query, Settings, Store, StoreError, random_token};
 use crate::transaction::{Consortium, Transaction};
 
 /// What an instance is started from.
@@ -109,7 +109,7 @@ impl Options {
             let mut rows = Transaction::new(Arc::new(self.stored().await?));
             rows.now = now;
             rows.begin_recovery(now, window);
-            let commit = rows.finish().context("the recovery has not changed")?;
+            let commit = rows.finish(random_token).context("the recovery has not changed")?;
             if self.store.commit(commit).await?.is_some() {
                 return Ok(());
             }
@@ -127,7 +127,7 @@ impl Options {
             rows.now = self.clock.now().micros();
             rows.recovery.awaited.retain(|it| it != member.as_str());
             rows.recovery.gaps.retain(|it| it != member.as_str());
-            let Some(commit) = rows.finish() else { return Ok(false) };
+            let Some(commit) = rows.finish(random_token) else { return Ok(false) };
             if self.store.commit(commit).await?.is_some() {
                 return Ok(true);
             }

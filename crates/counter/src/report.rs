@@ -157,7 +157,7 @@ impl Options {
         };
         let mut rows = Transaction::new(Arc::new(self.stored().await?));
         let snapshot = self.store.read(&query).await?;
-        rows.load(query, snapshot)?;
+        rows.load(query, snapshot).map_err(StoreError::from)?;
 
         let (entries, defaults, disputes, questions) = Default::default();
         let mut report = Report { at: time(rows.now), entries, defaults, disputes, questions };

@@ -321,7 +321,8 @@ impl Service {
             self.shared.meters.count_rejected(feed.member, rejected.into());
             tracing::warn!(member, rejected, "skipped copies with a wrong proof");
         }
-        let call = Call::new(feed, options, (charter, charters as usize), operation);
+        let call =
+            Call::new(feed, limits, options.key_check, (charter, charters as usize), operation);
         let is_check = matches!(call.operation, Operation::Check(_));
         let mut response =
             Self::run(if is_check { &self.checks } else { &self.others }, call).await?;

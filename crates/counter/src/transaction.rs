@@ -3,17 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_node::system::clock::random;
 use interlock_record::{MemberId, Span};
 use interlock_rules::charter::Charters;
 use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow};
-use prost::Message as _;
+use prost::{DecodeError, Message as _};
 
 use crate::changes::Touched;
 use crate::links::Links;
 use crate::store::{
     ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, IndexRows, Pseudonym, Query,
-    RECOVERY_KEY, Range, Snapshot, StampClock, StoreError,
+    RECOVERY_KEY, Range, Snapshot, StampClock,
 };
 use crate::{index, retention};
 
@@ -99,11 +98,10 @@ impl Transaction {
     }
 
     /// Adds what the store has returned for a query.
-    pub(crate) fn load(&mut self, query: Query, snapshot: Snapshot) -> Result<(), StoreError> {
+    pub(crate) fn load(&mut self, query: Query, snapshot: Snapshot) -> Result<(), DecodeError> {
         (self.now, self.usage) = (snapshot.now, snapshot.usage);
         for (subject, (version, value)) in snapshot.subjects {
-            let row = SubjectRow::decode(&value[..])
-                .map_err(|it| StoreError::Unusable(it.to_string()))?;
+            let row = SubjectRow::decode(&value[..])?;
             self.subjects.entry(subject).or_insert(Subject { version, row, due_at: None });
         }
         for subject in query.subjects {
@@ -226,10 +224,10 @@ impl Transaction {
         fits
     }
 
-    /// `None` if nothing has changed.
-    pub(crate) fn finish(self) -> Option<Commit> {
+    /// The commit, or `None` if nothing has changed. `random_token` tells it apart from a lost commit.
+    pub(crate) fn finish(self, random_token: impl FnOnce() -> u64) -> Option<Commit> {
         let changes = self.consortium.keeps_history().then(|| ChangeRows {
-            token: u64::from_be_bytes(random().expect("the system provides random bytes")),
+            token: random_token(),
             at: self.stamp(),
             by_member: self
                 .changes

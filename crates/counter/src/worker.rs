@@ -9,7 +9,7 @@ use tonic::Status;
 
 use crate::operations::Call;
 use crate::server::InstanceState;
-use crate::store::{Marks, Query, Store, StoreError};
+use crate::store::{Marks, Query, Store, StoreError, random_token};
 use crate::transaction::Transaction;
 
 /// A call, and where its answer goes.
@@ -104,7 +104,7 @@ impl Worker {
         let is_loss = after.detected_at != before.detected_at;
         let has_recovered = after.awaited.is_empty() && !before.awaited.is_empty();
         let restored = std::mem::take(&mut rows.restored);
-        let Some(commit) = rows.finish() else { return Ok(Some(Marks::new())) };
+        let Some(commit) = rows.finish(random_token) else { return Ok(Some(Marks::new())) };
         let Some(marks) = self.store.commit(commit).await? else { return Ok(None) };
         if is_loss {
             self.shared.note_loss();

@@ -26,7 +26,7 @@ use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
 use self::restore::HeldCopies;
-use crate::options::Options;
+use crate::options::Limits;
 use crate::store::{Pseudonym, Query, Question, SHARED_SUFFIX};
 use crate::transaction::Transaction;
 use crate::{index, tombstones};
@@ -56,7 +56,8 @@ type Found<'a> = (&'a [u8], &'a Entry);
 impl Call {
     pub(crate) fn new(
         feed: FeedId,
-        options: &Options,
+        limits: &Limits,
+        key_check: Digest,
         charters: (Vec<u8>, usize),
         mut operation: Operation,
     ) -> Self {
@@ -65,14 +66,13 @@ impl Call {
             Operation::Resend(copies) => std::mem::take(copies).into(),
             _ => HeldCopies::default(),
         };
-        let Options { limits, key_check, .. } = options;
         Self {
             feed,
             budget: limits.budget_of(feed.member),
             daily_entries: limits.daily_entries,
             dispute_allowance: limits.dispute_allowance,
             recovery_window: limits.recovery_window,
-            key_check: *key_check,
+            key_check,
             charters,
             operation,
             held,

@@ -20,7 +20,7 @@ pub struct Memory {
 }
 
 #[derive(Debug, Clone, Default)]
-struct Tables {
+pub(super) struct Tables {
     settings: Option<Settings>,
     last_version: i64,
     subjects: BTreeMap<Pseudonym, Row>,
@@ -50,40 +50,50 @@ impl Memory {
     /// Replaces the contents with those of a backup. A new store in its place leaves this one empty.
     pub fn restore(&self, dump: &Self) {
         let restored = dump.tables().clone();
-        let mut tables = self.tables();
-        *tables =
-            Tables { last_version: tables.last_version.max(restored.last_version), ..restored };
-    }
-
-    pub(super) fn initialise(&self, settings: Settings) {
-        let mut tables = self.tables();
-        let revision = tables.next_version();
-        tables.settings.get_or_insert(Settings { revision, ..settings });
-    }
-
-    pub(super) fn has_tables(&self) -> bool {
-        self.tables().settings.is_some()
-    }
-
-    pub(super) fn add_history(&self) {
-        let mut tables = self.tables();
-        let revision = tables.next_version();
-        if let Some(settings) = &mut tables.settings {
-            (settings.identity[0], settings.revision) = (HISTORY_SCHEMA, revision);
-        }
+        self.tables().restore(restored);
     }
 
     pub(super) fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
         let tables = self.tables();
-        let now = query.now.unwrap_or_else(clock::now).micros();
-        let settings = tables.settings.as_ref().ok_or(StoreError::NotInitialised)?;
-        let named = query.subjects.iter().filter_map(|it| tables.subjects.get_key_value(it));
-        let due = tables.subjects.iter().filter(|(_, row)| row.due_at <= now).take(query.due);
+        let now = query.now.unwrap_or_else(clock::now);
+        tables.read(query, now.micros()).ok_or(StoreError::NotInitialised)
+    }
+
+    pub(super) fn tables(&self) -> MutexGuard<'_, Tables> {
+        self.tables.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Tables {
+    pub(super) fn restore(&mut self, backup: Self) {
+        *self = Self { last_version: self.last_version.max(backup.last_version), ..backup };
+    }
+
+    pub(super) fn initialise(&mut self, settings: Settings) {
+        let revision = self.next_version();
+        self.settings.get_or_insert(Settings { revision, ..settings });
+    }
+
+    pub(super) fn is_initialised(&self) -> bool {
+        self.settings.is_some()
+    }
+
+    pub(super) fn add_history(&mut self) {
+        let revision = self.next_version();
+        if let Some(settings) = &mut self.settings {
+            (settings.identity[0], settings.revision) = (HISTORY_SCHEMA, revision);
+        }
+    }
+
+    pub(super) fn read(&self, query: &Query, now: i64) -> Option<Snapshot> {
+        let settings = self.settings.as_ref()?;
+        let named = query.subjects.iter().filter_map(|it| self.subjects.get_key_value(it));
+        let due = self.subjects.iter().filter(|(_, row)| row.due_at <= now).take(query.due);
         let ranges = query.ranges.iter().map(|range| {
-            let rows = tables.index.range(range.start()..range.end()).take(range.limit);
+            let rows = self.index.range(range.start()..range.end()).take(range.limit);
             rows.map(|(key, value)| (key.clone(), value.clone())).collect()
         });
-        Ok(Snapshot {
+        Some(Snapshot {
             now,
             settings: (settings.revision != query.revision).then(|| settings.clone()),
             subjects: named
@@ -91,16 +101,14 @@ impl Memory {
                 .map(|(key, row)| (key.clone(), (row.version, row.value.clone())))
                 .collect(),
             ranges: ranges.collect(),
-            histories: query.histories.iter().map(|it| tables.history(it)).collect(),
-            usage: tables.usage.clone(),
+            histories: query.histories.iter().map(|it| self.history(it)).collect(),
+            usage: self.usage.clone(),
         })
     }
 
-    pub(super) fn commit(&self, mut commit: Commit) -> Option<Marks> {
-        let mut tables = self.tables();
-        let version = tables.next_version();
-        let Tables { settings: Some(settings), subjects, index, log, usage, .. } = &mut *tables
-        else {
+    pub(super) fn commit(&mut self, mut commit: Commit) -> Option<Marks> {
+        let version = self.next_version();
+        let Tables { settings: Some(settings), subjects, index, log, usage, .. } = self else {
             return None;
         };
         for (account, (amount, _)) in &mut commit.charges {
@@ -141,19 +149,19 @@ impl Memory {
         if let Some(charters) = commit.charters {
             settings.charters = charters;
         }
-        Some(commit.changes.map(|it| tables.append(it)).unwrap_or_default())
+        Some(commit.changes.map(|it| self.append(it)).unwrap_or_default())
     }
 
     pub(super) fn questions(&self, subject: &[u8]) -> Vec<Question> {
-        self.tables().log.iter().filter(|it| it.subject == subject).cloned().collect()
+        self.log.iter().filter(|it| it.subject == subject).cloned().collect()
     }
 
-    pub(super) fn trim_log(&self, before: i64) {
-        self.tables().log.retain(|it| it.at >= before);
+    pub(super) fn trim_log(&mut self, before: i64) {
+        self.log.retain(|it| it.at >= before);
     }
 
-    pub(super) fn trim_changes(&self, before: i64) {
-        for list in self.tables().changes.values_mut() {
+    pub(super) fn trim_changes(&mut self, before: i64) {
+        for list in self.changes.values_mut() {
             let old = list.values().take_while(|(mark, _)| mark.at < before);
             if let Some(last) = old.last().map(|(mark, _)| mark.clone()) {
                 *list = list.split_off(&last.number);
@@ -162,12 +170,6 @@ impl Memory {
         }
     }
 
-    fn tables(&self) -> MutexGuard<'_, Tables> {
-        self.tables.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Tables {
     const fn next_version(&mut self) -> i64 {
         self.last_version += 1;
         self.last_version

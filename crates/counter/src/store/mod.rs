@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 
 use interlock_cluster::DatabaseChecks;
+use interlock_node::system::clock::random;
 use interlock_record::Time;
 use interlock_wire::counter::Mark;
 
@@ -39,6 +40,12 @@ pub enum StoreError {
     /// The rows are damaged, or not this counter's. Nothing has changed.
     #[error("cannot use the database: {0}")]
     Unusable(String),
+}
+
+impl From<prost::DecodeError> for StoreError {
+    fn from(error: prost::DecodeError) -> Self {
+        Self::Unusable(error.to_string())
+    }
 }
 
 impl StoreError {
@@ -228,7 +235,7 @@ impl Store {
     /// Whether any table exists, even without settings.
     pub(crate) async fn has_tables(&self) -> Result<bool, StoreError> {
         match self {
-            Self::Memory(it) => Ok(it.has_tables()),
+            Self::Memory(it) => Ok(it.tables().is_initialised()),
             Self::Postgres(it) => it.has_tables().await,
         }
     }
@@ -236,7 +243,7 @@ impl Store {
     /// Raises the first schema to [`HISTORY_SCHEMA`].
     pub(crate) async fn add_history(&self) -> Result<(), StoreError> {
         match self {
-            Self::Memory(it) => it.add_history(),
+            Self::Memory(it) => it.tables().add_history(),
             Self::Postgres(it) => it.add_history().await?,
         }
         Ok(())
@@ -245,7 +252,7 @@ impl Store {
     /// Stores the first settings, unless there are some.
     pub(crate) async fn initialise(&self, settings: Settings) -> Result<(), StoreError> {
         match self {
-            Self::Memory(it) => it.initialise(settings),
+            Self::Memory(it) => it.tables().initialise(settings),
             Self::Postgres(it) => it.initialise(&settings).await?,
         }
         Ok(())
@@ -261,7 +268,7 @@ impl Store {
     /// Returns `None` after a conflict, which changes nothing.
     pub(crate) async fn commit(&self, commit: Commit) -> Result<Option<Marks>, StoreError> {
         match self {
-            Self::Memory(it) => Ok(it.commit(commit)),
+            Self::Memory(it) => Ok(it.tables().commit(commit)),
             Self::Postgres(it) => it.commit(&commit).await,
         }
     }
@@ -269,7 +276,7 @@ impl Store {
     /// The logged questions about a pseudonym, the oldest first.
     pub(crate) async fn questions(&self, subject: &[u8]) -> Result<Vec<Question>, StoreError> {
         match self {
-            Self::Memory(it) => Ok(it.questions(subject)),
+            Self::Memory(it) => Ok(it.tables().questions(subject)),
             Self::Postgres(it) => it.questions(subject).await,
         }
     }
@@ -289,7 +296,7 @@ impl Store {
         before: i64,
     ) -> Result<(), StoreError> {
         match self {
-            Self::Memory(it) => it.trim_changes(before),
+            Self::Memory(it) => it.tables().trim_changes(before),
             Self::Postgres(it) => it.trim_changes(members, before).await?,
         }
         Ok(())
@@ -298,9 +305,14 @@ impl Store {
     /// Deletes some of the questions that were asked before a time.
     pub(crate) async fn trim_log(&self, before: i64) -> Result<(), StoreError> {
         match self {
-            Self::Memory(it) => it.trim_log(before),
+            Self::Memory(it) => it.tables().trim_log(before),
             Self::Postgres(it) => it.trim_log(before).await?,
         }
         Ok(())
     }
+}
+
+/// A token for the marks of a commit.
+pub(crate) fn random_token() -> u64 {
+    u64::from_be_bytes(random().expect("the system provides random bytes"))
 }

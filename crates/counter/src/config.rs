@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
+use interlock_counter_core::limits::Limits;
 use interlock_node::CounterKey;
 use interlock_node::config::{
     DatabaseConfig, Environment, MetricsConfig, required_host_and_port, secret,
@@ -14,7 +15,7 @@ use interlock_node::system::clock::Clock;
 use interlock_record::{Digest, MemberId, SigningKey, Span};
 use serde::Deserialize;
 
-use crate::options::{Limits, Options, read_charters};
+use crate::options::{Options, read_charters};
 use crate::store::Store;
 
 const MIN_LOG_RETENTION: Span = Span::from_days(1);

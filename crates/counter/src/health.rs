@@ -6,14 +6,15 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use interlock_cluster::DatabaseChecks;
+use interlock_counter_core::store::{Commit, Query};
+use interlock_counter_core::transaction::{Consortium, Transaction};
 use interlock_record::{MemberId, Time};
 use interlock_wire::counter::time;
 use tokio::sync::watch;
 
 use crate::options::Options;
 use crate::server::InstanceState;
-use crate::store::{Commit, Query, Store, StoreError};
-use crate::transaction::{Consortium, Transaction};
+use crate::store::{Store, StoreError};
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 

@@ -6,6 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use interlock_counter_core::store::{Query, SHARED_SUFFIX};
+use interlock_counter_core::transaction::Transaction;
+use interlock_counter_core::{index, retention};
 use interlock_record::{
     ActivityKind, Digest, DisputeGround, IdType, MemberId, Outcome, Time, WithdrawCause, hex,
 };
@@ -13,9 +16,7 @@ use interlock_wire::counter::{self, EntryDispute, SubjectRow, time};
 use serde::Serialize;
 
 use crate::options::Options;
-use crate::store::{Query, SHARED_SUFFIX, StoreError};
-use crate::transaction::Transaction;
-use crate::{index, retention};
+use crate::store::StoreError;
 
 /// A person's pseudonyms, under every pepper.
 #[derive(Debug)]

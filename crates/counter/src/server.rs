@@ -8,6 +8,10 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use futures_util::future::join_all;
+use interlock_counter_core::operations::{Call, offer};
+use interlock_counter_core::proof::ProofKey;
+use interlock_counter_core::transaction::Consortium;
+use interlock_counter_core::validate;
 use interlock_node::config::MetricsConfig;
 use interlock_node::custody::TransportKeys;
 use interlock_node::system::shutdown::{Shutdown, ShutdownTrigger};
@@ -32,12 +36,8 @@ use tonic::{Request, Response, Status};
 
 use crate::health::Monitor;
 use crate::metrics::Meters;
-use crate::operations::{Call, offer};
 use crate::options::Options;
-use crate::proof::ProofKey;
 use crate::store::StoreError;
-use crate::transaction::Consortium;
-use crate::validate;
 use crate::worker::{Queued, Worker};
 
 /// How many checks wait at most, and how many share a commit.

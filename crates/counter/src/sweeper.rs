@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use interlock_counter_core::recovery;
+use interlock_counter_core::store::{HistoryQuery, Query};
+use interlock_counter_core::transaction::Transaction;
 use interlock_record::Span;
 use interlock_wire::counter::Mark;
 
-use crate::recovery;
-use crate::store::{HistoryQuery, Query, StoreError};
-use crate::transaction::Transaction;
+use crate::store::StoreError;
 use crate::worker::Worker;
 
 /// How often expired rows are looked for. That also shows whether the database works.

@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use interlock_counter_core::operations::Call;
+use interlock_counter_core::store::{Marks, Query};
+use interlock_counter_core::transaction::Transaction;
 use interlock_wire::counter::{CallResponse, MAX_MARKS, Mark};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{mpsc, oneshot};
 use tonic::Status;
 
-use crate::operations::Call;
 use crate::server::InstanceState;
-use crate::store::{Marks, Query, Store, StoreError, random_token};
-use crate::transaction::Transaction;
+use crate::store::{Store, StoreError, random_token};
 
 /// A call, and where its answer goes.
 pub(crate) type Queued = (Call, oneshot::Sender<Result<CallResponse, Status>>);

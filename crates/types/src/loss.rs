@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-/// The most records that [`voided_records`] returns.
+/// The most voided records that a node lists.
 pub const MAX_VOIDED_RECORDS: usize = 1_000;
 
 /// Commits that this ledger has lost. The row stays until an operator acknowledges the loss.

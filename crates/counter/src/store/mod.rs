@@ -3,28 +3,14 @@
 mod memory;
 mod postgres;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
-
 use interlock_cluster::DatabaseChecks;
+use interlock_counter_core::store::{
+    Commit, Marks, Query, Question, Settings, Snapshot, StampClock,
+};
 use interlock_node::system::clock::random;
-use interlock_record::Time;
-use interlock_wire::counter::Mark;
 
 pub use self::memory::Memory;
 pub use self::postgres::Postgres;
-
-/// A keyed hash of a tag.
-pub(crate) type Pseudonym = Vec<u8>;
-
-/// The schema that adds the members' lists of changes to the first.
-pub(crate) const HISTORY_SCHEMA: u8 = 2;
-/// The key of the index row that is read with the settings. Writing it changes their revision.
-pub(crate) const RECOVERY_KEY: &[u8] = b"r";
-/// A page of changes ends after this many rows or bytes.
-const MAX_PAGE_ROWS: usize = 256;
-const MAX_PAGE_BYTES: usize = 192 << 10;
 
 /// Why a store has failed.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -65,157 +51,6 @@ pub enum Store {
     Postgres(Postgres),
 }
 
-/// At most `limit` index rows whose keys begin with `prefix`, from `prefix` followed by `from`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Range {
-    pub prefix: Vec<u8>,
-    pub from: Vec<u8>,
-    pub limit: usize,
-}
-
-impl Range {
-    pub(crate) fn start(&self) -> Vec<u8> {
-        [&self.prefix[..], &self.from].concat()
-    }
-
-    /// The least key after all that begin with the prefix.
-    pub(crate) fn end(&self) -> Vec<u8> {
-        let mut end = self.prefix.clone();
-        while end.pop_if(|last| *last == u8::MAX).is_some() {}
-        end.iter_mut().rev().take(1).for_each(|last| *last += 1);
-        end
-    }
-}
-
-/// Keys and values, in any order.
-pub(crate) type IndexRows = Vec<(Vec<u8>, Vec<u8>)>;
-
-/// Asks about a member's list of changes.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct HistoryQuery {
-    pub member: String,
-    /// The rows whose marks to read.
-    pub numbers: Vec<u64>,
-    /// The row after which to read a page.
-    pub after: Option<u64>,
-}
-
-/// The answer to a [`HistoryQuery`], as of one instant.
-#[derive(Debug, Default)]
-pub(crate) struct History {
-    /// The numbers of the member's first and last rows; 0 if it has none.
-    pub oldest: u64,
-    pub newest: u64,
-    /// The marks of the named rows and of the page, without proofs.
-    pub marks: BTreeMap<u64, Mark>,
-    pub page: BTreeMap<u64, Vec<u8>>,
-}
-
-/// Gives out times that increase even if the clock stands still. Clones share the last one.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct StampClock(Arc<AtomicI64>);
-
-impl StampClock {
-    pub(crate) fn next(&self, now: i64) -> i64 {
-        self.0.fetch_max(now, Relaxed);
-        self.0.fetch_add(1, Relaxed)
-    }
-}
-
-/// What to read in one round trip, and one more for each history.
-#[derive(Debug, Default)]
-pub(crate) struct Query {
-    pub subjects: BTreeSet<Pseudonym>,
-    pub ranges: BTreeSet<Range>,
-    pub histories: BTreeSet<HistoryQuery>,
-    /// How many of the rows that are due to read as well.
-    pub due: usize,
-    /// The revision of the settings that the reader has.
-    pub revision: i64,
-    /// The time of a stepped clock, in place of the store's.
-    pub now: Option<Time>,
-}
-
-/// The answer to a [`Query`].
-#[derive(Debug, Default)]
-pub(crate) struct Snapshot {
-    pub now: i64,
-    /// Only if their revision differs from the reader's.
-    pub settings: Option<Settings>,
-    /// The versions and values of the rows that exist.
-    pub subjects: BTreeMap<Pseudonym, (i64, Vec<u8>)>,
-    /// The keys and values in each range, in the query's order.
-    pub ranges: Vec<IndexRows>,
-    /// In the query's order. They may be missing if the settings have changed.
-    pub histories: Vec<History>,
-    /// The last day on which each account was charged, and the total of that day.
-    pub usage: BTreeMap<String, (i64, i64)>,
-}
-
-/// What all instances must agree on.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Settings {
-    pub revision: i64,
-    pub created_at: i64,
-    /// The schema version, the consortium's id and the counter key's check value.
-    pub identity: Vec<u8>,
-    /// A charter file.
-    pub charters: String,
-    /// The value under [`RECOVERY_KEY`].
-    pub recovery: Option<Vec<u8>>,
-}
-
-/// Follows the name of a logged call whose subject is a phone, card or device.
-pub(crate) const SHARED_SUFFIX: &str = "_SHARED";
-
-/// A row of the question log.
-#[derive(Debug, Clone)]
-pub(crate) struct Question {
-    pub at: i64,
-    pub member: String,
-    pub call: String,
-    pub subject: Pseudonym,
-}
-
-/// Changes that are committed together, if nothing that they rest on has changed.
-#[derive(Debug, Default)]
-pub(crate) struct Commit {
-    pub day: i64,
-    pub revision: i64,
-    /// The versions that were read; 0 for a missing row.
-    pub read: Vec<(Pseudonym, i64)>,
-    /// Each row's value, or none to delete it, and when it is next due.
-    pub subjects: Vec<(Pseudonym, Option<Vec<u8>>, i64)>,
-    pub index: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    pub questions: Vec<Question>,
-    /// The amount to charge to each account, and its daily limit.
-    pub charges: BTreeMap<String, (i64, i64)>,
-    pub charters: Option<String>,
-    /// Set under [`HISTORY_SCHEMA`].
-    pub changes: Option<ChangeRows>,
-}
-
-impl Commit {
-    fn changes_settings(&self) -> bool {
-        self.charters.is_some() || self.index.contains_key(RECOVERY_KEY)
-    }
-}
-
-/// The rows that a commit adds to the members' lists of changes.
-#[derive(Debug, Default)]
-pub(crate) struct ChangeRows {
-    pub token: u64,
-    pub at: i64,
-    pub by_member: BTreeMap<String, Vec<u8>>,
-}
-
-/// The marks of a commit by member, without proofs.
-pub(crate) type Marks = BTreeMap<String, Mark>;
-
-const fn mark(number: u64, token: u64, at: i64) -> Mark {
-    Mark { number, token, at, proof: Vec::new() }
-}
-
 impl Store {
     /// The same store, with a connection of its own.
     pub(crate) fn reconnected(&self) -> Self {
@@ -240,7 +75,7 @@ impl Store {
         }
     }
 
-    /// Raises the first schema to [`HISTORY_SCHEMA`].
+    /// Raises the first schema to the one with history.
     pub(crate) async fn add_history(&self) -> Result<(), StoreError> {
         match self {
             Self::Memory(it) => it.tables().add_history(),

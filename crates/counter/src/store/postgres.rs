@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use interlock_cluster::{DatabaseChecks, Error, Parameters, Session, durable};
+use interlock_counter_core::store::{
+    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
+    Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, mark,
+};
 use interlock_record::{Time, hex};
 
-use super::{
-    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
-    Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, StoreError, mark,
-};
+use super::StoreError;
 
 /// The first column names the part of the snapshot that a row belongs to. Even an unused branch takes time
 /// to start, so a read uses the shortest of these three statements that is enough.

@@ -12,8 +12,8 @@ const RESULT_KEPT: i64 = Span::from_days(90).micros();
 /// so that the number of lenders stays right.
 pub(crate) const MAX_ENTRIES: usize = 256;
 
-/// Changes a row and then calls [`expire`]. A default leaves with the application that joined its documents.
-pub(crate) fn apply(row: &mut SubjectRow, now: i64, change: impl FnOnce(&mut SubjectRow)) -> i64 {
+/// Changes a row and then removes what has expired. A default leaves with the application that joined its documents.
+pub fn apply(row: &mut SubjectRow, now: i64, change: impl FnOnce(&mut SubjectRow)) -> i64 {
     let joined: Vec<_> = defaults(row).filter(|it| !it.via.is_empty()).cloned().collect();
     change(row);
     let due_at = expire(row, now);

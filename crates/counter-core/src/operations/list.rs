@@ -152,7 +152,7 @@ impl Call {
 
 impl Transaction {
     /// How many groups of members have recently asked a question.
-    pub(crate) fn reporting_groups(&self) -> u32 {
+    pub fn reporting_groups(&self) -> u32 {
         let policy = self.consortium.charters.policy_at(time(self.now));
         let recent = self.usage.iter().filter(|(_, (day, _))| self.day() - day < REPORTING_DAYS);
         let members = recent.filter_map(|(account, _)| account.parse::<MemberId>().ok());

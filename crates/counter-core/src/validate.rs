@@ -21,7 +21,11 @@ const MAX_PAGE_TOKEN_BYTES: usize = 64;
 
 type Checked = Result<(), Status>;
 
-pub(crate) fn operation(operation: &Operation, member: &str) -> Checked {
+/// Checks a member's operation.
+///
+/// # Errors
+/// `INVALID_ARGUMENT`, which names what was expected.
+pub fn operation(operation: &Operation, member: &str) -> Checked {
     match operation {
         Operation::Check(check) => {
             let identifiers = identifiers(check.person.as_ref());

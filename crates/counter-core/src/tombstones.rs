@@ -77,12 +77,14 @@ impl Transaction {
         }
     }
 
-    pub(crate) fn want_expired_tombstones(&self, query: &mut Query) {
+    /// Asks for a page of the oldest tombstones.
+    pub fn want_expired_tombstones(&self, query: &mut Query) {
         query.ranges.insert(oldest());
         query.ranges.extend(self.expired_tombstones().into_iter().map(|(_, it)| it));
     }
 
-    pub(crate) fn expire_tombstones(&mut self) {
+    /// Deletes those of them that have expired.
+    pub fn expire_tombstones(&mut self) {
         for (by_time, tombstone) in self.expired_tombstones() {
             // The entry may have been recorded and deleted again since.
             if self.range(&tombstone).iter().any(|(_, at)| time_in(at) + KEPT <= self.now) {

@@ -26,13 +26,14 @@ use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
 use self::restore::HeldCopies;
-use crate::options::Limits;
+use crate::limits::Limits;
 use crate::store::{Pseudonym, Query, Question, SHARED_SUFFIX};
 use crate::transaction::Transaction;
 use crate::{index, tombstones};
 
 /// A validated call.
-pub(crate) struct Call {
+pub struct Call {
+    /// The caller's feed.
     pub feed: FeedId,
     /// How many identifiers the member may ask about in a day.
     pub budget: u64,
@@ -40,11 +41,13 @@ pub(crate) struct Call {
     pub daily_entries: u64,
     /// How many identifiers it may name in disputes beyond its budget.
     pub dispute_allowance: u64,
+    /// How long answers are incomplete at most after a loss.
     pub recovery_window: Span,
     /// The check value of the caller's counter key.
     pub key_check: Digest,
     /// The id of the caller's newest charter version, and how many versions it knows.
     pub charters: (Vec<u8>, usize),
+    /// What the caller asks for.
     pub operation: Operation,
     /// The copies that were taken out of `operation`.
     held: HeldCopies,
@@ -54,7 +57,8 @@ pub(crate) struct Call {
 type Found<'a> = (&'a [u8], &'a Entry);
 
 impl Call {
-    pub(crate) fn new(
+    /// A call whose operation has passed [`crate::validate::operation`].
+    pub fn new(
         feed: FeedId,
         limits: &Limits,
         key_check: Digest,
@@ -79,7 +83,8 @@ impl Call {
         }
     }
 
-    pub(crate) fn want(&self, rows: &Transaction, query: &mut Query) {
+    /// Adds the rows that the call needs, as far as those already read show.
+    pub fn want(&self, rows: &Transaction, query: &mut Query) {
         self.want_held(rows, query);
         let mut want_person = |person| query.subjects.extend(pseudonyms(identifiers(person)));
         match &self.operation {
@@ -115,8 +120,11 @@ impl Call {
         }
     }
 
-    /// A call that is refused changes nothing.
-    pub(crate) fn run(&self, rows: &mut Transaction) -> Result<CallResponse, Status> {
+    /// Runs the call on the rows that it has asked for.
+    ///
+    /// # Errors
+    /// The refusal for the caller. Nothing has changed.
+    pub fn run(&self, rows: &mut Transaction) -> Result<CallResponse, Status> {
         let mut response = CallResponse { at: rows.now, ..CallResponse::default() };
         let (known, (newest, count)) = (|| rows.consortium.charters.known(), &self.charters);
         if !matches!(self.operation, Operation::Offer(_)) {
@@ -318,7 +326,10 @@ impl Call {
 }
 
 /// Adds the versions in a charter file, after verifying their signatures.
-pub(crate) fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
+///
+/// # Errors
+/// If the file or one of its versions is invalid.
+pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
     const NAME: &str = "the offered charter";
     let (first, mut later) =
         file::read(NAME, rows.commit.charters.as_ref().unwrap_or(&rows.consortium.file))?;

@@ -18,36 +18,46 @@ use crate::{index, retention};
 
 /// The stored settings, verified.
 #[derive(Debug)]
-pub(crate) struct Consortium {
+pub struct Consortium {
+    /// The version of the tables.
     pub schema: u8,
+    /// The revision of the stored settings.
     pub revision: i64,
+    /// When the counter was first set up, in microseconds.
     pub created_at: i64,
+    /// The known charter versions.
     pub charters: Charters,
     /// The file that `charters` was read from.
     pub file: String,
+    /// The recovery from the last loss.
     pub recovery: Recovery,
 }
 
 impl Consortium {
     /// Whether members get copies and marks. Otherwise nothing is written that 0.3.0 would mishandle.
-    pub(crate) const fn keeps_history(&self) -> bool {
+    pub const fn keeps_history(&self) -> bool {
         self.schema >= HISTORY_SCHEMA
     }
 }
 
-pub(crate) struct Transaction {
+/// The rows that a batch of calls has read and changed.
+pub struct Transaction {
+    /// The time of the last read, in microseconds.
     pub now: i64,
+    /// The settings that the transaction started with.
     pub consortium: Arc<Consortium>,
-    pub usage: BTreeMap<String, (i64, i64)>,
-    pub commit: Commit,
+    pub(crate) usage: BTreeMap<String, (i64, i64)>,
+    pub(crate) commit: Commit,
+    /// The recovery, with this transaction's changes.
     pub recovery: Recovery,
-    pub histories: BTreeMap<HistoryQuery, History>,
-    pub touched: Touched,
+    pub(crate) histories: BTreeMap<HistoryQuery, History>,
+    pub(crate) touched: Touched,
     /// How many entries each member's copies have added or changed.
     pub restored: BTreeMap<MemberId, u64>,
+    /// The source of stamps, which all transactions of an instance share.
     pub stamps: StampClock,
-    pub links: Links,
-    pub ranges: ReadRanges,
+    pub(crate) links: Links,
+    pub(crate) ranges: ReadRanges,
     changes: BTreeMap<String, Changes>,
     subjects: BTreeMap<Pseudonym, Subject>,
 }
@@ -76,7 +86,8 @@ struct Subject {
 }
 
 impl Transaction {
-    pub(crate) fn new(consortium: Arc<Consortium>) -> Self {
+    /// A transaction that has read nothing yet.
+    pub fn new(consortium: Arc<Consortium>) -> Self {
         let (usage, commit, subjects, ranges) = Default::default();
         let (histories, touched, restored, stamps, changes) = Default::default();
         let recovery = consortium.recovery.clone();
@@ -98,7 +109,10 @@ impl Transaction {
     }
 
     /// Adds what the store has returned for a query.
-    pub(crate) fn load(&mut self, query: Query, snapshot: Snapshot) -> Result<(), DecodeError> {
+    ///
+    /// # Errors
+    /// If a row is damaged.
+    pub fn load(&mut self, query: Query, snapshot: Snapshot) -> Result<(), DecodeError> {
         (self.now, self.usage) = (snapshot.now, snapshot.usage);
         for (subject, (version, value)) in snapshot.subjects {
             let row = SubjectRow::decode(&value[..])?;
@@ -116,18 +130,19 @@ impl Transaction {
     }
 
     /// Removes from a query what has been read.
-    pub(crate) fn skip_loaded(&self, query: &mut Query) {
+    pub fn skip_loaded(&self, query: &mut Query) {
         query.subjects.retain(|it| !self.subjects.contains_key(it));
         query.ranges.retain(|it| !self.ranges.contains(it));
         query.histories.retain(|it| !self.histories.contains_key(it));
     }
 
-    pub(crate) fn subjects(&self) -> Vec<Pseudonym> {
+    /// The pseudonyms whose rows have been read.
+    pub fn subjects(&self) -> Vec<Pseudonym> {
         self.subjects.keys().cloned().collect()
     }
 
     /// A subject's row, if it has been read.
-    pub(crate) fn row(&self, subject: &[u8]) -> Option<&SubjectRow> {
+    pub fn row(&self, subject: &[u8]) -> Option<&SubjectRow> {
         self.subjects.get(subject).map(|it| &it.row)
     }
 
@@ -136,7 +151,7 @@ impl Transaction {
     }
 
     /// The keys and values in a range, in order. Rows that this batch has added may exceed its limit.
-    pub(crate) fn range(&self, range: &Range) -> Vec<(&[u8], &[u8])> {
+    pub fn range(&self, range: &Range) -> Vec<(&[u8], &[u8])> {
         let changes = &self.commit.index;
         let stored = self
             .ranges
@@ -161,8 +176,11 @@ impl Transaction {
         rows.iter().map(|(key, _)| &key[..]).max()
     }
 
-    /// Changes a row that has been read, and its index rows. Unlike [`Self::update`], it tells no owner.
-    pub(crate) fn rewrite(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
+    /// Changes a row that has been read, and its index rows. Unlike `update`, it tells no owner.
+    ///
+    /// # Panics
+    /// If the row has not been read.
+    pub fn rewrite(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
         let Subject { row, due_at, .. } =
             self.subjects.get_mut(subject).expect("the operation has asked for the row");
         let mut old = index::derive(subject, row);
@@ -206,7 +224,7 @@ impl Transaction {
     }
 
     /// What an account has used today.
-    pub(crate) fn used(&self, account: &str) -> i64 {
+    pub fn used(&self, account: &str) -> i64 {
         let stored = self.usage.get(account).filter(|(day, _)| *day >= self.day());
         stored.map_or(0, |(_, used)| *used)
             + self.commit.charges.get(account).map_or(0, |(amount, _)| *amount)
@@ -225,7 +243,7 @@ impl Transaction {
     }
 
     /// The commit, or `None` if nothing has changed. `random_token` tells it apart from a lost commit.
-    pub(crate) fn finish(self, random_token: impl FnOnce() -> u64) -> Option<Commit> {
+    pub fn finish(self, random_token: impl FnOnce() -> u64) -> Option<Commit> {
         let changes = self.consortium.keeps_history().then(|| ChangeRows {
             token: random_token(),
             at: self.stamp(),

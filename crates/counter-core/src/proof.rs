@@ -9,21 +9,25 @@ use sha2::Sha256;
 const PROOF_BYTES: usize = 16;
 
 /// The key of the proofs. All instances derive the same one from the signing key.
-pub(crate) struct ProofKey {
+pub struct ProofKey {
     mac: Hmac<Sha256>,
 }
 
 impl ProofKey {
     /// The key is a signature that is never published. Ed25519 is deterministic, and a counter signs
     /// nothing else in this domain.
-    pub(crate) fn new(signer: &dyn Signer, consortium: ConsortiumId) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    /// If the signer fails.
+    #[expect(clippy::missing_panics_doc, reason = "HMAC takes keys of any length")]
+    pub fn new(signer: &dyn Signer, consortium: ConsortiumId) -> anyhow::Result<Self> {
         let payload = [&b"interlock/counter-proof/v1"[..], &consortium.0].concat();
         let signature = signer.sign(Domain::Hello, &payload)?;
         Ok(Self { mac: Hmac::new_from_slice(&signature.0).expect("HMAC takes keys of any length") })
     }
 
     /// Adds the proofs to a response's copies and marks.
-    pub(crate) fn prove(&self, member: &str, response: &mut CallResponse) {
+    pub fn prove(&self, member: &str, response: &mut CallResponse) {
         let proof = |mac: Hmac<Sha256>| mac.finalize().into_bytes()[..PROOF_BYTES].to_vec();
         for copy in response.copies.iter_mut().flat_map(|it| &mut it.entries) {
             copy.proof = proof(self.of_copy(member, copy));
@@ -35,7 +39,7 @@ impl ProofKey {
     }
 
     /// Removes the copies with a wrong proof, and returns their number.
-    pub(crate) fn reject_copies(&self, member: &str, operation: &mut Operation) -> u32 {
+    pub fn reject_copies(&self, member: &str, operation: &mut Operation) -> u32 {
         let (Operation::Resend(copies) | Operation::Put(Put { held: Some(copies), .. })) =
             operation
         else {
@@ -47,7 +51,7 @@ impl ProofKey {
     }
 
     /// Dates the marks with a wrong proof before any recovery, so that they start none.
-    pub(crate) fn backdate_unproven_marks(&self, member: &str, operation: &mut Operation) {
+    pub fn backdate_unproven_marks(&self, member: &str, operation: &mut Operation) {
         let Operation::Sync(sync) = operation else { return };
         for mark in sync.cursor.iter_mut().chain(&mut sync.marks) {
             if !is_right(self.of_mark(member, mark), &mark.proof) {

@@ -9,16 +9,17 @@ use crate::transaction::Transaction;
 
 /// What the database knows of some marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub enum Verdict {
     /// It has all their commits.
     Kept,
     /// One is older than the changes that are kept.
     Stale,
+    /// It has lost the commit of one.
     Lost,
 }
 
 /// A recovery that waits for every member.
-pub(crate) fn begin(charters: &Charters, now: i64, window: Span) -> Recovery {
+pub fn begin(charters: &Charters, now: i64, window: Span) -> Recovery {
     let (awaited, gaps) = split_members(charters, |_| true);
     Recovery {
         detected_at: now,
@@ -55,7 +56,7 @@ fn insert(members: &mut Vec<String>, member: &str) -> bool {
 
 impl Transaction {
     /// Starts a recovery that covers the marks up to `lost_at` and now. Nodes report earlier gaps again.
-    pub(crate) fn begin_recovery(&mut self, lost_at: i64, window: Span) {
+    pub fn begin_recovery(&mut self, lost_at: i64, window: Span) {
         self.recovery = Recovery {
             detected_at: self.stamp().max(lost_at),
             lost_at,
@@ -66,7 +67,7 @@ impl Transaction {
 
     /// Looks for marks in the result of a query, and starts a recovery if one is lost. A mark from before
     /// the last recovery starts none, so no member can renew the window.
-    pub(crate) fn verify_marks<'a>(
+    pub fn verify_marks<'a>(
         &mut self,
         query: &HistoryQuery,
         marks: impl Iterator<Item = &'a Mark>,
@@ -126,7 +127,7 @@ impl Transaction {
     }
 
     /// The end of the window, while answers are incomplete.
-    pub(crate) fn recovering_until(&self) -> Option<i64> {
+    pub fn recovering_until(&self) -> Option<i64> {
         Some(self.recovery.until)
             .filter(|until| self.now < *until && !self.recovery.awaited.is_empty())
     }

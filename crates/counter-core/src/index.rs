@@ -52,7 +52,7 @@ pub(crate) fn joined(member: &str, document: &[u8]) -> Range {
 }
 
 /// The most recently used links of a phone, card or device.
-pub(crate) fn links(identifier: &[u8], limit: usize) -> Range {
+pub fn links(identifier: &[u8], limit: usize) -> Range {
     Range { prefix: [b"l", identifier].concat(), from: Vec::new(), limit }
 }
 

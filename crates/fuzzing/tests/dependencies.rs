@@ -105,6 +105,35 @@ fn the_client_needs_neither_a_store_nor_a_terminal() {
     }
 }
 
+/// Our crates that one of them needs, directly or not. Unlike the lock file, this leaves out what only tests use.
+fn own_dependencies(name: &str) -> BTreeSet<String> {
+    let manifest = file(&format!("crates/{name}/Cargo.toml"));
+    let direct = manifest.get("dependencies").and_then(toml::Value::as_table);
+    let mut all = BTreeSet::new();
+    for dependency in direct.into_iter().flat_map(toml::Table::keys) {
+        if let Some(own) = dependency.strip_prefix("interlock-") {
+            all.extend(own_dependencies(own));
+            all.insert(own.to_owned());
+        }
+    }
+    all
+}
+
+#[test]
+fn protocols_and_clients_do_not_depend_on_the_engine() {
+    assert!(own_dependencies("counter").contains("engine"), "indirect dependencies are followed");
+    for name in ["wire", "client", "tables", "import", "report", "console", "gateway", "forward"] {
+        assert!(!own_dependencies(name).contains("engine"), "{name}");
+    }
+}
+
+#[test]
+fn the_rules_and_the_counters_logic_can_be_read_alone() {
+    assert_eq!(Vec::from_iter(own_dependencies("rules")), ["record", "text"]);
+    let expected = ["record", "rules", "text", "types", "wire"];
+    assert_eq!(Vec::from_iter(own_dependencies("counter-core")), expected);
+}
+
 #[test]
 fn the_settings_of_cargo_deny_say_the_same() {
     let settings = file("deny.toml");

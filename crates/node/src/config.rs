@@ -16,7 +16,6 @@ mod materials;
 mod problems;
 mod retention;
 pub(crate) mod sandbox;
-mod sso;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -30,13 +29,13 @@ use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
 use serde::Deserialize;
 
+pub use crate::access::sso_config::{RoleName, SsoConfig};
 use crate::custody::passphrase::{PassphraseConfig, PassphraseSource};
 pub use crate::storage::lookup_log::{LookupsConfig, RequiredField};
 use crate::system::clock::ClockConfig;
 
 pub use address::required_host_and_port;
 pub use api::ApiConfig;
-pub(crate) use api::ApiTlsFiles;
 pub use cluster::{ClusterConfig, Reads};
 pub(crate) use counter::create_counter_marker;
 pub use counter::{CounterConfig, MISSING_COUNTER};
@@ -50,7 +49,6 @@ pub use local::{BrakeConfig, LocalConfig};
 pub use materials::{LoadedConfig, secret};
 pub use problems::{Problem, Requirement, find_program};
 pub use retention::RetentionConfig;
-pub use sso::{RoleName, SsoConfig};
 
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
@@ -183,6 +181,11 @@ const fn first_feed() -> u32 {
     1
 }
 
+/// The node's files do not fit its configuration. The message names the command that fixes it.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct NeedsOperator(pub String);
+
 impl Config {
     /// Reads a configuration file and applies the `INTERLOCK__*` variables over it.
     ///
@@ -301,7 +304,7 @@ impl Config {
         self.keyholder()?;
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
-        self.sso.as_ref().map_or(Ok(()), |sso| sso.check(&self.api))?;
+        self.sso.as_ref().map_or(Ok(()), |sso| sso.check(self.api.tokens.as_deref()))?;
         self.retention.check()?;
         self.counter.as_ref().map_or(Ok(()), CounterConfig::check)?;
         self.cluster.as_ref().map_or(Ok(()), |cluster| cluster.check(self))?;

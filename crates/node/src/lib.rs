@@ -4,6 +4,7 @@
 //! channels. [`run`](run()) starts all parts and ends them.
 
 mod access;
+mod charter_watch;
 mod checks;
 pub mod cluster;
 pub mod config;
@@ -20,6 +21,7 @@ pub mod system;
 pub mod transport;
 pub mod writer;
 
+pub use charter_watch::CharterWatch;
 pub use config::sandbox::{SLOW_LOOKUP, Sandbox};
 pub use config::{Config, LoadedConfig};
 pub use counter::CounterKey;
@@ -28,6 +30,5 @@ pub use listeners::{certificate_end, certificate_hosts};
 pub use runtime::handles::NodeHandles;
 pub use runtime::run::{FirstSignature, run};
 pub use runtime::start_fault::StartFailureKind;
+pub use runtime::store_files::{check_store, forget_checks, repair_store};
 pub use storage::backup::{RestoreOptions, restore};
-pub use storage::store_files::{check_store, forget_checks, repair_store};
-pub use writer::charter_watch::CharterWatch;

@@ -8,6 +8,7 @@ mod forwarded;
 mod provider_keys;
 mod rate;
 mod sso;
+pub(crate) mod sso_config;
 mod token_file;
 mod tokens;
 

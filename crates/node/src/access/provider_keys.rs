@@ -9,7 +9,7 @@ use interlock_oidc::{KeySet, Provider};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
-use crate::config::SsoConfig;
+use super::sso_config::SsoConfig;
 
 const RELOAD_INTERVAL: Duration = Duration::from_secs(60);
 /// Tokens with unknown keys cannot cause reloads more often than this.

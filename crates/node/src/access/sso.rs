@@ -12,7 +12,7 @@ use tonic::Status;
 
 use super::Token;
 use super::provider_keys::ProviderKeys;
-use crate::config::SsoConfig;
+use super::sso_config::SsoConfig;
 use crate::system::shutdown::Shutdown;
 
 /// Begins these callers' names and ids. A stored token's name cannot contain a slash.

@@ -23,18 +23,18 @@ use super::state::{self, ClockOffset};
 use super::step::Applied;
 use super::view::MAX_LAG;
 use super::{Cluster, Leader, delegate, snapshot};
+use crate::charter_watch::CharterWatch;
+use crate::config::NeedsOperator;
 use crate::counter::Counter;
 use crate::custody::last_signed::LastSigned;
 use crate::listeners;
 use crate::metrics::{self, WriterMeters};
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
-use crate::runtime::start_fault::NeedsOperator;
 use crate::runtime::startup::{Node, spawn_local_tasks};
 use crate::storage::destroyer::{PurgeHandle, Scope};
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network};
-use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{self, Report, WriterSide};
 
 /// How long a starting node waits to be current and to hear a leader before it opens its API.

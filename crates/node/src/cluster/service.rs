@@ -14,7 +14,8 @@ use super::router::own_request;
 use super::{Cluster, no_leader, snapshot};
 use crate::access::Caller;
 use crate::readiness::cluster::ClusterNode as _;
-use crate::services::{ReadContext, Reply, shutting_down};
+use crate::services::{ReadContext, Reply};
+use crate::storage::reads::shutting_down;
 
 /// The `Cluster` service. A node without a cluster refuses its calls.
 pub(crate) struct ClusterService(pub Option<Arc<Cluster>>);

@@ -8,6 +8,7 @@ use interlock_record::Span;
 use serde::Deserialize;
 
 use super::address;
+use crate::listeners::encrypted::ApiTlsFiles;
 use crate::system::private_socket;
 
 /// Where the platform's backend reaches the node. At least one of the two.
@@ -40,14 +41,6 @@ pub struct ApiConfig {
     pub key: Option<PathBuf>,
     /// Certificates, in PEM, that must have signed those of clients. Default: clients need none.
     pub client_certificates: Option<PathBuf>,
-}
-
-/// The files with which the API speaks TLS.
-#[derive(Debug, Clone)]
-pub(crate) struct ApiTlsFiles {
-    pub certificate: PathBuf,
-    pub key: PathBuf,
-    pub clients: Option<PathBuf>,
 }
 
 impl ApiConfig {

@@ -11,8 +11,7 @@ use interlock_wire::counter::{MAX_PEOPLE, MIN_PEOPLE};
 use interlock_wire::v1::{IdType, SharedIdentifier};
 use serde::Deserialize;
 
-use super::Config;
-use crate::runtime::start_fault::NeedsOperator;
+use super::{Config, NeedsOperator};
 
 /// Clients try another node after 300 ms.
 const TIMEOUT: Duration = Duration::from_millis(200);

@@ -15,7 +15,7 @@ use zeroize::{Zeroize as _, Zeroizing};
 
 use super::{BrakeConfig, Config, PepperFiles};
 use crate::config::sandbox::Sandbox;
-use crate::counter::CounterKey;
+use crate::counter::keys::CounterKey;
 use crate::custody::SecretAccess;
 use crate::custody::external::ExternalSigner;
 use crate::custody::peppers::{MissingPepper, PepperKey, Peppers};

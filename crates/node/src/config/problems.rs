@@ -13,7 +13,7 @@ use crate::access::{Access, Sso};
 use crate::custody::external::{ExternalSigner, SignerAddress};
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
-use crate::listeners;
+use crate::listeners::encrypted::check_certificate;
 
 /// What a node needs for its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -177,7 +177,7 @@ impl Config {
     }
 
     fn check_certificate(&self) -> anyhow::Result<()> {
-        self.api.tls()?.map_or(Ok(()), |files| listeners::check_certificate(&files))
+        self.api.tls()?.map_or(Ok(()), |files| check_certificate(&files))
     }
 }
 

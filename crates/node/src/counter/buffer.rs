@@ -22,7 +22,8 @@ use tonic::{Code, Status};
 use super::Counter;
 use super::copies::CopyDraft;
 use crate::runtime::handles::NodeHandles;
-use crate::services::{ReadContext, read_for_stream, shutting_down};
+use crate::services::ReadContext;
+use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
 pub(super) const STORE_EVERY: Duration = Duration::from_millis(250);

@@ -11,7 +11,8 @@ use prost::Message as _;
 use tonic::Status;
 
 use super::Counter;
-use crate::services::{ReadContext, read_for_stream, shutting_down};
+use crate::services::ReadContext;
+use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
 /// The queue shows this many pages of the counter's disputes, those with the earliest deadlines.

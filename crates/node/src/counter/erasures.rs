@@ -19,7 +19,7 @@ use tonic::Status;
 use super::buffer::CopyWriter;
 use super::copies::CopyDraft;
 use super::keys::{CounterKey, tags};
-use crate::services::{read_for_stream, shutting_down};
+use crate::storage::reads::{read_for_stream, shutting_down};
 
 const AUDIT_ENTRIES_PER_PAGE: u64 = 16_384;
 

@@ -16,7 +16,8 @@ use super::Counter;
 use super::buffer::CopyBuffer;
 use super::copies::{CopyDraft, MAX_COPIES_BYTES};
 use super::keys::tags;
-use crate::services::{ReadContext, read_for_stream};
+use crate::services::ReadContext;
+use crate::storage::reads::read_for_stream;
 
 impl Counter {
     /// This node's copies and tombstones for these ids.

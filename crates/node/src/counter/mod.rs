@@ -7,7 +7,7 @@ mod copies;
 mod disputes;
 mod erasures;
 mod held;
-mod keys;
+pub(crate) mod keys;
 mod mode;
 pub(crate) mod monitor;
 mod moves;
@@ -46,7 +46,8 @@ pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
 use crate::config::CounterConfig;
 use crate::runtime::startup::Node;
-use crate::services::{ReadContext, read_for_stream};
+use crate::services::ReadContext;
+use crate::storage::reads::read_for_stream;
 use crate::transport::{Credentials, Network, Roster, Transport};
 
 /// How long a call that no applicant waits for may take.

@@ -23,7 +23,8 @@ use super::{Counter, SLOW_TIMEOUT, describe};
 use crate::config::create_counter_marker;
 use crate::peers::{Links, PeerCapabilities};
 use crate::readiness::cluster::MemberComparison;
-use crate::services::{ReadContext, read_for_stream};
+use crate::services::ReadContext;
+use crate::storage::reads::read_for_stream;
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// How often an instance that answers is asked again.

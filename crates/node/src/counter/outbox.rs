@@ -25,7 +25,8 @@ use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
 use super::{Counter, ReconcileStage, SLOW_TIMEOUT, sender_of, unavailable, undo_of};
 use crate::runtime::handles::NodeHandles;
-use crate::services::{ReadContext, read_for_stream, shutting_down};
+use crate::services::ReadContext;
+use crate::storage::reads::{read_for_stream, shutting_down};
 
 pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.

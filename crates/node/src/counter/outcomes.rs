@@ -14,7 +14,8 @@ use tonic::Status;
 
 use super::outbox::state_of;
 use super::{Counter, NamedLoan};
-use crate::services::{ReadContext, read_for_stream};
+use crate::services::ReadContext;
+use crate::storage::reads::read_for_stream;
 
 /// The places of the reports that would end a loan whose entry is running.
 pub(crate) struct EndingReports(BTreeSet<usize>);

@@ -21,7 +21,8 @@ use super::keys::tags;
 use super::outbox::POLL_EVERY;
 use super::progress::{ReconcileProgress, ReconcileStage};
 use super::unavailable;
-use crate::services::{ReadContext, read_for_stream, shutting_down};
+use crate::services::ReadContext;
+use crate::storage::reads::{read_for_stream, shutting_down};
 
 const EXPIRE_EVERY: Span = Span::from_days(1);
 

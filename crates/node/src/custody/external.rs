@@ -17,7 +17,7 @@ use interlock_wire::signer::{SignerRequest, SignerResponse, read_line};
 
 use super::pending_request::PendingRequestFile;
 use super::signer_health::{SignerHealth, cause_of};
-use crate::runtime::service_manager;
+use crate::system::service_manager;
 
 /// How long a signer may take to respond; then the request is sent once more. The writer is blocked
 /// meanwhile.

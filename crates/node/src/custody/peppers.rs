@@ -15,8 +15,8 @@ use interlock_engine::ledger::rows::PepperId;
 use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
 
 pub(crate) use self::required::RequiredPeppers;
+use crate::charter_watch::CharterWatch;
 use crate::system::shutdown::Shutdown;
-use crate::writer::charter_watch::CharterWatch;
 
 /// What an operator does about a missing or wrong pepper.
 pub const FETCH_ADVICE: &str = "run `interlock key fetch-pepper`, and restart the node";

@@ -26,7 +26,6 @@ use tokio_stream::Stream;
 use x509_parser::certificate::X509Certificate;
 use x509_parser::prelude::FromDer as _;
 
-use crate::config::ApiTlsFiles;
 use crate::system::open_files::OpenFiles;
 use crate::transport::{ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES};
 
@@ -34,6 +33,14 @@ use crate::transport::{ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES};
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 /// For clients without HTTP/2, which call the API in JSON.
 const HTTP_1_1: &[u8] = b"http/1.1";
+
+/// The files with which the API speaks TLS.
+#[derive(Debug, Clone)]
+pub(crate) struct ApiTlsFiles {
+    pub certificate: PathBuf,
+    pub key: PathBuf,
+    pub clients: Option<PathBuf>,
+}
 
 /// What a server with these files accepts, and the certificate that it shows.
 ///

@@ -11,7 +11,7 @@ use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};
 use tonic::Code;
 
-use crate::CounterKey;
+use crate::counter::keys::CounterKey;
 use crate::custody::TransportKeys;
 use crate::peers::MAX_CHARTER_MESSAGE_BYTES;
 use crate::system::clock::Clock;

@@ -40,12 +40,12 @@ pub use push::{Links, PeerEffects};
 pub use serve_peppers::PepperService;
 pub use service::{PeerServer, PeerService};
 
-use crate::CounterKey;
+use crate::charter_watch::CharterWatch;
+use crate::counter::keys::CounterKey;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Dial, DialError, Dialled, Roster};
 use crate::writer::WriterHandle;
-use crate::writer::charter_watch::CharterWatch;
 
 /// The largest frame between nodes, in bytes.
 pub const MAX_FRAME_BYTES: usize = BatchLimits::DEFAULT.frame_bytes;

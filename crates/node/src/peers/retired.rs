@@ -19,8 +19,8 @@ use super::pull::fetch_charters;
 use super::route::Route;
 use super::serve_pull::{ChunkStream, Chunks, stream_chunks};
 use super::service::PeerService;
+use crate::charter_watch::CharterWatch;
 use crate::transport::{PeerIdentity, Roster};
-use crate::writer::charter_watch::CharterWatch;
 
 /// The connections that a member's retired keys may have open together.
 const MAX_RETIRED_CONNECTIONS: usize = 4;

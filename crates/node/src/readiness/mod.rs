@@ -8,7 +8,7 @@ mod content;
 pub mod disk_space;
 pub(crate) mod probes;
 mod signing;
-mod sync;
+pub(crate) mod sync;
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -23,14 +23,13 @@ use tonic::Status;
 use self::cluster::{ClusterNode, Health};
 pub(crate) use self::signing::SigningProblem;
 pub use self::sync::SyncStatus;
-pub(crate) use self::sync::{Observation, SyncTracker};
+use crate::charter_watch::CharterWatch;
 use crate::custody::peppers::Peppers;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::transport::Credentials;
-use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{Freshness, WriterHandle, WriterSide};
 
 /// How often the verdict is published to those who wait for it to change.

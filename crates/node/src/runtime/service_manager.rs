@@ -21,13 +21,9 @@ use crate::readiness::SigningProblem;
 use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskState, DiskWatch};
 use crate::runtime::handles::NodeHandles;
+use crate::system::service_manager::SOCKET;
 use crate::system::threads::run_blocking;
 use crate::writer::{Report, WriterHandle};
-
-/// The address of the service manager.
-const SOCKET: &str = "NOTIFY_SOCKET";
-/// What the service manager says in the environment to this process, and to none that it starts.
-pub(crate) const VARIABLES: [&str; 3] = [SOCKET, "WATCHDOG_USEC", "WATCHDOG_PID"];
 
 /// How often the node looks whether there is something to tell.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

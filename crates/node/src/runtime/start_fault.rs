@@ -6,6 +6,7 @@ use std::io::{self, ErrorKind};
 use interlock_record::SigningFailed;
 use interlock_store::StoreError;
 
+use crate::config::NeedsOperator;
 use crate::custody::file_lock::LockError;
 use crate::custody::last_signed::LastSignedError;
 
@@ -17,11 +18,6 @@ pub enum StartFailureKind {
     /// Perhaps nothing: a full disk has room again, a signer is there, another process has ended.
     Passing,
 }
-
-/// The node's files do not fit its configuration. The message names the command that fixes it.
-#[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-pub(crate) struct NeedsOperator(pub String);
 
 impl StartFailureKind {
     /// Of the error with which a start ended; none: that does not tell.

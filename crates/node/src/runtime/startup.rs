@@ -16,10 +16,11 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
 use crate::access::{Access, Sso};
+use crate::charter_watch::CharterWatch;
 use crate::checks::{CheckLog, write_checks};
 use crate::cluster::Cluster;
 use crate::config::sandbox::Sandbox;
-use crate::config::{ClusterConfig, Config, LoadedConfig};
+use crate::config::{ClusterConfig, Config, LoadedConfig, NeedsOperator};
 use crate::counter::monitor::watch_counter;
 use crate::counter::{Counter, keep_connected};
 use crate::custody::TransportKeys;
@@ -39,7 +40,6 @@ use crate::readiness::cluster::ClusterNode;
 use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
-use crate::runtime::start_fault::NeedsOperator;
 use crate::services::{ReadContext, ReadState};
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
@@ -48,7 +48,6 @@ use crate::storage::tag_filter::maintain_tag_filter;
 use crate::system::clock::{Clock, random};
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network, Transport};
-use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::Disk;
 use crate::writer::{self, AfterCommit, WriterParts, WriterQueue, WriterSide, WriterView};
 

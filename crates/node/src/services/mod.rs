@@ -48,13 +48,11 @@ use interlock_engine::ledger::{Column, KEYS_END, Ledger as _, LedgerError, Row, 
 use interlock_engine::replica::Seed;
 use interlock_store::Store;
 use interlock_wire::{ErrorReason, refusal};
-use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::{Response, Status};
 
 use crate::access::Caller;
+use crate::storage::reads::{CALLS, STREAMS, read_for_stream, read_store_in, shutting_down, turn};
 use crate::system::clock::random;
-use crate::system::threads::run_blocking;
-use crate::writer::WriterGone;
 
 pub(crate) use access::AccessService;
 pub(crate) use activities::ActivitiesService;
@@ -128,12 +126,6 @@ impl SubjectScan {
     }
 }
 
-/// How many calls read the store at once. Each does so on a thread, which keeps about a MiB of
-/// memory for itself.
-static CALLS: Semaphore = Semaphore::const_new(32);
-/// The same for streams, of which there may be hundreds that all wait for the next journal entry.
-static STREAMS: Semaphore = Semaphore::const_new(4);
-
 /// Runs work that reads the store for a call, off the tasks that serve others. Requires a caller.
 async fn read_store<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
@@ -148,49 +140,12 @@ async fn read_store<T: Send + 'static>(
     Ok(value)
 }
 
-/// As [`read_store`], for a part of a stream: calls do not wait for that.
-pub(crate) async fn read_for_stream<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
-) -> Result<T, Status> {
-    read_store_in(turn(&STREAMS).await, work).await
-}
-
-async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
-    readers.acquire().await.expect("it is never closed")
-}
-
-/// Reads the store, in the turn of a caller who may go away before the thread is done.
-async fn read_store_in<T: Send + 'static>(
-    turn: SemaphorePermit<'static>,
-    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
-) -> Result<T, Status> {
-    let read = move || {
-        let _turn = turn;
-        work()
-    };
-    match run_blocking(read).await {
-        Ok(Ok(value)) => Ok(value),
-        Ok(Err(error @ LedgerError::JournalTrimmed { .. })) => {
-            Err(refusal(ErrorReason::JournalCut, error))
-        }
-        Ok(Err(error)) => {
-            tracing::error!(%error, "cannot read the store");
-            Err(refusal(ErrorReason::StoreFailed, "the store cannot be read, see the node's log"))
-        }
-        Err(_) => Err(shutting_down()),
-    }
-}
-
 fn random_seed() -> Result<Seed, Status> {
     random().map(Seed::new).map_err(|error| no_randomness(&error))
 }
 
 fn no_randomness(error: &std::io::Error) -> Status {
     refusal(ErrorReason::NoRandomness, format!("cannot get random bytes: {error}"))
-}
-
-pub(crate) fn shutting_down() -> Status {
-    refusal(ErrorReason::ShuttingDown, WriterGone)
 }
 
 #[cfg(test)]

@@ -17,6 +17,7 @@ use super::borrower::FirstRecord;
 use super::journal_stream::RecentPages;
 use super::responses::OwnViews;
 use super::{decode_row, responses};
+use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::config::sandbox::Sandbox;
 use crate::counter::Counter;
@@ -29,7 +30,6 @@ use crate::readiness::{Readiness, SigningProblem};
 use crate::storage::lookup_log::LookupLog;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
-use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{Freshness, Report, WriterView};
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.

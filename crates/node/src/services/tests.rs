@@ -22,6 +22,7 @@ use tonic_types::StatusExt as _;
 use super::person::origin;
 use super::{ReadState, ReviewService};
 use crate::access::{Access, Caller};
+use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
@@ -36,7 +37,6 @@ use crate::storage::destroyer::PurgeHandle;
 use crate::storage::lookup_log::LookupLog;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
-use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::StoreDisk;
 use crate::writer::{self, WriterParts, WriterQueue, WriterSide, WriterView};
 

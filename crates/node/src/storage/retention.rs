@@ -8,11 +8,11 @@ use interlock_engine::replica::{Input, RetentionRound, SaltedDraft};
 use interlock_record::{Erase, EraseGround, FeedId, Statement, StatementId};
 use interlock_store::Store;
 
+use crate::charter_watch::CharterWatch;
 use crate::system::clock::{Clock, random};
 use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
-use crate::writer::charter_watch::CharterWatch;
 
 /// The default interval between rounds.
 pub const RETENTION_EVERY: Duration = Duration::from_secs(3_600);

@@ -4,5 +4,6 @@ pub mod clock;
 pub mod hardening;
 pub mod open_files;
 pub(crate) mod private_socket;
+pub(crate) mod service_manager;
 pub mod shutdown;
 pub(crate) mod threads;

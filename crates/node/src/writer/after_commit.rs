@@ -8,11 +8,11 @@ use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, WriteResponse};
 use tokio::sync::{oneshot, watch};
 
+use super::purge::PurgeHandle;
 use super::queue::ReportCaller;
 use super::{CharterResult, Freshness, Report};
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::peers::PeerEffects;
-use crate::storage::destroyer::PurgeHandle;
 
 /// What to do once a step is on disk.
 pub struct AfterCommit {

@@ -12,9 +12,9 @@ use interlock_engine::replica::SignedHead;
 use interlock_store::{Store, StoreError};
 use tokio::sync::{mpsc, oneshot};
 
+use super::meters::WriterMeters;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
-use crate::metrics::WriterMeters;
 use crate::system::shutdown::Shutdown;
 use crate::system::threads;
 use crate::writer::Progress;

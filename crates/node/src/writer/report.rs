@@ -12,7 +12,7 @@ use interlock_engine::replica::{
 use interlock_record::{Digest, FeedHead, FeedId, Measure, MemberId, Span, Time};
 use interlock_store::Store;
 
-use crate::readiness::{Observation, SyncStatus};
+use crate::readiness::sync::{Observation, SyncStatus};
 
 /// After how long without a frame a member counts as unheard: it may know more than this node.
 const UNHEARD_AFTER: Span = Span::from_secs(5);

@@ -1,7 +1,7 @@
 //! The `[sso]` table: whose ID tokens the API accepts, and with which roles.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
 use interlock_oidc::secure_url;
@@ -9,8 +9,6 @@ use interlock_outbound::Proxy;
 use interlock_record::Span;
 use interlock_wire::v1::Role;
 use serde::Deserialize;
-
-use super::ApiConfig;
 
 const MAX_BACKDATING_ALLOWANCE: Span = Span::from_secs(10 * 60);
 
@@ -60,9 +58,10 @@ impl SsoConfig {
         self.proxy.as_deref().map(str::parse::<Proxy>).transpose().context("sso.proxy")
     }
 
-    pub(super) fn check(&self, api: &ApiConfig) -> anyhow::Result<()> {
+    /// `tokens` is the setting `api.tokens`.
+    pub(crate) fn check(&self, tokens: Option<&Path>) -> anyhow::Result<()> {
         ensure!(
-            api.tokens.is_some(),
+            tokens.is_some(),
             "sso: expected api.tokens as well: without it, the API is open to everybody"
         );
         secure_url(&self.issuer).context("sso.issuer")?;

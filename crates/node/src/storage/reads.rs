@@ -1,0 +1,53 @@
+//! Reads the store on blocking threads, and limits how many do so at once.
+
+use interlock_engine::ledger::LedgerError;
+use interlock_wire::{ErrorReason, refusal};
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tonic::Status;
+
+use crate::system::threads::run_blocking;
+use crate::writer::WriterGone;
+
+/// How many calls read the store at once. Each does so on a thread, which keeps about a MiB of
+/// memory for itself.
+pub(crate) static CALLS: Semaphore = Semaphore::const_new(32);
+/// The same for streams, of which there may be hundreds that all wait for the next journal entry.
+pub(crate) static STREAMS: Semaphore = Semaphore::const_new(4);
+
+/// Reads the store for a stream or a background task. Calls do not wait for these reads.
+pub(crate) async fn read_for_stream<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+) -> Result<T, Status> {
+    read_store_in(turn(&STREAMS).await, work).await
+}
+
+pub(crate) async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
+    readers.acquire().await.expect("it is never closed")
+}
+
+/// Reads the store, in the turn of a caller who may go away before the thread is done.
+pub(crate) async fn read_store_in<T: Send + 'static>(
+    turn: SemaphorePermit<'static>,
+    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+) -> Result<T, Status> {
+    let read = move || {
+        let _turn = turn;
+        work()
+    };
+    match run_blocking(read).await {
+        Ok(Ok(value)) => Ok(value),
+        Ok(Err(error @ LedgerError::JournalTrimmed { .. })) => {
+            Err(refusal(ErrorReason::JournalCut, error))
+        }
+        Ok(Err(error)) => {
+            // Operators' log filters may name this target.
+            tracing::error!(target: "interlock_node::services", %error, "cannot read the store");
+            Err(refusal(ErrorReason::StoreFailed, "the store cannot be read, see the node's log"))
+        }
+        Err(_) => Err(shutting_down()),
+    }
+}
+
+pub(crate) fn shutting_down() -> Status {
+    refusal(ErrorReason::ShuttingDown, WriterGone)
+}

@@ -4,20 +4,20 @@
 mod rows;
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::CheckRow;
 use interlock_record::{SubjectTag, Time};
-use interlock_wire::counter::{Entry, time};
-use interlock_wire::v1;
+use interlock_store::Store;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-pub(crate) use self::rows::{counted_row, findings_of, new_row, reasons, recorded_check};
+pub(crate) use self::rows::{findings_of, new_row, reasons, recorded_check};
 use crate::readiness::disk_space::DiskWatch;
-use crate::services::ReadContext;
+use crate::system::shutdown::Shutdown;
+use crate::writer::WriterView;
 
 /// How many checks wait at most. Further ones are dropped.
 const MAX_WAITING: usize = 65_536;
@@ -86,32 +86,38 @@ impl CheckLog {
     /// The stored and the queued checks under these tags, the oldest first. Blocks.
     pub(crate) fn read(
         &self,
-        node: &ReadContext,
+        store: &Store,
         tags: &[SubjectTag],
+        now: Time,
     ) -> Result<Vec<CheckRow>, LedgerError> {
         let is_asked = |row: &&CheckRow| tags.iter().any(|tag| row.subject == tag.0);
         // The queue comes first, because rows move from there to the store.
         let queued = self.queue().rows.iter().filter(is_asked).cloned().collect();
-        CheckRow::of_person(&node.store, tags.iter().copied(), queued, node.now())
+        CheckRow::of_person(store, tags.iter().copied(), queued, now)
     }
 
-    /// Rebuilds a check from the answer that the counter keeps with an application, if the node lacks it. Blocks.
-    pub(crate) fn refill(&self, node: &ReadContext, entry: &Entry) {
-        let Some((subject, row)) = rebuilt(node, entry) else { return };
-        match self.read(node, &[subject]) {
+    /// Queues a rebuilt check, unless it is stored or queued already. Blocks.
+    pub(crate) fn push_if_missing(
+        &self,
+        store: &Store,
+        subject: SubjectTag,
+        row: CheckRow,
+        now: Time,
+    ) {
+        match self.read(store, &[subject], now) {
             Ok(known) if known.iter().any(|it| it.summary.at == row.summary.at) => {}
-            Ok(_) => self.push(row, node.now()),
+            Ok(_) => self.push(row, now),
             Err(error) => tracing::error!(%error, "cannot read the stored checks"),
         }
     }
 
     /// Writes the checks that are queued now. If that fails or takes long, they stay queued.
-    pub(crate) async fn flush(&self, node: &ReadContext) {
-        let _ = Box::pin(timeout(FLUSH_TIMEOUT, self.write_queued(node))).await;
+    pub(crate) async fn flush(&self, writer: &WriterView) {
+        let _ = Box::pin(timeout(FLUSH_TIMEOUT, self.write_queued(writer))).await;
     }
 
     /// Returns whether it succeeded. It can be cancelled, because writing a row twice does no harm.
-    async fn write_queued(&self, node: &ReadContext) -> bool {
+    async fn write_queued(&self, writer: &WriterView) -> bool {
         let goal = {
             let queue = self.queue();
             queue.counts.stored + queue.rows.len() as u64
@@ -120,7 +126,7 @@ impl CheckLog {
         while self.counts().stored < goal {
             let batch: Vec<_> = self.queue().rows.iter().take(MAX_BATCH).cloned().collect();
             let count = batch.len();
-            if self.disk.check().is_err() || node.writer.store_checks(batch).await.is_err() {
+            if self.disk.check().is_err() || writer.store_checks(batch).await.is_err() {
                 return false;
             }
             let mut queue = self.queue();
@@ -136,36 +142,20 @@ impl CheckLog {
 }
 
 /// Writes queued checks until the node shuts down.
-pub(crate) async fn write_checks(node: ReadContext) {
+pub(crate) async fn write_checks(checks: Arc<CheckLog>, writer: WriterView, shutdown: Shutdown) {
     let write = async {
         loop {
-            node.checks.added.notified().await;
+            checks.added.notified().await;
             sleep(BATCH_DELAY).await;
-            if !node.checks.write_queued(&node).await {
-                node.checks.added.notify_one();
+            if !checks.write_queued(&writer).await {
+                checks.added.notify_one();
             }
         }
     };
     tokio::select! {
         () = write => {}
-        () = node.shutdown.begun() => {}
+        () = shutdown.begun() => {}
     }
-}
-
-fn rebuilt(node: &ReadContext, entry: &Entry) -> Option<(SubjectTag, CheckRow)> {
-    // A mistake can stay at the counter as the record of its dispute.
-    if entry.is_retracted() && entry.cause() != v1::WithdrawCause::DisputeUpheld {
-        return None;
-    }
-    let (counter, answer) = (node.configured_counter.as_ref()?, entry.answer.as_ref()?);
-    let (owned, id_type) = (counter.key.open(node.me, entry)?, entry.id_type().try_into().ok()?);
-    let row = CheckRow {
-        subject: owned.subject.0.to_vec(),
-        application: entry.id.clone(),
-        case_ref: owned.case_ref,
-        ..counted_row(node, counter, answer, id_type, time(entry.observed_at))
-    };
-    Some((owned.subject, row))
 }
 
 #[cfg(test)]

@@ -121,7 +121,7 @@ pub(super) fn assess(cluster: &Cluster, handles: &NodeHandles) -> Fitness {
         epoch: charters.at(now).pepper_epoch,
         has_own_fault: is_mistimed
             || charters.retired_by(read.feed).is_some()
-            || read.counter().is_err(),
+            || read.counter_context.counter().is_err(),
     }
     .judge()
 }

@@ -25,7 +25,6 @@ use super::view::MAX_LAG;
 use super::{Cluster, Leader, delegate, snapshot};
 use crate::charter_watch::CharterWatch;
 use crate::config::NeedsOperator;
-use crate::counter::Counter;
 use crate::custody::last_signed::LastSigned;
 use crate::listeners;
 use crate::metrics::{self, WriterMeters};
@@ -57,7 +56,7 @@ pub(crate) async fn run<N: Network>(
     let (_key_lock, last_signed) = node.lock()?;
     check_peer_address(&node, &network).await?;
     let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
-    Counter::connect(&node, &network, &credentials);
+    node.connect_counter(&network, &credentials);
     let transport = siblings::transport(&node, network.clone(), credentials.clone());
     let siblings = Siblings::new(transport.clone(), node.feed);
     let database = config.connect(node.config.secret_access())?;
@@ -116,7 +115,7 @@ pub(crate) async fn run<N: Network>(
         () = membership.run() => (Ok(()), None),
     };
     // Once this node has resigned, there may be no leader to store them.
-    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read)).await;
+    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read.writer)).await;
     resign.shut_down();
     let mut leader = cluster.leader.subscribe();
     let _ = timeout(RESIGN_TIMEOUT, leader.wait_for(|it| !matches!(it, Leader::Local(_)))).await;
@@ -124,7 +123,7 @@ pub(crate) async fn run<N: Network>(
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
     handles.read.lookup_log.flush().await;
-    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read)).await;
+    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read.writer)).await;
     stop_following.shut_down();
     let ended = match failed {
         Some(ended) => ended,

@@ -92,7 +92,7 @@ impl Sibling for SiblingService {
     ) -> Reply<sibling::SubmitResponse> {
         let term = self.cluster.leading().ok_or_else(|| no_leader("the node no longer leads"))?;
         if let Some(sibling::submit_request::Input::CounterCopies(batch)) = &call.get_ref().input
-            && let Some(counter) = &self.read.configured_counter
+            && let Some(counter) = &self.read.counter_context.configured
         {
             counter.buffer.push_forwarded(batch)?;
             return Ok(Response::new(sibling::SubmitResponse {}));

@@ -174,14 +174,19 @@ impl<N: Network> Candidate<N> {
         let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
         let settings = self.copy.lock().settings.clone();
         // The result of an earlier term is outdated.
-        handles.read.counter_monitor.comparison.send_modify(|it| it.is_after_switch = false);
+        handles
+            .read
+            .counter_context
+            .monitor
+            .comparison
+            .send_modify(|it| it.is_after_switch = false);
         let disk = LogDisk {
             lease,
             copy: self.copy.clone(),
             states: States {
                 feed: self.node.feed,
                 readiness: readiness.clone(),
-                counter_monitor: handles.read.counter_monitor.clone(),
+                counter_monitor: handles.read.counter_context.monitor.clone(),
                 fresh: writer.freshness(),
                 report: writer.last_report(),
                 last: LeaderState { term: number, settings, ..LeaderState::default() },
@@ -198,8 +203,8 @@ impl<N: Network> Candidate<N> {
         };
         let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
-        tasks.spawn(compare_members(handles.read.clone(), handles.links.clone()));
-        tasks.spawn(keep_in_step(handles.clone()));
+        tasks.spawn(compare_members(handles.read.counter_context.clone(), handles.links.clone()));
+        tasks.spawn(keep_in_step(handles.read.counter_context.clone(), handles.writer.clone()));
         let routes = handles.member_routes().routes().prepare();
         let term = Arc::new(Term { handles, routes, calls: RwLock::default() });
         Ok(Running { term, readiness, inherited, writer, writer_ended })

@@ -19,10 +19,8 @@ use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
-use super::Counter;
 use super::copies::CopyDraft;
-use crate::runtime::handles::NodeHandles;
-use crate::services::ReadContext;
+use super::{Counter, CounterContext};
 use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
@@ -147,18 +145,15 @@ impl CopyBuffer {
 }
 
 /// Runs on every node of a cluster, and passes the buffer on while another node leads.
-pub(crate) async fn forward_copies(handles: NodeHandles) {
-    let (Some(counter), Some(cluster)) = (&handles.read.configured_counter, &handles.cluster)
-    else {
-        return;
-    };
+pub(crate) async fn forward_copies(node: CounterContext, leader: impl Fn() -> Option<Channel>) {
+    let Some(counter) = &node.configured else { return };
     let mut is_running = true;
     while is_running {
         is_running = tokio::select! {
-            () = handles.read.shutdown.begun() => false,
+            () = node.shutdown.begun() => false,
             () = sleep(STORE_EVERY) => true,
         };
-        counter.buffer.forward(cluster.leader_channel()).await;
+        counter.buffer.forward(leader()).await;
     }
 }
 
@@ -166,7 +161,7 @@ pub(crate) async fn forward_copies(handles: NodeHandles) {
 #[derive(Clone, Copy)]
 pub(crate) struct CopyWriter<'a> {
     pub counter: &'a Counter,
-    pub node: &'a ReadContext,
+    pub node: &'a CounterContext,
     pub writer: &'a WriterHandle,
 }
 
@@ -215,7 +210,7 @@ impl CopyWriter<'_> {
         .await?;
         let mut inputs: Vec<_> = self.forget_checks(&deleted).into_iter().collect();
         if !inputs.is_empty() {
-            self.node.checks.flush(self.node).await;
+            self.node.checks.flush(&self.node.writer).await;
         }
         if changes != CopyChanges::default() {
             inputs.push(Input::CounterCopies(changes));

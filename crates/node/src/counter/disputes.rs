@@ -10,8 +10,7 @@ use interlock_wire::counter::{Entry, MAX_IDS};
 use prost::Message as _;
 use tonic::Status;
 
-use super::Counter;
-use crate::services::ReadContext;
+use super::{Counter, CounterContext};
 use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
@@ -22,7 +21,7 @@ impl Counter {
     /// Brings the queue of disputes up to date.
     pub(crate) async fn copy_disputes(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         writer: &WriterHandle,
     ) -> Result<(), Status> {
         let _copying = self.copying_disputes.lock().await;

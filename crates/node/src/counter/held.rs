@@ -12,16 +12,19 @@ use interlock_wire::v1::ActivityKind;
 use prost::Message as _;
 use tonic::Status;
 
-use super::Counter;
 use super::buffer::CopyBuffer;
 use super::copies::{CopyDraft, MAX_COPIES_BYTES};
 use super::keys::tags;
-use crate::services::ReadContext;
+use super::{Counter, CounterContext};
 use crate::storage::reads::read_for_stream;
 
 impl Counter {
     /// This node's copies and tombstones for these ids.
-    pub(crate) async fn held(&self, node: &ReadContext, ids: &[Vec<u8>]) -> Result<Copies, Status> {
+    pub(crate) async fn held(
+        &self,
+        node: &CounterContext,
+        ids: &[Vec<u8>],
+    ) -> Result<Copies, Status> {
         let (buffer, store) = (self.buffer.clone(), node.store.clone());
         let ids: BTreeSet<_> = ids.iter().cloned().collect();
         read_for_stream(move || buffer.held(&store, &ids)).await
@@ -31,7 +34,7 @@ impl Counter {
     /// lacks its number, so this searches the borrower's entries. Blocks.
     pub(crate) fn has_copy_of_loan(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         key: &[u8],
         loan: &LoanRow,
     ) -> Result<bool, LedgerError> {
@@ -52,7 +55,7 @@ impl Counter {
     /// Gets entries, after resending those of which the counter has an older state than this node.
     pub(super) async fn get_current(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         ids: &[Vec<u8>],
     ) -> Result<Vec<Entry>, Status> {
         let held = self.held(node, ids).await?;

@@ -3,6 +3,8 @@
 
 mod batching;
 mod buffer;
+mod checks;
+mod context;
 mod copies;
 mod disputes;
 mod erasures;
@@ -38,6 +40,8 @@ use tonic_types::StatusExt as _;
 use self::batching::InstanceClient;
 use self::buffer::CopyBuffer;
 pub(crate) use self::buffer::{CopyWriter, forward_copies};
+pub(crate) use self::checks::counted_row;
+pub(crate) use self::context::{CounterContext, CounterState};
 pub(crate) use self::erasures::{NamedLoan, erased_at};
 pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
@@ -45,9 +49,8 @@ pub(crate) use self::outbox::{keep_connected, keep_in_step, lost_period};
 pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
 use crate::config::CounterConfig;
-use crate::runtime::startup::Node;
-use crate::services::ReadContext;
 use crate::storage::reads::read_for_stream;
+use crate::system::clock::Clock;
 use crate::transport::{Credentials, Network, Roster, Transport};
 
 /// How long a call that no applicant waits for may take.
@@ -95,7 +98,7 @@ impl Roster for OnlyCounter {
     }
 }
 
-impl ReadContext {
+impl CounterContext {
     /// `None` if the member shares through the feeds.
     pub(crate) fn counter_status(&self) -> Option<v1::CounterStatus> {
         let health = match self.counter() {
@@ -105,7 +108,7 @@ impl ReadContext {
                 counter.health.borrow().clone().and_then(|usage| sent.and(Ok(usage)))
             }
             Ok(None) if self.awaits_counter_start() => return None,
-            Ok(None) => Err(self.configured_counter.as_ref().map(|_| {
+            Ok(None) => Err(self.configured.as_ref().map(|_| {
                 unavailable(
                     "the cluster's leader has no [counter], and still shares through the feeds",
                 )
@@ -148,14 +151,20 @@ impl Counter {
     }
 
     /// Prepares the node's channels, which connect when they are used.
-    pub(crate) fn connect(node: &Node, network: &impl Network, credentials: &Arc<Credentials>) {
-        let Some(Self { config, channels, .. }) = node.counter.as_deref() else { return };
-        let roster = Arc::new(OnlyCounter(node.consortium(), config.public_key));
+    pub(crate) fn connect(
+        &self,
+        consortium: ConsortiumId,
+        network: &impl Network,
+        credentials: &Arc<Credentials>,
+        clock: &Clock,
+    ) {
+        let Self { config, channels, .. } = self;
+        let roster = Arc::new(OnlyCounter(consortium, config.public_key));
         let transport = Transport {
             network: network.clone(),
             credentials: credentials.clone(),
             roster,
-            clock: node.clock.clone(),
+            clock: clock.clone(),
         };
         channels.get_or_init(|| {
             config
@@ -174,7 +183,7 @@ impl Counter {
     /// Runs an operation at the first instance that answers.
     pub(crate) async fn call(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         operation: Operation,
     ) -> Result<CallResponse, Status> {
         if node.settings.mode == Mode::Simulated {
@@ -212,7 +221,7 @@ impl Counter {
     async fn call_at(
         &self,
         client: &Arc<InstanceClient>,
-        node: &ReadContext,
+        node: &CounterContext,
         operation: &Operation,
     ) -> Result<CallResponse, Status> {
         let charters = node.charters.now();
@@ -252,7 +261,7 @@ impl Counter {
     /// This member's entries with these ids, once all earlier writes have arrived.
     pub(crate) async fn get(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         ids: &[Vec<u8>],
     ) -> Result<Vec<Entry>, Status> {
         self.flush(node).await?;
@@ -260,7 +269,7 @@ impl Counter {
     }
 
     /// The same without waiting for the outbox.
-    async fn get_sent(&self, node: &ReadContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
+    async fn get_sent(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
         let mut entries = Vec::new();
         for ids in ids.chunks(MAX_IDS) {
             entries.extend(Box::pin(self.get_current(node, ids)).await?);
@@ -269,12 +278,12 @@ impl Counter {
     }
 
     /// Whether the counter takes copies back. One that did not at the last poll is asked again.
-    async fn keeps_history(&self, node: &ReadContext) -> Result<bool, Status> {
+    async fn keeps_history(&self, node: &CounterContext) -> Result<bool, Status> {
         let is_known = self.health.borrow().as_ref().is_ok_and(|it| it.keeps_history);
         Ok(is_known || self.usage(node).await?.keeps_history)
     }
 
-    async fn usage(&self, node: &ReadContext) -> Result<Usage, Status> {
+    async fn usage(&self, node: &CounterContext) -> Result<Usage, Status> {
         let past_the_end = vec![u8::MAX];
         Ok(self.list(node, Of::Disputed(true), past_the_end, 1).await?.usage.unwrap_or_default())
     }
@@ -282,7 +291,7 @@ impl Counter {
     /// Joins at most `pages` pages of a list.
     pub(crate) async fn list(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         of: Of,
         from: Vec<u8>,
         pages: usize,

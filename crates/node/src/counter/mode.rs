@@ -11,14 +11,13 @@ use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
 use super::progress::ReconcileProgress;
-use super::{Counter, unavailable};
+use super::{Counter, CounterContext, unavailable};
 use crate::config::MISSING_COUNTER;
-use crate::services::ReadContext;
 
 const NOT_CONFIGURED: &str = "the charter names a counter, but this node has no [counter]: add the table from the counter's operator, and restart the node. If you lack counter.key, first run `interlock key fetch-counter-key`";
 const WRONG_KEY: &str = "this node's counter.key is not the one that the charter names: remove it, run `interlock key fetch-counter-key`, and restart the node";
 
-impl ReadContext {
+impl CounterContext {
     /// The counter, if this member shares its activity through one instead of the feeds.
     ///
     /// # Errors
@@ -30,7 +29,7 @@ impl ReadContext {
                 .is_used_by(&self.store)
                 .map_err(|it| refusal(ErrorReason::StoreFailed, it))
         };
-        let Some(counter) = &self.configured_counter else {
+        let Some(counter) = &self.configured else {
             return match started {
                 Some(_) => Err(unavailable(NOT_CONFIGURED)),
                 None if self.cluster.is_some() && is_in_store()? => {

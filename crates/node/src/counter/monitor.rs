@@ -19,11 +19,10 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tonic::Status;
 
-use super::{Counter, SLOW_TIMEOUT, describe};
+use super::{Counter, CounterContext, SLOW_TIMEOUT, describe};
 use crate::config::create_counter_marker;
 use crate::peers::{Links, PeerCapabilities};
 use crate::readiness::cluster::MemberComparison;
-use crate::services::ReadContext;
 use crate::storage::reads::read_for_stream;
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
@@ -43,24 +42,24 @@ pub(crate) struct CounterMonitor {
     pub comparison: watch::Sender<MemberComparison>,
 }
 
-impl ReadContext {
+impl CounterContext {
     /// Whether a counter has only some members' activity.
     pub(crate) fn counts_are_partial(&self) -> bool {
         let comparison = match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
             Some(cluster) => cluster.member_comparison(),
-            None => *self.counter_monitor.comparison.borrow(),
+            None => *self.monitor.comparison.borrow(),
         };
         // The node has just started or switched, or its leader is of 0.3.0.
         let is_unknown =
-            !comparison.is_after_switch && self.configured_counter.is_some() && self.uses_counter();
+            !comparison.is_after_switch && self.configured.is_some() && self.uses_counter();
         comparison.is_partial
             || (is_unknown && (self.awaits_counter_start() || self.feeds_have_activity()))
     }
 
     pub(crate) fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
-        self.configured_counter.as_ref().map(|counter| v1::ConfiguredCounter {
+        self.configured.as_ref().map(|counter| v1::ConfiguredCounter {
             key_check: counter.key.check().0.to_vec(),
-            instances: self.counter_monitor.instances.borrow().clone(),
+            instances: self.monitor.instances.borrow().clone(),
         })
     }
 
@@ -79,21 +78,21 @@ impl ReadContext {
 }
 
 /// Starts the tasks of every node with a `[counter]`. `marker` is created when the member switches.
-pub(crate) fn watch_counter(node: &ReadContext, marker: PathBuf, tasks: &mut JoinSet<()>) {
-    let Some(counter) = &node.configured_counter else { return };
+pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut JoinSet<()>) {
+    let Some(counter) = &node.configured else { return };
     let unheard = counter.config.addresses.iter().map(|address| v1::CounterInstance {
         address: address.clone(),
         newest_rules: 0,
         problem: "it has not answered yet".to_owned(),
     });
-    node.counter_monitor.instances.send_replace(unheard.collect());
+    node.monitor.instances.send_replace(unheard.collect());
     for index in 0..counter.config.addresses.len() {
         tasks.spawn(until_shutdown(node.clone(), probe(node.clone(), counter.clone(), index)));
     }
     tasks.spawn(until_shutdown(node.clone(), mark_switch(counter.clone(), marker)));
 }
 
-async fn until_shutdown(node: ReadContext, task: impl Future<Output = ()>) {
+async fn until_shutdown(node: CounterContext, task: impl Future<Output = ()>) {
     tokio::select! {
         () = node.shutdown.begun() => {}
         () = task => {}
@@ -111,11 +110,11 @@ async fn mark_switch(counter: Arc<Counter>, marker: PathBuf) {
     }
 }
 
-async fn probe(node: ReadContext, counter: Arc<Counter>, index: usize) {
+async fn probe(node: CounterContext, counter: Arc<Counter>, index: usize) {
     loop {
         let answer = Box::pin(counter.rules_of_instance(&node, index)).await;
         let pause = if answer.is_ok() { PROBE_EVERY } else { CHECK_EVERY };
-        node.counter_monitor.instances.send_modify(|instances| {
+        node.monitor.instances.send_modify(|instances| {
             let instance = &mut instances[index];
             match answer {
                 Ok(rules) => (instance.newest_rules, instance.problem) = (rules, String::new()),
@@ -128,7 +127,7 @@ async fn probe(node: ReadContext, counter: Arc<Counter>, index: usize) {
 
 impl Counter {
     /// The newest charter rules that one instance reads, or why it does not say.
-    async fn rules_of_instance(&self, node: &ReadContext, index: usize) -> Result<u32, String> {
+    async fn rules_of_instance(&self, node: &CounterContext, index: usize) -> Result<u32, String> {
         if node.settings.mode == Mode::Simulated {
             return Err("it is not called in simulated mode".to_owned());
         }
@@ -145,7 +144,7 @@ impl Counter {
 }
 
 /// Runs beside the writer: keeps the peers informed of this member's mode, and compares theirs with it.
-pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
+pub(crate) async fn compare_members(node: CounterContext, links: Arc<Links>) {
     let compare = async {
         let mut searched = BTreeMap::new();
         loop {
@@ -153,7 +152,7 @@ pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
             links.announce(node.capabilities());
             // A store that cannot be read is reported by the writer.
             if let Ok(is_partial) = is_activity_split(&node, &links, &mut searched).await {
-                node.counter_monitor
+                node.monitor
                     .comparison
                     .send_replace(MemberComparison { is_partial, is_after_switch });
             }
@@ -165,7 +164,7 @@ pub(crate) async fn compare_members(node: ReadContext, links: Arc<Links>) {
 
 /// Whether an active member shares its activity in another way than this one, or is still switching.
 async fn is_activity_split(
-    node: &ReadContext,
+    node: &CounterContext,
     links: &Links,
     searched: &mut BTreeMap<FeedId, SearchedFeed>,
 ) -> Result<bool, Status> {
@@ -186,7 +185,7 @@ async fn is_activity_split(
         }
     }
     // Every member then tells the counter, which stands in for the hello of one that is out of reach.
-    if let Some(counter) = node.started_counter().and(node.configured_counter.as_ref()) {
+    if let Some(counter) = node.started_counter().and(node.configured.as_ref()) {
         let moved = counter.moved_members.borrow().clone();
         unreported.retain(|feed| moved.iter().all(|it| it != feed.member.as_str()));
         let is_empty = |feed: FeedId| {

@@ -7,14 +7,13 @@ use interlock_engine::replica::CountedLoan;
 use interlock_record::{ActivityKind, Time};
 use interlock_wire::counter::{Copies, EntryCopy, Loan};
 
-use super::Counter;
-use crate::services::ReadContext;
+use super::{Counter, CounterContext};
 
 impl Counter {
     /// Sets [`Loan::recorded`]. It names only an identifier under which the counter has had the loan. Blocks.
     pub(super) fn move_back(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         (row, item): (&LoanRow, &OutboxItem),
         state: &mut Loan,
     ) -> Result<(), LedgerError> {

@@ -23,10 +23,11 @@ use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::keys::tags;
-use super::{Counter, ReconcileStage, SLOW_TIMEOUT, sender_of, unavailable, undo_of};
-use crate::runtime::handles::NodeHandles;
-use crate::services::ReadContext;
+use super::{
+    Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, sender_of, unavailable, undo_of,
+};
 use crate::storage::reads::{read_for_stream, shutting_down};
+use crate::writer::WriterHandle;
 
 pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.
@@ -42,8 +43,8 @@ struct Batch {
 }
 
 /// Runs on every node: finds a working instance before a check needs it, and offers new charter versions.
-pub(crate) async fn keep_connected(node: ReadContext) {
-    let Some(counter) = &node.configured_counter else { return };
+pub(crate) async fn keep_connected(node: CounterContext) {
+    let Some(counter) = &node.configured else { return };
     let poll = async {
         loop {
             // The router learns from this that the cluster has switched.
@@ -68,8 +69,8 @@ pub(crate) async fn keep_connected(node: ReadContext) {
 }
 
 /// Runs beside the writer.
-pub(crate) async fn keep_in_step(NodeHandles { read: node, writer, .. }: NodeHandles) {
-    let Some(counter) = &node.configured_counter else { return };
+pub(crate) async fn keep_in_step(node: CounterContext, writer: WriterHandle) {
+    let Some(counter) = &node.configured else { return };
     let copies = CopyWriter { counter, node: &node, writer: &writer };
     counter.has_searched_audit_log.store(false, Relaxed);
     let send = async {
@@ -129,7 +130,7 @@ impl Counter {
     }
 
     /// Waits until the counter has everything that is queued now. Only a leader may call this.
-    pub(crate) async fn flush(&self, node: &ReadContext) -> Result<(), Status> {
+    pub(crate) async fn flush(&self, node: &CounterContext) -> Result<(), Status> {
         let mut sent = self.sent.subscribe();
         let outbox =
             OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?;
@@ -149,7 +150,7 @@ impl Counter {
     /// Waits for the queued writes that a check of this application must follow. A standby may call this too.
     pub(crate) async fn await_barrier(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         number: &str,
         ids: &[Vec<u8>],
     ) -> Result<(), Status> {
@@ -169,7 +170,7 @@ impl Counter {
     }
 
     /// Gives a write the time of a check to arrive, so that the next check normally counts it.
-    pub(crate) async fn flush_briefly(&self, node: &ReadContext) {
+    pub(crate) async fn flush_briefly(&self, node: &CounterContext) {
         if self.sent.borrow().is_ok() {
             let _ = timeout(self.config.timeout(), self.flush(node)).await;
         }
@@ -226,7 +227,7 @@ impl Counter {
     }
 
     /// The number of the last item in the next batch, and that batch unless the outbox is empty. Blocks.
-    fn next_batch(&self, node: &ReadContext) -> Result<(u64, Option<Batch>), LedgerError> {
+    fn next_batch(&self, node: &CounterContext) -> Result<(u64, Option<Batch>), LedgerError> {
         let (store, outbox) = (&node.store, OutboxRow::read(&node.store)?);
         let (mut last, mut updates, mut undo) = (outbox.sent, Vec::new(), None);
         let mut position = None;
@@ -278,7 +279,7 @@ impl Counter {
     /// The updates that give an entry the dispute and the end of its activity in the feeds.
     fn follow(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         named: &FeedActivityRef,
         queued_at: i64,
     ) -> Result<Vec<Update>, LedgerError> {

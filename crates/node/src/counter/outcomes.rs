@@ -13,8 +13,7 @@ use tokio::time::timeout;
 use tonic::Status;
 
 use super::outbox::state_of;
-use super::{Counter, NamedLoan};
-use crate::services::ReadContext;
+use super::{Counter, CounterContext, NamedLoan};
 use crate::storage::reads::read_for_stream;
 
 /// The places of the reports that would end a loan whose entry is running.
@@ -36,7 +35,7 @@ impl Counter {
     /// Call this before the reports are stored, because the copies soon follow them.
     pub(crate) async fn ending_reports(
         self: &Arc<Self>,
-        node: &ReadContext,
+        node: &CounterContext,
         loans: &[NamedLoan],
         reports: &[LoanReport],
     ) -> Result<EndingReports, Status> {
@@ -68,7 +67,7 @@ impl Counter {
         Ok(EndingReports(found.map(|(at, _)| *at).collect()))
     }
 
-    fn ids_of(&self, node: &ReadContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {
+    fn ids_of(&self, node: &CounterContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {
         self.key.ids(node.me, ActivityKind::Granted, number, tags.iter().copied())
     }
 
@@ -76,7 +75,7 @@ impl Counter {
     /// forgotten in a restore.
     pub(crate) async fn warn_of_refusals(
         self: &Arc<Self>,
-        node: &ReadContext,
+        node: &CounterContext,
         loans: Vec<NamedLoan>,
         outcomes: &mut [LoanOutcome],
     ) {
@@ -108,7 +107,7 @@ impl Counter {
     /// Whether the counter refuses each of these loans. Blocks.
     fn refusals(
         &self,
-        node: &ReadContext,
+        node: &CounterContext,
         loans: &[(NamedLoan, Loan)],
     ) -> Result<Vec<bool>, LedgerError> {
         let ids: Vec<_> = loans.iter().map(|(loan, _)| self.ids_of(node, loan)).collect();

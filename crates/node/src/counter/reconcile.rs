@@ -16,12 +16,12 @@ use tokio::time::{Instant, sleep};
 use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_EVERY, STORE_TIMEOUT};
+use super::checks::refill_check;
 use super::copies::CopyDraft;
 use super::keys::tags;
 use super::outbox::POLL_EVERY;
 use super::progress::{ReconcileProgress, ReconcileStage};
-use super::unavailable;
-use crate::services::ReadContext;
+use super::{CounterContext, unavailable};
 use crate::storage::reads::{read_for_stream, shutting_down};
 
 const EXPIRE_EVERY: Span = Span::from_days(1);
@@ -42,10 +42,10 @@ impl StandbyMarksTimer {
     }
 }
 
-impl ReadContext {
+impl CounterContext {
     /// The part of the status that describes the copies.
     pub(super) fn recovery_status(&self) -> v1::CounterStatus {
-        let Some(counter) = &self.configured_counter else { return v1::CounterStatus::default() };
+        let Some(counter) = &self.configured else { return v1::CounterStatus::default() };
         let usage = counter.health.borrow().clone().unwrap_or_default();
         let progress = ReconcileProgress::read(&self.store).unwrap_or_default();
         let public_key = counter.config.public_key.to_string();
@@ -213,7 +213,7 @@ impl CopyWriter<'_> {
         self.update(move |draft| {
             for entry in &answered {
                 if draft.deleted_at(entry)?.is_none() {
-                    node.checks.refill(&node, entry);
+                    refill_check(&node, entry);
                 }
             }
             Ok(())

@@ -105,7 +105,7 @@ impl Endpoint for Source {
             last_backup: last_backup.or_else(|| self.earlier_backup.time()),
             leader,
             cluster: cluster.as_ref().map(|cluster| cluster.status()),
-            counter: read.counter_status(),
+            counter: read.counter_context.counter_status(),
         };
         Ok(scrape.text(&self.meters)?)
     }

@@ -24,6 +24,7 @@ use tonic::service::{Routes, RoutesBuilder};
 use crate::access::Access;
 use crate::cluster::Cluster;
 use crate::config::{ImportsConfig, LoansConfig};
+use crate::counter::CounterState;
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
@@ -58,7 +59,14 @@ impl NodeHandles {
     /// The handles for one term as the leader of a cluster, which has a writer of its own.
     pub(crate) fn for_term(&self, side: WriterSide, shutdown: Shutdown) -> Self {
         let WriterSide { writer, links, charters } = side;
+        let counter = CounterState {
+            writer: WriterView::clone(&writer),
+            charters: charters.clone(),
+            shutdown: shutdown.clone(),
+            ..CounterState::clone(&self.read.counter_context)
+        };
         let read = ReadState {
+            counter_context: counter.into(),
             writer: WriterView::clone(&writer),
             charters,
             // These follow one writer's charters.

@@ -9,8 +9,8 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
 use crate::config::LoadedConfig;
+use crate::counter::keep_in_step;
 use crate::counter::monitor::compare_members;
-use crate::counter::{Counter, keep_in_step};
 use crate::custody::monitor_signer;
 use crate::metrics::{self, WriterMeters};
 use crate::runtime::handles::NodeHandles;
@@ -55,7 +55,7 @@ pub async fn run(
     let (_key_lock, mut last_signed) = node.lock()?;
     let (store, mut last_commit, content_keys) = node.open_stores()?;
     let credentials = Arc::new(node.transport_keys().first_credentials()?);
-    Counter::connect(&node, &network, &credentials);
+    node.connect_counter(&network, &credentials);
     let (start, unconfirmed) = start_of(first_signature, &mut last_signed, &store, node.feed)?;
     let replica = node.open_replica(start, &store, last_commit.last_run())?;
     last_commit.follow(&store)?;
@@ -91,8 +91,8 @@ pub async fn run(
         peers.spawn(monitor_signer(signer, keys, credentials.clone(), shutdown.clone()));
     }
     peers.spawn(node.transport_keys().keep_valid(credentials, shutdown));
-    peers.spawn(compare_members(handles.read.clone(), handles.links.clone()));
-    peers.spawn(keep_in_step(handles.clone()));
+    peers.spawn(compare_members(handles.read.counter_context.clone(), handles.links.clone()));
+    peers.spawn(keep_in_step(handles.read.counter_context.clone(), handles.writer.clone()));
     peers.spawn(earlier_backup.find(&handles));
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
     ready(&handles);
@@ -131,7 +131,7 @@ impl Tasks {
         shutdown.shut_down();
         close(listeners, "the listeners").await;
         read.lookup_log.flush().await;
-        read.checks.flush(&read).await;
+        read.checks.flush(&read.writer).await;
         close(peers, "the tasks for peers").await;
         writer.shutdown().await;
         let ended = match failed {

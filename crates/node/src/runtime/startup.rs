@@ -22,7 +22,7 @@ use crate::cluster::Cluster;
 use crate::config::sandbox::Sandbox;
 use crate::config::{ClusterConfig, Config, LoadedConfig, NeedsOperator};
 use crate::counter::monitor::watch_counter;
-use crate::counter::{Counter, keep_connected};
+use crate::counter::{Counter, CounterState, forward_copies, keep_connected};
 use crate::custody::TransportKeys;
 use crate::custody::external::ExternalSigner;
 use crate::custody::file_lock::KeyLock;
@@ -119,6 +119,12 @@ impl Node {
         TransportKeys { consortium: self.consortium(), feed: self.feed, signer, clock }
     }
 
+    pub(crate) fn connect_counter(&self, network: &impl Network, credentials: &Arc<Credentials>) {
+        if let Some(counter) = &self.counter {
+            counter.connect(self.consortium(), network, credentials, &self.clock);
+        }
+    }
+
     /// Opens the replica. After a restore it first rebuilds everything that is derived from the log.
     pub(crate) fn open_replica(
         &self,
@@ -167,6 +173,20 @@ impl Node {
         }
         let access = Access::open(config.tokens_file())?.with_sso(sso);
         config.local.check_tokens(&access)?;
+        let checks = Arc::new(CheckLog::new(disk.clone()));
+        let counter = CounterState {
+            configured: self.counter.clone(),
+            monitor: Arc::default(),
+            me: feed.member,
+            charters: side.charters.clone(),
+            store: store.clone(),
+            cluster: in_cluster.clone(),
+            checks: checks.clone(),
+            writer: WriterView::clone(&side.writer),
+            settings: self.settings.clone(),
+            clock: clock.clone(),
+            shutdown: shutdown.clone(),
+        };
         let read = ReadState {
             readiness: Readiness::new(
                 *feed,
@@ -177,7 +197,7 @@ impl Node {
                 in_cluster.clone(),
             ),
             cluster: in_cluster,
-            configured_counter: self.counter.clone(),
+            counter_context: counter.into(),
             external_signer: self.external_signer.clone(),
             me: feed.member,
             feed: *feed,
@@ -186,11 +206,10 @@ impl Node {
             placeholders: self.placeholders.clone(),
             store,
             lookup_log: LookupLog::open(config.lookups.as_ref())?,
-            checks: Arc::new(CheckLog::new(disk.clone())),
+            checks,
             writer: WriterView::clone(&side.writer),
             settings: self.settings.clone(),
             sandbox: self.sandbox.clone(),
-            counter_monitor: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
@@ -204,7 +223,7 @@ impl Node {
             shutdown: shutdown.clone(),
         };
         let read = ReadContext::from(read);
-        watch_counter(&read, config.counter_marker(), tasks);
+        watch_counter(&read.counter_context, config.counter_marker(), tasks);
         Ok(NodeHandles {
             read,
             writer: side.writer,
@@ -237,7 +256,7 @@ impl Node {
             roster: Arc::new(charters.clone()),
             clock: clock.clone(),
         };
-        links.announce(read.capabilities());
+        links.announce(read.counter_context.capabilities());
         let context = PeerContext {
             me,
             feed,
@@ -333,16 +352,18 @@ pub(crate) fn spawn_local_tasks(
     last_commit: &LastCommitFile,
     tasks: &mut JoinSet<()>,
 ) -> std::io::Result<()> {
-    let NodeHandles { read, content_keys, writer, .. } = handles.clone();
+    let NodeHandles { read, content_keys, writer, cluster, .. } = handles.clone();
     let ReadState { peppers, charters, lookup_log, store, shutdown, .. } = ReadState::clone(&read);
-    tasks.spawn(keep_connected(read));
+    tasks.spawn(keep_connected(read.counter_context.clone()));
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
-    tasks.spawn(crate::counter::forward_copies(handles.clone()));
+    if let Some(cluster) = cluster {
+        tasks.spawn(forward_copies(read.counter_context.clone(), move || cluster.leader_channel()));
+    }
     tasks.spawn(maintain_tag_filter(store.clone(), shutdown.clone()));
     tasks.spawn(destroy_forever(destructions, store, content_keys, writer, shutdown));
-    tasks.spawn(write_checks(handles.read.clone()));
+    tasks.spawn(write_checks(read.checks.clone(), read.writer.clone(), read.shutdown.clone()));
     Ok(())
 }
 

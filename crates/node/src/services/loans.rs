@@ -118,7 +118,9 @@ impl LoansService {
         self.write.bar_erased_loans(loans.clone()).await?;
         let counter = self.counter().ok().flatten().filter(|_| !is_backfill);
         let ending = match counter {
-            Some(counter) => Some(Box::pin(counter.ending_reports(self, &loans, &reports)).await?),
+            Some(counter) => Some(
+                Box::pin(counter.ending_reports(&self.counter_context, &loans, &reports)).await?,
+            ),
             None => None,
         };
         let author = match action {
@@ -149,7 +151,7 @@ impl LoansService {
         if let Some((counter, ending)) = counter.zip(ending) {
             ending.add_withdrawals(&mut outcomes);
             Box::pin(self.drop_false_warnings(counter, &loans, &mut outcomes, &mut effect)).await;
-            Box::pin(counter.warn_of_refusals(self, loans, &mut outcomes)).await;
+            Box::pin(counter.warn_of_refusals(&self.counter_context, loans, &mut outcomes)).await;
         }
         let groups = self.charters.now().newest().release_k;
         let outcomes = outcomes.into_iter().zip(gaps);

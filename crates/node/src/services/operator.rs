@@ -69,7 +69,7 @@ impl Operator for OperatorService {
             sentence_and_code(self.links.not_listening().as_ref());
         let own = v1::GetStatusResponse {
             member: self.me.to_string(),
-            counter: self.counter_status(),
+            counter: self.counter_context.counter_status(),
             feed: self.feed.number.0,
             readiness: Some(self.readiness.verdict().into()),
             consortium_name: charters.newest().name.clone(),
@@ -114,9 +114,9 @@ impl Operator for OperatorService {
             brake: self.brake_status(&report),
             newest_rules: NEWEST_CHARTER_RULES,
             cluster_rules: self.cluster.as_ref().map(|it| it.lowest_rules()),
-            configured_counter: self.configured_counter_status(),
-            counts_partial: self.counts_are_partial(),
-            awaits_activity_move: self.awaits_activity_move(),
+            configured_counter: self.counter_context.configured_counter_status(),
+            counts_partial: self.counter_context.counts_are_partial(),
+            awaits_activity_move: self.counter_context.awaits_activity_move(),
             unreadable_charter: report
                 .unreadable_charter
                 .as_ref()

@@ -67,7 +67,7 @@ impl Preview {
         sender: &MessageSender<Message>,
     ) -> Result<(), Status> {
         let readiness = Some(self.context.readiness.verdict().into());
-        self.context.checks.flush(&self.context).await;
+        self.context.checks.flush(&self.context.writer).await;
         loop {
             let has_more;
             (has_more, self) = read_for_stream(move || Ok((self.read_page()?, self))).await?;

@@ -11,6 +11,7 @@ use interlock_record::{Country, FeedId, MemberId, Placeholders, Span, SubjectTag
 use interlock_store::Store;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
+use tonic::Status;
 
 use super::arrears::ArrearsMonitor;
 use super::borrower::FirstRecord;
@@ -20,8 +21,7 @@ use super::{decode_row, responses};
 use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::config::sandbox::Sandbox;
-use crate::counter::Counter;
-use crate::counter::monitor::CounterMonitor;
+use crate::counter::{Counter, CounterContext, CounterState};
 use crate::custody::external::ExternalSigner;
 use crate::custody::peppers::{Peppers, RequiredPeppers};
 use crate::peers::Links;
@@ -58,8 +58,8 @@ pub(crate) struct ReadState {
     pub readiness: Arc<Readiness>,
     /// The cluster that the node is in, if any.
     pub cluster: Option<Arc<dyn ClusterNode>>,
-    /// What `[counter]` names. [`ReadContext::counter`] says whether it is used.
-    pub configured_counter: Option<Arc<Counter>>,
+    /// The context for calls to the counter. Replace the fields that both have together.
+    pub counter_context: CounterContext,
     /// What `[signer]` names, for its health.
     pub external_signer: Option<Arc<ExternalSigner>>,
     /// The log of look-ups.
@@ -72,8 +72,6 @@ pub(crate) struct ReadState {
     pub settings: Arc<LocalSettings>,
     /// What is different in a sandbox.
     pub sandbox: Arc<Sandbox>,
-    /// Which instances and members are ready for the counter.
-    pub counter_monitor: Arc<CounterMonitor>,
     /// The member's own view of decisions.
     pub views: Arc<OwnViews>,
     /// What those who follow the journal have read last.
@@ -129,7 +127,18 @@ pub(crate) use deref_to_read_context;
 impl ReadContext {
     /// The same context, reading from another view of the store.
     pub(super) fn with_store(&self, store: Store) -> Self {
-        ReadState { store, ..ReadState::clone(self) }.into()
+        let counter =
+            CounterState { store: store.clone(), ..CounterState::clone(&self.counter_context) };
+        ReadState { store, counter_context: counter.into(), ..ReadState::clone(self) }.into()
+    }
+
+    /// See [`CounterContext::counter`].
+    pub(super) fn counter(&self) -> Result<Option<&Arc<Counter>>, Status> {
+        self.counter_context.counter()
+    }
+
+    pub(super) fn uses_counter(&self) -> bool {
+        self.counter_context.uses_counter()
     }
 
     /// The time by which the node goes: that of its clock, unless that is known to be wrong.

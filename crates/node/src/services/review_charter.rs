@@ -40,7 +40,7 @@ impl ReadContext {
         let examples =
             examples_for_caller(if may_list { MAX_MOVE_EXAMPLES } else { MAX_EXAMPLES })?;
         let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
-        self.checks.flush(self).await;
+        self.checks.flush(&self.writer).await;
         Ok(stream(MAX_WAITING, async move |sender| {
             let progress = sender.clone();
             let review = move || this.run_review(&draft, examples, &progress);

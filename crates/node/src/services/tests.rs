@@ -24,6 +24,7 @@ use super::{ReadState, ReviewService};
 use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
+use crate::counter::CounterState;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
 use crate::custody::peppers::Peppers;
@@ -69,8 +70,22 @@ impl StoppedNode {
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
         let side =
             WriterSide { writer: writer.clone(), links: Arc::default(), charters: watched.clone() };
+        let checks = Arc::new(CheckLog::new(disk.clone()));
+        let counter = CounterState {
+            configured: None,
+            monitor: Arc::default(),
+            me: feed.member,
+            charters: watched.clone(),
+            store: store.clone(),
+            cluster: None,
+            checks: checks.clone(),
+            writer: WriterView::clone(&writer),
+            settings: Arc::default(),
+            clock: clock.clone(),
+            shutdown: shutdown.clone(),
+        };
         let read = ReadState {
-            configured_counter: None,
+            counter_context: counter.into(),
             external_signer: None,
             readiness: Readiness::new(feed, side, &disk, &peppers, &clock, None),
             cluster: None,
@@ -81,11 +96,10 @@ impl StoppedNode {
             placeholders: Arc::default(),
             store,
             lookup_log: LookupLog::default(),
-            checks: Arc::new(CheckLog::new(disk.clone())),
+            checks,
             writer: WriterView::clone(&writer),
             settings: Arc::default(),
             sandbox: Arc::default(),
-            counter_monitor: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),

@@ -112,7 +112,7 @@ impl WriteContext {
             return Ok(());
         }
         self.handles.disk.check()?;
-        self.checks.flush(self).await;
+        self.checks.flush(&self.writer).await;
         self.handles
             .writer
             .commit(Input::ForgetChecks(applications))
@@ -138,17 +138,19 @@ impl WriteContext {
         }
         // Readers would otherwise see the queued checks of an erased application until the next batch.
         if matches!(method, Method::Erase) {
-            self.checks.flush(self).await;
+            self.checks.flush(&self.writer).await;
         }
         let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
         let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
         let (queued, closes_entries) = (self.queued_for_counter(), write.closes_entries());
         let output =
             write.run(&Writing { context: self, origin, oversight, now: self.now() }).await?;
-        match self.configured_counter.as_ref().filter(|_| !self.writer.is_mirror()) {
-            Some(counter) if closes_entries => Box::pin(counter.flush(self)).await?,
+        match self.counter_context.configured.as_ref().filter(|_| !self.writer.is_mirror()) {
+            Some(counter) if closes_entries => {
+                Box::pin(counter.flush(&self.counter_context)).await?
+            }
             Some(counter) if self.queued_for_counter() != queued => {
-                Box::pin(counter.flush_briefly(self)).await;
+                Box::pin(counter.flush_briefly(&self.counter_context)).await;
             }
             _ => {}
         }
@@ -156,29 +158,37 @@ impl WriteContext {
     }
 
     fn queued_for_counter(&self) -> Option<u64> {
-        self.configured_counter.as_ref().and_then(|_| Some(OutboxRow::read(&self.store).ok()?.last))
+        self.counter_context
+            .configured
+            .as_ref()
+            .and_then(|_| Some(OutboxRow::read(&self.store).ok()?.last))
     }
 
     /// Fetches the disputes at the counter ahead of the next poll. During an outage, the last list stays.
     /// Returns whether the queue is up to date.
     pub(super) async fn refresh_disputes(&self) -> bool {
         let Ok(Some(counter)) = self.counter() else { return !self.uses_counter() };
-        let copy = Box::pin(counter.copy_disputes(self, &self.handles.writer));
+        let copy = Box::pin(counter.copy_disputes(&self.counter_context, &self.handles.writer));
         matches!(tokio::time::timeout(counter.config.timeout(), copy).await, Ok(Ok(())))
     }
 
     /// Brings the copies and the known erasures up to date. Returns false if the counter keeps no history.
     pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool, Status> {
-        let copies = CopyWriter { counter, node: &self.read, writer: &self.handles.writer };
+        let copies =
+            CopyWriter { counter, node: &self.counter_context, writer: &self.handles.writer };
         Box::pin(copies.erase_returned_loans()).await?;
         copies.reconcile(ReconcileStage::Done).await
     }
 
     /// Runs [`CopyWriter::bar_erased_loans`]. It only applies earlier erasures, so a preview may too.
     pub(super) async fn bar_erased_loans(&self, loans: Vec<NamedLoan>) -> Result<(), Status> {
-        match &self.configured_counter {
+        match &self.counter_context.configured {
             Some(counter) if !loans.is_empty() && !self.writer.is_mirror() => {
-                let copies = CopyWriter { counter, node: &self.read, writer: &self.handles.writer };
+                let copies = CopyWriter {
+                    counter,
+                    node: &self.counter_context,
+                    writer: &self.handles.writer,
+                };
                 Box::pin(copies.bar_erased_loans(loans)).await
             }
             _ => Ok(()),

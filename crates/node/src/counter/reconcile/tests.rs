@@ -13,8 +13,7 @@ use tokio::time::timeout;
 use super::*;
 use crate::config::CounterConfig;
 use crate::counter::erasures::erased_at;
-use crate::counter::{Counter, CounterKey, keep_in_step};
-use crate::services::ReadState;
+use crate::counter::{Counter, CounterKey, CounterState, keep_in_step};
 use crate::services::tests::StoppedNode;
 
 fn unconnected_counter() -> Counter {
@@ -64,7 +63,11 @@ async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
     let stopped = StoppedNode::new(store, directory.path());
     let handles = stopped.handles.clone();
     let counter = unconnected_counter();
-    let copies = CopyWriter { counter: &counter, node: &handles.read, writer: &handles.writer };
+    let copies = CopyWriter {
+        counter: &counter,
+        node: &handles.read.counter_context,
+        writer: &handles.writer,
+    };
     let has_read = Arc::new(AtomicBool::new(false));
     let increment = || {
         let has_read = has_read.clone();
@@ -96,14 +99,15 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let stopped = StoppedNode::new(store.clone(), directory.path());
-    let (mut handles, counter) = (stopped.handles.clone(), Arc::new(unconnected_counter()));
-    let mut state = ReadState::clone(&handles.read);
-    state.configured_counter = Some(counter.clone());
+    let handles = stopped.handles.clone();
+    let counter = Arc::new(unconnected_counter());
+    let mut state = CounterState::clone(&handles.read.counter_context);
+    state.configured = Some(counter.clone());
     // In this mode, calls to the counter fail without a connection.
     Arc::make_mut(&mut state.settings).mode = interlock_engine::local::Mode::Simulated;
-    handles.read = state.into();
+    let node = CounterContext::from(state);
     stopped.write();
-    let copies = CopyWriter { counter: &counter, node: &handles.read, writer: &handles.writer };
+    let copies = CopyWriter { counter: &counter, node: &node, writer: &handles.writer };
     for term in 1..=2 {
         // This is all that a leader of 0.3.0 stores about an erasure.
         let id = StatementId::of_counter([term; 32]).0;
@@ -111,7 +115,8 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
         let audit = Input::Audit { person: Actor::node(), act: "ERASE", subject: None, detail };
         assert!(handles.writer.commit(audit).await.is_ok());
         // A term begins with the task's first poll.
-        let _ = timeout(Duration::ZERO, Box::pin(keep_in_step(handles.clone()))).await;
+        let task = Box::pin(keep_in_step(node.clone(), handles.writer.clone()));
+        let _ = timeout(Duration::ZERO, task).await;
         Box::pin(copies.bar_erased_loans(Vec::new())).await.expect("it searches");
         assert!(erased_at(&store, &id).expect("it is readable").is_some(), "term {term}");
     }

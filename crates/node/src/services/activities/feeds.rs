@@ -73,7 +73,7 @@ impl Sharing for FeedSharing<'_> {
             }),
             recorded: Some(written.is_some()),
             not_recorded_reason,
-            counts_partial: node.counts_are_partial(),
+            counts_partial: node.counter_context.counts_are_partial(),
             ..node.decide_application(&application, read, at)
         };
         let findings = v1::LastCheck {
@@ -109,7 +109,7 @@ impl Sharing for FeedSharing<'_> {
         let is_mistaken =
             move |it: &OwnCase| is_mistake(cause) && it.kind != Some(ActivityKind::Granted);
         if cases.iter().any(is_mistaken) {
-            node.checks.flush(&node).await;
+            node.checks.flush(&node.writer).await;
         }
         let (withdrawn, mistaken, unknown) = read_store(move || {
             let (mut withdrawn, mut mistaken, mut unknown) = (Vec::new(), Vec::new(), Vec::new());

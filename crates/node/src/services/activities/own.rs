@@ -120,7 +120,12 @@ impl ReadContext {
             let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
             found.extend(ids.map(|id| (*tag, id, Time::MAX)));
         }
-        if self.checks.read(self, &tags)?.iter().any(|it| it.application == unrecorded.0) {
+        if self
+            .checks
+            .read(&self.store, &tags, self.now())?
+            .iter()
+            .any(|it| it.application == unrecorded.0)
+        {
             found.extend(tags.into_iter().map(|tag| (tag, unrecorded, Time::MAX)));
         }
         Ok(found)

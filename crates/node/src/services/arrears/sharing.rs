@@ -44,7 +44,7 @@ impl ArrearsReader {
         totals.running_loans += 1;
         if loan.grant.is_none()
             && let Ok(Some(counter)) = self.context.counter()
-            && !counter.has_copy_of_loan(&self.context, key, &loan)?
+            && !counter.has_copy_of_loan(&self.context.counter_context, key, &loan)?
         {
             totals.unshared_loans += 1;
         }

@@ -146,8 +146,11 @@ fn disputes(
 ) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
     let charters = context.charters.now();
     let known = subject_evidence(&context.store, &charters, subject)?;
-    let counted =
-        context.configured_counter.as_ref().and_then(|it| opened?.get(&it.key.pseudonym(subject)));
+    let counted = context
+        .counter_context
+        .configured
+        .as_ref()
+        .and_then(|it| opened?.get(&it.key.pseudonym(subject)));
     // Describing a dispute reads its flag's record, and an open one has no result yet.
     let (of_flags, now) = (Disputes::new(charters.policies(), &known.evidence), context.now());
     if counted.is_none()

@@ -31,7 +31,7 @@ impl LoansService {
         }
         let ids: Vec<_> = warned.iter().flat_map(|(_, ids)| ids).cloned().collect();
         // The reports are stored, so the call must succeed.
-        let copies = counter.held(self, &ids).await.unwrap_or_default();
+        let copies = counter.held(&self.counter_context, &ids).await.unwrap_or_default();
         let recorded: BTreeSet<_> =
             copies.entries.iter().filter_map(EntryCopy::read).map(|it| it.id).collect();
         warned.retain(|(_, ids)| ids.iter().any(|id| recorded.contains(id)));

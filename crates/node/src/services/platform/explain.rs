@@ -55,7 +55,7 @@ impl ReadContext {
             measures: explanation.measures.iter().map(responses::measure_account).collect(),
             activities: rules.map(Into::into).collect(),
             counts: counter.is_none().then(counts).transpose()?,
-            counts_partial: counter.is_none() && self.counts_are_partial(),
+            counts_partial: counter.is_none() && self.counter_context.counts_are_partial(),
             last_check: None,
             counter,
             transitions: transitions

@@ -77,7 +77,7 @@ pub(super) async fn stale_loans(scanner: Scanner<Part>) -> Result<Part, Status> 
 }
 
 pub(super) async fn checks(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
-    scanner.context.checks.flush(&scanner.context).await;
+    scanner.context.checks.flush(&scanner.context.writer).await;
     let sent = scanner.repeat(Some(Vec::<u8>::new()), move |context, next| {
         let page = CheckPage::read(&context.store, &next.take()?);
         Some(page.map(|page| {

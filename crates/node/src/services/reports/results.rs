@@ -54,7 +54,7 @@ pub(super) async fn send(
     criteria: BadLoanCriteria,
 ) -> Result<Part, Status> {
     let context = &scanner.context;
-    context.checks.flush(context).await;
+    context.checks.flush(&context.writer).await;
     let now = context.now();
     let retention = context.charters.now().limits_at(now).retention;
     let mut results = LenderResults::new(&(period.from..period.to), criteria, retention, now);

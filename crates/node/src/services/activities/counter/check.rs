@@ -12,8 +12,8 @@ use tonic_types::StatusExt as _;
 
 use super::super::check::Application;
 use super::{CounterSharing, entries};
-use crate::checks::{counted_row, new_row};
-use crate::counter::{Counter, unavailable};
+use crate::checks::new_row;
+use crate::counter::{Counter, counted_row, unavailable};
 use crate::services::borrower::{Applicant, is_counted};
 use crate::services::person::Origin;
 use crate::services::responses::measure_number;
@@ -50,7 +50,13 @@ impl CounterSharing<'_> {
             }
             Err(error) => return Err(error),
         };
-        let row = counted_row(node, self.counter, &answer, activity.id_type, activity.observed_at);
+        let row = counted_row(
+            &node.counter_context,
+            self.counter,
+            &answer,
+            activity.id_type,
+            activity.observed_at,
+        );
         if response.known {
             found.applications = self.possible_ids(&application, &read.profile);
         }
@@ -85,7 +91,7 @@ impl CounterSharing<'_> {
             }),
             activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
             shared_identifiers: shared.collect(),
-            counts_partial: answer.is_partial || node.counts_are_partial(),
+            counts_partial: answer.is_partial || node.counter_context.counts_are_partial(),
             counts_recovering: answer.is_recovering,
             ..node.decide_application(&application, read, at)
         };
@@ -194,7 +200,7 @@ impl CounterSharing<'_> {
             shared,
             exempt: exempt.clone(),
         };
-        let mut response = counter.call(node, Operation::Check(check)).await?;
+        let mut response = counter.call(&node.counter_context, Operation::Check(check)).await?;
         let answer =
             response.answer.take().filter(|it| it.counts.is_some() && it.attributes.is_some());
         let answer =

@@ -80,7 +80,7 @@ impl WriteContext {
         }
         let (sharing, ids) = (CounterSharing { node: self, counter }, [id.0.to_vec()]);
         let replay = self.replay(counter, &[(String::new(), ids.to_vec())]).await?;
-        let mut found = counter.get(self, &ids).await?;
+        let mut found = counter.get(&self.counter_context, &ids).await?;
         let unsent = replay.unsent(&ids, &[]).pop().filter(|_| write.closes);
         found.retain(|it| unsent.is_none() || it.closed_at.is_none());
         let entry = found.first().cloned().or(unsent);
@@ -168,7 +168,8 @@ impl ReadContext {
     /// Completes an item of the queue from the stored copy of its entry.
     pub(in crate::services) fn describe_entry(&self, encoded: &[u8], listed: &mut v1::OpenDispute) {
         let entry = Entry::decode(encoded).unwrap_or_default();
-        let owned = self.configured_counter.as_ref().and_then(|it| it.key.open(self.me, &entry));
+        let owned =
+            self.counter_context.configured.as_ref().and_then(|it| it.key.open(self.me, &entry));
         listed.case_ref = owned.map(|it| it.case_ref).unwrap_or_default();
         listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
         (listed.activity_kind, listed.activity_at) =
@@ -182,8 +183,10 @@ impl ReadContext {
     /// This member's entries with a short reference; none during an outage.
     pub(in crate::services) async fn entries_with(&self, prefix: Vec<u8>) -> Vec<UnsealedEntry> {
         let Ok(Some(counter)) = self.counter() else { return Vec::new() };
-        let listed =
-            counter.list(self, Of::Prefix(prefix), Vec::new(), 1).await.unwrap_or_default();
+        let listed = counter
+            .list(&self.counter_context, Of::Prefix(prefix), Vec::new(), 1)
+            .await
+            .unwrap_or_default();
         listed.entries.iter().filter_map(|it| counter.key.open(self.me, it)).collect()
     }
 
@@ -209,7 +212,8 @@ impl ReadContext {
         let numbers: Vec<_> = loans.iter().map(|it| it.loan.clone()).collect();
         let ids: Vec<Vec<_>> = read_store(move || numbers.into_iter().map(ids).collect()).await?;
         if let Ok(Ok(mut entries)) =
-            timeout(counter.config.timeout(), counter.get(self, &ids.concat())).await
+            timeout(counter.config.timeout(), counter.get(&self.counter_context, &ids.concat()))
+                .await
         {
             entries.retain(|it| it.is_running(self.now().micros()));
             for (loan, ids) in loans.iter_mut().zip(ids) {
@@ -233,7 +237,7 @@ impl ReadContext {
         let Some(counter) = self.counter()?.filter(|_| import.is_at_counter) else {
             return Ok((0, true));
         };
-        counter.flush(self).await?;
+        counter.flush(&self.counter_context).await?;
         let undo = self.undo_at_counter(import.clone()).await?;
         let removed = |replay: ReplayState, ids: &[Vec<u8>], mut found: Vec<Entry>| {
             replay.apply(ids, &mut found);
@@ -245,8 +249,11 @@ impl ReadContext {
             let (cases, following) = self.deferred_cases(counter, import.id, from).await?;
             let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
             ids.retain(|id| deferred.insert(id.clone()));
-            count +=
-                removed(self.replay(counter, &cases).await?, &ids, counter.get(self, &ids).await?);
+            count += removed(
+                self.replay(counter, &cases).await?,
+                &ids,
+                counter.get(&self.counter_context, &ids).await?,
+            );
             next = following;
             if next.is_some() && Instant::now() >= deadline {
                 return Ok((count, false));
@@ -254,7 +261,8 @@ impl ReadContext {
         }
         let mut from = Vec::new();
         loop {
-            let mut page = counter.list(self, Of::Sender(undo.sender), from, 1).await?;
+            let mut page =
+                counter.list(&self.counter_context, Of::Sender(undo.sender), from, 1).await?;
             page.entries.retain(|it| !deferred.contains(&it.id));
             let case =
                 |it: &Entry| Some((counter.key.open(self.me, it)?.case_ref, vec![it.id.clone()]));

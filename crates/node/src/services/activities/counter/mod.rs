@@ -181,8 +181,8 @@ impl Sharing for CounterSharing<'_> {
     ) -> Result<v1::DisputeActivityResponse, Status> {
         let (Self { node, counter }, subject) = (self, dispute.borrower.preferred().current);
         // The audit entry comes first, so an outage has to show before it.
-        counter.call(node, Operation::Get(counter::Ids::default())).await?;
-        counter.flush_briefly(node).await;
+        counter.call(&node.counter_context, Operation::Get(counter::Ids::default())).await?;
+        counter.flush_briefly(&node.counter_context).await;
         let (token, is_shared) = (token(request.as_ref())?, !dispute.shared.is_empty());
         let detail =
             if is_shared { "of a phone, card or device" } else { "of applications and loans" };
@@ -199,7 +199,7 @@ impl Sharing for CounterSharing<'_> {
             shared: dispute.shared.clone(),
             token: token.to_vec(),
         });
-        let answer = counter.call(node, operation).await?;
+        let answer = counter.call(&node.counter_context, operation).await?;
         let public = FeedSharing(node).dispute(origin, None, dispute, person).await?;
         let deadline =
             answer.disputes.iter().filter_map(|it| Some(it.dispute.as_ref()?.deadline)).max();
@@ -291,8 +291,9 @@ impl Sharing for CounterSharing<'_> {
         if node.settings.mode == Mode::Simulated {
             return Ok(v1::ListActivityResponse::default());
         }
-        counter.flush(node).await?;
-        let page = counter.list(node, Of::Prefix(Vec::new()), from, PAGES_LISTED).await?;
+        counter.flush(&node.counter_context).await?;
+        let page =
+            counter.list(&node.counter_context, Of::Prefix(Vec::new()), from, PAGES_LISTED).await?;
         let activities = page.entries.iter().filter(|it| !it.is_link()).filter_map(|entry| {
             let UnsealedEntry { subject, case_ref } =
                 counter.key.open(node.me, entry).filter(|it| !it.case_ref.is_empty())?;
@@ -313,7 +314,7 @@ impl CounterSharing<'_> {
         let entries = if is_simulated {
             Vec::new()
         } else {
-            self.counter.get(self.node, &ids.concat()).await?
+            self.counter.get(&self.node.counter_context, &ids.concat()).await?
         };
         let by_id: BTreeMap<_, _> = entries.iter().map(|it| (&it.id, it)).collect();
         Ok(ids

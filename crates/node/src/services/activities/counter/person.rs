@@ -45,7 +45,7 @@ impl ReadContext {
                 let mut borrower = node.expand(borrower)?;
                 IdentifierTags::retain_personal(&mut borrower.identifiers);
                 let tags: Vec<_> = borrower.tags().collect();
-                Ok((borrower, node.checks.read(&node, &tags)?))
+                Ok((borrower, node.checks.read(&node.store, &tags, node.now())?))
             });
             let (borrower, rows) = stored.await?;
             checks = rows;
@@ -54,7 +54,10 @@ impl ReadContext {
                 return Ok(CountedPerson::default());
             };
             let response = counter
-                .call(self, Operation::Read(counter.key.person(&borrower.identifiers)))
+                .call(
+                    &self.counter_context,
+                    Operation::Read(counter.key.person(&borrower.identifiers)),
+                )
                 .await?;
             Ok(self.own_view_of(counter, borrower.preferred().current, response))
         };
@@ -92,7 +95,9 @@ impl ReadContext {
         else {
             return Ok(CallResponse::default());
         };
-        let listed = counter.list(self, Of::Opened(true), Vec::new(), MAX_DISPUTE_PAGES).await?;
+        let listed = counter
+            .list(&self.counter_context, Of::Opened(true), Vec::new(), MAX_DISPUTE_PAGES)
+            .await?;
         if listed.next.is_empty() {
             Ok(listed)
         } else {
@@ -110,7 +115,7 @@ impl ReadContext {
         let received = entry.dispute_results().filter(|it| it.member != self.me.as_str());
         received.filter_map(move |dispute| {
             let UnsealedEntry { subject, case_ref } =
-                self.configured_counter.as_ref()?.key.open(self.me, entry)?;
+                self.counter_context.configured.as_ref()?.key.open(self.me, entry)?;
             Some(v1::DisputeHistory {
                 subject: subject.0.to_vec(),
                 own: true,

@@ -276,7 +276,7 @@ impl CounterSharing<'_> {
         while !ids.is_empty() {
             let page = ids.split_off(ids.len().saturating_sub(MAX_IDS));
             let get = Operation::Get(Ids { ids: page, with_tombstones: true });
-            let tombstones = counter.call(node, get).await?.tombstones.into_iter();
+            let tombstones = counter.call(&node.counter_context, get).await?.tombstones.into_iter();
             for Tombstone { id, moved_to, .. } in tombstones.filter(|it| lost.contains(it.at)) {
                 if replay.deleted.insert(id.clone()) && !moved_to.is_empty() {
                     // It may have moved again.
@@ -312,7 +312,7 @@ impl CounterSharing<'_> {
             waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
         }
         if waiting.is_empty() {
-            return counter.await_barrier(node, number, ids).await;
+            return counter.await_barrier(&node.counter_context, number, ids).await;
         }
         let release =
             |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };

@@ -54,7 +54,7 @@ impl WriteContext {
         let node = self.clone();
         let (activities, mut page) = read_store(move || node.feed_activities(from)).await?;
         Box::pin(self.move_page(origin, counter, activities, &mut page)).await?;
-        if page.next_page_token.is_empty() && self.awaits_activity_move() {
+        if page.next_page_token.is_empty() && self.counter_context.awaits_activity_move() {
             let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
             self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved))).await?;
         }
@@ -73,7 +73,7 @@ impl WriteContext {
             activities.iter().map(|(_, it)| counter.key.moved_draft(self.me, it)).collect();
         let ids: Vec<_> = drafts.iter().map(|it| it.ids.clone()).collect();
         let found = CounterSharing { node: self, counter }.find(ids.clone()).await?;
-        let tombstones = counter.held(self, &ids.concat()).await?.tombstones;
+        let tombstones = counter.held(&self.counter_context, &ids.concat()).await?.tombstones;
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
         let node = self.clone();
         let erased = read_store(move || node.erased_among(ids.concat())).await?;
@@ -109,7 +109,7 @@ impl WriteContext {
             self.submit(origin, AuditedChange(entry, Some(Input::MoveActivity(moved)))).await?;
         }
         self.publish_some(origin, None, withdrawals, Some(origin.account())).await?;
-        counter.flush(self).await
+        counter.flush(&self.counter_context).await
     }
 }
 

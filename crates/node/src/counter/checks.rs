@@ -1,0 +1,97 @@
+//! Converts the counter's answers to stored checks.
+
+use interlock_engine::ledger::rows::{CheckRow, LenderRange};
+use interlock_engine::policy::Policy;
+use interlock_record::{ActivityKind, IdType, Span, SubjectTag, Time};
+use interlock_wire::counter::{Answer, Entry, LINK_LIFE, time};
+use interlock_wire::v1;
+
+use super::{Counter, CounterContext};
+use crate::checks::new_row;
+
+/// As [`new_row`], for an answer of the counter.
+pub(crate) fn counted_row(
+    node: &CounterContext,
+    counter: &Counter,
+    answer: &Answer,
+    id_type: IdType,
+    observed_at: Time,
+) -> CheckRow {
+    let at = time(answer.at);
+    let mut row = new_row(at, Some(&counter.findings(answer.clone())), observed_at);
+    row.summary.is_partial = answer.is_partial || answer.is_recovering;
+    row.id_type = id_type.number().into();
+    row.lender_ranges = lender_ranges(answer, id_type, node.charters.now().policy_at(at));
+    if id_type.is_document() && !answer.shared.is_empty() {
+        (row.has_links, row.expires_at) = (true, observed_at.min(at).plus(LINK_LIFE).micros());
+    }
+    row
+}
+
+/// Rebuilds a check from the answer that the counter keeps with an application, if the node lacks it. Blocks.
+pub(super) fn refill_check(node: &CounterContext, entry: &Entry) {
+    if let Some((subject, row)) = rebuilt(node, entry) {
+        node.checks.push_if_missing(&node.store, subject, row, node.now());
+    }
+}
+
+fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow)> {
+    // A mistake can stay at the counter as the record of its dispute.
+    if entry.is_retracted() && entry.cause() != v1::WithdrawCause::DisputeUpheld {
+        return None;
+    }
+    let (counter, answer) = (node.configured.as_ref()?, entry.answer.as_ref()?);
+    let (owned, id_type) = (counter.key.open(node.me, entry)?, entry.id_type().try_into().ok()?);
+    let row = CheckRow {
+        subject: owned.subject.0.to_vec(),
+        application: entry.id.clone(),
+        case_ref: owned.case_ref,
+        ..counted_row(node, counter, answer, id_type, time(entry.observed_at))
+    };
+    Some((owned.subject, row))
+}
+
+fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<LenderRange> {
+    let micros = |within: Option<prost_types::Duration>| {
+        within.map_or(0, |it| {
+            it.seconds.saturating_mul(1_000_000).saturating_add(i64::from(it.nanos / 1_000))
+        })
+    };
+    let range = |kind: ActivityKind, within: i64, least: u64, most: u64| LenderRange {
+        kind: kind.number().into(),
+        within,
+        least,
+        most,
+    };
+    let counts = answer.counts.unwrap_or_default();
+    let mut ranges = vec![
+        range(
+            ActivityKind::Applied,
+            micros(counts.within),
+            counts.lenders.into(),
+            counts.lenders.into(),
+        ),
+        range(ActivityKind::Granted, i64::MAX, 0, counts.loans.into()),
+    ];
+    for rule in policy.activities.iter().filter(|it| it.covers(id_type, policy)) {
+        let (kind, within) = (v1::ActivityKind::from(rule.kind), rule.within.micros());
+        let met = answer.rules.iter().filter_map(|it| it.account);
+        let same = met.filter(|it| it.kind() == kind && micros(it.within) == within);
+        ranges.push(match same.map(|it| u64::from(it.counted)).max() {
+            Some(counted) => range(rule.kind, within, counted, counted),
+            None => range(rule.kind, within, 0, rule.lenders.saturating_sub(1)),
+        });
+    }
+    // Attributes cover only documents, and also count what has been closed since.
+    if let Some(all) = answer.attributes.as_ref().filter(|_| id_type.is_document()) {
+        for (kind, windows) in
+            [(ActivityKind::Applied, &all.applied), (ActivityKind::Granted, &all.granted)]
+        {
+            ranges.extend(windows.iter().map(|it| {
+                let within = Span::from_days(1).micros().saturating_mul(it.days.into());
+                range(kind, within, 0, it.lenders.into())
+            }));
+        }
+    }
+    ranges
+}

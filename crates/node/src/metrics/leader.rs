@@ -92,7 +92,7 @@ impl LeaderScrape {
             queued: writer.queued(),
             expected_wait: writer.expected_wait(),
             refused_writes: writer.refused(),
-            reporting: handles.read.last_reporting_status(),
+            reporting: handles.arrears.last_reporting_status(&handles.read),
             report,
             timers_due,
             backlog,

@@ -29,10 +29,10 @@ use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::services::{
-    AccessService, ActivitiesService, ApprovalsService, BackupService, CaseworkService,
-    CustomersService, GovernanceService, ImportsService, LoansService, OperatorService,
-    PlatformService, ProofService, ReadContext, ReadState, ReportsService, ReviewService,
-    SteppingService, WriteContext,
+    AccessService, ActivitiesService, ApprovalsService, ArrearsMonitor, BackupService,
+    CaseworkService, CustomersService, GovernanceService, ImportsService, LoansService,
+    OperatorService, PlatformService, ProofService, ReadContext, ReadState, ReportsService,
+    ReviewService, SteppingService, WriteContext,
 };
 use crate::system::shutdown::Shutdown;
 use crate::writer::{WriterHandle, WriterSide, WriterView};
@@ -52,6 +52,7 @@ pub struct NodeHandles {
     pub(crate) loans: LoansConfig,
     pub(crate) imports: ImportsConfig,
     pub(crate) restrict_lender_names: bool,
+    pub(crate) arrears: Arc<ArrearsMonitor>,
     pub(crate) started_at: Time,
 }
 
@@ -139,8 +140,16 @@ impl NodeHandles {
     }
 
     pub(crate) fn operator_service(&self) -> OperatorService {
-        let Self { read, access, disk, links, started_at, .. } = self.clone();
-        OperatorService { read, write: self.write_context(), access, disk, links, started_at }
+        let Self { read, access, disk, links, arrears, started_at, .. } = self.clone();
+        OperatorService {
+            read,
+            write: self.write_context(),
+            access,
+            disk,
+            links,
+            arrears,
+            started_at,
+        }
     }
 
     pub(crate) fn write_context(&self) -> WriteContext {

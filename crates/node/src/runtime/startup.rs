@@ -213,7 +213,6 @@ impl Node {
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
-            arrears: Arc::default(),
             clock: clock.clone(),
             country: config.country(),
             is_country_set: config.country.is_some(),
@@ -237,6 +236,7 @@ impl Node {
             loans: config.loans,
             imports: config.imports,
             restrict_lender_names: config.api.restrict_lender_names,
+            arrears: Arc::default(),
             started_at: clock.now(),
         })
     }

@@ -19,9 +19,13 @@ use interlock_wire::v1::activities_server::Activities;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::{Request as Call, Response, Status};
 
-pub(super) use self::counter::CountedPerson;
+pub(super) use self::counter::{
+    CountedPerson, ask_if_running, counted_disputes, counted_loans, describe_entry, entries_with,
+    opened_disputes, undone_entries,
+};
 use self::drafts::{optional_kind, statements};
-use self::own::OwnCase;
+pub(super) use self::feeds::disputes_in_feeds;
+use self::own::{OwnCase, add_loan_identifiers, with_loan_identifiers};
 use self::sharing::ActivityDispute;
 use super::borrower::{Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store};
@@ -77,7 +81,7 @@ impl Activities for ActivitiesService {
         let node = self.read.clone();
         let cases = read_store(move || {
             for case in &mut cases {
-                node.add_loan_identifiers(&mut case.borrower, &case.case_ref)?;
+                add_loan_identifiers(&node, &mut case.borrower, &case.case_ref)?;
             }
             Ok(cases)
         })
@@ -114,7 +118,7 @@ impl Activities for ActivitiesService {
     ) -> Reply<v1::DisputeActivityResponse> {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
-        let (resolver, dispute) = self.read_dispute(&mut request).await?;
+        let (resolver, dispute) = read_dispute(self, &mut request).await?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let person = person::or_account(&request.by, &request.why, &origin)?;
         let key = std::mem::take(&mut request.idempotency_key);
@@ -166,7 +170,7 @@ impl ActivitiesService {
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let node = self.read.clone();
-        let drafted = read_store(move || node.with_loan_identifiers(drafted)).await?;
+        let drafted = read_store(move || with_loan_identifiers(&node, drafted)).await?;
         let answer = self.write.sharing()?.record(origin, request, drafted).await?;
         Ok(answer.map(|answer| super::publish::with_malformed(answer, malformed)))
     }
@@ -177,61 +181,56 @@ impl ReadContext {
     pub(super) fn latest_observation(&self) -> Time {
         self.now().plus(self.charters.now().newest().limits.max_clock_skew)
     }
+}
 
-    /// Validates a request to dispute.
-    pub(super) async fn read_dispute(
-        &self,
-        request: &mut v1::DisputeActivityRequest,
-    ) -> Result<(Resolver, ActivityDispute), Status> {
-        const SHARED: &str = "identifiers_of";
-        let v1::DisputeActivityRequest { subject, borrower, identifiers_of, .. } = request;
-        let resolver = self
-            .resolver(Names::of(subject.as_ref(), identifiers_of.as_ref().or(borrower.as_ref())))
-            .await?;
-        let (mut violations, mut shared) = (Violations::default(), Vec::new());
-        resolver.check_key(&request.idempotency_key, &mut violations);
-        let borrower = if identifiers_of.is_some() {
-            let named =
-                resolver.borrower(SHARED, identifiers_of.as_mut(), Usage::Write, &mut violations);
-            let identifiers = (0..).zip(named.iter().flat_map(|it| &it.identifiers));
-            shared.extend(
-                identifiers
-                    .filter(|(_, it)| it.id_type.is_some() && !it.is_document())
-                    .map(|(index, _)| index),
-            );
-            for (is_wrong, why) in [
-                (
-                    subject.is_some() || borrower.is_some() || request.kind != 0,
-                    "expected no subject, borrower or kind beside it",
-                ),
-                (named.is_some() && shared.is_empty(), "expected a phone, card or device"),
-                (
-                    !self.uses_counter(),
-                    "needs a counter: the feeds link nobody to a phone, card or device",
-                ),
-            ] {
-                if is_wrong {
-                    violations.add(SHARED, why);
-                }
+/// Validates a request to dispute.
+pub(super) async fn read_dispute(
+    node: &ReadContext,
+    request: &mut v1::DisputeActivityRequest,
+) -> Result<(Resolver, ActivityDispute), Status> {
+    const SHARED: &str = "identifiers_of";
+    let v1::DisputeActivityRequest { subject, borrower, identifiers_of, .. } = request;
+    let resolver = node
+        .resolver(Names::of(subject.as_ref(), identifiers_of.as_ref().or(borrower.as_ref())))
+        .await?;
+    let (mut violations, mut shared) = (Violations::default(), Vec::new());
+    resolver.check_key(&request.idempotency_key, &mut violations);
+    let borrower = if identifiers_of.is_some() {
+        let named =
+            resolver.borrower(SHARED, identifiers_of.as_mut(), Usage::Write, &mut violations);
+        let identifiers = (0..).zip(named.iter().flat_map(|it| &it.identifiers));
+        shared.extend(
+            identifiers
+                .filter(|(_, it)| it.id_type.is_some() && !it.is_document())
+                .map(|(index, _)| index),
+        );
+        for (is_wrong, why) in [
+            (
+                subject.is_some() || borrower.is_some() || request.kind != 0,
+                "expected no subject, borrower or kind beside it",
+            ),
+            (named.is_some() && shared.is_empty(), "expected a phone, card or device"),
+            (
+                !node.uses_counter(),
+                "needs a counter: the feeds link nobody to a phone, card or device",
+            ),
+        ] {
+            if is_wrong {
+                violations.add(SHARED, why);
             }
-            wipe_identifiers(subject);
-            wipe_borrowers(borrower);
-            named
-        } else {
-            resolver.either(
-                "",
-                (subject.as_mut(), borrower.as_mut()),
-                Usage::Write,
-                &mut violations,
-            )
-        };
-        let kind = optional_kind("kind", request.kind, &mut violations);
-        let ground = super::disputes::ground(request.ground, &mut violations);
-        let (borrower, kind) = violations.finish(borrower.zip(kind))?;
-        need_rules(resolver.rules)?;
-        Ok((
-            resolver,
-            ActivityDispute { borrower: self.with_customer(borrower).await?, kind, ground, shared },
-        ))
-    }
+        }
+        wipe_identifiers(subject);
+        wipe_borrowers(borrower);
+        named
+    } else {
+        resolver.either("", (subject.as_mut(), borrower.as_mut()), Usage::Write, &mut violations)
+    };
+    let kind = optional_kind("kind", request.kind, &mut violations);
+    let ground = super::disputes::ground(request.ground, &mut violations);
+    let (borrower, kind) = violations.finish(borrower.zip(kind))?;
+    need_rules(resolver.rules)?;
+    Ok((
+        resolver,
+        ActivityDispute { borrower: node.with_customer(borrower).await?, kind, ground, shared },
+    ))
 }

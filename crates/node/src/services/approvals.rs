@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
-use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
+use interlock_engine::local::{ActTarget, IdentifierTags, LocalSettings, TagRows};
 use interlock_engine::replica::{Action, Write, WriteMode};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::methods::Method;
@@ -19,7 +19,9 @@ use interlock_wire::{Violations, timestamp, v1};
 use tokio::time::timeout;
 use tonic::{Request as Call, Response, Status};
 
+pub(super) use self::cases::{add_pending_answers, approvals_of, is_requester};
 pub(super) use self::changes::pending_statements;
+use self::changes::{first_borrower, pending_change, pending_recall};
 pub(super) use self::reviews::PendingReviews;
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
@@ -84,11 +86,11 @@ impl Approvals for ApprovalsService {
         let after = violations.finish(after)?;
         let (this, id) = (self.clone(), request.id);
         let listed = read_store(move || {
-            let mut rows = this.requests()?;
+            let mut rows = requests(&this)?;
             let total = rows.len() as u64;
             rows.retain(|row| row.id() > after && (id == 0 || row.id() == id));
             if let Some(borrower) = &borrower {
-                this.retain_person(&mut rows, borrower)?;
+                retain_person(&this, &mut rows, borrower)?;
             }
             let next_page = (rows.len() > limit).then(|| rows[limit - 1].id().to_string());
             let items = if id == 0 { ITEMS_LISTED } else { usize::MAX };
@@ -102,7 +104,7 @@ impl Approvals for ApprovalsService {
         let mut listed = listed.await?;
         if let Some(approval) = listed.approvals.iter_mut().find(|it| it.id == id) {
             let (recall, ()) =
-                tokio::try_join!(self.pending_recall(id), self.add_current_effect(approval))?;
+                tokio::try_join!(pending_recall(self, id), self.add_current_effect(approval))?;
             if let Some(change) = &mut approval.change {
                 change.recall = recall;
             }
@@ -152,10 +154,10 @@ impl ApprovalsService {
         requests::idempotency_key(&request.idempotency_key, &mut violations);
         let person = person::required(&request.by, &request.why, origin, &mut violations);
         let person = violations.finish(person)?;
-        if origin.method == Method::Approve && self.signs(request.id).await? {
+        if origin.method == Method::Approve && signs(self, request.id).await? {
             self.write.check_can_sign()?;
         }
-        let borrower = self.borrower_of_approval(request.id).await?;
+        let borrower = borrower_of_approval(self, request.id).await?;
         // A retry is the same call, even if its sender can no longer find the effect.
         let approved = request.approved_effect.take().as_ref().map(super::effect::from_wire);
         let limit = approved.as_ref().map(EffectLimit::of);
@@ -168,30 +170,6 @@ impl ApprovalsService {
 }
 
 impl ReadContext {
-    /// Whether overrides and exemptions wait for a second token.
-    pub(super) fn four_eyes(&self) -> bool {
-        self.settings.four_eyes
-    }
-
-    /// The person whom a request is about, or the first of several. For a closed one, whose answer may
-    /// be retried, only the audit log knows.
-    pub(super) async fn borrower_of_approval(&self, id: u64) -> Result<Option<Borrower>, Status> {
-        let this = self.clone();
-        if let Some(row) =
-            read_store(move || ApprovalRow::find(&this.store, id, this.now())).await?
-        {
-            return self.affected_by(&row.act(), borrower_of(&row)).await.map(Some);
-        }
-        let this = self.clone();
-        read_store(move || match PendingChangeRow::find(&this.store, id, this.now())? {
-            Some(row) => this.first_borrower(&row),
-            None => {
-                Ok(SubjectTag::from_slice(&this.audit_entry(id)?.subject).map(Borrower::of_tag))
-            }
-        })
-        .await
-    }
-
     /// The audit entry with this number, or an empty one. Blocks.
     pub(super) fn audit_entry(&self, number: u64) -> Result<v1::AuditEntry, LedgerError> {
         let key = number_key(number);
@@ -202,58 +180,6 @@ impl ReadContext {
             .unwrap_or_default())
     }
 
-    /// The caller's pending requests, without their items. Blocks.
-    pub(super) fn own_approvals(&self, caller: &Caller) -> Result<Vec<v1::Approval>, LedgerError> {
-        let mut own = Vec::new();
-        for row in self.requests()? {
-            own.extend(Some(self.request(&row, caller, 0)?).filter(|it| it.own));
-        }
-        Ok(own)
-    }
-
-    /// A closed request, for its requester. Only the audit log still has it. Blocks.
-    pub(super) fn audited_request(&self, id: u64) -> Result<v1::Approval, LedgerError> {
-        let entry = self.audit_entry(id)?;
-        let borrower = SubjectTag::from_slice(&entry.subject).map(Borrower::of_tag);
-        let approval = v1::Approval {
-            own: true,
-            change: Some(v1::PendingChange { act: entry.requested.clone(), ..Default::default() }),
-            ..borrower.map(|it| self.approval_for(it)).transpose()?.unwrap_or_default()
-        };
-        Ok(with_requester(approval, entry))
-    }
-
-    /// Whether approving a request signs statements.
-    async fn signs(&self, id: u64) -> Result<bool, Status> {
-        let this = self.clone();
-        let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
-        Ok(row.is_some_and(|it| !it.change.drafts.is_empty() || !it.change.reports.is_empty()))
-    }
-
-    /// All pending requests, the oldest first.
-    fn requests(&self) -> Result<Vec<Request>, LedgerError> {
-        let actions =
-            ApprovalRow::pending(&self.store, self.now())?.into_iter().map(Request::Action);
-        let changes =
-            PendingChangeRow::pending(&self.store, self.now())?.into_iter().map(Request::Change);
-        let mut rows: Vec<_> = actions.chain(changes).collect();
-        rows.sort_by_key(Request::id);
-        Ok(rows)
-    }
-
-    fn retain_person(
-        &self,
-        rows: &mut Vec<Request>,
-        borrower: &Borrower,
-    ) -> Result<(), LedgerError> {
-        let tags = self.profile(borrower)?.subjects();
-        rows.retain(|row| match row {
-            Request::Action(row) => row.subjects().any(|tag| tags.contains(&tag)),
-            Request::Change(row) => row.subjects().any(|tag| tags.contains(&tag)),
-        });
-        Ok(())
-    }
-
     fn request(
         &self,
         request: &Request,
@@ -262,53 +188,133 @@ impl ReadContext {
     ) -> Result<v1::Approval, LedgerError> {
         let entry = self.audit_entry(request.id())?;
         let approval = match request {
-            Request::Action(row) => self.approval(row, caller.name())?,
-            Request::Change(row) => self.pending_change(row, items)?,
+            Request::Action(row) => approval(self, row, caller.name())?,
+            Request::Change(row) => pending_change(self, row, items)?,
         };
         let own = approval.own || caller.person() == Some(&entry.person);
         Ok(with_requester(v1::Approval { own, ..approval }, entry))
     }
+}
 
-    /// An approval with only the fields that name a borrower.
-    fn approval_for(&self, borrower: Borrower) -> Result<v1::Approval, LedgerError> {
-        let profile = self.profile(&borrower)?;
-        let mut customers: BTreeSet<&String> = profile.customers.keys().collect();
-        if customers.is_empty() {
-            customers.extend(profile.tags.iter().flat_map(TagRows::references));
-        }
-        // A customer who has been removed since can only be named by tags.
-        let named = match borrower.customer.filter(|it| profile.customers.contains_key(it)) {
-            Some(customer) => v1::Borrower { customer, identifiers: Vec::new() },
-            None => v1::Borrower {
-                identifiers: borrower
-                    .identifiers
-                    .iter()
-                    .flat_map(by_tags)
-                    .take(MAX_IDENTIFIERS)
-                    .collect(),
-                customer: String::new(),
-            },
-        };
-        let customers = customers.into_iter().cloned().collect();
-        Ok(v1::Approval { borrower: Some(named), customers, ..Default::default() })
-    }
+/// Whether overrides and exemptions wait for a second token.
+pub(super) fn four_eyes(settings: &LocalSettings) -> bool {
+    settings.four_eyes
+}
 
-    fn approval(
-        &self,
-        row: &ApprovalRow,
-        token: Option<&str>,
-    ) -> Result<v1::Approval, LedgerError> {
-        let kind = if row.is_override { v1::ActKind::Override } else { v1::ActKind::Exemption };
-        Ok(v1::Approval {
-            kind: kind.into(),
-            lift: row.is_lift,
-            measure: responses::measure_number(row.terms.measure()),
-            until: row.terms.ends_at().map(timestamp),
-            expires_at: Time::from_micros(row.expires_at).map(timestamp),
-            own: token == Some(row.token.as_str()),
-            ..self.approval_for(borrower_of(row))?
-        })
+/// The person whom a request is about, or the first of several. For a closed one, whose answer may
+/// be retried, only the audit log knows.
+pub(super) async fn borrower_of_approval(
+    context: &ReadContext,
+    id: u64,
+) -> Result<Option<Borrower>, Status> {
+    let reader = context.clone();
+    if let Some(row) =
+        read_store(move || ApprovalRow::find(&reader.store, id, reader.now())).await?
+    {
+        return context.affected_by(&row.act(), borrower_of(&row)).await.map(Some);
     }
+    let reader = context.clone();
+    read_store(move || match PendingChangeRow::find(&reader.store, id, reader.now())? {
+        Some(row) => first_borrower(&reader, &row),
+        None => Ok(SubjectTag::from_slice(&reader.audit_entry(id)?.subject).map(Borrower::of_tag)),
+    })
+    .await
+}
+
+/// The caller's pending requests, without their items. Blocks.
+pub(super) fn own_approvals(
+    context: &ReadContext,
+    caller: &Caller,
+) -> Result<Vec<v1::Approval>, LedgerError> {
+    let mut own = Vec::new();
+    for row in requests(context)? {
+        own.extend(Some(context.request(&row, caller, 0)?).filter(|it| it.own));
+    }
+    Ok(own)
+}
+
+/// A closed request, for its requester. Only the audit log still has it. Blocks.
+pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Approval, LedgerError> {
+    let entry = context.audit_entry(id)?;
+    let borrower = SubjectTag::from_slice(&entry.subject).map(Borrower::of_tag);
+    let approval = v1::Approval {
+        own: true,
+        change: Some(v1::PendingChange { act: entry.requested.clone(), ..Default::default() }),
+        ..borrower.map(|it| approval_for(context, it)).transpose()?.unwrap_or_default()
+    };
+    Ok(with_requester(approval, entry))
+}
+
+/// Whether approving a request signs statements.
+async fn signs(context: &ReadContext, id: u64) -> Result<bool, Status> {
+    let context = context.clone();
+    let row = read_store(move || PendingChangeRow::find(&context.store, id, context.now())).await?;
+    Ok(row.is_some_and(|it| !it.change.drafts.is_empty() || !it.change.reports.is_empty()))
+}
+
+/// All pending requests, the oldest first.
+fn requests(context: &ReadContext) -> Result<Vec<Request>, LedgerError> {
+    let actions =
+        ApprovalRow::pending(&context.store, context.now())?.into_iter().map(Request::Action);
+    let changes =
+        PendingChangeRow::pending(&context.store, context.now())?.into_iter().map(Request::Change);
+    let mut rows: Vec<_> = actions.chain(changes).collect();
+    rows.sort_by_key(Request::id);
+    Ok(rows)
+}
+
+fn retain_person(
+    context: &ReadContext,
+    rows: &mut Vec<Request>,
+    borrower: &Borrower,
+) -> Result<(), LedgerError> {
+    let tags = context.profile(borrower)?.subjects();
+    rows.retain(|row| match row {
+        Request::Action(row) => row.subjects().any(|tag| tags.contains(&tag)),
+        Request::Change(row) => row.subjects().any(|tag| tags.contains(&tag)),
+    });
+    Ok(())
+}
+
+/// An approval with only the fields that name a borrower.
+fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approval, LedgerError> {
+    let profile = context.profile(&borrower)?;
+    let mut customers: BTreeSet<&String> = profile.customers.keys().collect();
+    if customers.is_empty() {
+        customers.extend(profile.tags.iter().flat_map(TagRows::references));
+    }
+    // A customer who has been removed since can only be named by tags.
+    let named = match borrower.customer.filter(|it| profile.customers.contains_key(it)) {
+        Some(customer) => v1::Borrower { customer, identifiers: Vec::new() },
+        None => v1::Borrower {
+            identifiers: borrower
+                .identifiers
+                .iter()
+                .flat_map(by_tags)
+                .take(MAX_IDENTIFIERS)
+                .collect(),
+            customer: String::new(),
+        },
+    };
+    let customers = customers.into_iter().cloned().collect();
+    Ok(v1::Approval { borrower: Some(named), customers, ..Default::default() })
+}
+
+fn approval(
+    context: &ReadContext,
+    row: &ApprovalRow,
+    token: Option<&str>,
+) -> Result<v1::Approval, LedgerError> {
+    let kind = if row.is_override { v1::ActKind::Override } else { v1::ActKind::Exemption };
+    Ok(v1::Approval {
+        kind: kind.into(),
+        lift: row.is_lift,
+        measure: responses::measure_number(row.terms.measure()),
+        until: row.terms.ends_at().map(timestamp),
+        expires_at: Time::from_micros(row.expires_at).map(timestamp),
+        own: token == Some(row.token.as_str()),
+        ..approval_for(context, borrower_of(row))?
+    })
 }
 
 /// Gives up on previews that fail or take too long, so that a busy writer cannot hide the requests.

@@ -43,29 +43,29 @@ impl ReadContext {
         let all = known.ids.activities.iter().copied().zip(&known.evidence.activities);
         all.filter(|(_, it)| may_dispute_activity(charters.policies(), self.me, it, at)).collect()
     }
+}
 
-    /// The ids of the flags on file whose dispute would open.
-    pub(super) fn disputable_flags(
-        &self,
-        profile: &Profile,
-        all: &PersonEvidence,
-        at: Time,
-    ) -> Vec<Vec<u8>> {
-        let charters = self.charters.now();
-        let setting = self.evidence_reader(&charters).setting();
-        let mut reports = Reports::new(&setting, self.me, at);
-        for rows in &profile.tags {
-            reports.add(rows.identifier, &all[&rows.tag].evidence, Measure::None);
-        }
-        let mut ids = Vec::new();
-        for (rows, tag) in profile.tags.iter().zip(&reports.tags) {
-            let is_live = |index: usize| !tag.explanation.flags[index].standing.has_ended();
-            for index in flags_on_file(&setting, tag.evidence, at, is_live) {
-                if reports.is_disputable(tag, &tag.evidence.flags[index]) {
-                    ids.push(all[&rows.tag].ids.flags[index].0.to_vec());
-                }
+/// The ids of the flags on file whose dispute would open.
+pub(super) fn disputable_flags(
+    context: &ReadContext,
+    profile: &Profile,
+    all: &PersonEvidence,
+    at: Time,
+) -> Vec<Vec<u8>> {
+    let charters = context.charters.now();
+    let setting = context.evidence_reader(&charters).setting();
+    let mut reports = Reports::new(&setting, context.me, at);
+    for rows in &profile.tags {
+        reports.add(rows.identifier, &all[&rows.tag].evidence, Measure::None);
+    }
+    let mut ids = Vec::new();
+    for (rows, tag) in profile.tags.iter().zip(&reports.tags) {
+        let is_live = |index: usize| !tag.explanation.flags[index].standing.has_ended();
+        for index in flags_on_file(&setting, tag.evidence, at, is_live) {
+            if reports.is_disputable(tag, &tag.evidence.flags[index]) {
+                ids.push(all[&rows.tag].ids.flags[index].0.to_vec());
             }
         }
-        ids
     }
+    ids
 }

@@ -20,6 +20,7 @@ use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
 use tonic::{Response, Status};
 
+use super::activities::describe_entry;
 use super::borrower::{Borrower, PersonEvidence};
 use super::diagnostics::{NotAchieved, SubjectError};
 use super::{ReadContext, Reply, read_store};
@@ -144,25 +145,25 @@ impl ReadContext {
                         None
                     }
                     Statement::Dispute(dispute) => {
-                        let caveat = this.why_not_opened(dispute, id)?;
+                        let caveat = why_not_opened(&this, dispute, id)?;
                         outcome.ground = ground_number(dispute.ground);
                         outcome.not_opened = caveat.is_some();
                         let subject = subject_of(&this.store, dispute.flag)?;
                         let is_unverified =
                             !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
-                        let moot = subject.map(|it| this.moot_caveat(it, dispute.flag));
+                        let moot = subject.map(|it| moot_caveat(&this, it, dispute.flag));
                         let moot = moot.transpose()?.flatten();
                         caveat.or(is_unverified.then_some(Caveat::Unverified)).or(moot)
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
-                        outcome.other_cases = this.also_ended(answer.flag, id)?;
+                        outcome.other_cases = also_ended(&this, answer.flag, id)?;
                         let cases: Vec<String> =
                             outcome.other_cases.iter().map(case_name).collect();
                         (!cases.is_empty())
                             .then(|| Caveat::OtherCasesEnded { cases: cases.join(", ") })
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Corrected => {
-                        this.is_uncorrected(answer.flag, id)?.then_some(Caveat::NothingCorrected)
+                        is_uncorrected(&this, answer.flag, id)?.then_some(Caveat::NothingCorrected)
                     }
                     _ => None,
                 };
@@ -173,82 +174,6 @@ impl ReadContext {
             Ok(response)
         })
         .await
-    }
-
-    /// Whether a written dispute counts, rather than exceeding a daily limit. Blocks.
-    pub(super) fn dispute_counts(&self, id: StatementId) -> Result<bool, LedgerError> {
-        Ok(position_of(&self.evidence_with(id)?, &id.0).is_some())
-    }
-
-    /// An entry of the list of open disputes. Blocks.
-    pub(super) fn listed_dispute(
-        &self,
-        row: DisputeRow,
-        role: DisputeRole,
-        at: Time,
-    ) -> Result<v1::OpenDispute, LedgerError> {
-        let customers = SubjectTag::from_slice(&row.subject).map(|it| self.references(it));
-        let mut listed = v1::OpenDispute {
-            customers: customers.transpose()?.unwrap_or_default(),
-            reason: i32::try_from(row.reason).unwrap_or(0),
-            since: Time::from_micros(row.since).map(timestamp),
-            deadline: Time::from_micros(row.deadline).map(timestamp),
-            left_seconds: (row.deadline - at.micros()).div_euclid(MICROS_PER_SECOND),
-            own: row.issuer == self.me.as_str(),
-            subject: row.subject,
-            issuer: row.issuer,
-            flag: row.flag,
-            moot: role.is_moot,
-            ..Default::default()
-        };
-        if !row.entry.is_empty() {
-            self.describe_entry(&row.entry, &mut listed);
-            return Ok(listed);
-        }
-        let Some(id) = StatementId::from_slice(&listed.flag) else { return Ok(listed) };
-        let known = self.evidence_with(id)?;
-        let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
-            // The dispute is about this member's application or loan.
-            listed.case_ref =
-                own_case_number(&self.store, id)?.filter(|_| listed.own).unwrap_or_default();
-            listed.ground =
-                ground_number(known.statements.iter().find_map(|placed| match &placed.statement {
-                    Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
-                    _ => None,
-                }));
-            listed.disputed = id.0.to_vec();
-            let mut activities = known.ids.activities.iter().zip(&known.evidence.activities);
-            if let Some((_, activity)) = activities.find(|(it, _)| listed.own && **it == id) {
-                listed.activity_kind = v1::ActivityKind::from(activity.kind).into();
-                listed.activity_at = Some(timestamp(activity.observed_at));
-                self.name_forwarder(&mut listed, activity.disputes.first().copied());
-            }
-            return Ok(listed);
-        };
-        // Another member's clock may be slightly ahead.
-        let at = known.statements.last().map_or(at, |placed| placed.position.time.max(at));
-        let disputes = Disputes::new(self.charters.now().policies(), &known.evidence);
-        if let Some(dispute) = disputes.open_for(&known.evidence.flags[index], at) {
-            // A row that an older version wrote may name a flag of another case.
-            let index = dispute.latest_flag(&known.evidence, at);
-            listed.flag = known.ids.flags[index].0.to_vec();
-            listed.case_ref = self.own_case(&known, index)?;
-            let case = |index: usize| &known.evidence.flags[index].case;
-            let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
-            listed.ground = ground_number(of_case.find_map(|it| it.ground));
-            listed.disputed = known.ids.flags[dispute.opened_by.flag].0.to_vec();
-            self.name_forwarder(&mut listed, (!role.is_copy).then_some(dispute.opened_by.position));
-            listed.other_cases = self.other_cases(&known, dispute, index, at)?;
-        }
-        Ok(listed)
-    }
-
-    /// Only the member that must answer is told where the borrower opened a dispute.
-    fn name_forwarder(&self, listed: &mut v1::OpenDispute, opened_by: Option<Position>) {
-        if let Some(opened_by) = opened_by.filter(|_| listed.own) {
-            let v1::Reporter { name, contact } = self.reporter(opened_by.member);
-            (listed.forwarder_name, listed.forwarder_contact) = (name, contact);
-        }
     }
 
     /// The roles of a person's disputes; see [`DisputeRole`]. `at` defaults to the present. Blocks.
@@ -281,133 +206,221 @@ impl ReadContext {
             None => Ok(SubjectEvidence::default()),
         }
     }
+}
 
-    fn why_not_opened(&self, dispute: &Dispute, id: &[u8]) -> Result<Option<Caveat>, LedgerError> {
-        let (known, charters) = (self.evidence_with(dispute.flag)?, self.charters.now());
-        let Some(position) = position_of(&known, id) else {
-            return Ok(Some(Caveat::OverLimit {
-                limit: charters.limits_at(self.now()).disputes_a_day,
+/// Whether a written dispute counts, rather than exceeding a daily limit. Blocks.
+pub(super) fn dispute_counts(context: &ReadContext, id: StatementId) -> Result<bool, LedgerError> {
+    Ok(position_of(&context.evidence_with(id)?, &id.0).is_some())
+}
+
+/// An entry of the list of open disputes. Blocks.
+pub(super) fn listed_dispute(
+    context: &ReadContext,
+    row: DisputeRow,
+    role: DisputeRole,
+    at: Time,
+) -> Result<v1::OpenDispute, LedgerError> {
+    let customers = SubjectTag::from_slice(&row.subject).map(|it| context.references(it));
+    let mut listed = v1::OpenDispute {
+        customers: customers.transpose()?.unwrap_or_default(),
+        reason: i32::try_from(row.reason).unwrap_or(0),
+        since: Time::from_micros(row.since).map(timestamp),
+        deadline: Time::from_micros(row.deadline).map(timestamp),
+        left_seconds: (row.deadline - at.micros()).div_euclid(MICROS_PER_SECOND),
+        own: row.issuer == context.me.as_str(),
+        subject: row.subject,
+        issuer: row.issuer,
+        flag: row.flag,
+        moot: role.is_moot,
+        ..Default::default()
+    };
+    if !row.entry.is_empty() {
+        describe_entry(context, &row.entry, &mut listed);
+        return Ok(listed);
+    }
+    let Some(id) = StatementId::from_slice(&listed.flag) else { return Ok(listed) };
+    let known = context.evidence_with(id)?;
+    let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
+        // The dispute is about this member's application or loan.
+        listed.case_ref =
+            own_case_number(&context.store, id)?.filter(|_| listed.own).unwrap_or_default();
+        listed.ground =
+            ground_number(known.statements.iter().find_map(|placed| match &placed.statement {
+                Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
+                _ => None,
             }));
-        };
-        if let Some(index) = known.ids.activities.iter().position(|id| *id == dispute.flag) {
-            let first = dispute_of(charters.policies(), &known.evidence.activities[index]);
-            return Ok(first
-                .is_none_or(|first| first.since != position.time)
-                .then_some(Caveat::NotOpened));
+        listed.disputed = id.0.to_vec();
+        let mut activities = known.ids.activities.iter().zip(&known.evidence.activities);
+        if let Some((_, activity)) = activities.find(|(it, _)| listed.own && **it == id) {
+            listed.activity_kind = v1::ActivityKind::from(activity.kind).into();
+            listed.activity_at = Some(timestamp(activity.observed_at));
+            name_forwarder(context, &mut listed, activity.disputes.first().copied());
         }
-        let disputes = Disputes::new(charters.policies(), &known.evidence);
-        Ok(match disputes.all().find(|it| it.statements().any(|it| it.position == position)) {
-            Some(found) if found.opened_by.position == position => None,
-            Some(found) => Some(Caveat::AlreadyOpen { deadline: found.deadline }),
-            None => Some(Caveat::NotOpened),
+        return Ok(listed);
+    };
+    // Another member's clock may be slightly ahead.
+    let at = known.statements.last().map_or(at, |placed| placed.position.time.max(at));
+    let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
+    if let Some(dispute) = disputes.open_for(&known.evidence.flags[index], at) {
+        // A row that an older version wrote may name a flag of another case.
+        let index = dispute.latest_flag(&known.evidence, at);
+        listed.flag = known.ids.flags[index].0.to_vec();
+        listed.case_ref = context.own_case(&known, index)?;
+        let case = |index: usize| &known.evidence.flags[index].case;
+        let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
+        listed.ground = ground_number(of_case.find_map(|it| it.ground));
+        listed.disputed = known.ids.flags[dispute.opened_by.flag].0.to_vec();
+        name_forwarder(context, &mut listed, (!role.is_copy).then_some(dispute.opened_by.position));
+        listed.other_cases = other_cases(context, &known, dispute, index, at)?;
+    }
+    Ok(listed)
+}
+
+/// Only the member that must answer is told where the borrower opened a dispute.
+fn name_forwarder(
+    context: &ReadContext,
+    listed: &mut v1::OpenDispute,
+    opened_by: Option<Position>,
+) {
+    if let Some(opened_by) = opened_by.filter(|_| listed.own) {
+        let v1::Reporter { name, contact } = context.reporter(opened_by.member);
+        (listed.forwarder_name, listed.forwarder_contact) = (name, contact);
+    }
+}
+
+fn why_not_opened(
+    context: &ReadContext,
+    dispute: &Dispute,
+    id: &[u8],
+) -> Result<Option<Caveat>, LedgerError> {
+    let (known, charters) = (context.evidence_with(dispute.flag)?, context.charters.now());
+    let Some(position) = position_of(&known, id) else {
+        return Ok(Some(Caveat::OverLimit {
+            limit: charters.limits_at(context.now()).disputes_a_day,
+        }));
+    };
+    if let Some(index) = known.ids.activities.iter().position(|id| *id == dispute.flag) {
+        let first = dispute_of(charters.policies(), &known.evidence.activities[index]);
+        return Ok(first
+            .is_none_or(|first| first.since != position.time)
+            .then_some(Caveat::NotOpened));
+    }
+    let disputes = Disputes::new(charters.policies(), &known.evidence);
+    Ok(match disputes.all().find(|it| it.statements().any(|it| it.position == position)) {
+        Some(found) if found.opened_by.position == position => None,
+        Some(found) => Some(Caveat::AlreadyOpen { deadline: found.deadline }),
+        None => Some(Caveat::NotOpened),
+    })
+}
+
+/// The caveat for the open dispute of a flag, if nothing in its scope counts.
+fn moot_caveat(
+    context: &ReadContext,
+    subject: SubjectTag,
+    flag: StatementId,
+) -> Result<Option<Caveat>, LedgerError> {
+    let Some(row) = context.dispute_row_of(flag, context.now())? else { return Ok(None) };
+    let role = context.evidence_reader(&context.charters.now()).open_dispute_role(subject, flag)?;
+    Ok(Time::from_micros(row.deadline)
+        .filter(|_| role.is_moot)
+        .map(|deadline| Caveat::Moot { deadline }))
+}
+
+/// Whether the answer `id` found the disputed flag counting as it was, if only as history. A renewal
+/// that says the same corrects nothing. Nor does the end of a loan, except for a repayment that the
+/// borrower had claimed.
+fn is_uncorrected(
+    context: &ReadContext,
+    flag: StatementId,
+    id: &[u8],
+) -> Result<bool, LedgerError> {
+    let (known, charters) = (context.evidence_with(flag)?, context.charters.now());
+    let (evidence, position) = (&known.evidence, position_of(&known, id));
+    let disputes = Disputes::new(charters.policies(), evidence);
+    let is_answered =
+        |it: &&FlagDispute<'_>| it.answer.is_some_and(|it| Some(it.position) == position);
+    let Some(dispute) = disputes.all().find(is_answered) else { return Ok(false) };
+    let at = dispute.closes_at();
+    let index = dispute.latest_flag(evidence, at);
+    let (named, latest) = (&evidence.flags[dispute.opened_by.flag], &evidence.flags[index]);
+    let setting = context.evidence_reader(&charters).setting();
+    let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
+    let is_replaced = !named.is_only_history()
+        && (facts(named) != facts(latest) || latest.observed_at < named.observed_at);
+    // The disputes of a loan's flags and of its history are answered together.
+    let is_in_scope = |flag: &evidence::Flag| {
+        flag.position.member == named.position.member
+            && disputes.covering(flag).any(|it| it.closes_at() == at)
+    };
+    let has_any = |end: fn(&evidence::Flag) -> Option<Time>| {
+        evidence.flags.iter().any(|it| end(it) >= Some(dispute.since()) && is_in_scope(it))
+    };
+    if is_replaced || has_any(|it| it.retracted_at) {
+        return Ok(false);
+    }
+    let account = &explain(&setting, evidence, at).flags[index];
+    if !account.standing.has_ended()
+        && account.factors.cured == 100
+        && !has_any(|it| it.withdrawn_at)
+    {
+        return Ok(true);
+    }
+    let history = scored_arrears(&setting, evidence, at);
+    Ok(history.iter().any(|it| it.position == named.position)
+        && !is_repaid_as_claimed(&known, dispute))
+}
+
+/// The cases that were live until the answer `id`, other than that of the flag it names.
+fn also_ended(
+    context: &ReadContext,
+    flag: StatementId,
+    id: &[u8],
+) -> Result<Vec<v1::FlaggedCase>, LedgerError> {
+    let known = context.evidence_with(flag)?;
+    let position = position_of(&known, id);
+    let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
+    let mut answered = disputes.all().filter_map(|dispute| Some((dispute, dispute.answer?)));
+    match answered.find(|(_, answer)| Some(answer.position) == position) {
+        Some((dispute, answer)) => {
+            other_cases(context, &known, dispute, answer.flag, answer.position.time.just_before())
+        }
+        None => Ok(Vec::new()),
+    }
+}
+
+/// The live cases in the scope of a dispute, other than that of the flag `named`.
+fn other_cases(
+    context: &ReadContext,
+    known: &SubjectEvidence,
+    dispute: &FlagDispute<'_>,
+    named: usize,
+    at: Time,
+) -> Result<Vec<v1::FlaggedCase>, LedgerError> {
+    if dispute.scope != DisputeScope::Identity {
+        return Ok(Vec::new());
+    }
+    let charters = context.charters.now();
+    let setting = EvaluationContext {
+        policies: charters.policies(),
+        members: charters.member_ids(),
+        view: Perspective::Member(context.me),
+    };
+    let accounts = explain(&setting, &known.evidence, at).flags;
+    let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
+    let others = flags.iter().zip(accounts).enumerate().filter(|(_, (flag, account))| {
+        (flag.position.member, flag.reason) == (named.position.member, named.reason)
+            && flag.case != named.case
+            && matches!(account.standing, FlagStatus::Counts | FlagStatus::Held)
+            && account.factors.cured > 0
+    });
+    let cases = others.take(MAX_OTHER_CASES).map(|(index, (flag, _))| {
+        Ok(v1::FlaggedCase {
+            flag: known.ids.flags[index].0.to_vec(),
+            case_ref: context.own_case(known, index)?,
+            disputed: dispute.statements().any(|it| flags[it.flag].case == flag.case),
         })
-    }
-
-    /// The caveat for the open dispute of a flag, if nothing in its scope counts.
-    fn moot_caveat(
-        &self,
-        subject: SubjectTag,
-        flag: StatementId,
-    ) -> Result<Option<Caveat>, LedgerError> {
-        let Some(row) = self.dispute_row_of(flag, self.now())? else { return Ok(None) };
-        let role = self.evidence_reader(&self.charters.now()).open_dispute_role(subject, flag)?;
-        Ok(Time::from_micros(row.deadline)
-            .filter(|_| role.is_moot)
-            .map(|deadline| Caveat::Moot { deadline }))
-    }
-
-    /// Whether the answer `id` found the disputed flag counting as it was, if only as history. A renewal
-    /// that says the same corrects nothing. Nor does the end of a loan, except for a repayment that the
-    /// borrower had claimed.
-    fn is_uncorrected(&self, flag: StatementId, id: &[u8]) -> Result<bool, LedgerError> {
-        let (known, charters) = (self.evidence_with(flag)?, self.charters.now());
-        let (evidence, position) = (&known.evidence, position_of(&known, id));
-        let disputes = Disputes::new(charters.policies(), evidence);
-        let is_answered =
-            |it: &&FlagDispute<'_>| it.answer.is_some_and(|it| Some(it.position) == position);
-        let Some(dispute) = disputes.all().find(is_answered) else { return Ok(false) };
-        let at = dispute.closes_at();
-        let index = dispute.latest_flag(evidence, at);
-        let (named, latest) = (&evidence.flags[dispute.opened_by.flag], &evidence.flags[index]);
-        let setting = self.evidence_reader(&charters).setting();
-        let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
-        let is_replaced = !named.is_only_history()
-            && (facts(named) != facts(latest) || latest.observed_at < named.observed_at);
-        // The disputes of a loan's flags and of its history are answered together.
-        let is_in_scope = |flag: &evidence::Flag| {
-            flag.position.member == named.position.member
-                && disputes.covering(flag).any(|it| it.closes_at() == at)
-        };
-        let has_any = |end: fn(&evidence::Flag) -> Option<Time>| {
-            evidence.flags.iter().any(|it| end(it) >= Some(dispute.since()) && is_in_scope(it))
-        };
-        if is_replaced || has_any(|it| it.retracted_at) {
-            return Ok(false);
-        }
-        let account = &explain(&setting, evidence, at).flags[index];
-        if !account.standing.has_ended()
-            && account.factors.cured == 100
-            && !has_any(|it| it.withdrawn_at)
-        {
-            return Ok(true);
-        }
-        let history = scored_arrears(&setting, evidence, at);
-        Ok(history.iter().any(|it| it.position == named.position)
-            && !is_repaid_as_claimed(&known, dispute))
-    }
-
-    /// The cases that were live until the answer `id`, other than that of the flag it names.
-    fn also_ended(
-        &self,
-        flag: StatementId,
-        id: &[u8],
-    ) -> Result<Vec<v1::FlaggedCase>, LedgerError> {
-        let known = self.evidence_with(flag)?;
-        let position = position_of(&known, id);
-        let disputes = Disputes::new(self.charters.now().policies(), &known.evidence);
-        let mut answered = disputes.all().filter_map(|dispute| Some((dispute, dispute.answer?)));
-        match answered.find(|(_, answer)| Some(answer.position) == position) {
-            Some((dispute, answer)) => {
-                self.other_cases(&known, dispute, answer.flag, answer.position.time.just_before())
-            }
-            None => Ok(Vec::new()),
-        }
-    }
-
-    /// The live cases in the scope of a dispute, other than that of the flag `named`.
-    fn other_cases(
-        &self,
-        known: &SubjectEvidence,
-        dispute: &FlagDispute<'_>,
-        named: usize,
-        at: Time,
-    ) -> Result<Vec<v1::FlaggedCase>, LedgerError> {
-        if dispute.scope != DisputeScope::Identity {
-            return Ok(Vec::new());
-        }
-        let charters = self.charters.now();
-        let setting = EvaluationContext {
-            policies: charters.policies(),
-            members: charters.member_ids(),
-            view: Perspective::Member(self.me),
-        };
-        let accounts = explain(&setting, &known.evidence, at).flags;
-        let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
-        let others = flags.iter().zip(accounts).enumerate().filter(|(_, (flag, account))| {
-            (flag.position.member, flag.reason) == (named.position.member, named.reason)
-                && flag.case != named.case
-                && matches!(account.standing, FlagStatus::Counts | FlagStatus::Held)
-                && account.factors.cured > 0
-        });
-        let cases = others.take(MAX_OTHER_CASES).map(|(index, (flag, _))| {
-            Ok(v1::FlaggedCase {
-                flag: known.ids.flags[index].0.to_vec(),
-                case_ref: self.own_case(known, index)?,
-                disputed: dispute.statements().any(|it| flags[it.flag].case == flag.case),
-            })
-        });
-        cases.collect()
-    }
+    });
+    cases.collect()
 }
 
 /// Whether a dispute says that the debt was repaid, and the issuer has reported that since.

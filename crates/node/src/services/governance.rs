@@ -22,6 +22,9 @@ use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
+use super::preview_policy::policy_preview;
+use super::review_charter::charter_review;
+use super::voided_effect::read_voided_effect;
 use super::{
     ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
     requests,
@@ -134,7 +137,7 @@ impl Governance for GovernanceService {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let erase = requests::erase(&request)?;
-        self.check_revives_nothing(&erase).await?;
+        check_revives_nothing(self, &erase).await?;
         let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
         self.write.publish(&origin, key, &request, vec![statement], Some(origin.account())).await
@@ -154,8 +157,11 @@ impl Governance for GovernanceService {
         let member = violations.finish(member)?;
         let (feed, store) = (FeedId { member, number: FeedNumber(feed) }, self.store.clone());
         let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
-        let effect =
-            if with_effect { Some(self.voided_effect(feed, after_sequence).await?) } else { None };
+        let effect = if with_effect {
+            Some(read_voided_effect(self, feed, after_sequence).await?)
+        } else {
+            None
+        };
         let more = records.len() == MAX_VOIDED_RECORDS;
         let records = records.into_iter().map(|it| v1::VoidedRecord {
             sequence: it.sequence,
@@ -175,7 +181,7 @@ impl Governance for GovernanceService {
         &self,
         call: Call<v1::PreviewPolicyRequest>,
     ) -> Reply<Self::PreviewPolicyStream> {
-        self.policy_preview(&call.get_ref().policy).map(Response::new)
+        policy_preview(self, &call.get_ref().policy).map(Response::new)
     }
 
     type ReviewCharterStream = ReceiverStream<Result<v1::ReviewCharterResponse, Status>>;
@@ -184,7 +190,7 @@ impl Governance for GovernanceService {
         &self,
         call: Call<v1::ReviewCharterRequest>,
     ) -> Reply<Self::ReviewCharterStream> {
-        self.charter_review(call.into_inner().document).await.map(Response::new)
+        charter_review(self, call.into_inner().document).await.map(Response::new)
     }
 
     async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {
@@ -242,30 +248,31 @@ pub(super) fn refused(error: &BadCharter) -> Status {
     refusal(reason, error)
 }
 
-impl ReadContext {
-    /// Refuses an erasure that would make flags count again, or for more.
-    pub(super) async fn check_revives_nothing(&self, erase: &Erase) -> Result<(), Status> {
-        let (this, erase) = (self.clone(), erase.clone());
-        let read = move || {
-            flags_revived_by(&this.store, &this.charters.now(), &erase, this.me, this.now())
-        };
-        let revived = read_store(read).await?;
-        if revived.is_empty() {
-            return Ok(());
-        }
-        let mut named: Vec<_> =
-            revived.iter().take(REVIVED_LISTED).map(ToString::to_string).collect();
-        if revived.len() > REVIVED_LISTED {
-            named.push(format!("and {} more", revived.len() - REVIVED_LISTED));
-        }
-        let message = format!(
-            "this erasure would make flags count again, or for more: {}. Erase those first, in this \
-             order. It is also enough to withdraw replaced flags with cause ERROR, or to close an \
-             open dispute. To remove the effect of a false cure or dispute, use the ground ERROR",
-            named.join(", ")
-        );
-        Err(refusal(ErrorReason::RevivesFlags, message))
+/// Refuses an erasure that would make flags count again, or for more.
+pub(super) async fn check_revives_nothing(
+    context: &ReadContext,
+    erase: &Erase,
+) -> Result<(), Status> {
+    let context = context.clone();
+    let erase = erase.clone();
+    let read = move || {
+        flags_revived_by(&context.store, &context.charters.now(), &erase, context.me, context.now())
+    };
+    let revived = read_store(read).await?;
+    if revived.is_empty() {
+        return Ok(());
     }
+    let mut named: Vec<_> = revived.iter().take(REVIVED_LISTED).map(ToString::to_string).collect();
+    if revived.len() > REVIVED_LISTED {
+        named.push(format!("and {} more", revived.len() - REVIVED_LISTED));
+    }
+    let message = format!(
+        "this erasure would make flags count again, or for more: {}. Erase those first, in this \
+         order. It is also enough to withdraw replaced flags with cause ERROR, or to close an \
+         open dispute. To remove the effect of a false cure or dispute, use the ground ERROR",
+        named.join(", ")
+    );
+    Err(refusal(ErrorReason::RevivesFlags, message))
 }
 
 impl GovernanceService {

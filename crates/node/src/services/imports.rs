@@ -45,7 +45,7 @@ impl Imports for ImportsService {
     async fn start_import(&self, call: Call<v1::StartImportRequest>) -> Reply<v1::Import> {
         let origin = person::origin(&call, self.0.read.country)?;
         let is_map_confirmed = call.get_ref().map_confirmed;
-        let file = self.0.read_file(call.into_inner())?;
+        let file = read_file(&self.0, call.into_inner())?;
         require_role(file.kind())?;
         if self.1.require_map && !is_map_confirmed {
             return Err(refusal(ErrorReason::ImportRefused, MAP_REQUIRED));
@@ -65,7 +65,7 @@ impl Imports for ImportsService {
         let batch = batch.ok_or_else(|| self.refusal(id, "does not take batches of this kind"))?;
         if needs_proofs
             && !proven_root(&batch, &proofs, file.items)
-                .is_some_and(|root| self.0.keyed(&root).contains(&file.items_digest))
+                .is_some_and(|root| keyed(&self.0, &root).contains(&file.items_digest))
         {
             return Err(
                 self.refusal(id, "admits only the items of the file with which it was started")
@@ -116,7 +116,7 @@ impl Imports for ImportsService {
             let next_page = rows.get(limit).map(|it| it.id.to_string()).unwrap_or_default();
             rows.truncate(limit);
             let matches =
-                |given: &[u8], stored| given.is_empty() || this.keyed(given).contains(&stored);
+                |given: &[u8], stored| given.is_empty() || keyed(&this, given).contains(&stored);
             rows.retain(|it| {
                 matches(&file_digest, it.file.digest.clone())
                     && matches(&items_root, it.file.items_digest.clone())
@@ -226,88 +226,88 @@ impl ReadContext {
             file: Some(file(row.file)),
         })
     }
+}
 
-    fn read_file(
-        &self,
-        v1::StartImportRequest { file, items_root, warnings, .. }: v1::StartImportRequest,
-    ) -> Result<ImportFile, Status> {
-        let v1::ImportFile {
-            kind,
-            name,
-            digest,
-            items,
-            changes,
-            refused,
-            measures,
-            as_of,
-            applied_measure,
-            correction,
-            backfill,
-        } = file.unwrap_or_default();
-        let mut violations = Violations::default();
-        let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
-            .flatten()
-            .map(Time::micros);
-        let warnings: Vec<_> = warnings.into_iter().map(encode_warning).collect();
-        let stored = warnings.join(&b' ');
-        let measures_unknown =
-            kind != i32::from(ImportKind::Customers) && !Caller::require()?.may_look_up();
-        let is_plain = !name.contains(char::is_control) && identifier_in(&name).is_none();
-        for (is_valid, field, expected) in [
-            (ImportKind::is_valid(kind), "file.kind", "a kind of import"),
-            (
-                name.len() <= MAX_NAME_BYTES && is_plain,
-                "file.name",
-                "at most 255 bytes, without a borrower's identifier",
-            ),
-            (digest.len() == 32, "file.digest", "32 bytes"),
-            (
-                measures.len() <= Measure::ALL.len().pow(2),
-                "file.measures",
-                "each pair of measures once",
-            ),
-            (items_root.len() == 32, "items_root", "32 bytes"),
-            (
-                stored.len() <= MAX_WARNING_BYTES
-                    && identifier_in(&String::from_utf8_lossy(&stored)).is_none(),
-                "warnings",
-                "at most 32 KiB, without a borrower's identifier",
-            ),
-        ] {
-            if !is_valid {
-                violations.add(field, format!("expected {expected}"));
-            }
+fn read_file(
+    context: &ReadContext,
+    v1::StartImportRequest { file, items_root, warnings, .. }: v1::StartImportRequest,
+) -> Result<ImportFile, Status> {
+    let v1::ImportFile {
+        kind,
+        name,
+        digest,
+        items,
+        changes,
+        refused,
+        measures,
+        as_of,
+        applied_measure,
+        correction,
+        backfill,
+    } = file.unwrap_or_default();
+    let mut violations = Violations::default();
+    let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
+        .flatten()
+        .map(Time::micros);
+    let warnings: Vec<_> = warnings.into_iter().map(encode_warning).collect();
+    let stored = warnings.join(&b' ');
+    let measures_unknown =
+        kind != i32::from(ImportKind::Customers) && !Caller::require()?.may_look_up();
+    let is_plain = !name.contains(char::is_control) && identifier_in(&name).is_none();
+    for (is_valid, field, expected) in [
+        (ImportKind::is_valid(kind), "file.kind", "a kind of import"),
+        (
+            name.len() <= MAX_NAME_BYTES && is_plain,
+            "file.name",
+            "at most 255 bytes, without a borrower's identifier",
+        ),
+        (digest.len() == 32, "file.digest", "32 bytes"),
+        (
+            measures.len() <= Measure::ALL.len().pow(2),
+            "file.measures",
+            "each pair of measures once",
+        ),
+        (items_root.len() == 32, "items_root", "32 bytes"),
+        (
+            stored.len() <= MAX_WARNING_BYTES
+                && identifier_in(&String::from_utf8_lossy(&stored)).is_none(),
+            "warnings",
+            "at most 32 KiB, without a borrower's identifier",
+        ),
+    ] {
+        if !is_valid {
+            violations.add(field, format!("expected {expected}"));
         }
-        // The oldest pepper, so that an import can continue when a new one arrives.
-        let [digest, items_digest] =
-            [digest, items_root].map(|it| self.keyed(&it).into_iter().next().unwrap_or_default());
-        let measures = measures
-            .iter()
-            .map(|it| MeasureChangeRow { from: it.from, to: it.to, subjects: it.subjects })
-            .collect();
-        violations.finish(Some(ImportFile {
-            kind,
-            name,
-            digest,
-            items_digest,
-            items,
-            changes,
-            refused,
-            measures,
-            as_of,
-            applied_measure,
-            correction,
-            backfill,
-            measures_unknown,
-            warnings,
-        }))
     }
+    // The oldest pepper, so that an import can continue when a new one arrives.
+    let [digest, items_digest] =
+        [digest, items_root].map(|it| keyed(context, &it).into_iter().next().unwrap_or_default());
+    let measures = measures
+        .iter()
+        .map(|it| MeasureChangeRow { from: it.from, to: it.to, subjects: it.subjects })
+        .collect();
+    violations.finish(Some(ImportFile {
+        kind,
+        name,
+        digest,
+        items_digest,
+        items,
+        changes,
+        refused,
+        measures,
+        as_of,
+        applied_measure,
+        correction,
+        backfill,
+        measures_unknown,
+        warnings,
+    }))
+}
 
-    /// A hash's keyed digest under each pepper. The plain hash of a short list would reveal its identifiers.
-    fn keyed(&self, hash: &[u8]) -> Vec<Vec<u8>> {
-        let text = format!("import/{}", hex(hash));
-        self.peppers.all().map(|(_, pepper)| pepper.key_digest(&text).0.to_vec()).collect()
-    }
+/// A hash's keyed digest under each pepper. The plain hash of a short list would reveal its identifiers.
+fn keyed(context: &ReadContext, hash: &[u8]) -> Vec<Vec<u8>> {
+    let text = format!("import/{}", hex(hash));
+    context.peppers.all().map(|(_, pepper)| pepper.key_digest(&text).0.to_vec()).collect()
 }
 
 fn file(

@@ -18,6 +18,7 @@ use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::outcome::describe;
 pub(super) use self::parts::LoanParts;
+use super::activities::{ask_if_running, counted_loans};
 use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
 use super::person::{self, Origin};
@@ -84,7 +85,7 @@ impl Loans for LoansService {
             numbers.into_iter().filter_map(|number| this.loan(number).transpose()).collect()
         });
         let mut loans: Vec<_> = loans.await?;
-        self.ask_if_running(&mut loans).await?;
+        ask_if_running(self, &mut loans).await?;
         Ok(Response::new(v1::GetLoansResponse { loans }))
     }
 }
@@ -114,7 +115,7 @@ impl LoansService {
         if let Action::Report(origin) = action {
             resolver.check_audited(origin, &[])?;
         }
-        let loans = self.counted_loans(&reports);
+        let loans = counted_loans(self, &reports);
         self.write.bar_erased_loans(loans.clone()).await?;
         let counter = self.counter().ok().flatten().filter(|_| !is_backfill);
         let ending = match counter {

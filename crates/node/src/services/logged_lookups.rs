@@ -39,20 +39,6 @@ impl ReadContext {
         self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
-    /// The same for an explanation or a notice, whose purpose and consent are always optional.
-    ///
-    /// # Errors
-    /// When either is invalid, or there is no room and the log must be complete.
-    pub(super) fn log_explanation(
-        &self,
-        resolver: &Resolver,
-        texts: (String, String),
-        subject: SubjectTag,
-    ) -> Result<PendingLookup, Status> {
-        self.check_lookup_texts(resolver, &texts, &[])?;
-        self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))
-    }
-
     /// Validates a purpose and a consent reference, if look-ups are logged.
     pub(super) fn check_lookup_texts(
         &self,
@@ -127,6 +113,20 @@ impl ReadContext {
             send(&this, logs, filter, filtered_by_borrower, &sender).await.err()
         }))
     }
+}
+
+/// The same for an explanation or a notice, whose purpose and consent are always optional.
+///
+/// # Errors
+/// When either is invalid, or there is no room and the log must be complete.
+pub(super) fn log_explanation(
+    context: &ReadContext,
+    resolver: &Resolver,
+    texts: (String, String),
+    subject: SubjectTag,
+) -> Result<PendingLookup, Status> {
+    context.check_lookup_texts(resolver, &texts, &[])?;
+    context.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))
 }
 
 /// The look-ups that match a filter, with their customers. Blocks.

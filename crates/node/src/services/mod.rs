@@ -57,6 +57,7 @@ use crate::system::clock::random;
 pub(crate) use access::AccessService;
 pub(crate) use activities::ActivitiesService;
 pub(crate) use approvals::ApprovalsService;
+pub(crate) use arrears::ArrearsMonitor;
 pub(crate) use backup::{BACKUP_ACT, BackupService};
 pub(crate) use casework::CaseworkService;
 pub(crate) use customers::CustomersService;

@@ -23,8 +23,8 @@ use tonic::{Request, Response, Status};
 use self::charters::{charter_rivals, charter_status};
 use super::write::AuditedChange;
 use super::{
-    Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person, requests, responses,
-    shutting_down,
+    ArrearsMonitor, Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person,
+    requests, responses, shutting_down,
 };
 use crate::access::Access;
 use crate::access::Caller;
@@ -51,6 +51,8 @@ pub(crate) struct OperatorService {
     pub disk: DiskWatch,
     /// The streams to and from peers.
     pub links: Arc<Links>,
+    /// The last scan for unreported arrears.
+    pub arrears: Arc<ArrearsMonitor>,
     /// When the node started.
     pub started_at: Time,
 }
@@ -148,7 +150,8 @@ impl Operator for OperatorService {
         _: Request<v1::GetReportingStatusRequest>,
     ) -> Reply<v1::GetReportingStatusResponse> {
         Caller::require()?;
-        Ok(Response::new(v1::GetReportingStatusResponse { status: self.reporting_status().await? }))
+        let status = self.arrears.reporting_status(self).await?;
+        Ok(Response::new(v1::GetReportingStatusResponse { status }))
     }
 
     async fn acknowledge_loss(

@@ -15,78 +15,75 @@ use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
 use super::{ReadContext, decode_row, responses};
 
-impl ReadContext {
-    /// What became of each statement of a write.
-    pub(super) async fn outcomes(
-        &self,
-        drafts: Vec<Draft>,
-        published: &Published,
-        last_commit: Arc<Changes>,
-    ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let published = published.clone();
-        let outcomes = self.read_memory_first(drafts.len(), move |this, source| {
-            let (charters, now) = (this.charters.now(), this.now());
-            let outcomes = drafts.iter().zip(&published.outcomes).map(|(draft, outcome)| {
-                let of_row = |row: Option<&DecisionRow>| match outcome {
-                    StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
-                        MeasureStep::none(row, now)
-                    }
-                    _ => change(row, &published, drafts.len()),
-                };
-                let (tags, shortfall) = this.aftermath(draft, published.time, source)?;
-                let mut changed = None;
-                for tag in tags {
-                    let next =
-                        this.decision_after(&last_commit, tag, source)?.map(|it| of_row(Some(&it)));
-                    changed = changed.into_iter().chain(next).reduce(MeasureStep::most_severe);
+/// What became of each statement of a write.
+pub(super) async fn draft_outcomes(
+    context: &ReadContext,
+    drafts: Vec<Draft>,
+    published: &Published,
+    last_commit: Arc<Changes>,
+) -> Result<Vec<v1::StatementOutcome>, Status> {
+    let published = published.clone();
+    let outcomes = context.read_memory_first(drafts.len(), move |context, source| {
+        let (charters, now) = (context.charters.now(), context.now());
+        let outcomes = drafts.iter().zip(&published.outcomes).map(|(draft, outcome)| {
+            let of_row = |row: Option<&DecisionRow>| match outcome {
+                StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
+                    MeasureStep::none(row, now)
                 }
-                let changed = changed.unwrap_or_else(|| of_row(None));
-                let mut told =
-                    outcome_of(*outcome, changed, &draft.statement, &published, &charters);
-                if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
-                    add_shortfall(&mut told, shortfall);
-                }
-                Ok(told)
-            });
-            outcomes.collect()
+                _ => change(row, &published, drafts.len()),
+            };
+            let (tags, shortfall) = aftermath(context, draft, published.time, source)?;
+            let mut changed = None;
+            for tag in tags {
+                let next =
+                    decision_after(context, &last_commit, tag, source)?.map(|it| of_row(Some(&it)));
+                changed = changed.into_iter().chain(next).reduce(MeasureStep::most_severe);
+            }
+            let changed = changed.unwrap_or_else(|| of_row(None));
+            let mut told = outcome_of(*outcome, changed, &draft.statement, &published, &charters);
+            if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
+                add_shortfall(&mut told, shortfall);
+            }
+            Ok(told)
         });
-        outcomes.await
-    }
+        outcomes.collect()
+    });
+    outcomes.await
+}
 
-    fn decision_after(
-        &self,
-        last_commit: &Changes,
-        tag: SubjectTag,
-        source: Source,
-    ) -> Result<Option<DecisionRow>, LedgerError> {
-        match (last_commit.get(Column::Decisions, &tag.0), source) {
-            (Some(bytes), _) => bytes.map(decode_row).transpose(),
-            (None, Source::Memory) => row(&Cached(&self.store), &tag.0),
-            (None, Source::Disk) => self.row(tag),
-        }
+fn decision_after(
+    context: &ReadContext,
+    last_commit: &Changes,
+    tag: SubjectTag,
+    source: Source,
+) -> Result<Option<DecisionRow>, LedgerError> {
+    match (last_commit.get(Column::Decisions, &tag.0), source) {
+        (Some(bytes), _) => bytes.map(decode_row).transpose(),
+        (None, Source::Memory) => row(&Cached(&context.store), &tag.0),
+        (None, Source::Disk) => context.row(tag),
     }
+}
 
-    /// The tags that a statement concerns, and what it has failed to achieve.
-    fn aftermath(
-        &self,
-        draft: &Draft,
-        written_at: Time,
-        source: Source,
-    ) -> Result<(Vec<SubjectTag>, Option<WriteWarning>), LedgerError> {
-        let mut tags = draft.named_tags();
-        if draft.statement.subject().is_some() && !matches!(draft.statement, Statement::Cure(_)) {
-            return Ok((tags, None));
-        }
-        if matches!(source, Source::Memory) {
-            return Err(cache_miss());
-        }
-        if let Some(target) = draft.statement.target() {
-            tags.extend(subject_of(&self.store, target)?);
-        }
-        let charters = self.charters.now();
-        let reader = self.evidence_reader(&charters);
-        Ok((tags, reader.warning(&draft.statement, &draft.borrower, written_at)?))
+/// The tags that a statement concerns, and what it has failed to achieve.
+fn aftermath(
+    context: &ReadContext,
+    draft: &Draft,
+    written_at: Time,
+    source: Source,
+) -> Result<(Vec<SubjectTag>, Option<WriteWarning>), LedgerError> {
+    let mut tags = draft.named_tags();
+    if draft.statement.subject().is_some() && !matches!(draft.statement, Statement::Cure(_)) {
+        return Ok((tags, None));
     }
+    if matches!(source, Source::Memory) {
+        return Err(cache_miss());
+    }
+    if let Some(target) = draft.statement.target() {
+        tags.extend(subject_of(&context.store, target)?);
+    }
+    let charters = context.charters.now();
+    let reader = context.evidence_reader(&charters);
+    Ok((tags, reader.warning(&draft.statement, &draft.borrower, written_at)?))
 }
 
 fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {

@@ -24,9 +24,11 @@ use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status, Streaming};
 
 pub(super) use self::borrower_part::remove_reporters;
+use self::lookup::answer_lookup;
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
 use super::borrower::{Names, Usage};
+use super::logged_lookups::log_explanation;
 use super::place_token::place;
 use super::publish::with_malformed;
 use super::requests::{Draft, FlagRules, FlagStatements};
@@ -189,7 +191,7 @@ impl Platform for PlatformService {
     async fn lookup(&self, call: Call<v1::LookupRequest>) -> Reply<v1::LookupResponse> {
         let (request, point) = (call.into_inner(), OnceLock::new());
         let count = request.subjects.len() + request.applicants.len();
-        Ok(Response::new(run_batch(count, pin!(self.answer_lookup(request, &point))).await?))
+        Ok(Response::new(run_batch(count, pin!(answer_lookup(self, request, &point))).await?))
     }
 
     async fn explain(&self, call: Call<v1::ExplainRequest>) -> Reply<v1::ExplainResponse> {
@@ -210,7 +212,7 @@ impl Platform for PlatformService {
         let ((borrower, at), after) = violations.finish(asked)?;
         let this = self.clone();
         let texts = (request.purpose, request.consent);
-        let logged = self.log_explanation(&resolver, texts, borrower.preferred().current)?;
+        let logged = log_explanation(self, &resolver, texts, borrower.preferred().current)?;
         let counted = self.counted_person(&borrower).await;
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         counted.explain(&mut answer, request.at.map(|_| at));
@@ -250,7 +252,7 @@ impl Platform for PlatformService {
         let ((borrower, at), language) = asked?;
         let this = self.clone();
         let texts = (request.purpose, request.consent);
-        let logged = self.log_explanation(&resolver, texts, borrower.preferred().current)?;
+        let logged = log_explanation(self, &resolver, texts, borrower.preferred().current)?;
         let (counted, past) = (self.counted_person(&borrower).await, request.at.map(|_| at));
         let answer =
             read_store(move || this.notice(&borrower, (&counted, past), at, language)).await?;

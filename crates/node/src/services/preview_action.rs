@@ -13,13 +13,16 @@ use interlock_wire::v1::preview_action_request::Action as Asked;
 use interlock_wire::{Violations, time, v1};
 use tonic::{Request as Call, Response, Status};
 
+use super::activities::{disputes_in_feeds, read_dispute};
+use super::approvals::borrower_of_approval;
 use super::borrower::{Borrower, Names, Usage};
 use super::casework::View;
+use super::governance::check_revives_nothing;
 use super::person::{self, Origin};
 use super::platform::preview_recall;
-use super::platform::protect::no_marker;
+use super::platform::protect::{no_marker, protection};
 use super::requests::{self, Draft, FlagRules};
-use super::review::actions::ActionRequest;
+use super::review::actions::{ActionRequest, decision_on, read_action};
 use super::write::WritePreview;
 use super::{CaseworkService, ReadContext, Reply, read_store};
 use crate::access::{Caller, require_role_of};
@@ -70,10 +73,10 @@ impl CaseworkService {
             _ => None,
         });
         if !is_empty && let WriteOutcome::Statements(published) = self.outcome(result)? {
-            response.outcomes = after.previewed_outcomes(drafts, published).await?;
+            response.outcomes = previewed_outcomes(&after, drafts, published).await?;
         }
         if let Some(borrower) = shown.or(borrower).filter(|_| shows_decisions) {
-            let before = self.decision_on(borrower.clone(), now).await?;
+            let before = decision_on(self, borrower.clone(), now).await?;
             let view = View::new(&caller, &texts, &borrower);
             if !self.summaries.views.covers(&view, before.apply, now) {
                 let subject = std::iter::once(Some(borrower.preferred().current));
@@ -83,13 +86,13 @@ impl CaseworkService {
             response.before = Some(before);
             if let Some(flag) = disputed {
                 let (after, borrower) = (after.clone(), borrower.clone());
-                let may_extend = move || after.issuer_may_extend(flag, &borrower, then);
+                let may_extend = move || issuer_may_extend(&after, flag, &borrower, then);
                 response.issuer_may_extend = read_store(may_extend).await?;
             }
-            let decision = after.decision_on(borrower.clone(), then).await?;
+            let decision = decision_on(&after, borrower.clone(), then).await?;
             let delayed = decision.own.as_ref().filter(|it| it.announced > it.effective);
             if let Some(at) = delayed.and_then(|it| time(it.effective_until.as_ref()?).ok()) {
-                response.after_notice = Some(after.decision_on(borrower, at).await?);
+                response.after_notice = Some(decision_on(&after, borrower, at).await?);
             }
             response.after = Some(decision);
         }
@@ -169,13 +172,13 @@ impl CaseworkService {
             Asked::Override(request) => return self.manual_write(request, origin).await,
             Asked::Lift(request) => return self.manual_write(request, origin).await,
             Asked::Approve(v1::ApproveRequest { id, .. }) => {
-                let borrower = self.borrower_of_approval(id).await?;
+                let borrower = borrower_of_approval(self, id).await?;
                 // Without the token, so that the requester can see the effect too.
                 return Ok(ValidatedAction::manual(Action::Approve(id), borrower, None));
             }
             Asked::Protect(mut request) => {
                 request.idempotency_key.clear();
-                let (_, borrower, drafts) = self.protection(&mut request).await?;
+                let (_, borrower, drafts) = protection(self, &mut request).await?;
                 if drafts.is_empty() {
                     return Err(no_marker());
                 }
@@ -190,9 +193,9 @@ impl CaseworkService {
             }
             Asked::DisputeActivity(mut request) => {
                 request.idempotency_key.clear();
-                let (_, dispute) = self.read_dispute(&mut request).await?;
+                let (_, dispute) = read_dispute(self, &mut request).await?;
                 // What a counter has is not previewed, because that would be an unlogged question.
-                let drafts = self.disputes_in_feeds(dispute.clone()).await?;
+                let drafts = disputes_in_feeds(self, dispute.clone()).await?;
                 return self.signed_write(drafts, Some(dispute.borrower));
             }
             Asked::OpenDispute(mut request) => {
@@ -253,7 +256,7 @@ impl CaseworkService {
     async fn erase_write(&self, mut request: v1::EraseRequest) -> Result<ValidatedAction, Status> {
         request.idempotency_key.clear();
         let erase = requests::erase(&request)?;
-        self.check_revives_nothing(&erase).await?;
+        check_revives_nothing(self, &erase).await?;
         let statement = Statement::Erase(erase);
         let borrower = self.subject_of_target(&statement).await?.map(Borrower::of_tag);
         self.signed_write(vec![Draft::new(0, statement, Vec::new())], borrower)
@@ -265,7 +268,7 @@ impl CaseworkService {
         origin: &Origin,
     ) -> Result<ValidatedAction, Status> {
         let mut violations = Violations::default();
-        let (_, read) = self.read_action(&mut request, &mut violations).await?;
+        let (_, read) = read_action(self, &mut request, &mut violations).await?;
         let (borrower, action) = violations.finish(read)?;
         Ok(ValidatedAction::manual(action, Some(borrower), origin.token_name()))
     }
@@ -290,63 +293,60 @@ impl CaseworkService {
     }
 }
 
-impl ReadContext {
-    /// Whether another member may repeat the open dispute of its flag on the person's other tags. Blocks.
-    fn issuer_may_extend(
-        &self,
-        disputed: StatementId,
-        borrower: &Borrower,
-        at: Time,
-    ) -> Result<bool, LedgerError> {
-        let (all, charters) = (self.evidence(&self.profile(borrower)?)?, self.charters.now());
-        let setting = EvaluationContext::consortium(&charters);
-        let (mut open, mut undisputed) = (None, Vec::new());
-        for (tag, known) in &all {
-            let accounts = explain(&setting, &known.evidence, at).flags;
-            for (index, flag) in known.evidence.flags.iter().enumerate() {
-                let kind = (flag.position.member, flag.reason);
-                match dispute_state(&setting, &known.evidence, index, at) {
-                    DisputeState::Open { .. } if known.ids.flags[index] == disputed => {
-                        open = Some((tag, kind)).filter(|_| flag.position.member != self.me);
-                    }
-                    DisputeState::Quiet if !accounts[index].standing.has_ended() => {
-                        undisputed.push((tag, kind));
-                    }
-                    _ => {}
+/// Whether another member may repeat the open dispute of its flag on the person's other tags. Blocks.
+fn issuer_may_extend(
+    context: &ReadContext,
+    disputed: StatementId,
+    borrower: &Borrower,
+    at: Time,
+) -> Result<bool, LedgerError> {
+    let (all, charters) = (context.evidence(&context.profile(borrower)?)?, context.charters.now());
+    let setting = EvaluationContext::consortium(&charters);
+    let (mut open, mut undisputed) = (None, Vec::new());
+    for (tag, known) in &all {
+        let accounts = explain(&setting, &known.evidence, at).flags;
+        for (index, flag) in known.evidence.flags.iter().enumerate() {
+            let kind = (flag.position.member, flag.reason);
+            match dispute_state(&setting, &known.evidence, index, at) {
+                DisputeState::Open { .. } if known.ids.flags[index] == disputed => {
+                    open = Some((tag, kind)).filter(|_| flag.position.member != context.me);
                 }
+                DisputeState::Quiet if !accounts[index].standing.has_ended() => {
+                    undisputed.push((tag, kind));
+                }
+                _ => {}
             }
         }
-        Ok(setting.policies.at(at).own_disputes()
-            && open
-                .is_some_and(|open| undisputed.iter().any(|it| it.0 != open.0 && it.1 == open.1)))
     }
+    Ok(setting.policies.at(at).own_disputes()
+        && open.is_some_and(|open| undisputed.iter().any(|it| it.0 != open.0 && it.1 == open.1)))
+}
 
-    async fn previewed_outcomes(
-        &self,
-        drafts: Vec<Draft>,
-        published: Published,
-    ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let statements: Vec<_> =
-            drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
-        let all =
-            self.publish_response(drafts, published, std::sync::Arc::default()).await?.into_inner();
-        if !matches!(statements[..], [(Statement::Dispute(_) | Statement::Resolve(_), _), ..]) {
-            return Ok(all.outcomes);
-        }
-        let mut outcomes = Vec::new();
-        for (((statement, named), id), outcome) in
-            statements.into_iter().zip(all.statements).zip(all.outcomes)
-        {
-            let one = v1::PublishResponse {
-                statements: vec![id],
-                outcomes: vec![outcome],
-                ..Default::default()
-            };
-            let one = self.with_dispute_outcome(statement, named, Response::new(one)).await?;
-            outcomes.extend(one.into_inner().outcomes);
-        }
-        Ok(outcomes)
+async fn previewed_outcomes(
+    context: &ReadContext,
+    drafts: Vec<Draft>,
+    published: Published,
+) -> Result<Vec<v1::StatementOutcome>, Status> {
+    let statements: Vec<_> =
+        drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
+    let all =
+        context.publish_response(drafts, published, std::sync::Arc::default()).await?.into_inner();
+    if !matches!(statements[..], [(Statement::Dispute(_) | Statement::Resolve(_), _), ..]) {
+        return Ok(all.outcomes);
     }
+    let mut outcomes = Vec::new();
+    for (((statement, named), id), outcome) in
+        statements.into_iter().zip(all.statements).zip(all.outcomes)
+    {
+        let one = v1::PublishResponse {
+            statements: vec![id],
+            outcomes: vec![outcome],
+            ..Default::default()
+        };
+        let one = context.with_dispute_outcome(statement, named, Response::new(one)).await?;
+        outcomes.extend(one.into_inner().outcomes);
+    }
+    Ok(outcomes)
 }
 
 impl ValidatedAction {

@@ -30,34 +30,28 @@ struct Preview {
     customers: BTreeMap<String, [AnnouncedMeasure; 2]>,
 }
 
-impl ReadContext {
-    pub(super) fn policy_preview(
-        &self,
-        policy: &str,
-    ) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
-        let (examples, charters) = (examples_for_caller(MAX_EXAMPLES)?, self.charters.now());
-        let at = self.now();
-        let mut violations = Violations::default();
-        let policy = violations.check("policy", Policy::from_toml("policy", policy));
-        if policy.as_ref().is_some_and(|it| !it.groups.is_empty()) {
-            violations
-                .add("policy", "groups: expected none, because the charter's members name theirs");
-        }
-        let proposed = policy
-            .map(|it| charters.policies().clone().before(at).then(at, charters.newest().adopt(it)));
-        let proposed = proposed.and_then(|it| violations.check("policy", it));
-        let preview = Preview {
-            comparison: AnnouncedComparison::of_policies(
-                &charters,
-                violations.finish(proposed)?,
-                at,
-            ),
-            context: self.clone(),
-            at,
-            customers: BTreeMap::new(),
-        };
-        Ok(stream(MAX_WAITING, async move |sender| preview.send(examples, &sender).await.err()))
+pub(super) fn policy_preview(
+    context: &ReadContext,
+    policy: &str,
+) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
+    let (examples, charters) = (examples_for_caller(MAX_EXAMPLES)?, context.charters.now());
+    let at = context.now();
+    let mut violations = Violations::default();
+    let policy = violations.check("policy", Policy::from_toml("policy", policy));
+    if policy.as_ref().is_some_and(|it| !it.groups.is_empty()) {
+        violations
+            .add("policy", "groups: expected none, because the charter's members name theirs");
     }
+    let proposed = policy
+        .map(|it| charters.policies().clone().before(at).then(at, charters.newest().adopt(it)));
+    let proposed = proposed.and_then(|it| violations.check("policy", it));
+    let preview = Preview {
+        comparison: AnnouncedComparison::of_policies(&charters, violations.finish(proposed)?, at),
+        context: context.clone(),
+        at,
+        customers: BTreeMap::new(),
+    };
+    Ok(stream(MAX_WAITING, async move |sender| preview.send(examples, &sender).await.err()))
 }
 
 impl Preview {

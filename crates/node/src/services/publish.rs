@@ -13,6 +13,7 @@ use prost::Message;
 use tonic::{Response, Status};
 
 use super::diagnostics::InvalidItem;
+use super::outcomes::draft_outcomes;
 use super::person::Origin;
 use super::requests::Draft;
 use super::write::Submission;
@@ -142,7 +143,7 @@ impl ReadContext {
         // Copies on the borrower's other tags are not the caller's concern.
         published.statements.truncate(statements.len());
         published.outcomes.truncate(statements.len());
-        let mut outcomes = self.outcomes(statements, &published, last_commit).await?;
+        let mut outcomes = draft_outcomes(self, statements, &published, last_commit).await?;
         let is_at_counter = published.statements.iter().any(|it| it.is_of_counter());
         let measures_hidden = is_at_counter || !Caller::require()?.may_look_up();
         if measures_hidden {

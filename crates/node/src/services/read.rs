@@ -1,4 +1,5 @@
 //! What a handler may use to read. It has no access to the writer: that needs a `WriteContext`.
+//! A query that serves only one group of services is a function there, not a method.
 
 use std::sync::Arc;
 
@@ -13,7 +14,6 @@ use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use tonic::Status;
 
-use super::arrears::ArrearsMonitor;
 use super::borrower::FirstRecord;
 use super::journal_stream::RecentPages;
 use super::responses::OwnViews;
@@ -78,8 +78,6 @@ pub(crate) struct ReadState {
     pub recent_pages: Arc<RecentPages>,
     /// When the consortium's history begins.
     pub first_record: Arc<FirstRecord>,
-    /// The last scan for unreported arrears.
-    pub arrears: Arc<ArrearsMonitor>,
     /// The clock.
     pub clock: Clock,
     /// The time zone of the dates that borrowers are told.

@@ -29,75 +29,72 @@ static REVIEWS: Semaphore = Semaphore::const_new(1);
 
 type Message = v1::ReviewCharterResponse;
 
-impl ReadContext {
-    pub(super) async fn charter_review(
-        &self,
-        document: Vec<u8>,
-    ) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
-        let (this, charters) = (self.clone(), self.charters.now());
-        // That role may list restricted customers anyway. Others would bypass the look-up log.
-        let may_list = Caller::require()?.has_any(&[v1::Role::Review]);
-        let examples =
-            examples_for_caller(if may_list { MAX_MOVE_EXAMPLES } else { MAX_EXAMPLES })?;
-        let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
-        self.checks.flush(&self.writer).await;
-        Ok(stream(MAX_WAITING, async move |sender| {
-            let progress = sender.clone();
-            let review = move || this.run_review(&draft, examples, &progress);
-            let last = match read_store_in(turn(&REVIEWS).await, review).await {
-                Ok(last) => last,
-                Err(failed) => return Some(failed),
-            };
-            // The caller may have gone.
-            let _ = sender.send(last).await;
-            None
-        }))
-    }
-
-    /// Returns the stream's last message. Blocks.
-    fn run_review(
-        &self,
-        draft: &Charter,
-        examples: usize,
-        sender: &MessageSender<Message>,
-    ) -> Result<Result<Message, Status>, LedgerError> {
-        let (mut progress, mut reported_at) = (0, Instant::now());
-        let mut may_continue = || {
-            progress += 1;
-            if reported_at.elapsed() >= PROGRESS_INTERVAL {
-                reported_at = Instant::now();
-                // A caller that does not read must not keep the snapshot open.
-                let _ = sender.try_send(Ok(Message { progress, review: None }));
-            }
-            !sender.is_closed() && !self.shutdown.has_begun()
+pub(super) async fn charter_review(
+    context: &ReadContext,
+    document: Vec<u8>,
+) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
+    let reader = context.clone();
+    let charters = context.charters.now();
+    // That role may list restricted customers anyway. Others would bypass the look-up log.
+    let may_list = Caller::require()?.has_any(&[v1::Role::Review]);
+    let examples = examples_for_caller(if may_list { MAX_MOVE_EXAMPLES } else { MAX_EXAMPLES })?;
+    let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
+    context.checks.flush(&context.writer).await;
+    Ok(stream(MAX_WAITING, async move |sender| {
+        let progress = sender.clone();
+        let review = move || run_review(&reader, &draft, examples, &progress);
+        let last = match read_store_in(turn(&REVIEWS).await, review).await {
+            Ok(last) => last,
+            Err(failed) => return Some(failed),
         };
-        let mut budget = ReviewBudget { bytes: MAX_REVIEW_BYTES, may_continue: &mut may_continue };
-        let result: Result<_, ReviewError> = self.store.with_long_snapshot(|ledger| {
-            let (charters, readiness) = (self.charters.now(), self.readiness.verdict());
-            let node = ReviewedNode {
-                ledger,
-                charters: &charters,
-                feed: self.feed,
-                settings: &self.settings,
-                now: self.now(),
-            };
-            let review = node.review(draft, &mut budget)?;
-            let change =
-                |KeyChange { key, before, after }| v1::CharterKeyChange { key, before, after };
-            let warnings = draft.policy_warnings().into_iter().map(|it| it.to_string());
-            let gaps = draft.protection_gaps().into_iter().map(|it| it.to_string());
-            Ok(v1::CharterReview {
-                changes: charters.newest().changes_to(draft).into_iter().map(change).collect(),
-                policy_warnings: warnings.chain(gaps).collect(),
-                has_brake: self.settings.brake.is_some(),
-                readiness: Some(readiness.into()),
-                ..figures(&review, examples)
-            })
-        });
-        match result {
-            Ok(review) => Ok(Ok(Message { progress, review: Some(review) })),
-            Err(error) => status_of(error).map(Err),
+        // The caller may have gone.
+        let _ = sender.send(last).await;
+        None
+    }))
+}
+
+/// Returns the stream's last message. Blocks.
+fn run_review(
+    context: &ReadContext,
+    draft: &Charter,
+    examples: usize,
+    sender: &MessageSender<Message>,
+) -> Result<Result<Message, Status>, LedgerError> {
+    let (mut progress, mut reported_at) = (0, Instant::now());
+    let mut may_continue = || {
+        progress += 1;
+        if reported_at.elapsed() >= PROGRESS_INTERVAL {
+            reported_at = Instant::now();
+            // A caller that does not read must not keep the snapshot open.
+            let _ = sender.try_send(Ok(Message { progress, review: None }));
         }
+        !sender.is_closed() && !context.shutdown.has_begun()
+    };
+    let mut budget = ReviewBudget { bytes: MAX_REVIEW_BYTES, may_continue: &mut may_continue };
+    let result: Result<_, ReviewError> = context.store.with_long_snapshot(|ledger| {
+        let (charters, readiness) = (context.charters.now(), context.readiness.verdict());
+        let node = ReviewedNode {
+            ledger,
+            charters: &charters,
+            feed: context.feed,
+            settings: &context.settings,
+            now: context.now(),
+        };
+        let review = node.review(draft, &mut budget)?;
+        let change = |KeyChange { key, before, after }| v1::CharterKeyChange { key, before, after };
+        let warnings = draft.policy_warnings().into_iter().map(|it| it.to_string());
+        let gaps = draft.protection_gaps().into_iter().map(|it| it.to_string());
+        Ok(v1::CharterReview {
+            changes: charters.newest().changes_to(draft).into_iter().map(change).collect(),
+            policy_warnings: warnings.chain(gaps).collect(),
+            has_brake: context.settings.brake.is_some(),
+            readiness: Some(readiness.into()),
+            ..figures(&review, examples)
+        })
+    });
+    match result {
+        Ok(review) => Ok(Ok(Message { progress, review: Some(review) })),
+        Err(error) => status_of(error).map(Err),
     }
 }
 

@@ -103,7 +103,6 @@ impl StoppedNode {
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
-            arrears: Arc::default(),
             country: Country::CHINA,
             is_country_set: true,
             time_zone: jiff::tz::TimeZone::UTC,
@@ -125,6 +124,7 @@ impl StoppedNode {
             loans: crate::config::LoansConfig::default(),
             imports: crate::config::ImportsConfig::default(),
             restrict_lender_names: false,
+            arrears: Arc::default(),
             started_at: clock.now(),
         };
         let directory = directory.to_owned();

@@ -6,14 +6,14 @@ use interlock_record::{Activity, ActivityKind, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage};
+use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
 use super::super::cached::{Cached, Source};
 use super::super::person::Origin;
 use super::super::requests::{Validated, non_empty};
 use super::super::responses::Detail;
 use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
-use super::keeping::FeedFindings;
+use super::keeping::{FeedFindings, feed_findings};
 
 /// A validated application.
 pub(super) struct Application {
@@ -127,7 +127,7 @@ impl ActivitiesService {
             Application::read(&resolver, &mut request, self.latest_observation())?;
         let (borrower, observed_at) =
             (&application.applicant.borrower, application.activity.observed_at);
-        if let Some(tag) = self.backdated_tag(&resolver, borrower, observed_at) {
+        if let Some(tag) = backdated_tag(self, &resolver, borrower, observed_at) {
             (application.activity.subject, application.recorded[0].current) = (tag, tag);
         }
         resolver.check_audited(origin, &[])?;
@@ -151,58 +151,59 @@ impl ActivitiesService {
     }
 }
 
-impl ReadContext {
-    pub(super) async fn read_applicant(
-        &self,
-        application: &Application,
-        at: Time,
-        count: impl Fn(&Self, &dyn Ledger, &Profile) -> Result<Option<v1::ActivityCounts>, LedgerError>
-        + Send
-        + 'static,
-    ) -> Result<(ApplicantRows, FeedFindings), Status> {
-        let (borrower, wants_attributes) =
-            (application.applicant.borrower.clone(), application.wants_attributes);
-        self.read_memory_first(1, move |this, source| {
-            let freshness = v1::Freshness { as_of: Some(timestamp(at)), ..this.freshness().1 };
-            let ledger: &dyn Ledger = match source {
-                Source::Memory => &Cached(&this.store),
-                Source::Disk => &this.store,
-            };
-            let profile = this.profile_in(ledger, &borrower)?;
-            let attributes =
-                if wants_attributes { this.attributes(ledger, &profile, at)? } else { None };
-            let counts = count(this, ledger, &profile)?;
-            let found = this.feed_findings(ledger, &profile, at)?;
-            Ok((ApplicantRows { profile, attributes, counts, freshness }, found))
-        })
-        .await
-    }
+pub(super) async fn read_applicant(
+    node: &ReadContext,
+    application: &Application,
+    at: Time,
+    count: impl Fn(
+        &ReadContext,
+        &dyn Ledger,
+        &Profile,
+    ) -> Result<Option<v1::ActivityCounts>, LedgerError>
+    + Send
+    + 'static,
+) -> Result<(ApplicantRows, FeedFindings), Status> {
+    let (borrower, wants_attributes) =
+        (application.applicant.borrower.clone(), application.wants_attributes);
+    node.read_memory_first(1, move |node, source| {
+        let freshness = v1::Freshness { as_of: Some(timestamp(at)), ..node.freshness().1 };
+        let ledger: &dyn Ledger = match source {
+            Source::Memory => &Cached(&node.store),
+            Source::Disk => &node.store,
+        };
+        let profile = node.profile_in(ledger, &borrower)?;
+        let attributes =
+            if wants_attributes { node.attributes(ledger, &profile, at)? } else { None };
+        let counts = count(node, ledger, &profile)?;
+        let found = feed_findings(node, ledger, &profile, at)?;
+        Ok((ApplicantRows { profile, attributes, counts, freshness }, found))
+    })
+    .await
+}
 
-    /// The response for an application that is not recorded, without counts or attributes.
-    pub(super) fn decide_application(
-        &self,
-        application: &Application,
-        mut rows: ApplicantRows,
-        at: Time,
-    ) -> v1::CheckApplicationResponse {
-        let v1::ApplicantDecision {
-            apply, decided_by, identifiers, complete, verify_identity, ..
-        } = self.answer_applicant(
+/// The response for an application that is not recorded, without counts or attributes.
+pub(super) fn decide_application(
+    node: &ReadContext,
+    application: &Application,
+    mut rows: ApplicantRows,
+    at: Time,
+) -> v1::CheckApplicationResponse {
+    let v1::ApplicantDecision { apply, decided_by, identifiers, complete, verify_identity, .. } =
+        node.answer_applicant(
             &application.applicant,
             &mut rows.profile,
             (Timing::Announced, Detail::Full),
             at,
         );
-        let (freshness, recorded) = (Some(rows.freshness), Some(false));
-        v1::CheckApplicationResponse {
-            apply,
-            decided_by,
-            identifiers,
-            complete,
-            freshness,
-            verify_identity,
-            recorded,
-            ..Default::default()
-        }
+    let (freshness, recorded) = (Some(rows.freshness), Some(false));
+    v1::CheckApplicationResponse {
+        apply,
+        decided_by,
+        identifiers,
+        complete,
+        freshness,
+        verify_identity,
+        recorded,
+        ..Default::default()
     }
 }

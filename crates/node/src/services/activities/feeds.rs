@@ -15,12 +15,15 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use super::super::borrower::Borrower;
+use super::super::disputes::dispute_counts;
 use super::super::person::Origin;
 use super::super::requests::Draft;
 use super::super::{ReadContext, Reply, WriteContext, read_store};
-use super::check::Application;
+use super::check::{Application, decide_application, read_applicant};
 use super::in_effect;
-use super::own::OwnCase;
+use super::keeping::keep_check;
+use super::list::list_own_activity;
+use super::own::{OwnCase, add_withdrawals, kept_applications};
 use super::sharing::{ActivityDispute, Sharing};
 use crate::checks::new_row;
 
@@ -52,7 +55,7 @@ impl Sharing for FeedSharing<'_> {
                 Err(error) => return Err(error),
             }
         }
-        let read = node.read_applicant(&application, at, move |node, ledger, profile| {
+        let read = read_applicant(node, &application, at, move |node, ledger, profile| {
             node.activity_counts(ledger, profile, subject, at).map(Some)
         });
         let (mut read, mut found) = read.await?;
@@ -74,7 +77,7 @@ impl Sharing for FeedSharing<'_> {
             recorded: Some(written.is_some()),
             not_recorded_reason,
             counts_partial: node.counter_context.counts_are_partial(),
-            ..node.decide_application(&application, read, at)
+            ..decide_application(node, &application, read, at)
         };
         let findings = v1::LastCheck {
             at: Some(timestamp(at)),
@@ -85,7 +88,7 @@ impl Sharing for FeedSharing<'_> {
             counts_partial: response.counts_partial,
         };
         let row = new_row(at, Some(&findings), application.activity.observed_at);
-        node.keep_check(row, &application, &found, &response);
+        keep_check(node, row, &application, &found, &response);
         Ok(response)
     }
 
@@ -116,9 +119,9 @@ impl Sharing for FeedSharing<'_> {
             for (index, case) in (0..).zip(cases) {
                 let before = withdrawn.len() + mistaken.len();
                 if is_mistaken(&case) {
-                    mistaken.extend(node.kept_applications(&case)?);
+                    mistaken.extend(kept_applications(&node, &case)?);
                 }
-                node.add_withdrawals(case, cause, &mut withdrawn)?;
+                add_withdrawals(&node, case, cause, &mut withdrawn)?;
                 unknown.extend((withdrawn.len() + mistaken.len() == before).then_some(index));
             }
             Ok((withdrawn, mistaken, unknown))
@@ -146,7 +149,7 @@ impl Sharing for FeedSharing<'_> {
     ) -> Result<v1::DisputeActivityResponse, Status> {
         let node = self.0.clone();
         let published = node
-            .publish_some(origin, request, node.disputes_in_feeds(dispute).await?, Some(person))
+            .publish_some(origin, request, disputes_in_feeds(&node, dispute).await?, Some(person))
             .await?;
         let Some(published) = published.filter(|published| in_effect(published) > 0) else {
             return Ok(v1::DisputeActivityResponse::default());
@@ -155,7 +158,7 @@ impl Sharing for FeedSharing<'_> {
             published.time.plus(node.charters.now().policy_at(published.time).dispute_deadline);
         let disputed = in_effect(&published);
         let opened = read_store(move || {
-            published.statements.iter().map(|id| node.dispute_counts(*id).map(u32::from)).sum()
+            published.statements.iter().map(|id| dispute_counts(&node, *id).map(u32::from)).sum()
         });
         Ok(v1::DisputeActivityResponse {
             disputed,
@@ -174,46 +177,40 @@ impl Sharing for FeedSharing<'_> {
     }
 
     async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
-        self.0.list_own_activity(page_token).await
+        list_own_activity(self.0, page_token).await
     }
 }
 
-impl ReadContext {
-    /// The statements that dispute a borrower's activity in the feeds.
-    pub(in crate::services) async fn disputes_in_feeds(
-        &self,
-        dispute: ActivityDispute,
-    ) -> Result<Vec<Draft>, Status> {
-        let (ActivityDispute { borrower, kind, ground, shared }, this, at) =
-            (dispute, self.clone(), self.now());
-        read_store(move || {
-            let mut disputes = Vec::new();
-            for tag in borrower.tags().filter(|_| shared.is_empty()) {
-                for flag in this.undisputed(tag, kind, at)? {
-                    let statement = Statement::Dispute(Dispute { flag, ground });
-                    disputes.push(Draft::new(
-                        disputes.len(),
-                        statement,
-                        borrower.identifiers.clone(),
-                    ));
-                }
+/// The statements that dispute a borrower's activity in the feeds.
+pub(in crate::services) async fn disputes_in_feeds(
+    node: &ReadContext,
+    dispute: ActivityDispute,
+) -> Result<Vec<Draft>, Status> {
+    let (ActivityDispute { borrower, kind, ground, shared }, node, at) =
+        (dispute, node.clone(), node.now());
+    read_store(move || {
+        let mut disputes = Vec::new();
+        for tag in borrower.tags().filter(|_| shared.is_empty()) {
+            for flag in undisputed(&node, tag, kind, at)? {
+                let statement = Statement::Dispute(Dispute { flag, ground });
+                disputes.push(Draft::new(disputes.len(), statement, borrower.identifiers.clone()));
             }
-            Ok(disputes)
-        })
-        .await
-    }
+        }
+        Ok(disputes)
+    })
+    .await
+}
 
-    /// The applications and loans of a subject that still count and to which nobody has objected.
-    fn undisputed(
-        &self,
-        subject: SubjectTag,
-        kind: Option<ActivityKind>,
-        at: Time,
-    ) -> Result<Vec<StatementId>, LedgerError> {
-        let charters = self.charters.now();
-        let known = subject_evidence(&self.store, &charters, subject)?;
-        let mut open = self.disputable_activities(&known, at);
-        open.retain(|(_, activity)| kind.is_none_or(|kind| kind == activity.kind));
-        Ok(open.into_iter().map(|(id, _)| id).collect())
-    }
+/// The applications and loans of a subject that still count and to which nobody has objected.
+fn undisputed(
+    node: &ReadContext,
+    subject: SubjectTag,
+    kind: Option<ActivityKind>,
+    at: Time,
+) -> Result<Vec<StatementId>, LedgerError> {
+    let charters = node.charters.now();
+    let known = subject_evidence(&node.store, &charters, subject)?;
+    let mut open = node.disputable_activities(&known, at);
+    open.retain(|(_, activity)| kind.is_none_or(|kind| kind == activity.kind));
+    Ok(open.into_iter().map(|(id, _)| id).collect())
 }

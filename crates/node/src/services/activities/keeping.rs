@@ -23,77 +23,71 @@ pub(super) struct FeedFindings {
     pub applications: Vec<(StatementId, SubjectTag)>,
 }
 
-impl ReadContext {
-    pub(super) fn feed_findings(
-        &self,
-        ledger: &dyn Ledger,
-        profile: &Profile,
-        at: Time,
-    ) -> Result<FeedFindings, LedgerError> {
-        let (charters, own_view) = (self.charters.now(), self.own_view());
-        let setting = EvaluationContext {
-            policies: &own_view.policies,
-            members: charters.member_ids(),
-            view: Perspective::Member(self.me),
-        };
-        let mut found =
-            FeedFindings { own_measure: Some(Measure::None), ..FeedFindings::default() };
-        for rows in &profile.tags {
-            let mut known = subject_evidence(ledger, &charters, rows.tag)?;
-            if !known.evidence.activities.is_empty() {
-                let accounts = activity_accounts(&setting, &known.evidence, at);
-                found.met_rules.extend(
-                    accounts.iter().filter(|it| it.until.is_some()).map(v1::ActivityAccount::from),
-                );
-            }
-            found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
-            let simulated = &rows.stored_local().simulated_flags;
-            if !simulated.is_empty() {
-                for bytes in simulated {
-                    known
-                        .statements
-                        .push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
-                }
-                known.statements.sort_by_key(|it| it.position);
-                known.evidence = assemble(&known.statements).0;
-            }
-            let own = known.evidence.alone(self.me);
-            let flagged = if own.flags.is_empty() {
-                Measure::None
-            } else {
-                timeline(&setting, &own).announced(at)
-            };
-            let measure =
-                profile.local(rows, &self.settings).adjusted(flagged, setting.policies, at);
-            found.own_measure = found.own_measure.max(Some(measure));
+pub(super) fn feed_findings(
+    node: &ReadContext,
+    ledger: &dyn Ledger,
+    profile: &Profile,
+    at: Time,
+) -> Result<FeedFindings, LedgerError> {
+    let (charters, own_view) = (node.charters.now(), node.own_view());
+    let setting = EvaluationContext {
+        policies: &own_view.policies,
+        members: charters.member_ids(),
+        view: Perspective::Member(node.me),
+    };
+    let mut found = FeedFindings { own_measure: Some(Measure::None), ..FeedFindings::default() };
+    for rows in &profile.tags {
+        let mut known = subject_evidence(ledger, &charters, rows.tag)?;
+        if !known.evidence.activities.is_empty() {
+            let accounts = activity_accounts(&setting, &known.evidence, at);
+            found.met_rules.extend(
+                accounts.iter().filter(|it| it.until.is_some()).map(v1::ActivityAccount::from),
+            );
         }
-        Ok(found)
+        found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
+        let simulated = &rows.stored_local().simulated_flags;
+        if !simulated.is_empty() {
+            for bytes in simulated {
+                known.statements.push(StatementRow::from_bytes(Column::Local, bytes)?.placed()?);
+            }
+            known.statements.sort_by_key(|it| it.position);
+            known.evidence = assemble(&known.statements).0;
+        }
+        let own = known.evidence.alone(node.me);
+        let flagged = if own.flags.is_empty() {
+            Measure::None
+        } else {
+            timeline(&setting, &own).announced(at)
+        };
+        let measure = profile.local(rows, &node.settings).adjusted(flagged, setting.policies, at);
+        found.own_measure = found.own_measure.max(Some(measure));
     }
+    Ok(found)
+}
 
-    /// Completes the row of a check with its response, and queues it.
-    pub(super) fn keep_check(
-        &self,
-        mut row: CheckRow,
-        application: &Application,
-        found: &FeedFindings,
-        response: &v1::CheckApplicationResponse,
-    ) {
-        let (activity, now) = (&application.activity, self.now());
-        row.case_ref = activity.case_ref.clone().unwrap_or_default();
-        let id = StatementId::from_slice(&response.activity)
-            .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));
-        let recorded = found.applications.iter().find(|(known, _)| *known == id);
-        row.subject = recorded.map_or(activity.subject, |(_, tag)| *tag).0.to_vec();
-        let others = application.applicant.borrower.tags().filter(|it| row.subject != it.0);
-        row.other_tags = others.map(|it| CheckRow::tag_prefix(&it.0)).collect();
-        row.application = id.0.to_vec();
-        row.attributes = response.attributes.as_ref().map(v1::Attributes::encode_to_vec);
-        row.answered_at = Some(now.micros());
-        row.summary.measure = Some(response.apply.unsigned_abs());
-        row.summary.own_measure = found.own_measure.map(|it| it.number().into());
-        row.summary.is_complete = Some(response.complete);
-        row.summary.is_partial |= response.counts_partial;
-        row.summary.is_simulated = self.settings.mode == Mode::Simulated;
-        self.checks.push(row, now);
-    }
+/// Completes the row of a check with its response, and queues it.
+pub(super) fn keep_check(
+    node: &ReadContext,
+    mut row: CheckRow,
+    application: &Application,
+    found: &FeedFindings,
+    response: &v1::CheckApplicationResponse,
+) {
+    let (activity, now) = (&application.activity, node.now());
+    row.case_ref = activity.case_ref.clone().unwrap_or_default();
+    let id = StatementId::from_slice(&response.activity)
+        .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));
+    let recorded = found.applications.iter().find(|(known, _)| *known == id);
+    row.subject = recorded.map_or(activity.subject, |(_, tag)| *tag).0.to_vec();
+    let others = application.applicant.borrower.tags().filter(|it| row.subject != it.0);
+    row.other_tags = others.map(|it| CheckRow::tag_prefix(&it.0)).collect();
+    row.application = id.0.to_vec();
+    row.attributes = response.attributes.as_ref().map(v1::Attributes::encode_to_vec);
+    row.answered_at = Some(now.micros());
+    row.summary.measure = Some(response.apply.unsigned_abs());
+    row.summary.own_measure = found.own_measure.map(|it| it.number().into());
+    row.summary.is_complete = Some(response.complete);
+    row.summary.is_partial |= response.counts_partial;
+    row.summary.is_simulated = node.settings.mode == Mode::Simulated;
+    node.checks.push(row, now);
 }

@@ -9,40 +9,38 @@ use super::super::{ReadContext, read_store};
 /// A page ends once this many statements have been read.
 pub(super) const STATEMENTS_PER_PAGE: u64 = 10_000;
 
-impl ReadContext {
-    /// The page token is the sequence number of the last record that was read.
-    pub(super) async fn list_own_activity(
-        &self,
-        page_token: &str,
-    ) -> Result<v1::ListActivityResponse, Status> {
-        let mut violations = Violations::default();
-        let after = if page_token.is_empty() { Ok(0) } else { page_token.parse::<u64>() };
-        let after = after.map_err(|_| "expected a token from the previous page");
-        let after = violations.check("page_token", after);
-        let after = violations.finish(after)?;
-        let this = self.clone();
-        read_store(move || {
-            let (mut page, mut read) = (v1::ListActivityResponse::default(), 0);
-            for sequence in after.saturating_add(1)..u64::MAX {
-                let Some(row) = record_at(&this.store, this.feed, sequence)? else { break };
-                let record = row.verified()?;
-                for (activity, case_ref) in numbered_activities(&this.store, &record)? {
-                    let by = v1::subject::By::Tag(activity.subject.0.to_vec());
-                    page.activities.push(v1::ActivityCase {
-                        subject: Some(v1::Subject { by: Some(by) }),
-                        kind: v1::ActivityKind::from(activity.kind).into(),
-                        case_ref,
-                        borrower: None,
-                    });
-                }
-                read += u64::from(record.header().statements).max(1);
-                if read >= STATEMENTS_PER_PAGE {
-                    page.next_page_token = sequence.to_string();
-                    break;
-                }
+/// The page token is the sequence number of the last record that was read.
+pub(super) async fn list_own_activity(
+    node: &ReadContext,
+    page_token: &str,
+) -> Result<v1::ListActivityResponse, Status> {
+    let mut violations = Violations::default();
+    let after = if page_token.is_empty() { Ok(0) } else { page_token.parse::<u64>() };
+    let after = after.map_err(|_| "expected a token from the previous page");
+    let after = violations.check("page_token", after);
+    let after = violations.finish(after)?;
+    let node = node.clone();
+    read_store(move || {
+        let (mut page, mut read) = (v1::ListActivityResponse::default(), 0);
+        for sequence in after.saturating_add(1)..u64::MAX {
+            let Some(row) = record_at(&node.store, node.feed, sequence)? else { break };
+            let record = row.verified()?;
+            for (activity, case_ref) in numbered_activities(&node.store, &record)? {
+                let by = v1::subject::By::Tag(activity.subject.0.to_vec());
+                page.activities.push(v1::ActivityCase {
+                    subject: Some(v1::Subject { by: Some(by) }),
+                    kind: v1::ActivityKind::from(activity.kind).into(),
+                    case_ref,
+                    borrower: None,
+                });
             }
-            Ok(page)
-        })
-        .await
-    }
+            read += u64::from(record.header().statements).max(1);
+            if read >= STATEMENTS_PER_PAGE {
+                page.next_page_token = sequence.to_string();
+                break;
+            }
+        }
+        Ok(page)
+    })
+    .await
 }

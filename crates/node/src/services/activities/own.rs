@@ -60,97 +60,94 @@ impl OwnCase {
     }
 }
 
-impl ReadContext {
-    /// Adds the other identifiers of the reported loan with this number, if it is this borrower's. A report
-    /// that adds a document may have moved the loan's activity to it. Blocks.
-    pub(super) fn add_loan_identifiers(
-        &self,
-        borrower: &mut Borrower,
-        number: &str,
-    ) -> Result<(), LedgerError> {
-        let charters = self.charters.now();
-        let Some(loan) = self.evidence_reader(&charters).loan(number)? else { return Ok(()) };
-        let reported = loan.identifiers();
-        let mut person = self.expand(borrower.clone())?;
-        IdentifierTags::retain_personal(&mut person.identifiers);
-        if !person.tags().any(|tag| reported.iter().any(|it| it.all.contains(&tag))) {
-            return Ok(());
-        }
-        let tags: Vec<_> = borrower.tags().collect();
-        for mut identifier in reported {
-            identifier.all.retain(|tag| !tags.contains(tag));
-            if let Some(newest) = identifier.all.last() {
-                identifier.current = *newest;
-                borrower.identifiers.push(identifier);
-            }
-        }
-        Ok(())
+/// Adds the other identifiers of the reported loan with this number, if it is this borrower's. A report
+/// that adds a document may have moved the loan's activity to it. Blocks.
+pub(super) fn add_loan_identifiers(
+    node: &ReadContext,
+    borrower: &mut Borrower,
+    number: &str,
+) -> Result<(), LedgerError> {
+    let charters = node.charters.now();
+    let Some(loan) = node.evidence_reader(&charters).loan(number)? else { return Ok(()) };
+    let reported = loan.identifiers();
+    let mut person = node.expand(borrower.clone())?;
+    IdentifierTags::retain_personal(&mut person.identifiers);
+    if !person.tags().any(|tag| reported.iter().any(|it| it.all.contains(&tag))) {
+        return Ok(());
     }
-
-    /// The same for each loan that is being recorded, so that it does not count twice. Blocks.
-    pub(super) fn with_loan_identifiers(
-        &self,
-        mut drafts: Vec<Draft>,
-    ) -> Result<Vec<Draft>, LedgerError> {
-        for draft in &mut drafts {
-            if let Statement::Activity(activity) = &draft.statement
-                && activity.kind == ActivityKind::Granted
-                && let Some(number) = &activity.case_ref
-            {
-                let identifiers = std::mem::take(&mut draft.borrower);
-                let mut borrower = Borrower { identifiers, ..Borrower::default() };
-                self.add_loan_identifiers(&mut borrower, number)?;
-                draft.borrower = borrower.identifiers;
-            }
+    let tags: Vec<_> = borrower.tags().collect();
+    for mut identifier in reported {
+        identifier.all.retain(|tag| !tags.contains(tag));
+        if let Some(newest) = identifier.all.last() {
+            identifier.current = *newest;
+            borrower.identifiers.push(identifier);
         }
-        Ok(drafts)
     }
+    Ok(())
+}
 
-    /// The applications with this number whose checks a withdrawal may not reach: those that were never
-    /// recorded, and those of which a loan keeps a summary after they expire.
-    pub(super) fn kept_applications(
-        &self,
-        case: &OwnCase,
-    ) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
-        let tags: Vec<_> = self.expand(case.borrower.clone())?.tags().collect();
-        let (unrecorded, mut found) = (CheckRow::unrecorded_id(&case.case_ref), Vec::new());
-        for tag in &tags {
-            let kept = LoanCheckRow::under(&self.store, &tag.0)?;
-            let same = kept.iter().filter(|it| it.check.case_ref == case.case_ref);
-            let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
-            found.extend(ids.map(|id| (*tag, id, Time::MAX)));
-        }
-        if self
-            .checks
-            .read(&self.store, &tags, self.now())?
-            .iter()
-            .any(|it| it.application == unrecorded.0)
+/// The same for each loan that is being recorded, so that it does not count twice. Blocks.
+pub(super) fn with_loan_identifiers(
+    node: &ReadContext,
+    mut drafts: Vec<Draft>,
+) -> Result<Vec<Draft>, LedgerError> {
+    for draft in &mut drafts {
+        if let Statement::Activity(activity) = &draft.statement
+            && activity.kind == ActivityKind::Granted
+            && let Some(number) = &activity.case_ref
         {
-            found.extend(tags.into_iter().map(|tag| (tag, unrecorded, Time::MAX)));
+            let identifiers = std::mem::take(&mut draft.borrower);
+            let mut borrower = Borrower { identifiers, ..Borrower::default() };
+            add_loan_identifiers(node, &mut borrower, number)?;
+            draft.borrower = borrower.identifiers;
         }
-        Ok(found)
     }
+    Ok(drafts)
+}
 
-    /// Appends the withdrawals of the applications and loans with this number that `cause` would close.
-    pub(super) fn add_withdrawals(
-        &self,
-        case: OwnCase,
-        cause: WithdrawCause,
-        drafts: &mut Vec<Draft>,
-    ) -> Result<(), LedgerError> {
-        let borrower = self.expand(case.borrower)?;
-        let charters = self.charters.now();
-        for tag in borrower.tags() {
-            let known = subject_evidence(&self.store, &charters, tag)?;
-            let own = activities_of_case(&known, self.me, (tag, &case.case_ref)).into_iter();
-            let open = own.filter(|it| {
-                it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind)
-            });
-            for it in open {
-                let statement = Statement::Withdraw(Withdraw { statement: it.id, cause });
-                drafts.push(Draft::new(drafts.len(), statement, borrower.identifiers.clone()));
-            }
-        }
-        Ok(())
+/// The applications with this number whose checks a withdrawal may not reach: those that were never
+/// recorded, and those of which a loan keeps a summary after they expire.
+pub(super) fn kept_applications(
+    node: &ReadContext,
+    case: &OwnCase,
+) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
+    let tags: Vec<_> = node.expand(case.borrower.clone())?.tags().collect();
+    let (unrecorded, mut found) = (CheckRow::unrecorded_id(&case.case_ref), Vec::new());
+    for tag in &tags {
+        let kept = LoanCheckRow::under(&node.store, &tag.0)?;
+        let same = kept.iter().filter(|it| it.check.case_ref == case.case_ref);
+        let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
+        found.extend(ids.map(|id| (*tag, id, Time::MAX)));
     }
+    if node
+        .checks
+        .read(&node.store, &tags, node.now())?
+        .iter()
+        .any(|it| it.application == unrecorded.0)
+    {
+        found.extend(tags.into_iter().map(|tag| (tag, unrecorded, Time::MAX)));
+    }
+    Ok(found)
+}
+
+/// Appends the withdrawals of the applications and loans with this number that `cause` would close.
+pub(super) fn add_withdrawals(
+    node: &ReadContext,
+    case: OwnCase,
+    cause: WithdrawCause,
+    drafts: &mut Vec<Draft>,
+) -> Result<(), LedgerError> {
+    let borrower = node.expand(case.borrower)?;
+    let charters = node.charters.now();
+    for tag in borrower.tags() {
+        let known = subject_evidence(&node.store, &charters, tag)?;
+        let own = activities_of_case(&known, node.me, (tag, &case.case_ref)).into_iter();
+        let open =
+            own.filter(|it| it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind));
+        for it in open {
+            let statement = Statement::Withdraw(Withdraw { statement: it.id, cause });
+            drafts.push(Draft::new(drafts.len(), statement, borrower.identifiers.clone()));
+        }
+    }
+    Ok(())
 }

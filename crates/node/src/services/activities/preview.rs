@@ -20,7 +20,7 @@ use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
 use super::need_rules;
-use super::own::OwnCase;
+use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
 use crate::access::Caller;
 
 impl ActivitiesService {
@@ -87,7 +87,7 @@ impl ActivitiesService {
                     ActivityChange::Close(_, number, _) => Some(number),
                 };
                 if let Some(number) = number {
-                    node.add_loan_identifiers(borrower, number)?;
+                    add_loan_identifiers(&node, borrower, number)?;
                 }
             }
             Ok(valid)
@@ -126,7 +126,7 @@ impl WriteContext {
     ) -> Result<v1::PreviewActivityResponse, Status> {
         let (node, hidden) = (self.clone(), !Caller::require()?.may_look_up());
         let (items, drafts) =
-            read_store(move || node.activity_drafts(changes, undo.as_ref())).await?;
+            read_store(move || activity_drafts(&node, changes, undo.as_ref())).await?;
         let WritePreview { result, effect, state } =
             self.preview(self.statements(None, &drafts)?, WriteMode::Preview).await?;
         let mut effect = self.effect(&effect, hidden);
@@ -147,7 +147,7 @@ impl WriteContext {
         let previews = read_store(move || {
             let mut changed = BTreeSet::new();
             let preview = |PreviewedActivity { stored, tags, is_change }| {
-                let (old, new) = (before.announced(&tags, at)?, after.announced(&tags, at)?);
+                let (old, new) = (announced(&before, &tags, at)?, announced(&after, &tags, at)?);
                 let measures = if is_change {
                     changed.extend(tags);
                     (old, new)
@@ -168,50 +168,44 @@ impl WriteContext {
     }
 }
 
-impl ReadContext {
-    fn activity_drafts(
-        &self,
-        changes: Vec<(Borrower, ActivityChange)>,
-        undo: Option<&ImportRow>,
-    ) -> Result<(Vec<PreviewedActivity>, Vec<Draft>), LedgerError> {
-        let (charters, mut undo) =
-            (self.charters.now(), undo.map(|it| UndoScope::new(&self.store, it)));
-        let (reader, mut items, mut drafts) =
-            (self.evidence_reader(&charters), Vec::new(), Vec::new());
-        for (borrower, change) in changes {
-            let tags: Vec<_> = self.expand(borrower.clone())?.tags().collect();
-            let stored = reader.stored_activity(tags.iter().copied(), &change, undo.as_mut())?;
-            let is_change = match change {
-                ActivityChange::Record(_) if self.settings.mode == Mode::Simulated => false,
-                ActivityChange::Record(activity) => {
-                    drafts.push(Draft::new(
-                        drafts.len(),
-                        Statement::Activity(activity),
-                        borrower.identifiers,
-                    ));
-                    matches!(stored.state, ActivityState::Unknown | ActivityState::Withdrawn)
-                }
-                ActivityChange::Close(kind, case_ref, cause) => {
-                    let earlier = drafts.len();
-                    self.add_withdrawals(OwnCase { borrower, kind, case_ref }, cause, &mut drafts)?;
-                    drafts.len() > earlier
-                }
-            };
-            items.push(PreviewedActivity { stored, tags, is_change });
-        }
-        Ok((items, drafts))
+fn activity_drafts(
+    node: &ReadContext,
+    changes: Vec<(Borrower, ActivityChange)>,
+    undo: Option<&ImportRow>,
+) -> Result<(Vec<PreviewedActivity>, Vec<Draft>), LedgerError> {
+    let (charters, mut undo) =
+        (node.charters.now(), undo.map(|it| UndoScope::new(&node.store, it)));
+    let (reader, mut items, mut drafts) = (node.evidence_reader(&charters), Vec::new(), Vec::new());
+    for (borrower, change) in changes {
+        let tags: Vec<_> = node.expand(borrower.clone())?.tags().collect();
+        let stored = reader.stored_activity(tags.iter().copied(), &change, undo.as_mut())?;
+        let is_change = match change {
+            ActivityChange::Record(_) if node.settings.mode == Mode::Simulated => false,
+            ActivityChange::Record(activity) => {
+                drafts.push(Draft::new(
+                    drafts.len(),
+                    Statement::Activity(activity),
+                    borrower.identifiers,
+                ));
+                matches!(stored.state, ActivityState::Unknown | ActivityState::Withdrawn)
+            }
+            ActivityChange::Close(kind, case_ref, cause) => {
+                let earlier = drafts.len();
+                add_withdrawals(node, OwnCase { borrower, kind, case_ref }, cause, &mut drafts)?;
+                drafts.len() > earlier
+            }
+        };
+        items.push(PreviewedActivity { stored, tags, is_change });
     }
+    Ok((items, drafts))
+}
 
-    /// The consortium's most severe measure on these tags.
-    fn announced(&self, tags: &[SubjectTag], at: Time) -> Result<Measure, LedgerError> {
-        tags.iter().filter(|tag| !self.store.lacks_tag(**tag)).try_fold(
-            Measure::None,
-            |most, tag| {
-                let scope = self.row::<DecisionRow>(*tag)?.and_then(|it| it.consortium);
-                Ok(scope.map_or(most, |it| it.announced(at).max(most)))
-            },
-        )
-    }
+/// The consortium's most severe measure on these tags.
+fn announced(node: &ReadContext, tags: &[SubjectTag], at: Time) -> Result<Measure, LedgerError> {
+    tags.iter().filter(|tag| !node.store.lacks_tag(**tag)).try_fold(Measure::None, |most, tag| {
+        let scope = node.row::<DecisionRow>(*tag)?.and_then(|it| it.consortium);
+        Ok(scope.map_or(most, |it| it.announced(at).max(most)))
+    })
 }
 
 fn to_wire(stored: StoredActivity, (before, after): (Measure, Measure)) -> v1::ActivityPreview {

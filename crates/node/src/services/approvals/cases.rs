@@ -9,7 +9,7 @@ use interlock_record::{Reason, Statement, StatementId, Time};
 use interlock_wire::v1;
 use interlock_wire::v1::Role;
 
-use super::{Request, pending_statements};
+use super::{Request, pending_statements, requests, retain_person};
 use crate::access::Caller;
 use crate::services::ReadContext;
 use crate::services::borrower::{Borrower, PersonEvidence};
@@ -18,54 +18,6 @@ use crate::services::borrower::{Borrower, PersonEvidence};
 const RESOLVE: &str = "RESOLVE";
 
 impl ReadContext {
-    /// The pending requests on a person that the caller may see. Blocks.
-    pub(in crate::services) fn approvals_of(
-        &self,
-        borrower: &Borrower,
-        evidence: &PersonEvidence,
-        caller: &Caller,
-    ) -> Result<Vec<v1::Approval>, LedgerError> {
-        let (mut rows, mut approvals) = (self.requests()?, Vec::new());
-        // A refusal of everything that the brake holds names nobody.
-        let mut of_brake: Vec<_> = rows
-            .extract_if(.., |it| matches!(it, Request::Change(row) if row.change.keeps_braked))
-            .collect();
-        self.retain_person(&mut rows, borrower)?;
-        for tag in evidence.keys() {
-            if !of_brake.is_empty()
-                && self.queue_item_of(*tag, self.now())?.is_some_and(|it| it.braked)
-            {
-                rows.append(&mut of_brake);
-            }
-        }
-        for row in &rows {
-            // The items of a change may be about other people.
-            let mut approval = self.request(row, caller, 0)?;
-            if !approval.own && !caller.has_any(&[Role::Review]) {
-                if !approval.change.as_ref().is_some_and(|it| could_repeat(caller, it)) {
-                    continue;
-                }
-                approval.why.clear();
-            }
-            if let (Request::Change(row), Some(change)) = (row, &mut approval.change) {
-                let flags = self.flags_of_request(row, evidence)?;
-                change.flags = flags.iter().map(|id| id.0.to_vec()).collect();
-            }
-            approvals.push(approval);
-        }
-        Ok(approvals)
-    }
-
-    /// Whether the caller made the request that an audit entry is about. Blocks.
-    pub(in crate::services) fn is_requester(
-        &self,
-        caller: &Caller,
-        entry: &v1::AuditEntry,
-    ) -> Result<bool, LedgerError> {
-        let request = self.audit_entry(entry.approval)?;
-        Ok(caller.person() == Some(request.person.as_str()))
-    }
-
     /// A person's flags that a request names, with their renewals and copies. Blocks.
     pub(in crate::services) fn flags_of_request(
         &self,
@@ -78,7 +30,7 @@ impl ReadContext {
                 let Some(index) = known.ids.flags.iter().position(|it| *it == id) else { continue };
                 ids.extend(flags_of_case(known, index));
                 for other in all.values() {
-                    if let Some(copy) = self.copy_of_flag(known, index, other)? {
+                    if let Some(copy) = copy_of_flag(self, known, index, other)? {
                         ids.extend(flags_of_case(other, copy));
                     }
                 }
@@ -86,58 +38,106 @@ impl ReadContext {
         }
         Ok(ids)
     }
+}
 
-    /// The one flag under another document that was signed for the same report of a loan.
-    fn copy_of_flag(
-        &self,
-        known: &SubjectEvidence,
-        index: usize,
-        other: &SubjectEvidence,
-    ) -> Result<Option<usize>, LedgerError> {
-        let (named, mut copies) = (&known.evidence.flags[index], Vec::new());
-        for (place, flag) in other.evidence.flags.iter().enumerate() {
-            let both = [named, flag];
-            let [one, another] = both.map(|it| (it.position.member, it.observed_at, it.severity));
-            if one == another
-                && named.id_type != flag.id_type
-                && both.iter().all(|it| it.reason == Reason::Overdue && it.id_type.is_document())
-                && self.own_case(known, index)? == self.own_case(other, place)?
-            {
-                copies.push(place);
-            }
+/// The pending requests on a person that the caller may see. Blocks.
+pub(in crate::services) fn approvals_of(
+    context: &ReadContext,
+    borrower: &Borrower,
+    evidence: &PersonEvidence,
+    caller: &Caller,
+) -> Result<Vec<v1::Approval>, LedgerError> {
+    let (mut rows, mut approvals) = (requests(context)?, Vec::new());
+    // A refusal of everything that the brake holds names nobody.
+    let mut of_brake: Vec<_> = rows
+        .extract_if(.., |it| matches!(it, Request::Change(row) if row.change.keeps_braked))
+        .collect();
+    retain_person(context, &mut rows, borrower)?;
+    for tag in evidence.keys() {
+        if !of_brake.is_empty()
+            && context.queue_item_of(*tag, context.now())?.is_some_and(|it| it.braked)
+        {
+            rows.append(&mut of_brake);
         }
-        Ok(copies.pop().filter(|_| copies.is_empty()))
     }
+    for row in &rows {
+        // The items of a change may be about other people.
+        let mut approval = context.request(row, caller, 0)?;
+        if !approval.own && !caller.has_any(&[Role::Review]) {
+            if !approval.change.as_ref().is_some_and(|it| could_repeat(caller, it)) {
+                continue;
+            }
+            approval.why.clear();
+        }
+        if let (Request::Change(row), Some(change)) = (row, &mut approval.change) {
+            let flags = context.flags_of_request(row, evidence)?;
+            change.flags = flags.iter().map(|id| id.0.to_vec()).collect();
+        }
+        approvals.push(approval);
+    }
+    Ok(approvals)
+}
 
-    /// Sets `pending_answer` in the disputes whose answer waits for a second person. Blocks.
-    pub(in crate::services) fn add_pending_answers(
-        &self,
-        disputes: &mut [v1::OpenDispute],
-        at: Time,
-    ) -> Result<(), LedgerError> {
-        let charters = self.charters.now();
-        for row in PendingChangeRow::pending(&self.store, at)? {
-            for id in answered_by(&row) {
-                let Some(open) = self.dispute_row_of(id, at)? else { continue };
-                // One answer closes the disputes under all of a loan's documents.
-                let number = own_case_number(&self.store, id)?.unwrap_or_default();
-                let loan = self.evidence_reader(&charters).loan(&number)?;
-                let documents = loan.map(|it| it.identifiers()).unwrap_or_default();
-                let has_loan =
-                    |tag: &[u8]| documents.iter().flat_map(|it| &it.all).any(|it| it.0 == tag);
-                for dispute in disputes.iter_mut().filter(|it| it.own) {
-                    let is_same_loan = dispute.case_ref == number
-                        && i64::from(dispute.reason) == i64::from(open.reason)
-                        && has_loan(&dispute.subject)
-                        && has_loan(&open.subject);
-                    if dispute.flag == open.flag || is_same_loan {
-                        dispute.pending_answer = row.id;
-                    }
+/// Whether the caller made the request that an audit entry is about. Blocks.
+pub(in crate::services) fn is_requester(
+    context: &ReadContext,
+    caller: &Caller,
+    entry: &v1::AuditEntry,
+) -> Result<bool, LedgerError> {
+    let request = context.audit_entry(entry.approval)?;
+    Ok(caller.person() == Some(request.person.as_str()))
+}
+
+/// The one flag under another document that was signed for the same report of a loan.
+fn copy_of_flag(
+    context: &ReadContext,
+    known: &SubjectEvidence,
+    index: usize,
+    other: &SubjectEvidence,
+) -> Result<Option<usize>, LedgerError> {
+    let (named, mut copies) = (&known.evidence.flags[index], Vec::new());
+    for (place, flag) in other.evidence.flags.iter().enumerate() {
+        let both = [named, flag];
+        let [one, another] = both.map(|it| (it.position.member, it.observed_at, it.severity));
+        if one == another
+            && named.id_type != flag.id_type
+            && both.iter().all(|it| it.reason == Reason::Overdue && it.id_type.is_document())
+            && context.own_case(known, index)? == context.own_case(other, place)?
+        {
+            copies.push(place);
+        }
+    }
+    Ok(copies.pop().filter(|_| copies.is_empty()))
+}
+
+/// Sets `pending_answer` in the disputes whose answer waits for a second person. Blocks.
+pub(in crate::services) fn add_pending_answers(
+    context: &ReadContext,
+    disputes: &mut [v1::OpenDispute],
+    at: Time,
+) -> Result<(), LedgerError> {
+    let charters = context.charters.now();
+    for row in PendingChangeRow::pending(&context.store, at)? {
+        for id in answered_by(&row) {
+            let Some(open) = context.dispute_row_of(id, at)? else { continue };
+            // One answer closes the disputes under all of a loan's documents.
+            let number = own_case_number(&context.store, id)?.unwrap_or_default();
+            let loan = context.evidence_reader(&charters).loan(&number)?;
+            let documents = loan.map(|it| it.identifiers()).unwrap_or_default();
+            let has_loan =
+                |tag: &[u8]| documents.iter().flat_map(|it| &it.all).any(|it| it.0 == tag);
+            for dispute in disputes.iter_mut().filter(|it| it.own) {
+                let is_same_loan = dispute.case_ref == number
+                    && i64::from(dispute.reason) == i64::from(open.reason)
+                    && has_loan(&dispute.subject)
+                    && has_loan(&open.subject);
+                if dispute.flag == open.flag || is_same_loan {
+                    dispute.pending_answer = row.id;
                 }
             }
         }
-        Ok(())
     }
+    Ok(())
 }
 
 /// Whether the caller's roles would let them make the same request about the same flag.

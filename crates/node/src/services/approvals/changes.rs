@@ -16,6 +16,7 @@ use tokio::time::timeout;
 use tokio_stream::StreamExt as _;
 use tonic::Status;
 
+use super::approval_for;
 use crate::access::Caller;
 use crate::services::borrower::Borrower;
 use crate::services::loans::loan_state;
@@ -30,245 +31,247 @@ const MAX_COUNTING: Duration = Duration::from_secs(5);
 /// An item, and the identifiers of the borrower that it is about.
 type Item = (v1::PendingItem, Vec<IdentifierTags>);
 
-impl ReadContext {
-    /// A request with at most `limit` of its items, but without its requester.
-    pub(super) fn pending_change(
-        &self,
-        row: &PendingChangeRow,
-        limit: usize,
-    ) -> Result<v1::Approval, LedgerError> {
-        let (stored, write) = (&row.change, change_of(row));
-        let count = write.as_ref().map_or(0, Write::items)
-            + stored.counter.as_ref().map_or(0, |it| it.items.len())
-            + usize::from(stored.answer.is_some() || stored.confirmation.is_some());
-        let import =
-            stored.import.or(stored.undo).map(|id| ImportRow::find(&self.store, id)).transpose()?;
-        let mut items = Vec::new();
-        for (mut item, identifiers) in self.pending_items(row, limit)? {
-            if let Some(borrower) = borrower(identifiers) {
-                item.subject = borrower.preferred().current.0.to_vec();
-                if item.customers.is_empty() {
-                    item.customers = self.approval_for(borrower)?.customers;
+/// A request with at most `limit` of its items, but without its requester.
+pub(super) fn pending_change(
+    context: &ReadContext,
+    row: &PendingChangeRow,
+    limit: usize,
+) -> Result<v1::Approval, LedgerError> {
+    let (stored, write) = (&row.change, change_of(row));
+    let count = write.as_ref().map_or(0, Write::items)
+        + stored.counter.as_ref().map_or(0, |it| it.items.len())
+        + usize::from(stored.answer.is_some() || stored.confirmation.is_some());
+    let import =
+        stored.import.or(stored.undo).map(|id| ImportRow::find(&context.store, id)).transpose()?;
+    let mut items = Vec::new();
+    for (mut item, identifiers) in pending_items(context, row, limit)? {
+        if let Some(borrower) = borrower(identifiers) {
+            item.subject = borrower.preferred().current.0.to_vec();
+            if item.customers.is_empty() {
+                item.customers = approval_for(context, borrower)?.customers;
+            }
+        }
+        items.push(item);
+    }
+    let change = v1::PendingChange {
+        act: write.map(|it| it.name()).unwrap_or_default(),
+        items,
+        item_count: u32::try_from(count).unwrap_or(u32::MAX),
+        imported: import.flatten().map(|it| context.import(it)).transpose()?,
+        takes_effect: row.is_dispute,
+        recall: None,
+        flags: Vec::new(),
+    };
+    let borrower = first_borrower(context, row)?.filter(|_| count == 1);
+    Ok(v1::Approval {
+        change: Some(change),
+        expires_at: Time::from_micros(row.due_at).map(timestamp),
+        ..borrower.map(|it| approval_for(context, it)).transpose()?.unwrap_or_default()
+    })
+}
+
+/// The effect of request `id` if it is a recall, unless counting takes too long.
+pub(super) async fn pending_recall(
+    context: &ReadContext,
+    id: u64,
+) -> Result<Option<v1::RecallSummary>, Status> {
+    let reader = context.clone();
+    let row = read_store(move || PendingChangeRow::find(&reader.store, id, reader.now())).await?;
+    let Some(Write::Statements { mut drafts, .. }) = row.as_ref().and_then(change_of) else {
+        return Ok(None);
+    };
+    let Statement::Recall(recall) = drafts.swap_remove(0).statement else { return Ok(None) };
+    let parts = preview_recall::preview(context, &Caller::require()?, recall);
+    let mut summary = pin!(parts.filter_map(|part| part.map(|it| it.summary).transpose()));
+    timeout(MAX_COUNTING, summary.next()).await.ok().flatten().transpose()
+}
+
+pub(super) fn first_borrower(
+    context: &ReadContext,
+    row: &PendingChangeRow,
+) -> Result<Option<Borrower>, LedgerError> {
+    Ok(pending_items(context, row, 1)?.pop().and_then(|(_, identifiers)| borrower(identifiers)))
+}
+
+fn pending_items(
+    context: &ReadContext,
+    row: &PendingChangeRow,
+    limit: usize,
+) -> Result<Vec<Item>, LedgerError> {
+    match change_of(row) {
+        Some(Write::Statements { drafts, .. }) => {
+            drafts.into_iter().take(limit).map(|it| pending_statement(context, it)).collect()
+        }
+        Some(Write::Loans(batch)) => batch
+            .reports
+            .into_iter()
+            .take(limit)
+            .map(|it| pending_report(context, it, batch.is_backfill))
+            .collect(),
+        Some(Write::Customers(CustomersChange::Add { customers, kind, .. })) => customers
+            .into_iter()
+            .take(limit)
+            .map(|it| pending_customer(context, it, kind))
+            .collect(),
+        Some(Write::Customers(CustomersChange::Remove(references, _))) => {
+            let removal = |reference: String| {
+                let identifiers = registered_identifiers(context, &reference)?;
+                Ok((
+                    v1::PendingItem { customers: vec![reference], ..Default::default() },
+                    identifiers,
+                ))
+            };
+            references.into_iter().take(limit).map(removal).collect()
+        }
+        Some(Write::Counter(write)) => {
+            let items = write.items.into_iter().take(limit).map(|it| {
+                let (term, reference) = (Outcome::Upheld.to_string(), it.loan.unwrap_or_default());
+                let tag = SubjectTag::from_slice(&it.subject)
+                    .map(|tag| IdentifierTags::of_tag(tag, None));
+                (
+                    v1::PendingItem {
+                        term,
+                        reference,
+                        issuer: context.me.to_string(),
+                        ..Default::default()
+                    },
+                    Vec::from_iter(tag),
+                )
+            });
+            Ok(items.collect())
+        }
+        Some(Write::Action { action: Action::Take { target, act, .. }, .. }) if limit > 0 => {
+            let mut item = v1::PendingItem::default();
+            match act {
+                ManualAction::Refuse { measure, .. } | ManualAction::Confirm { measure, .. } => {
+                    item.measure = Some(measure_number(measure));
                 }
+                ManualAction::Lift(kind) => item.term = kind.name().into(),
+                _ => {}
             }
-            items.push(item);
+            Ok(vec![(item, target.identifiers)])
         }
-        let change = v1::PendingChange {
-            act: write.map(|it| it.name()).unwrap_or_default(),
-            items,
-            item_count: u32::try_from(count).unwrap_or(u32::MAX),
-            imported: import.flatten().map(|it| self.import(it)).transpose()?,
-            takes_effect: row.is_dispute,
-            recall: None,
-            flags: Vec::new(),
-        };
-        let borrower = self.first_borrower(row)?.filter(|_| count == 1);
-        Ok(v1::Approval {
-            change: Some(change),
-            expires_at: Time::from_micros(row.due_at).map(timestamp),
-            ..borrower.map(|it| self.approval_for(it)).transpose()?.unwrap_or_default()
-        })
+        _ => Ok(Vec::new()),
     }
+}
 
-    /// The effect of request `id` if it is a recall, unless counting takes too long.
-    pub(super) async fn pending_recall(
-        &self,
-        id: u64,
-    ) -> Result<Option<v1::RecallSummary>, Status> {
-        let this = self.clone();
-        let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
-        let Some(Write::Statements { mut drafts, .. }) = row.as_ref().and_then(change_of) else {
-            return Ok(None);
-        };
-        let Statement::Recall(recall) = drafts.swap_remove(0).statement else { return Ok(None) };
-        let parts = preview_recall::preview(self, &Caller::require()?, recall);
-        let mut summary = pin!(parts.filter_map(|part| part.map(|it| it.summary).transpose()));
-        timeout(MAX_COUNTING, summary.next()).await.ok().flatten().transpose()
-    }
-
-    pub(super) fn first_borrower(
-        &self,
-        row: &PendingChangeRow,
-    ) -> Result<Option<Borrower>, LedgerError> {
-        Ok(self.pending_items(row, 1)?.pop().and_then(|(_, identifiers)| borrower(identifiers)))
-    }
-
-    fn pending_items(
-        &self,
-        row: &PendingChangeRow,
-        limit: usize,
-    ) -> Result<Vec<Item>, LedgerError> {
-        match change_of(row) {
-            Some(Write::Statements { drafts, .. }) => {
-                drafts.into_iter().take(limit).map(|it| self.pending_statement(it)).collect()
+fn pending_statement(
+    context: &ReadContext,
+    SaltedDraft { statement, mut borrower, terms, .. }: SaltedDraft,
+) -> Result<Item, LedgerError> {
+    let mut item = v1::PendingItem::default();
+    let (mut subject, mut id_type) = (statement.subject(), None);
+    if let Some(id) = statement.target()
+        && let Some(tag) = subject_of(&context.store, id)?
+    {
+        subject = Some(tag);
+        let known = subject_evidence(&context.store, &context.charters.now(), tag)?.statements;
+        if let Some(named) = known.iter().find(|it| it.id == id) {
+            if let Statement::Flag(flag) = &named.statement {
+                (item, id_type) = (of_flag(flag), Some(flag.id_type));
             }
-            Some(Write::Loans(batch)) => batch
-                .reports
-                .into_iter()
-                .take(limit)
-                .map(|it| self.pending_report(it, batch.is_backfill))
-                .collect(),
-            Some(Write::Customers(CustomersChange::Add { customers, kind, .. })) => customers
-                .into_iter()
-                .take(limit)
-                .map(|it| self.pending_customer(it, kind))
-                .collect(),
-            Some(Write::Customers(CustomersChange::Remove(references, _))) => {
-                let removal = |reference: String| {
-                    let identifiers = self.registered_identifiers(&reference)?;
-                    Ok((
-                        v1::PendingItem { customers: vec![reference], ..Default::default() },
-                        identifiers,
-                    ))
-                };
-                references.into_iter().take(limit).map(removal).collect()
+            item.issuer = named.position.member.to_string();
+            if named.position.member == context.me {
+                item.reference = own_case_number(&context.store, id)?.unwrap_or_default();
             }
-            Some(Write::Counter(write)) => {
-                let items = write.items.into_iter().take(limit).map(|it| {
-                    let (term, reference) =
-                        (Outcome::Upheld.to_string(), it.loan.unwrap_or_default());
-                    let tag = SubjectTag::from_slice(&it.subject)
-                        .map(|tag| IdentifierTags::of_tag(tag, None));
-                    (
-                        v1::PendingItem {
-                            term,
-                            reference,
-                            issuer: self.me.to_string(),
-                            ..Default::default()
-                        },
-                        Vec::from_iter(tag),
-                    )
-                });
-                Ok(items.collect())
-            }
-            Some(Write::Action { action: Action::Take { target, act, .. }, .. }) if limit > 0 => {
-                let mut item = v1::PendingItem::default();
-                match act {
-                    ManualAction::Refuse { measure, .. }
-                    | ManualAction::Confirm { measure, .. } => {
-                        item.measure = Some(measure_number(measure));
-                    }
-                    ManualAction::Lift(kind) => item.term = kind.name().into(),
-                    _ => {}
-                }
-                Ok(vec![(item, target.identifiers)])
-            }
-            _ => Ok(Vec::new()),
         }
     }
-
-    fn pending_statement(
-        &self,
-        SaltedDraft { statement, mut borrower, terms, .. }: SaltedDraft,
-    ) -> Result<Item, LedgerError> {
-        let mut item = v1::PendingItem::default();
-        let (mut subject, mut id_type) = (statement.subject(), None);
-        if let Some(id) = statement.target()
-            && let Some(tag) = subject_of(&self.store, id)?
-        {
-            subject = Some(tag);
-            let known = subject_evidence(&self.store, &self.charters.now(), tag)?.statements;
-            if let Some(named) = known.iter().find(|it| it.id == id) {
-                if let Statement::Flag(flag) = &named.statement {
-                    (item, id_type) = (of_flag(flag), Some(flag.id_type));
-                }
-                item.issuer = named.position.member.to_string();
-                if named.position.member == self.me {
-                    item.reference = own_case_number(&self.store, id)?.unwrap_or_default();
-                }
-            }
+    match statement {
+        Statement::Flag(flag) => {
+            item = v1::PendingItem {
+                reference: flag.case_ref.clone().unwrap_or_default(),
+                new_facts: terms.is_new,
+                confidence: flag.confidence.into(),
+                from: Some(timestamp(flag.observed_at)),
+                until: flag.expires_at.map(timestamp),
+                term: if flag.derived_from.is_empty() { "" } else { "ECHO" }.to_owned(),
+                ..of_flag(&flag)
+            };
         }
-        match statement {
-            Statement::Flag(flag) => {
-                item = v1::PendingItem {
-                    reference: flag.case_ref.clone().unwrap_or_default(),
-                    new_facts: terms.is_new,
-                    confidence: flag.confidence.into(),
-                    from: Some(timestamp(flag.observed_at)),
-                    until: flag.expires_at.map(timestamp),
-                    term: if flag.derived_from.is_empty() { "" } else { "ECHO" }.to_owned(),
-                    ..of_flag(&flag)
-                };
-            }
-            Statement::Recall(it) => {
-                (item.from, item.until) = (it.from.map(timestamp), it.to.map(timestamp));
-                (item.term, item.reference) =
-                    (it.cause.to_string(), it.rule_version.unwrap_or_default());
-                item.set_reason(it.reason.map(Into::into).unwrap_or_default());
-            }
-            Statement::Cure(it) => {
-                (item.term, item.reference) =
-                    (it.kind.to_string(), it.case_ref.unwrap_or_default());
-            }
-            Statement::Withdraw(it) => item.term = it.cause.to_string(),
-            Statement::Dispute(it) => {
-                item.term = it.ground.map(|it| it.to_string()).unwrap_or_default();
-            }
-            Statement::Resolve(it) => item.term = it.outcome.to_string(),
-            Statement::Erase(it) => item.term = it.ground.to_string(),
-            Statement::Receipt(it) => item.measure = Some(measure_number(it.measure)),
-            Statement::Release(it) => {
-                (item.issuer, item.reference) =
-                    (it.feed.member.to_string(), format!("#{}", it.sequence));
-            }
-            Statement::Activity(_) | Statement::Seen(_) => {}
+        Statement::Recall(it) => {
+            (item.from, item.until) = (it.from.map(timestamp), it.to.map(timestamp));
+            (item.term, item.reference) =
+                (it.cause.to_string(), it.rule_version.unwrap_or_default());
+            item.set_reason(it.reason.map(Into::into).unwrap_or_default());
         }
-        if borrower.is_empty() {
-            borrower.extend(subject.map(|tag| IdentifierTags::of_tag(tag, id_type)));
+        Statement::Cure(it) => {
+            (item.term, item.reference) = (it.kind.to_string(), it.case_ref.unwrap_or_default());
         }
-        Ok((item, borrower))
+        Statement::Withdraw(it) => item.term = it.cause.to_string(),
+        Statement::Dispute(it) => {
+            item.term = it.ground.map(|it| it.to_string()).unwrap_or_default();
+        }
+        Statement::Resolve(it) => item.term = it.outcome.to_string(),
+        Statement::Erase(it) => item.term = it.ground.to_string(),
+        Statement::Receipt(it) => item.measure = Some(measure_number(it.measure)),
+        Statement::Release(it) => {
+            (item.issuer, item.reference) =
+                (it.feed.member.to_string(), format!("#{}", it.sequence));
+        }
+        Statement::Activity(_) | Statement::Seen(_) => {}
     }
+    if borrower.is_empty() {
+        borrower.extend(subject.map(|tag| IdentifierTags::of_tag(tag, id_type)));
+    }
+    Ok((item, borrower))
+}
 
-    fn pending_report(&self, report: LoanReport, is_backfill: bool) -> Result<Item, LedgerError> {
-        let stored = self.evidence_reader(&self.charters.now()).loan(&report.loan)?;
-        let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
-        let term = if report.correction {
-            CORRECTION
-        } else if is_backfill {
-            "BACKFILL"
-        } else {
-            ""
-        };
-        let applied = measure_number(measure(report.state.applied_measure));
-        let borrower = if report.borrower.is_empty() { stored.clone() } else { report.borrower };
-        let item = v1::PendingItem {
-            reference: report.loan,
-            term: term.to_owned(),
-            measure: report.state.status().is_in_arrears().then_some(applied),
-            loan: Some(loan_state(&report.state)),
-            // A report need not repeat every identifier, unless it is a correction.
-            former_subject: omitted(
-                if report.correction { &stored } else { &stored[..stored.len().min(1)] },
-                &borrower,
-            ),
-            added_identifiers: added(&stored, &borrower),
-            new_facts: report.new_facts,
-            ..Default::default()
-        };
-        Ok((item, borrower))
-    }
+fn pending_report(
+    context: &ReadContext,
+    report: LoanReport,
+    is_backfill: bool,
+) -> Result<Item, LedgerError> {
+    let stored = context.evidence_reader(&context.charters.now()).loan(&report.loan)?;
+    let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
+    let term = if report.correction {
+        CORRECTION
+    } else if is_backfill {
+        "BACKFILL"
+    } else {
+        ""
+    };
+    let applied = measure_number(measure(report.state.applied_measure));
+    let borrower = if report.borrower.is_empty() { stored.clone() } else { report.borrower };
+    let item = v1::PendingItem {
+        reference: report.loan,
+        term: term.to_owned(),
+        measure: report.state.status().is_in_arrears().then_some(applied),
+        loan: Some(loan_state(&report.state)),
+        // A report need not repeat every identifier, unless it is a correction.
+        former_subject: omitted(
+            if report.correction { &stored } else { &stored[..stored.len().min(1)] },
+            &borrower,
+        ),
+        added_identifiers: added(&stored, &borrower),
+        new_facts: report.new_facts,
+        ..Default::default()
+    };
+    Ok((item, borrower))
+}
 
-    fn pending_customer(
-        &self,
-        customer: CustomerDraft,
-        kind: RegistrationKind,
-    ) -> Result<Item, LedgerError> {
-        let identifiers = customer.row().identifier_tags(self.epoch());
-        let stored = self.registered_identifiers(&customer.reference)?;
-        let item = v1::PendingItem {
-            former_subject: omitted(&stored, &identifiers),
-            added_identifiers: added(&stored, &identifiers),
-            customers: vec![customer.reference],
-            group: Some(customer.group),
-            term: if kind == RegistrationKind::Correction { CORRECTION } else { "" }.to_owned(),
-            ..Default::default()
-        };
-        Ok((item, identifiers))
-    }
+fn pending_customer(
+    context: &ReadContext,
+    customer: CustomerDraft,
+    kind: RegistrationKind,
+) -> Result<Item, LedgerError> {
+    let identifiers = customer.row().identifier_tags(context.epoch());
+    let stored = registered_identifiers(context, &customer.reference)?;
+    let item = v1::PendingItem {
+        former_subject: omitted(&stored, &identifiers),
+        added_identifiers: added(&stored, &identifiers),
+        customers: vec![customer.reference],
+        group: Some(customer.group),
+        term: if kind == RegistrationKind::Correction { CORRECTION } else { "" }.to_owned(),
+        ..Default::default()
+    };
+    Ok((item, identifiers))
+}
 
-    fn registered_identifiers(&self, reference: &str) -> Result<Vec<IdentifierTags>, LedgerError> {
-        Ok(self.customer(reference)?.unwrap_or_default().identifier_tags(self.epoch()))
-    }
+fn registered_identifiers(
+    context: &ReadContext,
+    reference: &str,
+) -> Result<Vec<IdentifierTags>, LedgerError> {
+    Ok(context.customer(reference)?.unwrap_or_default().identifier_tags(context.epoch()))
 }
 
 /// The statements that a request would sign.

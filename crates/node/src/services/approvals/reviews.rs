@@ -5,6 +5,7 @@ use interlock_engine::ledger::rows::{LocalRow, PendingChangeRow};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1;
 
+use super::changes::pending_change;
 use crate::services::ReadContext;
 
 /// The pending requests that answer queued measures, by id.
@@ -23,7 +24,7 @@ impl PendingReviews {
             if row.change.keeps_braked {
                 reviews.of_brake = Some(row.id);
             } else if row.change.answer.is_some() || row.change.confirmation.is_some() {
-                let items = node.pending_change(&row, 1)?.change.unwrap_or_default().items;
+                let items = pending_change(node, &row, 1)?.change.unwrap_or_default().items;
                 // A request to end an earlier answer names no measure.
                 let answers = items.into_iter().filter(|it| it.measure.is_some());
                 reviews.of_borrowers.extend(answers.map(|it| (row.id, it)));

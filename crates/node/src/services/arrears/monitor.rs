@@ -47,64 +47,74 @@ impl FinishedScan {
     }
 }
 
-impl ReadContext {
+impl ArrearsMonitor {
     /// The result of the last scan, without waiting. Starts another scan if that result is outdated.
-    pub(crate) fn last_reporting_status(&self) -> Option<v1::ReportingStatus> {
+    pub(crate) fn last_reporting_status(
+        self: &Arc<Self>,
+        context: &ReadContext,
+    ) -> Option<v1::ReportingStatus> {
         let last = self.last_scan();
-        if last.as_ref().is_none_or(|it| !it.is_current(self.now()))
-            && let Ok(turn) = self.arrears.running.clone().try_lock_owned()
+        if last.as_ref().is_none_or(|it| !it.is_current(context.now()))
+            && let Ok(turn) = self.running.clone().try_lock_owned()
         {
-            tokio::spawn(self.clone().refresh_arrears(turn));
+            tokio::spawn(self.clone().refresh(context.clone(), turn));
         }
         last.map(|it| it.status)
     }
 
     /// Scans now. If that takes too long, the scan continues, and a current earlier result is returned.
     pub(in crate::services) async fn reporting_status(
-        &self,
+        self: &Arc<Self>,
+        context: &ReadContext,
     ) -> Result<Option<v1::ReportingStatus>, Status> {
         let refresh = async {
-            let turn = self.arrears.running.clone().lock_owned().await;
+            let turn = self.running.clone().lock_owned().await;
             // A caller that polls for a long scan must not start the next one.
-            if self.last_scan().is_some_and(|it| it.took > MAX_WAIT && it.age(self.now()) < it.took)
+            if self
+                .last_scan()
+                .is_some_and(|it| it.took > MAX_WAIT && it.age(context.now()) < it.took)
             {
                 return Ok(Ok(()));
             }
-            tokio::spawn(self.clone().refresh_arrears(turn)).await
+            tokio::spawn(self.clone().refresh(context.clone(), turn)).await
         };
         if let Ok(Ok(Err(failure))) = tokio::time::timeout(MAX_WAIT, refresh).await {
             return Err(failure);
         }
-        Ok(self.last_scan().filter(|it| it.is_current(self.now())).map(|it| it.status))
+        Ok(self.last_scan().filter(|it| it.is_current(context.now())).map(|it| it.status))
     }
 
     fn last_scan(&self) -> Option<FinishedScan> {
-        self.arrears.last.borrow().clone()
+        self.last.borrow().clone()
     }
 
-    async fn refresh_arrears(self, _turn: OwnedMutexGuard<()>) -> Result<(), Status> {
+    async fn refresh(
+        self: Arc<Self>,
+        context: ReadContext,
+        _turn: OwnedMutexGuard<()>,
+    ) -> Result<(), Status> {
         let started = Instant::now();
         let status = tokio::select! {
-            status = self.scan_arrears() => status?,
-            () = self.shutdown.begun() => return Ok(()),
+            status = scan_arrears(&context) => status?,
+            () = context.shutdown.begun() => return Ok(()),
         };
-        let scan = FinishedScan { status, finished_at: self.now(), took: started.elapsed() };
-        self.arrears.last.send_replace(Some(scan));
+        let scan = FinishedScan { status, finished_at: context.now(), took: started.elapsed() };
+        self.last.send_replace(Some(scan));
         Ok(())
     }
+}
 
-    async fn scan_arrears(&self) -> Result<v1::ReportingStatus, Status> {
-        let Some(reader) = ArrearsReader::new(self) else {
-            let checked_at = Some(timestamp(self.now()));
-            return Ok(v1::ReportingStatus { checked_at, ..Default::default() });
-        };
-        let loans = reader.loan_scan();
-        let mut summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
-        if let Some(loans) = loans {
-            summary = add_rows(loans, summary, Summary::add_loan).await?;
-        }
-        read_for_stream(move || summary.finish()).await
+async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
+    let Some(reader) = ArrearsReader::new(context) else {
+        let checked_at = Some(timestamp(context.now()));
+        return Ok(v1::ReportingStatus { checked_at, ..Default::default() });
+    };
+    let loans = reader.loan_scan();
+    let mut summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
+    if let Some(loans) = loans {
+        summary = add_rows(loans, summary, Summary::add_loan).await?;
     }
+    read_for_stream(move || summary.finish()).await
 }
 
 /// Adds all rows of a scan, a page at a time, so that other readers get their turn.

@@ -111,32 +111,29 @@ impl Resolver {
     }
 }
 
-impl ReadContext {
-    /// The answer for an applicant, and the tags whose measures await approval but are not queued.
-    pub(in crate::services) fn decide_applicant(
-        &self,
-        applicant: &Applicant,
-        profile: &Profile,
-        (timing, detail): (Timing, Detail),
-        at: Time,
-    ) -> (v1::ApplicantDecision, Vec<SubjectTag>) {
-        let decision = self.decide_as((timing, detail), &applicant.borrower, profile, at);
-        let answers = applicant.entries.iter().map(|Entry { tag, problem, .. }| {
-            let found =
-                tag.filter(|_| problem.is_none()).and_then(|tag| decision.of_identifier(tag));
-            let mut answer = found.unwrap_or_else(|| {
-                responses::nobody(&self.own_view(), *tag, problem.as_ref(), detail, at)
-            });
-            // Older clients know only `problem`, and may take it to mean that nothing applies.
-            if matches!(applicant.borrower.gap, Some(Gap::OldPepper(_)))
-                && problem.is_none()
-                && answer.apply() == v1::Measure::None
-            {
-                answer.problem.clone_from(&answer.warning);
-                answer.problem_diagnostic.clone_from(&answer.warning_diagnostic);
-            }
-            answer
+/// The answer for an applicant, and the tags whose measures await approval but are not queued.
+pub(in crate::services) fn decide_applicant(
+    context: &ReadContext,
+    applicant: &Applicant,
+    profile: &Profile,
+    (timing, detail): (Timing, Detail),
+    at: Time,
+) -> (v1::ApplicantDecision, Vec<SubjectTag>) {
+    let decision = context.decide_as((timing, detail), &applicant.borrower, profile, at);
+    let answers = applicant.entries.iter().map(|Entry { tag, problem, .. }| {
+        let found = tag.filter(|_| problem.is_none()).and_then(|tag| decision.of_identifier(tag));
+        let mut answer = found.unwrap_or_else(|| {
+            responses::nobody(&context.own_view(), *tag, problem.as_ref(), detail, at)
         });
-        (responses::applicant_decision(answers.collect()), decision.unqueued())
-    }
+        // Older clients know only `problem`, and may take it to mean that nothing applies.
+        if matches!(applicant.borrower.gap, Some(Gap::OldPepper(_)))
+            && problem.is_none()
+            && answer.apply() == v1::Measure::None
+        {
+            answer.problem.clone_from(&answer.warning);
+            answer.problem_diagnostic.clone_from(&answer.warning_diagnostic);
+        }
+        answer
+    });
+    (responses::applicant_decision(answers.collect()), decision.unqueued())
 }

@@ -15,7 +15,7 @@ use interlock_wire::{sentence_and_code, timestamp, v1};
 use super::super::diagnostics::Gap;
 use super::super::responses::{Detail, OwnView};
 use super::super::{ReadContext, responses};
-use super::{Borrower, PersonEvidence};
+use super::{Borrower, PersonEvidence, customer_gap};
 use crate::custody::peppers::RequiredPeppers;
 
 /// When an announced measure counts.
@@ -87,7 +87,7 @@ impl ReadContext {
             };
             TagDecision { rows, adjusted, decision }
         });
-        let gap = borrower.gap.or_else(|| self.customer_gap(profile));
+        let gap = borrower.gap.or_else(|| customer_gap(self, profile));
         PersonDecision { tags: tags.collect(), profile, gap, view, at }
     }
 }

@@ -14,44 +14,43 @@ impl ReadContext {
     pub(in crate::services) fn is_linkable(&self, identifier: &IdentifierTags) -> bool {
         !identifier.may_be_document() && !self.peppers.is_hashed_placeholder(identifier.current)
     }
+}
 
-    /// Warns of hashed placeholders, and adds them without counts: backends expect an entry for each device.
-    pub(in crate::services) fn add_hashed_placeholders(
-        &self,
-        profile: &Profile,
-        shared: &mut Vec<v1::SharedIdentifier>,
-    ) {
-        for (index, given) in (0..).zip(&profile.identifiers[..profile.given]) {
-            if !given.may_be_document() && !self.is_linkable(given) {
-                warning::note_input(Tolerated::HashedPlaceholder);
-                let windows =
-                    WINDOW_DAYS.map(|it| v1::SharedWindow { days: it.into(), counts: None });
-                let (id_type, windows) = (v1::IdType::Device.into(), windows.into());
-                shared.push(v1::SharedIdentifier { index, id_type, windows, review: false });
-            }
+/// Warns of hashed placeholders, and adds them without counts: backends expect an entry for each device.
+pub(in crate::services) fn add_hashed_placeholders(
+    context: &ReadContext,
+    profile: &Profile,
+    shared: &mut Vec<v1::SharedIdentifier>,
+) {
+    for (index, given) in (0..).zip(&profile.identifiers[..profile.given]) {
+        if !given.may_be_document() && !context.is_linkable(given) {
+            warning::note_input(Tolerated::HashedPlaceholder);
+            let windows = WINDOW_DAYS.map(|it| v1::SharedWindow { days: it.into(), counts: None });
+            let (id_type, windows) = (v1::IdType::Device.into(), windows.into());
+            shared.push(v1::SharedIdentifier { index, id_type, windows, review: false });
         }
-        shared.sort_by_key(|it| it.index);
     }
+    shared.sort_by_key(|it| it.index);
+}
 
-    /// The tag for an application with links that is dated before a pepper rotation: its document's tag
-    /// at that time. Defaults that were reported before the rotation are not known under the new tag.
-    pub(in crate::services) fn backdated_tag(
-        &self,
-        resolver: &Resolver,
-        borrower: &Borrower,
-        observed_at: Time,
-    ) -> Option<SubjectTag> {
-        let document = borrower.identifiers.first().filter(|it| it.is_document())?;
-        let has_links = !borrower.identifiers.iter().all(IdentifierTags::may_be_document);
-        let epoch = self.charters.now().at(observed_at).pepper_epoch;
-        if epoch >= resolver.epoch || !has_links || !self.uses_counter() {
-            return None;
-        }
-        if let Some(reference) = &borrower.customer {
-            let identifiers = resolver.customers.get(reference)?.identifier_tags(epoch);
-            return identifiers.first().map(|it| it.current);
-        }
-        let tags = self.peppers.all().zip(&document.all);
-        tags.filter(|((held, _), _)| *held == epoch).map(|(_, tag)| *tag).last()
+/// The tag for an application with links that is dated before a pepper rotation: its document's tag
+/// at that time. Defaults that were reported before the rotation are not known under the new tag.
+pub(in crate::services) fn backdated_tag(
+    context: &ReadContext,
+    resolver: &Resolver,
+    borrower: &Borrower,
+    observed_at: Time,
+) -> Option<SubjectTag> {
+    let document = borrower.identifiers.first().filter(|it| it.is_document())?;
+    let has_links = !borrower.identifiers.iter().all(IdentifierTags::may_be_document);
+    let epoch = context.charters.now().at(observed_at).pepper_epoch;
+    if epoch >= resolver.epoch || !has_links || !context.uses_counter() {
+        return None;
     }
+    if let Some(reference) = &borrower.customer {
+        let identifiers = resolver.customers.get(reference)?.identifier_tags(epoch);
+        return identifiers.first().map(|it| it.current);
+    }
+    let tags = context.peppers.all().zip(&document.all);
+    tags.filter(|((held, _), _)| *held == epoch).map(|(_, tag)| *tag).last()
 }

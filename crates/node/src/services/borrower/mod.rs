@@ -25,9 +25,10 @@ use interlock_wire::v1;
 use tonic::Status;
 use zeroize::Zeroize as _;
 
-pub(super) use self::applicant::Applicant;
+pub(super) use self::applicant::{Applicant, decide_applicant};
 pub(crate) use self::attributes::FirstRecord;
 pub(super) use self::decision::{PersonDecision, Timing};
+pub(super) use self::links::{add_hashed_placeholders, backdated_tag};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
 use super::diagnostics::Gap;
@@ -94,7 +95,7 @@ impl ReadContext {
         borrower: &Borrower,
     ) -> Result<Profile, LedgerError> {
         Profile::read(ledger, &borrower.identifiers, borrower.customer.as_deref(), self.epoch())
-            .inspect(|profile| _ = warning::note(self.customer_gap(profile)))
+            .inspect(|profile| _ = warning::note(customer_gap(self, profile)))
     }
 
     /// Reads the evidence under all of a person's tags. Blocks.
@@ -128,7 +129,7 @@ impl ReadContext {
     /// Appends the other identifiers of the customer that the borrower is. Blocks.
     pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower, LedgerError> {
         let profile = self.profile(&borrower)?;
-        let gap = borrower.gap.or_else(|| self.customer_gap(&profile));
+        let gap = borrower.gap.or_else(|| customer_gap(self, &profile));
         Ok(Borrower { identifiers: profile.identifiers, gap, ..borrower })
     }
 
@@ -137,19 +138,15 @@ impl ReadContext {
         let this = self.clone();
         read_store(move || this.expand(borrower)).await
     }
+}
 
-    /// Whether a registered identifier that was not given lacks one of its tags.
-    fn customer_gap(&self, profile: &Profile) -> Option<Gap> {
-        if profile.identifiers.len() <= profile.given {
-            return None;
-        }
-        let peppers = self.required_peppers();
-        profile
-            .customers
-            .values()
-            .any(|it| peppers.is_outdated(it))
-            .then_some(Gap::OutdatedCustomer)
+/// Whether a registered identifier that was not given lacks one of its tags.
+fn customer_gap(context: &ReadContext, profile: &Profile) -> Option<Gap> {
+    if profile.identifiers.len() <= profile.given {
+        return None;
     }
+    let peppers = context.required_peppers();
+    profile.customers.values().any(|it| peppers.is_outdated(it)).then_some(Gap::OutdatedCustomer)
 }
 
 /// Whether [`ReadContext::activity_counts`] covers an identifier.

@@ -13,8 +13,9 @@ use tonic::Status;
 use zeroize::Zeroizing;
 
 use super::super::activities::CountedPerson;
-use super::super::approvals::PendingReviews;
+use super::super::approvals::{PendingReviews, approvals_of};
 use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, PersonEvidence, Timing, Usage};
+use super::super::disputable::disputable_flags;
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
 use super::super::review::audit_entry;
@@ -175,8 +176,8 @@ impl CaseworkService {
             notice_required: self.needs_notice,
             issuers: issuers.into_iter().map(|it| (it.to_string(), self.reporter(it))).collect(),
             disputable_activities: self.disputable_counts(&evidence, at),
-            disputable_flags: self.disputable_flags(&profile, &evidence, at),
-            approvals: self.approvals_of(borrower, &evidence, caller)?,
+            disputable_flags: disputable_flags(self, &profile, &evidence, at),
+            approvals: approvals_of(self, borrower, &evidence, caller)?,
             overdue_days: self.charters.now().policy_at(at).overdue_days.to_vec(),
             ..Default::default()
         };

@@ -21,7 +21,7 @@ use tonic::Status;
 use super::super::ReadContext;
 use super::super::borrower::Borrower;
 use super::Summaries;
-use super::follower::{JournalCursor, Progress, Summary, WINDOW};
+use super::follower::{JournalCursor, Progress, Summary, WINDOW, date_of};
 
 /// How many days of locks are counted, including today.
 pub(super) const DAYS: u8 = 14;
@@ -121,7 +121,7 @@ impl Endings {
     /// Drops what is too old, once a day. Returns the first day that is counted.
     fn prune(&mut self, context: &ReadContext) -> Date {
         let now = context.now();
-        let first_day = context.date_of(now).saturating_sub(jiff::Span::new().days(DAYS - 1));
+        let first_day = date_of(context, now).saturating_sub(jiff::Span::new().days(DAYS - 1));
         if self.pruned.replace(first_day) != Some(first_day) {
             let start = now.minus(WINDOW);
             self.days.retain(|day, _| *day >= first_day);
@@ -148,7 +148,7 @@ impl Endings {
         }
         let changed = match &entry.event {
             &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
-                let day = context.date_of(entry.recorded_at);
+                let day = date_of(context, entry.recorded_at);
                 let crosses = (from >= Measure::Lock) != (to >= Measure::Lock);
                 let lock_day = (crosses && day >= first_day).then_some(day);
                 if let Some(counts) = lock_day.map(|day| self.days.entry(day).or_default()) {
@@ -197,7 +197,7 @@ impl Endings {
                 if let Some(counts) = lifted.lock_day.and_then(|day| self.days.get_mut(&day)) {
                     counts.lifted_as_wrong += 1;
                 }
-                let customers = context.relieved_customers(&lifted)?;
+                let customers = relieved_customers(context, &lifted)?;
                 self.add(Wrongful { lifted, ending, customers }, corrected_at);
             }
         }
@@ -240,18 +240,16 @@ impl Endings {
     }
 }
 
-impl ReadContext {
-    /// The subject's customers, except those whom another identifier kept under the measure.
-    fn relieved_customers(&self, lifted: &Lifted) -> Result<Vec<String>, LedgerError> {
-        let mut relieved = Vec::new();
-        for reference in self.references(lifted.subject)? {
-            let profile = self.profile(&Borrower::of_customer(&reference))?;
-            let others = profile.tags.iter().filter(|rows| rows.tag != lifted.subject);
-            let mut decisions = others.filter_map(|rows| rows.decision.as_ref());
-            if decisions.all(|row| row.applied_at(lifted.at) < lifted.measure) {
-                relieved.push(reference);
-            }
+/// The subject's customers, except those whom another identifier kept under the measure.
+fn relieved_customers(context: &ReadContext, lifted: &Lifted) -> Result<Vec<String>, LedgerError> {
+    let mut relieved = Vec::new();
+    for reference in context.references(lifted.subject)? {
+        let profile = context.profile(&Borrower::of_customer(&reference))?;
+        let others = profile.tags.iter().filter(|rows| rows.tag != lifted.subject);
+        let mut decisions = others.filter_map(|rows| rows.decision.as_ref());
+        if decisions.all(|row| row.applied_at(lifted.at) < lifted.measure) {
+            relieved.push(reference);
         }
-        Ok(relieved)
     }
+    Ok(relieved)
 }

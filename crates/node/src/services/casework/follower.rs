@@ -137,10 +137,8 @@ impl CaseworkService {
     }
 }
 
-impl ReadContext {
-    /// The date in the node's time zone.
-    pub(super) fn date_of(&self, at: Time) -> Date {
-        let at = Timestamp::from_microsecond(at.micros()).unwrap_or(Timestamp::MAX);
-        self.time_zone.to_datetime(at).date()
-    }
+/// The date in the node's time zone.
+pub(super) fn date_of(context: &ReadContext, at: Time) -> Date {
+    let at = Timestamp::from_microsecond(at.micros()).unwrap_or(Timestamp::MAX);
+    context.time_zone.to_datetime(at).date()
 }

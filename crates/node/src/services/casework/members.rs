@@ -13,13 +13,14 @@ use interlock_record::{
     Entry, FeedId, MemberId, Outcome, Position, Span, Statement, StatementId, SubjectTag, Time,
     WithdrawCause,
 };
+use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
 use tonic::Status;
 
 use super::super::journal_stream::last_recorded_before;
 use super::super::{CaseworkService, ReadContext, read_store};
-use super::follower::{JournalCursor, Progress, Summary, WINDOW};
+use super::follower::{JournalCursor, Progress, Summary, WINDOW, date_of};
 
 /// A flag can be journaled before its own time if its issuer's clock is ahead.
 const CLOCK_ALLOWANCE: Span = Span::from_days(1);
@@ -163,20 +164,22 @@ impl MemberTally {
         else {
             return Ok(());
         };
-        let day = context.date_of(entry.recorded_at);
+        let day = date_of(context, entry.recorded_at);
         match kind {
             "flag" => self.of(day, feed.member).flags += 1,
             "withdraw" | "dispute" | "resolve" => {
                 self.count(
                     context,
-                    &context.evidence_around(id, subject)?,
+                    &evidence_around(context, id, subject)?,
                     Cause::Statement(id),
                     day,
                 )?;
             }
             "recall" => {
                 let place = (feed, sequence, place.index);
-                let Some((from, time)) = context.recall_of_mistakes(place)? else { return Ok(()) };
+                let Some((from, time)) = recall_of_mistakes(&context.store, place)? else {
+                    return Ok(());
+                };
                 let before = last_recorded_before(&context.store, from, entry.number)?;
                 let (cursor, end) = (JournalCursor::after(before), entry.number);
                 self.recalls.push_back(RecallScan { cursor, end, day, member: feed.member, time });
@@ -218,7 +221,7 @@ impl MemberTally {
     /// Counts the reactions on a subject again, without a statement that was erased.
     fn recount(&mut self, context: &ReadContext, erased: StatementId) -> Result<(), LedgerError> {
         let Some(subject) = self.subjects.remove(&erased) else { return Ok(()) };
-        let known = context.evidence_around(erased, Some(subject))?;
+        let known = evidence_around(context, erased, Some(subject))?;
         for Reaction { cause, day, member, counts } in
             self.reactions.remove(&subject).unwrap_or_default()
         {
@@ -231,7 +234,7 @@ impl MemberTally {
 
     /// Drops what is too old, once a day.
     fn prune(&mut self, context: &ReadContext) {
-        let first_day = context.date_of(context.now().minus(WINDOW));
+        let first_day = date_of(context, context.now().minus(WINDOW));
         while self.counts.first_key_value().is_some_and(|((day, _), _)| *day < first_day) {
             self.counts.pop_first();
         }
@@ -254,7 +257,7 @@ impl MemberTally {
             if let JournalEvent::Statement { kind: "flag", id, subject, feed, .. } = entry.event
                 && feed.member == scan.member
             {
-                let known = context.evidence_around(id, subject)?;
+                let known = evidence_around(context, id, subject)?;
                 self.count(context, &known, Cause::Recall { flag: id, time: scan.time }, scan.day)?;
             }
         }
@@ -296,33 +299,31 @@ impl CaseworkService {
     }
 }
 
-impl ReadContext {
-    /// The evidence on a statement's subject; empty if that is unknown.
-    fn evidence_around(
-        &self,
-        id: StatementId,
-        subject: Option<SubjectTag>,
-    ) -> Result<SubjectEvidence, LedgerError> {
-        match subject {
-            Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
-            None => self.evidence_with(id),
-        }
+/// The evidence on a statement's subject; empty if that is unknown.
+fn evidence_around(
+    context: &ReadContext,
+    id: StatementId,
+    subject: Option<SubjectTag>,
+) -> Result<SubjectEvidence, LedgerError> {
+    match subject {
+        Some(subject) => subject_evidence(&context.store, &context.charters.now(), subject),
+        None => context.evidence_with(id),
     }
+}
 
-    /// For a recall of mistakes: the time of the earliest flag that is searched, and its own time.
-    fn recall_of_mistakes(
-        &self,
-        (feed, sequence, index): (FeedId, u64, u32),
-    ) -> Result<Option<(Time, Time)>, LedgerError> {
-        let Some(row) = record_at(&self.store, feed, sequence)? else { return Ok(None) };
-        let record = row.verified()?;
-        let bytes = record.signed().body.get(index as usize).and_then(Entry::statement);
-        let Some(Statement::Recall(recall)) = bytes.and_then(Statement::reread) else {
-            return Ok(None);
-        };
-        let time = record.header().time;
-        let from = recall.from.unwrap_or(Time::MIN).max(time.minus(WINDOW));
-        let is_mistake = matches!(recall.cause, WithdrawCause::Error | WithdrawCause::SystemFault);
-        Ok(is_mistake.then_some((from.minus(CLOCK_ALLOWANCE), time)))
-    }
+/// For a recall of mistakes: the time of the earliest flag that is searched, and its own time.
+fn recall_of_mistakes(
+    store: &Store,
+    (feed, sequence, index): (FeedId, u64, u32),
+) -> Result<Option<(Time, Time)>, LedgerError> {
+    let Some(row) = record_at(store, feed, sequence)? else { return Ok(None) };
+    let record = row.verified()?;
+    let bytes = record.signed().body.get(index as usize).and_then(Entry::statement);
+    let Some(Statement::Recall(recall)) = bytes.and_then(Statement::reread) else {
+        return Ok(None);
+    };
+    let time = record.header().time;
+    let from = recall.from.unwrap_or(Time::MIN).max(time.minus(WINDOW));
+    let is_mistake = matches!(recall.cause, WithdrawCause::Error | WithdrawCause::SystemFault);
+    Ok(is_mistake.then_some((from.minus(CLOCK_ALLOWANCE), time)))
 }

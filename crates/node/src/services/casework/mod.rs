@@ -26,6 +26,8 @@ use self::members::MemberTally;
 use self::untold::Untold;
 use self::views::RecentViews;
 pub(super) use self::views::View;
+use super::approvals::four_eyes;
+use super::reports::audit_page;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person};
 use crate::access::Caller;
 use crate::storage::lookup_log::RequiredField;
@@ -64,7 +66,7 @@ impl Casework for CaseworkService {
             token: caller.token().map(|token| token.shown.clone()),
             source: Some(self.report_source()),
             member_names: members.map(|(id, it)| (id.to_string(), it.name.clone())).collect(),
-            four_eyes: self.four_eyes(),
+            four_eyes: four_eyes(&self.settings),
             strict_four_eyes: self.settings.strict_four_eyes,
             uses_counter: self.uses_counter(),
             consent_required: self.lookup_log.required().contains(&RequiredField::Consent),
@@ -124,7 +126,7 @@ impl Casework for CaseworkService {
         &self,
         call: Call<v1::SearchAuditRequest>,
     ) -> Reply<v1::SearchAuditResponse> {
-        let found = self.audit_page(call.into_inner()).await?;
+        let found = audit_page(self, call.into_inner()).await?;
         let acts = self.summaries.audit.read(self).await?.0.acts.iter().cloned().collect();
         Ok(Response::new(v1::SearchAuditResponse { acts, ..found }))
     }

@@ -13,7 +13,7 @@ use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, read_store, responses, shutting_down};
 use super::audit_index::{REMEDIED, remedy_detail};
 use super::endings::{DAYS, Lifted, Wrongful};
-use super::follower::{Progress, WINDOW};
+use super::follower::{Progress, WINDOW, date_of};
 use crate::access::Caller;
 
 /// Queued measures and disputes are each counted up to this number.
@@ -44,7 +44,7 @@ impl CaseworkService {
         overview.counting =
             [of_journal, of_audit].contains(&Progress::Behind) || endings.overflowed_at.is_some();
         let now = self.now();
-        let today = self.date_of(now);
+        let today = date_of(self, now);
         for days_ago in (0..DAYS).rev() {
             let day = today.saturating_sub(jiff::Span::new().days(days_ago));
             let counts = endings.days.get(&day).copied().unwrap_or_default();

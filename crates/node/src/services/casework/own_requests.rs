@@ -7,6 +7,7 @@ use interlock_record::{Span, Time};
 use interlock_wire::{time, v1};
 use tonic::Status;
 
+use super::super::approvals::{audited_request, own_approvals};
 use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::Progress;
 use crate::access::Caller;
@@ -82,14 +83,14 @@ impl CaseworkService {
             for number in numbers.iter().take(MAX_LISTED) {
                 let entry = this.audit_entry(*number)?;
                 decided.push(v1::DecidedRequest {
-                    request: Some(visible(this.audited_request(entry.approval)?, &caller)),
+                    request: Some(visible(audited_request(&this, entry.approval)?, &caller)),
                     outcome: entry.act,
                     by: if entry.person.is_empty() { entry.by } else { entry.person },
                     why: entry.why,
                     at: entry.at,
                 });
             }
-            let pending = this.own_approvals(&caller)?.into_iter();
+            let pending = own_approvals(&this, &caller)?.into_iter();
             Ok(v1::ListOwnRequestsResponse {
                 pending: pending.map(|it| visible(it, &caller)).collect(),
                 decided,

@@ -6,6 +6,7 @@ use interlock_engine::replica::subject_of;
 use interlock_record::{Statement, StatementId, statement_id, unhex};
 use interlock_wire::v1;
 
+use super::super::activities::entries_with;
 use super::super::{CaseworkService, decode_row};
 use crate::counter::UnsealedEntry;
 
@@ -16,7 +17,7 @@ impl CaseworkService {
     /// This member's entries at the counter with this reference.
     pub(super) async fn counted_records(&self, reference: &str) -> Vec<UnsealedEntry> {
         let Some(prefix) = id_prefix(reference) else { return Vec::new() };
-        self.entries_with(prefix).await
+        entries_with(self, prefix).await
     }
 
     /// The records with this reference that concern this member, after `entries`. Blocks.

@@ -14,6 +14,8 @@ use interlock_wire::{ErrorReason, Violations, refusal_for_now, time, v1};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
+use super::super::activities::opened_disputes;
+use super::super::approvals::is_requester;
 use super::super::person::{self, Origin};
 use super::super::review::audit_entry;
 use super::super::write::{AuditEntry, AuditedChange};
@@ -106,7 +108,7 @@ impl Untold {
                 Kind::Dispute => disputes(context, subject, opened)?,
                 Kind::Approval
                     if caller.has_any(&[Role::Review])
-                        || context.is_requester(caller, &context.audit_entry(number)?)? =>
+                        || is_requester(context, caller, &context.audit_entry(number)?)? =>
                 {
                     approval(context, number)?
                 }
@@ -214,7 +216,7 @@ impl CaseworkService {
             return Ok(v1::ListUntoldResponse { results: Vec::new(), more: true });
         }
         let (this, caller, opened) =
-            (self.clone(), Caller::require()?, self.opened_disputes().await.ok());
+            (self.clone(), Caller::require()?, opened_disputes(self).await.ok());
         read_store(move || {
             let found = untold
                 .collect(&this, &caller, opened.as_ref(), |found| found.len() > MAX_LISTED)?;
@@ -244,7 +246,7 @@ impl CaseworkService {
             return Ok(());
         }
         let (this, caller, opened) =
-            (self.clone(), Caller::require()?, self.opened_disputes().await.ok());
+            (self.clone(), Caller::require()?, opened_disputes(self).await.ok());
         // Newer results may have pushed it out of the list since the caller read that.
         let listed = move || {
             untold.collect(&this, &caller, opened.as_ref(), |found| found.len() > 4 * MAX_LISTED)

@@ -11,6 +11,7 @@ use interlock_wire::v1;
 use tokio::time::Instant;
 use tonic::Status;
 
+use crate::services::activities::undone_entries;
 use crate::services::responses::act_refused;
 use crate::services::{WriteContext, random_seed, read_store};
 
@@ -42,7 +43,7 @@ pub(super) async fn preview(
             restored_flags += statements.filter(is_current).count() as u64;
         }
     }
-    let (at_counter, is_complete) = node.undone_entries(&import, deadline).await?;
+    let (at_counter, is_complete) = undone_entries(node, &import, deadline).await?;
     let measures_hidden = measures_hidden || import.is_at_counter;
     let preview =
         node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota).await?;

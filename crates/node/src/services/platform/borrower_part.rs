@@ -26,33 +26,6 @@ const MAX_DISPUTABLE_FLAGS: usize = 1_000;
 const MICROS_PER_DAY: i64 = 86_400_000_000;
 
 impl ReadContext {
-    /// The end of the last measure that was more severe than what is applied at `at`.
-    pub(super) fn last_ending(
-        &self,
-        subject: SubjectTag,
-        row: Option<&DecisionRow>,
-        applied: i32,
-        at: Time,
-    ) -> Result<Option<v1::Ending>, LedgerError> {
-        let Some(row) = row else { return Ok(None) };
-        let scope = row.own.as_ref().or(row.consortium.as_ref());
-        let steps = scope.map_or(&[][..], |scope| &scope.transitions[..]);
-        let last = steps.iter().rev().find(|step| step.at <= at.micros() && step.to < step.from);
-        let Some(last) = last.filter(|last| i64::from(applied) < i64::from(last.from)) else {
-            return Ok(None);
-        };
-        let Some(then) = Time::from_micros(last.at) else { return Ok(None) };
-        let from = measure(last.from);
-        let ended = ending(&self.store, &self.charters.now(), (subject, row), (from, then))?;
-        // What never came into force need not be told.
-        let ended = ended.filter(|ended| ended.since.is_some());
-        Ok(ended.map(|ended| v1::Ending {
-            at: Some(timestamp(then)),
-            measure: responses::measure_number(from),
-            ..responses::ending(ended)
-        }))
-    }
-
     /// What the member may show to a person, over all of their tags. Blocks.
     pub(in crate::services) fn borrower_part(
         &self,
@@ -74,7 +47,7 @@ impl ReadContext {
             reports.add(tag.rows.identifier, &known.evidence, tag.applied());
         }
         let mut disputes =
-            self.flag_disputes(&reports, &known, &self.dispute_roles(all, Some(at))?, at)?;
+            flag_disputes(self, &reports, &known, &self.dispute_roles(all, Some(at))?, at)?;
         disputes.extend(activity_disputes(&setting, &reports, at));
         disputes.sort_by_key(|it| it.closed_at.map(|at| Reverse((at.seconds, at.nanos))));
         disputes.truncate(MAX_DISPUTES);
@@ -99,12 +72,12 @@ impl ReadContext {
                 measure: responses::measure_number(measure),
                 reported_at: Some(timestamp(at)),
             }),
-            scored_history: self.scored_history(&known, at),
+            scored_history: scored_history(self, &known, at),
             measure: decision.apply,
             reasons: reports
                 .principal_reasons()
                 .iter()
-                .map(|it| self.principal_reason(it))
+                .map(|it| principal_reason(self, it))
                 .collect(),
             since: person.since(&self.settings).map(timestamp),
             until: decision.apply_until,
@@ -135,44 +108,8 @@ impl ReadContext {
             }),
             ..Default::default()
         };
-        self.apply_dispute_limit(&mut part, at)?;
+        apply_dispute_limit(self, &mut part, at)?;
         Ok(part)
-    }
-
-    /// What the scorecard attributes show of a person's past.
-    fn scored_history(&self, known: &[&SubjectEvidence], at: Time) -> Option<v1::ScoredHistory> {
-        let charters = self.charters.now();
-        let setting = self.evidence_reader(&charters).setting();
-        let tags: Vec<_> = known.iter().map(|it| &it.evidence).collect();
-        let arrears: Vec<_> = tags.iter().flat_map(|it| scored_arrears(&setting, it, at)).collect();
-        let issuers: BTreeSet<_> = arrears.iter().map(|flag| flag.position.member).collect();
-        // Coverage only marks windows as partial.
-        let scored = attributes(&setting, &tags, Coverage { flags: at, activities: at }, at);
-        let has_activity = scored.running_loans > 0
-            || scored.applied.iter().chain(&scored.granted).any(|window| window.lenders > 0);
-        (has_activity || !arrears.is_empty()).then(|| v1::ScoredHistory {
-            last_overdue: arrears.iter().map(|flag| flag.observed_at).max().map(timestamp),
-            reporters: issuers.into_iter().map(|issuer| self.reporter(issuer)).collect(),
-            has_activity,
-        })
-    }
-
-    /// Leaves nothing disputable while this member's daily limit is used up. Blocks.
-    fn apply_dispute_limit(
-        &self,
-        part: &mut v1::BorrowerPart,
-        at: Time,
-    ) -> Result<(), LedgerError> {
-        if (!part.disputable_flags.is_empty() || part.disputable_activities > 0)
-            && let Some(reset) = disputes_resume_at(&self.store, &self.charters.now(), self.me, at)?
-        {
-            part.disputes_resume_at = Some(timestamp(reset));
-            part.disputable_flags.clear();
-            part.disputable_kinds.clear();
-            part.disputable_activities = 0;
-            part.reasons.iter_mut().for_each(|reason| reason.disputable = false);
-        }
-        Ok(())
     }
 
     /// A member as borrowers see it. The charter's `contact` is for operators and is never shown.
@@ -186,75 +123,140 @@ impl ReadContext {
             contact: contact.unwrap_or_default().to_owned(),
         }
     }
+}
 
-    fn principal_reason(&self, reason: &PrincipalReason) -> v1::PrincipalReason {
-        v1::PrincipalReason {
-            reason: v1::Reason::from(reason.reason).into(),
-            points: reason.points,
-            since: Some(timestamp(reason.since)),
-            earlier_arrears: reason.earlier_arrears.map(timestamp),
-            last_reported: Some(timestamp(reason.last_reported)),
-            reporters: reason.issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
-            disputable: reason.disputable,
-            shared_id_types: reason
-                .shared_id_types
-                .iter()
-                .map(|it| v1::IdType::from(*it).into())
-                .collect(),
-        }
+/// The end of the last measure that was more severe than what is applied at `at`.
+pub(super) fn last_ending(
+    context: &ReadContext,
+    subject: SubjectTag,
+    row: Option<&DecisionRow>,
+    applied: i32,
+    at: Time,
+) -> Result<Option<v1::Ending>, LedgerError> {
+    let Some(row) = row else { return Ok(None) };
+    let scope = row.own.as_ref().or(row.consortium.as_ref());
+    let steps = scope.map_or(&[][..], |scope| &scope.transitions[..]);
+    let last = steps.iter().rev().find(|step| step.at <= at.micros() && step.to < step.from);
+    let Some(last) = last.filter(|last| i64::from(applied) < i64::from(last.from)) else {
+        return Ok(None);
+    };
+    let Some(then) = Time::from_micros(last.at) else { return Ok(None) };
+    let from = measure(last.from);
+    let ended = ending(&context.store, &context.charters.now(), (subject, row), (from, then))?;
+    // What never came into force need not be told.
+    let ended = ended.filter(|ended| ended.since.is_some());
+    Ok(ended.map(|ended| v1::Ending {
+        at: Some(timestamp(then)),
+        measure: responses::measure_number(from),
+        ..responses::ending(ended)
+    }))
+}
+
+/// What the scorecard attributes show of a person's past.
+fn scored_history(
+    context: &ReadContext,
+    known: &[&SubjectEvidence],
+    at: Time,
+) -> Option<v1::ScoredHistory> {
+    let charters = context.charters.now();
+    let setting = context.evidence_reader(&charters).setting();
+    let tags: Vec<_> = known.iter().map(|it| &it.evidence).collect();
+    let arrears: Vec<_> = tags.iter().flat_map(|it| scored_arrears(&setting, it, at)).collect();
+    let issuers: BTreeSet<_> = arrears.iter().map(|flag| flag.position.member).collect();
+    // Coverage only marks windows as partial.
+    let scored = attributes(&setting, &tags, Coverage { flags: at, activities: at }, at);
+    let has_activity = scored.running_loans > 0
+        || scored.applied.iter().chain(&scored.granted).any(|window| window.lenders > 0);
+    (has_activity || !arrears.is_empty()).then(|| v1::ScoredHistory {
+        last_overdue: arrears.iter().map(|flag| flag.observed_at).max().map(timestamp),
+        reporters: issuers.into_iter().map(|issuer| context.reporter(issuer)).collect(),
+        has_activity,
+    })
+}
+
+/// Leaves nothing disputable while this member's daily limit is used up. Blocks.
+fn apply_dispute_limit(
+    context: &ReadContext,
+    part: &mut v1::BorrowerPart,
+    at: Time,
+) -> Result<(), LedgerError> {
+    if (!part.disputable_flags.is_empty() || part.disputable_activities > 0)
+        && let Some(reset) =
+            disputes_resume_at(&context.store, &context.charters.now(), context.me, at)?
+    {
+        part.disputes_resume_at = Some(timestamp(reset));
+        part.disputable_flags.clear();
+        part.disputable_kinds.clear();
+        part.disputable_activities = 0;
+        part.reasons.iter_mut().for_each(|reason| reason.disputable = false);
     }
+    Ok(())
+}
 
-    fn flag_disputes(
-        &self,
-        reports: &Reports<'_>,
-        known: &[&SubjectEvidence],
-        roles: &BTreeMap<Position, DisputeRole>,
-        at: Time,
-    ) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
-        let mut shown = Vec::new();
-        for (tag, known) in reports.tags.iter().zip(known) {
-            for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
-                let closed =
-                    (!dispute.is_open(at)).then(|| (dispute.closes_at(), dispute.outcome()));
-                let rests_until =
-                    dispute.rests_until.filter(|until| closed.is_some() && at < *until);
-                let role = roles.get(&dispute.opened_by.position).copied().unwrap_or_default();
-                let is_old =
-                    rests_until.is_none() && dispute.closes_at().plus(RESULT_SHOWN_FOR) <= at;
-                if is_old || role.is_copy {
-                    continue;
-                }
-                let flags = [dispute.opened_by.flag, dispute.latest_flag(tag.evidence, at)];
-                let ends = flags.map(|index| tag.evidence.flags[index].retracted_at);
-                let state = v1::BorrowerDispute {
-                    retracted: ends.iter().all(|end| end.is_some_and(|end| end <= at)),
-                    rests_until: rests_until.map(timestamp),
-                    moot: role.is_moot,
-                    ground: ground_number(dispute.statements().find_map(|it| it.ground)),
-                    ..progress(dispute.since(), dispute.deadline, closed)
-                };
-                shown.push(self.with_disputed_flag(state, known, dispute.opened_by.flag)?);
+fn principal_reason(context: &ReadContext, reason: &PrincipalReason) -> v1::PrincipalReason {
+    v1::PrincipalReason {
+        reason: v1::Reason::from(reason.reason).into(),
+        points: reason.points,
+        since: Some(timestamp(reason.since)),
+        earlier_arrears: reason.earlier_arrears.map(timestamp),
+        last_reported: Some(timestamp(reason.last_reported)),
+        reporters: reason.issuers.iter().map(|issuer| context.reporter(*issuer)).collect(),
+        disputable: reason.disputable,
+        shared_id_types: reason
+            .shared_id_types
+            .iter()
+            .map(|it| v1::IdType::from(*it).into())
+            .collect(),
+    }
+}
+
+fn flag_disputes(
+    context: &ReadContext,
+    reports: &Reports<'_>,
+    known: &[&SubjectEvidence],
+    roles: &BTreeMap<Position, DisputeRole>,
+    at: Time,
+) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
+    let mut shown = Vec::new();
+    for (tag, known) in reports.tags.iter().zip(known) {
+        for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
+            let closed = (!dispute.is_open(at)).then(|| (dispute.closes_at(), dispute.outcome()));
+            let rests_until = dispute.rests_until.filter(|until| closed.is_some() && at < *until);
+            let role = roles.get(&dispute.opened_by.position).copied().unwrap_or_default();
+            let is_old = rests_until.is_none() && dispute.closes_at().plus(RESULT_SHOWN_FOR) <= at;
+            if is_old || role.is_copy {
+                continue;
             }
+            let flags = [dispute.opened_by.flag, dispute.latest_flag(tag.evidence, at)];
+            let ends = flags.map(|index| tag.evidence.flags[index].retracted_at);
+            let state = v1::BorrowerDispute {
+                retracted: ends.iter().all(|end| end.is_some_and(|end| end <= at)),
+                rests_until: rests_until.map(timestamp),
+                moot: role.is_moot,
+                ground: ground_number(dispute.statements().find_map(|it| it.ground)),
+                ..progress(dispute.since(), dispute.deadline, closed)
+            };
+            shown.push(with_disputed_flag(context, state, known, dispute.opened_by.flag)?);
         }
-        Ok(shown)
     }
+    Ok(shown)
+}
 
-    /// Describes the flag that a dispute names. Blocks.
-    pub(super) fn with_disputed_flag(
-        &self,
-        mut dispute: v1::BorrowerDispute,
-        known: &SubjectEvidence,
-        index: usize,
-    ) -> Result<v1::BorrowerDispute, LedgerError> {
-        let flag = &known.evidence.flags[index];
-        dispute.set_reason(flag.reason.into());
-        dispute.reporter = Some(self.reporter(flag.position.member));
-        dispute.case_ref = self.own_case(known, index)?;
-        dispute.flag = known.ids.flags[index].0.to_vec();
-        dispute.reported_at = Some(timestamp(flag.position.time));
-        dispute.shared_id_type = shared(flag.id_type);
-        Ok(dispute)
-    }
+/// Describes the flag that a dispute names. Blocks.
+pub(super) fn with_disputed_flag(
+    context: &ReadContext,
+    mut dispute: v1::BorrowerDispute,
+    known: &SubjectEvidence,
+    index: usize,
+) -> Result<v1::BorrowerDispute, LedgerError> {
+    let flag = &known.evidence.flags[index];
+    dispute.set_reason(flag.reason.into());
+    dispute.reporter = Some(context.reporter(flag.position.member));
+    dispute.case_ref = context.own_case(known, index)?;
+    dispute.flag = known.ids.flags[index].0.to_vec();
+    dispute.reported_at = Some(timestamp(flag.position.time));
+    dispute.shared_id_type = shared(flag.id_type);
+    Ok(dispute)
 }
 
 /// What this member says it has applied, in a flag or a receipt, if that is more severe than the decision.

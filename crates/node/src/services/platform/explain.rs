@@ -12,7 +12,7 @@ use interlock_wire::{timestamp, v1};
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::place_token::token;
 use super::super::{ReadContext, responses};
-use super::borrower_part::{ends_protection, explains_start};
+use super::borrower_part::{ends_protection, explains_start, last_ending};
 
 impl ReadContext {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
@@ -28,11 +28,11 @@ impl ReadContext {
         let person = self.decide(asked, &profile, Timing::InForce, at);
         let (subject, decision) = person.overall(&all);
         let known = &all[&subject];
-        let (flags, next_page_token) = self.flags_page(&all, at, (after, size))?;
+        let (flags, next_page_token) = flags_page(self, &all, at, (after, size))?;
         let (_, explanation) = self.flag_accounts(known, at);
         let row = decision_of(&self.store, subject)?;
         let mut borrower = self.borrower_part(&person, &all, &decision, at)?;
-        let ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
+        let ended = last_ending(self, subject, row.as_ref(), borrower.measure, at)?;
         borrower.ended = ended.filter(|it| explains_start(it, borrower.since.as_ref()));
         borrower.protection_ended = row
             .as_ref()
@@ -71,28 +71,6 @@ impl ReadContext {
             borrower: Some(borrower),
             next_page_token,
         })
-    }
-
-    /// One page of a person's flags in the order of statements, and the token of the next page.
-    fn flags_page(
-        &self,
-        all: &PersonEvidence,
-        at: Time,
-        (after, size): (Option<Position>, usize),
-    ) -> Result<(Vec<v1::FlagAccount>, String), LedgerError> {
-        let mut merged = BTreeMap::new();
-        for (tag, known) in all {
-            let positions = known.evidence.flags.iter().map(|flag| flag.position);
-            let later = positions
-                .zip(self.flag_accounts(known, at).0)
-                .filter(|(position, _)| Some(*position) > after);
-            let (positions, mut flags): (Vec<_>, Vec<_>) = later.take(size + 1).unzip();
-            self.show_cases(*tag, &mut flags)?;
-            merged.extend(positions.into_iter().zip(flags));
-        }
-        let last = merged.keys().nth(size - 1).filter(|_| merged.len() > size);
-        let next = last.copied().map(token).unwrap_or_default();
-        Ok((merged.into_values().take(size).collect(), next))
     }
 
     /// The account of every flag in the consortium's decision, with the deadline of its dispute.
@@ -137,4 +115,26 @@ impl ReadContext {
         }
         Ok(())
     }
+}
+
+/// One page of a person's flags in the order of statements, and the token of the next page.
+fn flags_page(
+    context: &ReadContext,
+    all: &PersonEvidence,
+    at: Time,
+    (after, size): (Option<Position>, usize),
+) -> Result<(Vec<v1::FlagAccount>, String), LedgerError> {
+    let mut merged = BTreeMap::new();
+    for (tag, known) in all {
+        let positions = known.evidence.flags.iter().map(|flag| flag.position);
+        let later = positions
+            .zip(context.flag_accounts(known, at).0)
+            .filter(|(position, _)| Some(*position) > after);
+        let (positions, mut flags): (Vec<_>, Vec<_>) = later.take(size + 1).unzip();
+        context.show_cases(*tag, &mut flags)?;
+        merged.extend(positions.into_iter().zip(flags));
+    }
+    let last = merged.keys().nth(size - 1).filter(|_| merged.len() > size);
+    let next = last.copied().map(token).unwrap_or_default();
+    Ok((merged.into_values().take(size).collect(), next))
 }

@@ -7,11 +7,12 @@ use std::sync::{Arc, OnceLock};
 use interlock_engine::ledger::{Column, Ledger, LedgerError};
 use interlock_engine::local::Profile;
 use interlock_record::{SubjectTag, Time};
+use interlock_store::Store;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
 use super::super::borrower::{
-    Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, wipe_identifiers,
+    Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, decide_applicant, wipe_identifiers,
 };
 use super::super::cached::{Cached, Source};
 use super::super::requests::Validated;
@@ -121,92 +122,6 @@ fn subject_decision(mut answer: v1::ApplicantDecision) -> Option<v1::SubjectDeci
 }
 
 impl ReadContext {
-    /// Answers one question, which came as a call of its own or in a stream.
-    pub(super) async fn answer_lookup(
-        &self,
-        mut request: v1::LookupRequest,
-        point: &OnceLock<ReadPoint>,
-    ) -> Result<v1::LookupResponse, Status> {
-        let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
-        let resolver = self.resolver(names).await?;
-        let mut people = read_people(&resolver, &mut request)?;
-        let point = point.get_or_init(|| ReadPoint::now(self));
-        if self.sandbox.disturbs_lookups() {
-            let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
-            Box::pin(self.sandbox.disturb(&tags)).await?;
-        }
-        let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
-        // Released clients would read unknown activity as none.
-        let attributes =
-            request.attributes && (request.allow_unknown_activity || !self.uses_counter());
-        let (epoch, at) = (resolver.epoch, point.at);
-        let detail = if request.brief { Detail::Brief } else { Detail::Full };
-        // Attributes come from evidence, which the filter does not cover.
-        let (mut indexes, mut others) = (Vec::new(), Vec::new());
-        for (index, person) in people.iter_mut().enumerate() {
-            if attributes || !self.has_no_rows(person) {
-                indexes.push(index);
-                others.push(std::mem::take(person));
-            }
-        }
-        let answers = if others.is_empty() {
-            Vec::new()
-        } else {
-            self.read_answers(others, attributes, detail, epoch, at).await?
-        };
-        let mut answers = indexes.into_iter().zip(answers).peekable();
-        let mut decisions = Vec::with_capacity(request.subjects.len());
-        let mut applicants = Vec::with_capacity(request.applicants.len());
-        for (index, person) in people.iter().enumerate() {
-            let nothing_found = || point.nothing_found(self, person, detail);
-            match (answers.next_if(|(at, _)| *at == index), index < request.subjects.len()) {
-                (Some((_, answer)), true) => decisions.extend(subject_decision(answer)),
-                (Some((_, answer)), false) => applicants.push(answer),
-                (None, true) => decisions.extend(nothing_found()),
-                (None, false) => {
-                    applicants.push(responses::applicant_decision(nothing_found().collect()));
-                }
-            }
-        }
-        let all = decisions.iter().chain(applicants.iter().flat_map(|it| &it.identifiers));
-        logged.answered(at, all.map(|it| it.apply));
-        let (freshness, cursor) = point.describe(detail);
-        Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
-    }
-
-    /// Whether nothing is stored under a person's tags, and the answer needs no warning either.
-    fn has_no_rows(&self, Applicant { borrower, entries, .. }: &Applicant) -> bool {
-        // Malformed identifiers, placeholders and duplicates have only an entry.
-        entries.len() == borrower.identifiers.len()
-            && borrower.customer.is_none()
-            && borrower.gap.is_none()
-            && borrower.tags().all(|tag| self.store.lacks_tag(tag))
-    }
-
-    async fn read_answers(
-        &self,
-        people: Vec<Applicant>,
-        attributes: bool,
-        detail: Detail,
-        epoch: u32,
-        at: Time,
-    ) -> Result<Vec<v1::ApplicantDecision>, Status> {
-        let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
-        let answers = self.read_memory_first(tags.len(), move |this, source| match source {
-            Source::Memory => {
-                let cached = Cached(&this.store);
-                let evidence = attributes.then_some::<&dyn Ledger>(&cached);
-                let get = |column, key: &[u8]| cached.get(column, key);
-                this.look_up(&get, evidence, &people, detail, epoch, at)
-            }
-            Source::Disk => {
-                let evidence = attributes.then_some::<&dyn Ledger>(&this.store);
-                this.look_up_on_disk(&tags, evidence, &people, detail, epoch, at)
-            }
-        });
-        answers.await
-    }
-
     /// The member's own view of decisions, under the current charters.
     pub(in crate::services) fn own_view(&self) -> Arc<responses::OwnView> {
         self.views.under(&self.charters.now(), &self.settings)
@@ -221,62 +136,144 @@ impl ReadContext {
         at: Time,
     ) -> v1::ApplicantDecision {
         profile.has_unreadable_document = person.has_unreadable_document;
-        let (answer, unqueued) = self.decide_applicant(person, profile, form, at);
+        let (answer, unqueued) = decide_applicant(self, person, profile, form, at);
         for subject in unqueued {
             self.writer.note_lookup(subject);
         }
         answer
     }
+}
 
-    /// With `evidence`, the answers have attributes from it.
-    fn look_up(
-        &self,
-        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerError>,
-        evidence: Option<&dyn Ledger>,
-        people: &[Applicant],
-        detail: Detail,
-        epoch: u32,
-        at: Time,
-    ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
-        let answers = people.iter().map(|person| {
-            let borrower = &person.borrower;
-            let mut profile = Profile::read_with(
-                get,
-                &borrower.identifiers,
-                borrower.customer.as_deref(),
-                epoch,
-            )?;
-            let mut answer =
-                self.answer_applicant(person, &mut profile, (Timing::InForce, detail), at);
-            if let Some(ledger) = evidence {
-                answer.attributes = self.attributes(ledger, &profile, at)?;
+/// Answers one question, which came as a call of its own or in a stream.
+pub(super) async fn answer_lookup(
+    context: &ReadContext,
+    mut request: v1::LookupRequest,
+    point: &OnceLock<ReadPoint>,
+) -> Result<v1::LookupResponse, Status> {
+    let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
+    let resolver = context.resolver(names).await?;
+    let mut people = read_people(&resolver, &mut request)?;
+    let point = point.get_or_init(|| ReadPoint::now(context));
+    if context.sandbox.disturbs_lookups() {
+        let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
+        Box::pin(context.sandbox.disturb(&tags)).await?;
+    }
+    let logged = context.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
+    // Released clients would read unknown activity as none.
+    let attributes =
+        request.attributes && (request.allow_unknown_activity || !context.uses_counter());
+    let (epoch, at) = (resolver.epoch, point.at);
+    let detail = if request.brief { Detail::Brief } else { Detail::Full };
+    // Attributes come from evidence, which the filter does not cover.
+    let (mut indexes, mut others) = (Vec::new(), Vec::new());
+    for (index, person) in people.iter_mut().enumerate() {
+        if attributes || !has_no_rows(&context.store, person) {
+            indexes.push(index);
+            others.push(std::mem::take(person));
+        }
+    }
+    let answers = if others.is_empty() {
+        Vec::new()
+    } else {
+        read_answers(context, others, attributes, detail, epoch, at).await?
+    };
+    let mut answers = indexes.into_iter().zip(answers).peekable();
+    let mut decisions = Vec::with_capacity(request.subjects.len());
+    let mut applicants = Vec::with_capacity(request.applicants.len());
+    for (index, person) in people.iter().enumerate() {
+        let nothing_found = || point.nothing_found(context, person, detail);
+        match (answers.next_if(|(at, _)| *at == index), index < request.subjects.len()) {
+            (Some((_, answer)), true) => decisions.extend(subject_decision(answer)),
+            (Some((_, answer)), false) => applicants.push(answer),
+            (None, true) => decisions.extend(nothing_found()),
+            (None, false) => {
+                applicants.push(responses::applicant_decision(nothing_found().collect()));
             }
-            Ok(answer)
-        });
-        answers.collect()
+        }
     }
+    let all = decisions.iter().chain(applicants.iter().flat_map(|it| &it.identifiers));
+    logged.answered(at, all.map(|it| it.apply));
+    let (freshness, cursor) = point.describe(detail);
+    Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
+}
 
-    /// Reads the rows of the given tags in two batches. Only customers need further reads.
-    fn look_up_on_disk(
-        &self,
-        tags: &[SubjectTag],
-        evidence: Option<&dyn Ledger>,
-        people: &[Applicant],
-        detail: Detail,
-        epoch: u32,
-        at: Time,
-    ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
-        let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.0.as_slice()).collect();
-        let decisions = self.store.get_many(Column::Decisions, &keys)?;
-        let locals = self.store.get_many(Column::Local, &keys)?;
-        let indexes: HashMap<&[u8], usize> = keys.into_iter().zip(0..).collect();
-        let get = |column, key: &[u8]| match (column, indexes.get(key)) {
-            (Column::Decisions, Some(index)) => Ok(decisions[*index].clone()),
-            (Column::Local, Some(index)) => Ok(locals[*index].clone()),
-            _ => self.store.get(column, key),
-        };
-        self.look_up(&get, evidence, people, detail, epoch, at)
-    }
+/// Whether nothing is stored under a person's tags, and the answer needs no warning either.
+fn has_no_rows(store: &Store, Applicant { borrower, entries, .. }: &Applicant) -> bool {
+    // Malformed identifiers, placeholders and duplicates have only an entry.
+    entries.len() == borrower.identifiers.len()
+        && borrower.customer.is_none()
+        && borrower.gap.is_none()
+        && borrower.tags().all(|tag| store.lacks_tag(tag))
+}
+
+async fn read_answers(
+    context: &ReadContext,
+    people: Vec<Applicant>,
+    attributes: bool,
+    detail: Detail,
+    epoch: u32,
+    at: Time,
+) -> Result<Vec<v1::ApplicantDecision>, Status> {
+    let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
+    let answers = context.read_memory_first(tags.len(), move |context, source| match source {
+        Source::Memory => {
+            let cached = Cached(&context.store);
+            let evidence = attributes.then_some::<&dyn Ledger>(&cached);
+            let get = |column, key: &[u8]| cached.get(column, key);
+            look_up(context, &get, evidence, &people, detail, epoch, at)
+        }
+        Source::Disk => {
+            let evidence = attributes.then_some::<&dyn Ledger>(&context.store);
+            look_up_on_disk(context, &tags, evidence, &people, detail, epoch, at)
+        }
+    });
+    answers.await
+}
+
+/// With `evidence`, the answers have attributes from it.
+fn look_up(
+    context: &ReadContext,
+    get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerError>,
+    evidence: Option<&dyn Ledger>,
+    people: &[Applicant],
+    detail: Detail,
+    epoch: u32,
+    at: Time,
+) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
+    let answers = people.iter().map(|person| {
+        let borrower = &person.borrower;
+        let mut profile =
+            Profile::read_with(get, &borrower.identifiers, borrower.customer.as_deref(), epoch)?;
+        let mut answer =
+            context.answer_applicant(person, &mut profile, (Timing::InForce, detail), at);
+        if let Some(ledger) = evidence {
+            answer.attributes = context.attributes(ledger, &profile, at)?;
+        }
+        Ok(answer)
+    });
+    answers.collect()
+}
+
+/// Reads the rows of the given tags in two batches. Only customers need further reads.
+fn look_up_on_disk(
+    context: &ReadContext,
+    tags: &[SubjectTag],
+    evidence: Option<&dyn Ledger>,
+    people: &[Applicant],
+    detail: Detail,
+    epoch: u32,
+    at: Time,
+) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
+    let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.0.as_slice()).collect();
+    let decisions = context.store.get_many(Column::Decisions, &keys)?;
+    let locals = context.store.get_many(Column::Local, &keys)?;
+    let indexes: HashMap<&[u8], usize> = keys.into_iter().zip(0..).collect();
+    let get = |column, key: &[u8]| match (column, indexes.get(key)) {
+        (Column::Decisions, Some(index)) => Ok(decisions[*index].clone()),
+        (Column::Local, Some(index)) => Ok(locals[*index].clone()),
+        _ => context.store.get(column, key),
+    };
+    look_up(context, &get, evidence, people, detail, epoch, at)
 }
 
 #[cfg(test)]

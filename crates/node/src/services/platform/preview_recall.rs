@@ -182,7 +182,7 @@ async fn send(
             let charters = this.charters.now();
             let by = (this.me, &recall);
             let found = preview_recall(&this.store, &charters, by, (&from, &mut seen), this.now())?;
-            let replaced = found.replaced.iter().map(|(id, flag)| this.again(*id, flag));
+            let replaced = found.replaced.iter().map(|(id, flag)| again(&this, *id, flag));
             let replaced = replaced.collect::<Result<Vec<_>, LedgerError>>()?;
             Ok(((found, replaced), seen))
         })
@@ -223,27 +223,29 @@ async fn send(
     Ok(())
 }
 
-impl ReadContext {
-    /// What raises a flag again.
-    fn again(&self, id: StatementId, flag: &Flag) -> Result<v1::FlagDraft, LedgerError> {
-        let signed = flag.case_ref.clone().unwrap_or_default();
-        let case = own_case_number(&self.store, id)?;
-        let local = self.row::<LocalRow>(flag.subject)?.unwrap_or_default();
-        Ok(v1::FlagDraft {
-            subject: Some(v1::Subject { by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())) }),
-            id_type: v1::IdType::from(flag.id_type).into(),
-            reason: v1::Reason::from(flag.reason).into(),
-            severity: v1::Severity::from(flag.severity).into(),
-            confidence: flag.confidence.into(),
-            applied_measure: responses::measure_number(flag.applied_measure),
-            observed_at: Some(timestamp(flag.observed_at)),
-            expires_at: flag.expires_at.map(timestamp),
-            evidence_digest: flag.evidence_digest.map(|it| it.0.to_vec()).unwrap_or_default(),
-            rule_version: flag.rule_version.clone().unwrap_or_default(),
-            case_ref: case.unwrap_or(signed),
-            derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),
-            is_new: false,
-            notice_ref: notice_ref(&self.store, &local, id)?.unwrap_or_default(),
-        })
-    }
+/// What raises a flag again.
+fn again(
+    context: &ReadContext,
+    id: StatementId,
+    flag: &Flag,
+) -> Result<v1::FlagDraft, LedgerError> {
+    let signed = flag.case_ref.clone().unwrap_or_default();
+    let case = own_case_number(&context.store, id)?;
+    let local = context.row::<LocalRow>(flag.subject)?.unwrap_or_default();
+    Ok(v1::FlagDraft {
+        subject: Some(v1::Subject { by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())) }),
+        id_type: v1::IdType::from(flag.id_type).into(),
+        reason: v1::Reason::from(flag.reason).into(),
+        severity: v1::Severity::from(flag.severity).into(),
+        confidence: flag.confidence.into(),
+        applied_measure: responses::measure_number(flag.applied_measure),
+        observed_at: Some(timestamp(flag.observed_at)),
+        expires_at: flag.expires_at.map(timestamp),
+        evidence_digest: flag.evidence_digest.map(|it| it.0.to_vec()).unwrap_or_default(),
+        rule_version: flag.rule_version.clone().unwrap_or_default(),
+        case_ref: case.unwrap_or(signed),
+        derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),
+        is_new: false,
+        notice_ref: notice_ref(&context.store, &local, id)?.unwrap_or_default(),
+    })
 }

@@ -28,7 +28,7 @@ impl PlatformService {
         mut request: v1::ProtectRequest,
         origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
-        let (resolver, _, drafts) = self.protection(&mut request).await?;
+        let (resolver, _, drafts) = protection(self, &mut request).await?;
         resolver.check_audited(origin, &[&request.why, &request.by])?;
         let person = Some(person::or_account(&request.by, &request.why, origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
@@ -57,113 +57,105 @@ impl PlatformService {
     }
 }
 
-impl ReadContext {
-    /// Validates a request, and returns its borrower and the statements to write.
-    pub(in crate::services) async fn protection(
-        &self,
-        request: &mut v1::ProtectRequest,
-    ) -> Result<(Resolver, Borrower, Vec<Draft>), Status> {
-        // Ending a protection is what an impostor would ask a clerk for.
-        if request.end {
-            require_role_of(Method::Withdraw, &Caller::require()?)?;
+/// Validates a request, and returns its borrower and the statements to write.
+pub(in crate::services) async fn protection(
+    context: &ReadContext,
+    request: &mut v1::ProtectRequest,
+) -> Result<(Resolver, Borrower, Vec<Draft>), Status> {
+    // Ending a protection is what an impostor would ask a clerk for.
+    if request.end {
+        require_role_of(Method::Withdraw, &Caller::require()?)?;
+    }
+    let resolver = context.resolver(Names::of(None, request.borrower.as_ref())).await?;
+    let mut violations = Violations::default();
+    resolver.check_key(&request.idempotency_key, &mut violations);
+    let usage = if request.end { Usage::Write } else { Usage::Record };
+    let borrower = resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
+    let borrower = context.with_customer(violations.finish(borrower)?).await?;
+    let drafts = if request.end {
+        let reader = context.clone();
+        let borrower = borrower.clone();
+        read_store(move || marker_withdrawals(&reader, &borrower)).await?
+    } else {
+        require_markers(context, &resolver)?;
+        let call = Digest(random().map_err(|error| no_randomness(&error))?);
+        markers(borrower.identifiers.clone(), call)
+    };
+    Ok((resolver, borrower, drafts))
+}
+
+/// Refuses a marker that would protect nobody.
+fn require_markers(context: &ReadContext, resolver: &Resolver) -> Result<(), Status> {
+    let (charters, rules, required) =
+        (context.charters.now(), resolver.rules, VICTIM.since_rules());
+    let problem = match charters.policies().at(resolver.now).reasons.get(&VICTIM) {
+        _ if rules < required => {
+            format!("rules = {required}, but the charter has rules = {rules}")
         }
-        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
-        let mut violations = Violations::default();
-        resolver.check_key(&request.idempotency_key, &mut violations);
-        let usage = if request.end { Usage::Write } else { Usage::Record };
-        let borrower =
-            resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
-        let borrower = self.with_customer(violations.finish(borrower)?).await?;
-        let drafts = if request.end {
-            let (this, borrower) = (self.clone(), borrower.clone());
-            read_store(move || this.marker_withdrawals(&borrower)).await?
-        } else {
-            self.require_markers(&resolver)?;
-            let call = Digest(random().map_err(|error| no_randomness(&error))?);
-            markers(borrower.identifiers.clone(), call)
-        };
-        Ok((resolver, borrower, drafts))
-    }
+        Some(reason) if reason.base(Severity::High) > 0 => return Ok(()),
+        _ => format!("a policy with points for [reason.{VICTIM}]"),
+    };
+    let message = format!("the victim marker needs {problem}: see interlock charter propose");
+    Err(refusal(ErrorReason::NeedsRules, message))
+}
 
-    /// Refuses a marker that would protect nobody.
-    fn require_markers(&self, resolver: &Resolver) -> Result<(), Status> {
-        let (charters, rules, required) =
-            (self.charters.now(), resolver.rules, VICTIM.since_rules());
-        let problem = match charters.policies().at(resolver.now).reasons.get(&VICTIM) {
-            _ if rules < required => {
-                format!("rules = {required}, but the charter has rules = {rules}")
-            }
-            Some(reason) if reason.base(Severity::High) > 0 => return Ok(()),
-            _ => format!("a policy with points for [reason.{VICTIM}]"),
-        };
-        let message = format!("the victim marker needs {problem}: see interlock charter propose");
-        Err(refusal(ErrorReason::NeedsRules, message))
-    }
-
-    /// Withdraws this member's markers under all of the borrower's tags, and under those that were
-    /// marked together with them. Blocks.
-    fn marker_withdrawals(&self, borrower: &Borrower) -> Result<Vec<Draft>, LedgerError> {
-        let charters = self.charters.now();
-        let setting = EvaluationContext::consortium(&charters);
-        let mut drafts = Vec::new();
-        let mut pending: BTreeSet<_> = borrower.tags().collect();
-        let mut seen = BTreeSet::new();
-        while let Some(tag) = pending.pop_first() {
-            if !seen.insert(tag) {
-                continue;
-            }
-            let known = subject_evidence(&self.store, &charters, tag)?;
-            let over = over_at(&setting, &known.evidence, self.now()).flags;
-            let own = known
-                .evidence
-                .flags
-                .iter()
-                .rev()
-                .filter(|flag| flag.reason == VICTIM && flag.position.member == self.me);
-            // A renewal may have named fewer documents. Markers from before an earlier end link nothing.
-            for marker in own.take_while(|flag| flag.withdrawn_at.is_none()) {
-                pending.extend(self.marked_with(marker.position)?);
-            }
-            for ((flag, statement), is_over) in
-                known.evidence.flags.iter().zip(known.ids.flags).zip(over)
-            {
-                if flag.reason == VICTIM && flag.position.member == self.me && !is_over {
-                    let withdraw = Withdraw { statement, cause: WithdrawCause::ExpiredEarly };
-                    drafts.push(Draft::new(
-                        drafts.len(),
-                        Statement::Withdraw(withdraw),
-                        Vec::new(),
-                    ));
-                }
-            }
+/// Withdraws this member's markers under all of the borrower's tags, and under those that were
+/// marked together with them. Blocks.
+fn marker_withdrawals(
+    context: &ReadContext,
+    borrower: &Borrower,
+) -> Result<Vec<Draft>, LedgerError> {
+    let charters = context.charters.now();
+    let setting = EvaluationContext::consortium(&charters);
+    let mut drafts = Vec::new();
+    let mut pending: BTreeSet<_> = borrower.tags().collect();
+    let mut seen = BTreeSet::new();
+    while let Some(tag) = pending.pop_first() {
+        if !seen.insert(tag) {
+            continue;
         }
-        Ok(drafts)
-    }
-
-    /// The tags that one call marked, given one of its markers. Blocks.
-    fn marked_with(&self, marker: Position) -> Result<Vec<SubjectTag>, LedgerError> {
-        let feed = FeedId { member: marker.member, number: marker.feed };
-        let Some(row) = record_at(&self.store, feed, marker.sequence)? else {
-            return Ok(Vec::new());
-        };
-        let record = row.verified()?;
-        let statements = record.statements(self.charters.now().rules_at(marker.time));
-        let markers: Vec<_> = statements
-            .filter_map(|(index, _, statement)| match statement {
-                Ok(Statement::Flag(flag)) if flag.reason == VICTIM => {
-                    Some((index, flag.evidence_digest?, flag.subject))
-                }
-                _ => None,
-            })
-            .collect();
-        let call =
-            markers.iter().find(|(index, ..)| *index == marker.index).map(|(_, call, _)| call);
-        Ok(markers
+        let known = subject_evidence(&context.store, &charters, tag)?;
+        let over = over_at(&setting, &known.evidence, context.now()).flags;
+        let own = known
+            .evidence
+            .flags
             .iter()
-            .filter(|(_, other, _)| Some(other) == call)
-            .map(|(.., tag)| *tag)
-            .collect())
+            .rev()
+            .filter(|flag| flag.reason == VICTIM && flag.position.member == context.me);
+        // A renewal may have named fewer documents. Markers from before an earlier end link nothing.
+        for marker in own.take_while(|flag| flag.withdrawn_at.is_none()) {
+            pending.extend(marked_with(context, marker.position)?);
+        }
+        for ((flag, statement), is_over) in
+            known.evidence.flags.iter().zip(known.ids.flags).zip(over)
+        {
+            if flag.reason == VICTIM && flag.position.member == context.me && !is_over {
+                let withdraw = Withdraw { statement, cause: WithdrawCause::ExpiredEarly };
+                drafts.push(Draft::new(drafts.len(), Statement::Withdraw(withdraw), Vec::new()));
+            }
+        }
     }
+    Ok(drafts)
+}
+
+/// The tags that one call marked, given one of its markers. Blocks.
+fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag>, LedgerError> {
+    let feed = FeedId { member: marker.member, number: marker.feed };
+    let Some(row) = record_at(&context.store, feed, marker.sequence)? else {
+        return Ok(Vec::new());
+    };
+    let record = row.verified()?;
+    let statements = record.statements(context.charters.now().rules_at(marker.time));
+    let markers: Vec<_> = statements
+        .filter_map(|(index, _, statement)| match statement {
+            Ok(Statement::Flag(flag)) if flag.reason == VICTIM => {
+                Some((index, flag.evidence_digest?, flag.subject))
+            }
+            _ => None,
+        })
+        .collect();
+    let call = markers.iter().find(|(index, ..)| *index == marker.index).map(|(_, call, _)| call);
+    Ok(markers.iter().filter(|(_, other, _)| Some(other) == call).map(|(.., tag)| *tag).collect())
 }
 
 /// The status for ending a protection that does not exist.

@@ -13,7 +13,7 @@ use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use super::super::{ReadContext, shutting_down};
-use super::lookup::ReadPoint;
+use super::lookup::{ReadPoint, answer_lookup};
 use crate::access::{Caller, take_call};
 
 /// How many questions of one stream may wait for the disk, or for their answers to be sent. The node reads no further
@@ -71,7 +71,7 @@ impl LookupAnswers {
                 None => None,
             };
             let answer = match admitted.and_then(|()| Caller::check_revoked()) {
-                Ok(()) => context.answer_lookup(lookup.unwrap_or_default(), &point).await,
+                Ok(()) => answer_lookup(&context, lookup.unwrap_or_default(), &point).await,
                 Err(refused) => Err(refused),
             };
             match answer {

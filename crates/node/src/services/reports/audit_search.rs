@@ -105,38 +105,36 @@ impl AuditSearch {
     }
 }
 
-impl ReadContext {
-    /// Reads the audit log backwards until the page is full.
-    pub(in crate::services) async fn audit_page(
-        &self,
-        request: v1::SearchAuditRequest,
-    ) -> Result<v1::SearchAuditResponse, Status> {
-        let v1::SearchAuditRequest { from, to, filter, start, limit } = request;
-        let period = Period::read(from.as_ref(), to.as_ref())?;
-        let search = AuditSearch::new(self, period, Some(filter.unwrap_or_default())).await?;
-        let mut violations = Violations::default();
-        let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
-        let (limit, this) = (violations.finish(Some(limit))?, self.clone());
-        read_store(move || {
-            let head = this.audit_head()?.number;
-            let start = if start == 0 { head } else { start.min(head) };
-            let mut page = v1::SearchAuditResponse { next_start: start, ..Default::default() };
-            while page.next_start > start.saturating_sub(MAX_SEARCHED) {
-                let below = page.next_start.saturating_sub(ROWS_PER_STEP as u64);
-                let (from, to) = (number_key(below + 1), number_key(page.next_start + 1));
-                for row in this.store.range(Column::Audit, &from, &to, ROWS_PER_STEP)?.iter().rev()
-                {
-                    let Some(entry) = search.select(&this, row)? else { continue };
-                    if page.entries.len() == limit {
-                        page.next_start = entry.number;
-                        return Ok(page);
-                    }
-                    page.entries.push(entry);
+/// Reads the audit log backwards until the page is full.
+pub(in crate::services) async fn audit_page(
+    context: &ReadContext,
+    request: v1::SearchAuditRequest,
+) -> Result<v1::SearchAuditResponse, Status> {
+    let v1::SearchAuditRequest { from, to, filter, start, limit } = request;
+    let period = Period::read(from.as_ref(), to.as_ref())?;
+    let search = AuditSearch::new(context, period, Some(filter.unwrap_or_default())).await?;
+    let mut violations = Violations::default();
+    let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
+    let limit = violations.finish(Some(limit))?;
+    let context = context.clone();
+    read_store(move || {
+        let head = context.audit_head()?.number;
+        let start = if start == 0 { head } else { start.min(head) };
+        let mut page = v1::SearchAuditResponse { next_start: start, ..Default::default() };
+        while page.next_start > start.saturating_sub(MAX_SEARCHED) {
+            let below = page.next_start.saturating_sub(ROWS_PER_STEP as u64);
+            let (from, to) = (number_key(below + 1), number_key(page.next_start + 1));
+            for row in context.store.range(Column::Audit, &from, &to, ROWS_PER_STEP)?.iter().rev() {
+                let Some(entry) = search.select(&context, row)? else { continue };
+                if page.entries.len() == limit {
+                    page.next_start = entry.number;
+                    return Ok(page);
                 }
-                page.next_start = below;
+                page.entries.push(entry);
             }
-            Ok(page)
-        })
-        .await
-    }
+            page.next_start = below;
+        }
+        Ok(page)
+    })
+    .await
 }

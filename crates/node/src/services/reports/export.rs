@@ -16,6 +16,7 @@ use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::{ReadContext, SubjectScan, decode_row, responses};
 use super::Period;
 use super::audit_search::AuditSearch;
+use super::history::{flag_histories, involving_me};
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
 use crate::checks::recorded_check;
 
@@ -27,7 +28,7 @@ pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
         let mut found = Vec::new();
         for (key, value) in rows {
             if let Some(subject) = SubjectTag::from_slice(key) {
-                found.extend(context.exported_decision(subject, &decode_row(value)?)?);
+                found.extend(exported_decision(context, subject, &decode_row(value)?)?);
             }
         }
         Ok(chunked(found, |part: &mut Part| &mut part.decisions))
@@ -40,7 +41,7 @@ pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
     let sent = scanner.rows(scan, (), |context, (), rows| {
         let mut found = Vec::new();
         for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
-            found.extend(context.exported_customer(reference)?);
+            found.extend(exported_customer(context, reference)?);
         }
         Ok(chunked(found, |part: &mut Part| &mut part.decisions))
     });
@@ -51,10 +52,10 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
     let scan = SubjectScan::new(&scanner.context.store, Column::Evidence, ROWS_PER_STEP);
     let sent = scanner.rows(scan, period, |context, period, rows| {
         let mut found = Vec::new();
-        for subject in context.involving_me(rows) {
+        for subject in involving_me(context, rows) {
             let (subject, known) = subject?;
             let customers = context.references(subject)?;
-            let own = context.flag_histories(subject, &known)?.into_iter().filter(|history| {
+            let own = flag_histories(context, subject, &known)?.into_iter().filter(|history| {
                 history.flag.as_ref().is_some_and(|flag| {
                     flag.issuer == context.me.as_str() && is_within(flag.time.as_ref(), *period)
                 })
@@ -129,43 +130,6 @@ fn without_evidence(mut decision: v1::SubjectDecision) -> v1::SubjectDecision {
 }
 
 impl ReadContext {
-    /// `None` if no measure is announced or in force on the tag.
-    fn exported_decision(
-        &self,
-        subject: SubjectTag,
-        row: &DecisionRow,
-    ) -> Result<Option<v1::SubjectDecision>, LedgerError> {
-        let (at, local) = (self.now(), self.row::<LocalRow>(subject)?);
-        let mut decision =
-            responses::subject_decision(&self.own_view(), subject, Some(row), local.as_ref(), at);
-        let mut scopes = decision.consortium.iter().chain(&decision.own);
-        if decision.would_apply.max(decision.apply) == 0
-            && scopes.all(|scope| scope.announced.max(scope.effective) == 0)
-        {
-            return Ok(None);
-        }
-        for customer in local.iter().flat_map(|local| &local.customers) {
-            decision.customers.push(self.customer_decision(&customer.reference, at)?.0);
-        }
-        Ok(Some(without_evidence(decision)))
-    }
-
-    /// `None` if the customer was removed during the scan.
-    fn exported_customer(
-        &self,
-        reference: &str,
-    ) -> Result<Option<v1::SubjectDecision>, LedgerError> {
-        let borrower = Borrower::of_customer(reference);
-        let profile = self.profile(&borrower)?;
-        if profile.tags.is_empty() {
-            return Ok(None);
-        }
-        let person = self.decide(&borrower, &profile, Timing::InForce, self.now());
-        let (_, decision) = person.overall(&PersonEvidence::new());
-        let customers = vec![person.of_customer(reference, &self.required_peppers())];
-        Ok(Some(without_evidence(v1::SubjectDecision { customers, ..decision })))
-    }
-
     /// The references of the customers registered with a tag.
     pub(in crate::services) fn references(
         &self,
@@ -174,4 +138,41 @@ impl ReadContext {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
         Ok(local.customers.into_iter().map(|customer| customer.reference).collect())
     }
+}
+
+/// `None` if no measure is announced or in force on the tag.
+fn exported_decision(
+    context: &ReadContext,
+    subject: SubjectTag,
+    row: &DecisionRow,
+) -> Result<Option<v1::SubjectDecision>, LedgerError> {
+    let (at, local) = (context.now(), context.row::<LocalRow>(subject)?);
+    let mut decision =
+        responses::subject_decision(&context.own_view(), subject, Some(row), local.as_ref(), at);
+    let mut scopes = decision.consortium.iter().chain(&decision.own);
+    if decision.would_apply.max(decision.apply) == 0
+        && scopes.all(|scope| scope.announced.max(scope.effective) == 0)
+    {
+        return Ok(None);
+    }
+    for customer in local.iter().flat_map(|local| &local.customers) {
+        decision.customers.push(context.customer_decision(&customer.reference, at)?.0);
+    }
+    Ok(Some(without_evidence(decision)))
+}
+
+/// `None` if the customer was removed during the scan.
+fn exported_customer(
+    context: &ReadContext,
+    reference: &str,
+) -> Result<Option<v1::SubjectDecision>, LedgerError> {
+    let borrower = Borrower::of_customer(reference);
+    let profile = context.profile(&borrower)?;
+    if profile.tags.is_empty() {
+        return Ok(None);
+    }
+    let person = context.decide(&borrower, &profile, Timing::InForce, context.now());
+    let (_, decision) = person.overall(&PersonEvidence::new());
+    let customers = vec![person.of_customer(reference, &context.required_peppers())];
+    Ok(Some(without_evidence(v1::SubjectDecision { customers, ..decision })))
 }

@@ -54,31 +54,6 @@ fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGr
 }
 
 impl ReadContext {
-    pub(super) fn member_name(&self, member: MemberId) -> String {
-        let charters = self.charters.now();
-        charters
-            .newest()
-            .members
-            .get(&member)
-            .map_or_else(|| member.to_string(), |it| it.name.clone())
-    }
-
-    /// The subjects in these evidence rows on which this member has made a statement.
-    pub(super) fn involving_me(
-        &self,
-        rows: &[Row],
-    ) -> impl Iterator<Item = Result<(SubjectTag, SubjectEvidence), LedgerError>> {
-        let charters = self.charters.now();
-        let read = move |subject| {
-            let stored = evidence_of(&self.store, subject)?.unwrap_or_default();
-            if stored.statements.iter().all(|row| row.position.member != self.me) {
-                return Ok(None);
-            }
-            Ok(Some((subject, subject_evidence(&self.store, &charters, subject)?)))
-        };
-        rows.iter().filter_map(move |(key, _)| read(SubjectTag::from_slice(key)?).transpose())
-    }
-
     /// For each flag in the evidence, what first took it back.
     pub(in crate::services) fn taken_back(
         &self,
@@ -88,31 +63,6 @@ impl ReadContext {
         all.into_iter().map(|it| it.map(|(at, cause)| (at, ended_because(cause)))).collect()
     }
 
-    /// Every member's flags on a subject. Blocks.
-    pub(super) fn flag_histories(
-        &self,
-        subject: SubjectTag,
-        known: &SubjectEvidence,
-    ) -> Result<Vec<v1::FlagHistory>, LedgerError> {
-        let (mut accounts, _) = self.flag_accounts(known, self.now());
-        self.show_cases(subject, &mut accounts)?;
-        let flags = known.evidence.flags.iter().zip(accounts).zip(self.taken_back(known));
-        let histories = flags.map(|((flag, mut account), taken_back)| {
-            if flag.position.member != self.me {
-                // It is only a digest.
-                account.case_ref.clear();
-            }
-            v1::FlagHistory {
-                flag: Some(account),
-                issuer_name: self.member_name(flag.position.member),
-                taken_back_at: taken_back.map(|(at, _)| timestamp(at)),
-                taken_back_because: taken_back.map_or(0, |(_, because)| because.into()),
-                ..Default::default()
-            }
-        });
-        Ok(histories.collect())
-    }
-
     /// Every dispute on a subject, except copies. `role` takes the position at which one opened. Blocks.
     pub(in crate::services) fn dispute_histories(
         &self,
@@ -120,7 +70,7 @@ impl ReadContext {
         known: &SubjectEvidence,
         role: impl Fn(Position) -> Result<DisputeRole, LedgerError>,
     ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
-        let mut all = self.activity_dispute_histories(subject, known)?;
+        let mut all = activity_dispute_histories(self, subject, known)?;
         for dispute in Disputes::new(self.charters.now().policies(), &known.evidence).all() {
             let DisputeRole { is_copy, is_moot } = role(dispute.opened_by.position)?;
             if is_copy {
@@ -130,7 +80,7 @@ impl ReadContext {
             let answer = dispute.answer.map(|it| (it.position.time, it.outcome));
             let course = Course::new(dispute.since(), dispute.deadline, answer, self.now());
             let history = v1::DisputeHistory {
-                issuer_name: self.member_name(flag.position.member),
+                issuer_name: member_name(self, flag.position.member),
                 own: flag.position.member == self.me,
                 opened_here: dispute.statements().any(|it| it.position.member == self.me),
                 reason: v1::Reason::from(flag.reason).into(),
@@ -143,41 +93,87 @@ impl ReadContext {
         }
         Ok(all)
     }
+}
 
-    /// Disputes of applications and loans. Those of other members are only counted: one entry stands
-    /// for all that were opened together and have the same result.
-    fn activity_dispute_histories(
-        &self,
-        subject: SubjectTag,
-        known: &SubjectEvidence,
-    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
-        let (mut own, mut others) = (Vec::new(), BTreeMap::new());
-        for (activity, id) in known.evidence.activities.iter().zip(&known.ids.activities) {
-            let Some(course) = self.activity_course(activity) else { continue };
-            let opened_here = activity.disputes.iter().any(|it| it.member == self.me);
-            let mut history = course.history(subject, ground_of(known, *id));
-            history.opened_here = opened_here;
-            if activity.position.member == self.me {
-                history.issuer_name = self.member_name(self.me);
-                history.case_ref = own_case_number(&self.store, *id)?.unwrap_or_default();
-                own.push((course, v1::DisputeHistory { own: true, activities: 1, ..history }));
-                continue;
-            }
-            let key = (course.since, course.closed.map(|(_, outcome)| outcome), opened_here);
-            let (last, group) = others.entry(key).or_insert((course, history));
-            group.activities += 1;
-            last.closed = last.closed.max(course.closed);
-            group.closed_at = last.closed.map(|(at, _)| timestamp(at));
+pub(super) fn member_name(context: &ReadContext, member: MemberId) -> String {
+    let charters = context.charters.now();
+    charters.newest().members.get(&member).map_or_else(|| member.to_string(), |it| it.name.clone())
+}
+
+/// The subjects in these evidence rows on which this member has made a statement.
+pub(super) fn involving_me(
+    context: &ReadContext,
+    rows: &[Row],
+) -> impl Iterator<Item = Result<(SubjectTag, SubjectEvidence), LedgerError>> {
+    let charters = context.charters.now();
+    let read = move |subject| {
+        let stored = evidence_of(&context.store, subject)?.unwrap_or_default();
+        if stored.statements.iter().all(|row| row.position.member != context.me) {
+            return Ok(None);
         }
-        own.extend(others.into_values());
-        Ok(own)
-    }
+        Ok(Some((subject, subject_evidence(&context.store, &charters, subject)?)))
+    };
+    rows.iter().filter_map(move |(key, _)| read(SubjectTag::from_slice(key)?).transpose())
+}
 
-    fn activity_course(&self, activity: &Activity) -> Option<Course> {
-        let dispute = dispute_of(self.charters.now().policies(), activity)?;
-        // A withdrawal leaves the issuer nothing to answer.
-        let withdrawn = activity.withdrawn_at.filter(|at| *at < dispute.deadline);
-        let corrected = withdrawn.map(|at| (at.max(dispute.since), Outcome::Corrected));
-        Some(Course::new(dispute.since, dispute.deadline, dispute.answer.or(corrected), self.now()))
+/// Every member's flags on a subject. Blocks.
+pub(super) fn flag_histories(
+    context: &ReadContext,
+    subject: SubjectTag,
+    known: &SubjectEvidence,
+) -> Result<Vec<v1::FlagHistory>, LedgerError> {
+    let (mut accounts, _) = context.flag_accounts(known, context.now());
+    context.show_cases(subject, &mut accounts)?;
+    let flags = known.evidence.flags.iter().zip(accounts).zip(context.taken_back(known));
+    let histories = flags.map(|((flag, mut account), taken_back)| {
+        if flag.position.member != context.me {
+            // It is only a digest.
+            account.case_ref.clear();
+        }
+        v1::FlagHistory {
+            flag: Some(account),
+            issuer_name: member_name(context, flag.position.member),
+            taken_back_at: taken_back.map(|(at, _)| timestamp(at)),
+            taken_back_because: taken_back.map_or(0, |(_, because)| because.into()),
+            ..Default::default()
+        }
+    });
+    Ok(histories.collect())
+}
+
+/// Disputes of applications and loans. Those of other members are only counted: one entry stands
+/// for all that were opened together and have the same result.
+fn activity_dispute_histories(
+    context: &ReadContext,
+    subject: SubjectTag,
+    known: &SubjectEvidence,
+) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
+    let (mut own, mut others) = (Vec::new(), BTreeMap::new());
+    for (activity, id) in known.evidence.activities.iter().zip(&known.ids.activities) {
+        let Some(course) = activity_course(context, activity) else { continue };
+        let opened_here = activity.disputes.iter().any(|it| it.member == context.me);
+        let mut history = course.history(subject, ground_of(known, *id));
+        history.opened_here = opened_here;
+        if activity.position.member == context.me {
+            history.issuer_name = member_name(context, context.me);
+            history.case_ref = own_case_number(&context.store, *id)?.unwrap_or_default();
+            own.push((course, v1::DisputeHistory { own: true, activities: 1, ..history }));
+            continue;
+        }
+        let key = (course.since, course.closed.map(|(_, outcome)| outcome), opened_here);
+        let (last, group) = others.entry(key).or_insert((course, history));
+        group.activities += 1;
+        last.closed = last.closed.max(course.closed);
+        group.closed_at = last.closed.map(|(at, _)| timestamp(at));
     }
+    own.extend(others.into_values());
+    Ok(own)
+}
+
+fn activity_course(context: &ReadContext, activity: &Activity) -> Option<Course> {
+    let dispute = dispute_of(context.charters.now().policies(), activity)?;
+    // A withdrawal leaves the issuer nothing to answer.
+    let withdrawn = activity.withdrawn_at.filter(|at| *at < dispute.deadline);
+    let corrected = withdrawn.map(|at| (at.max(dispute.since), Outcome::Corrected));
+    Some(Course::new(dispute.since, dispute.deadline, dispute.answer.or(corrected), context.now()))
 }

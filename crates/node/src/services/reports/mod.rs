@@ -22,6 +22,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
 use self::audit_search::AuditSearch;
+pub(super) use self::audit_search::audit_page;
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};

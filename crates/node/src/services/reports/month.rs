@@ -10,17 +10,20 @@ use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, subject_evidence,
 };
 use interlock_record::{CureKind, Measure, Position, Reason, Severity, SubjectTag, Time};
+use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use tonic::Status;
 
+use super::super::activities::counted_disputes;
 use super::super::journal_stream::{check_retained, floor, last_before};
 use super::super::responses::measure_number;
 use super::super::{ReadContext, SubjectScan};
 use super::Period;
+use super::history::involving_me;
 use super::losses::PeriodLosses;
-use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
+use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked, source_after_loss};
 
 type Part = v1::ReportMonthResponse;
 type Changes = BTreeMap<(Measure, Measure), u64>;
@@ -72,7 +75,7 @@ struct Tally {
 
 pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
     let context = &scanner.context;
-    let mut disputes = context.counted_disputes().await?;
+    let mut disputes = counted_disputes(context).await?;
     disputes.retain(|it| {
         let [since, closed_at] = [it.since, it.closed_at].map(|at| interlock_wire::time(&at?).ok());
         since < Some(period.to) && closed_at.is_none_or(|at| period.from <= at)
@@ -95,7 +98,7 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     let tally = scanner.journal(first..end, tally, read_entries).await?;
     // Retention may have reached the month meanwhile.
     check_retained(floor(context).await?, period.from)?;
-    let source = tally.losses.is_affected.then(|| context.source_after_loss());
+    let source = tally.losses.is_affected.then(|| source_after_loss(context));
     Ok(Part { source, totals: Some(tally.into()), ..Part::default() })
 }
 
@@ -104,7 +107,7 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
     let (mut mistakes, mut disputes) = (Vec::new(), Vec::new());
     let charters = context.charters.now();
     let reader = context.evidence_reader(&charters);
-    for subject in context.involving_me(rows) {
+    for subject in involving_me(context, rows) {
         let (subject, known) = subject?;
         let counts = |at: Position| at.member == context.me && period.contains(at.time);
         for flag in known.evidence.flags.iter().filter(|flag| counts(flag.position)) {
@@ -112,10 +115,10 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
         }
         for cure in &known.evidence.cures {
             if cure.kind == CureKind::Repaid && counts(cure.position) {
-                tally.repayments += u64::from(!context.is_copy_of_cure(subject, cure)?);
+                tally.repayments += u64::from(!is_copy_of_cure(context, subject, cure)?);
             }
         }
-        mistakes.extend(context.mistakes(subject, &known, period)?);
+        mistakes.extend(find_mistakes(context, subject, &known, period)?);
         let role = |opened_by| reader.dispute_role(subject, opened_by);
         for (course, dispute) in context.dispute_histories(subject, &known, role)? {
             let was_open =
@@ -152,101 +155,103 @@ fn read_entries(context: &ReadContext, tally: &mut Tally, entries: &[JournalEntr
     Ok(Vec::new())
 }
 
-impl ReadContext {
-    /// Whether a cure repeats one that was signed just before it, for the same case on another tag.
-    fn is_copy_of_cure(&self, subject: SubjectTag, cure: &Cure) -> Result<bool, LedgerError> {
-        let links = self.row::<LocalRow>(subject)?.unwrap_or_default().case_links;
-        for link in links.iter().filter(|it| it.case == cure.case) {
-            let Some(other) = SubjectTag::from_slice(&link.other) else { continue };
-            let cures = subject_evidence(&self.store, &self.charters.now(), other)?.evidence.cures;
-            let signed = |it: &Cure| (it.position.member, it.position.time, it.kind);
-            if cures.iter().any(|it| {
-                signed(it) == signed(cure)
-                    && it.case == link.other_case
-                    && it.position < cure.position
-            }) {
-                return Ok(true);
+/// Whether a cure repeats one that was signed just before it, for the same case on another tag.
+fn is_copy_of_cure(
+    context: &ReadContext,
+    subject: SubjectTag,
+    cure: &Cure,
+) -> Result<bool, LedgerError> {
+    let links = context.row::<LocalRow>(subject)?.unwrap_or_default().case_links;
+    for link in links.iter().filter(|it| it.case == cure.case) {
+        let Some(other) = SubjectTag::from_slice(&link.other) else { continue };
+        let cures =
+            subject_evidence(&context.store, &context.charters.now(), other)?.evidence.cures;
+        let signed = |it: &Cure| (it.position.member, it.position.time, it.kind);
+        if cures.iter().any(|it| {
+            signed(it) == signed(cure) && it.case == link.other_case && it.position < cure.position
+        }) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// This member's mistakes on a subject that were lifted in `period`. A loan with several documents
+/// is listed under the one that was flagged first.
+fn find_mistakes(
+    context: &ReadContext,
+    subject: SubjectTag,
+    known: &SubjectEvidence,
+    period: Period,
+) -> Result<Vec<v1::Mistake>, LedgerError> {
+    let (charters, mut mistakes) = (context.charters.now(), Vec::new());
+    'cases: for (key, MistakenFlags { first, latest, number }) in
+        mistaken_flags(context, known, period)?
+    {
+        let tags = context.evidence_reader(&charters).loan_tags(known.ids.flags[latest])?;
+        for tag in tags.into_iter().filter(|tag| *tag != subject) {
+            let other = mistaken_flags(
+                context,
+                &subject_evidence(&context.store, &charters, tag)?,
+                period,
+            )?;
+            if other.get(&key).is_some_and(|it| it.first < first) {
+                continue 'cases;
             }
         }
-        Ok(false)
+        let (lifted, because, reason, _) = key;
+        mistakes.push(v1::Mistake {
+            subject: subject.0.to_vec(),
+            reason: v1::Reason::from(reason).into(),
+            case_ref: number,
+            raised_at: Some(timestamp(first.time)),
+            lifted_at: Some(timestamp(lifted)),
+            because: because.into(),
+            measure: measure_number(worst_measure(&context.store, subject, first.time, lifted)?),
+        });
     }
+    Ok(mistakes)
+}
 
-    /// This member's mistakes on a subject that were lifted in `period`. A loan with several documents
-    /// is listed under the one that was flagged first.
-    fn mistakes(
-        &self,
-        subject: SubjectTag,
-        known: &SubjectEvidence,
-        period: Period,
-    ) -> Result<Vec<v1::Mistake>, LedgerError> {
-        let (charters, mut mistakes) = (self.charters.now(), Vec::new());
-        'cases: for (key, MistakenFlags { first, latest, number }) in
-            self.mistaken_flags(known, period)?
+/// Flags of one case that were taken back together are one mistake, with a loan's history flags.
+fn mistaken_flags(
+    context: &ReadContext,
+    known: &SubjectEvidence,
+    period: Period,
+) -> Result<BTreeMap<MistakeKey, MistakenFlags>, LedgerError> {
+    let mut signed = BTreeMap::new();
+    let flags = known.evidence.flags.iter().zip(context.taken_back(known)).enumerate();
+    for (index, (flag, taken_back)) in flags {
+        if let Some((at, because @ (v1::EndedBecause::Mistake | v1::EndedBecause::Upheld))) =
+            taken_back
+            && flag.position.member == context.me
+            && period.contains(at)
         {
-            let tags = self.evidence_reader(&charters).loan_tags(known.ids.flags[latest])?;
-            for tag in tags.into_iter().filter(|tag| *tag != subject) {
-                let other =
-                    self.mistaken_flags(&subject_evidence(&self.store, &charters, tag)?, period)?;
-                if other.get(&key).is_some_and(|it| it.first < first) {
-                    continue 'cases;
-                }
-            }
-            let (lifted, because, reason, _) = key;
-            mistakes.push(v1::Mistake {
-                subject: subject.0.to_vec(),
-                reason: v1::Reason::from(reason).into(),
-                case_ref: number,
-                raised_at: Some(timestamp(first.time)),
-                lifted_at: Some(timestamp(lifted)),
-                because: because.into(),
-                measure: measure_number(self.worst_measure(subject, first.time, lifted)?),
-            });
+            let case = signed.entry((at, because, flag.reason, &flag.case));
+            case.or_insert((flag.position, index)).1 = index;
         }
-        Ok(mistakes)
     }
+    let mut cases = BTreeMap::new();
+    for ((at, because, reason, digest), (first, latest)) in signed {
+        let number = context.own_case(known, latest)?;
+        let case = if number.is_empty() { digest.clone() } else { Some(number.clone()) };
+        let flags = cases.entry((at, because, reason, case));
+        let flags = flags.or_insert(MistakenFlags { first, latest, number });
+        flags.first = flags.first.min(first);
+    }
+    Ok(cases)
+}
 
-    /// Flags of one case that were taken back together are one mistake, with a loan's history flags.
-    fn mistaken_flags(
-        &self,
-        known: &SubjectEvidence,
-        period: Period,
-    ) -> Result<BTreeMap<MistakeKey, MistakenFlags>, LedgerError> {
-        let mut signed = BTreeMap::new();
-        let flags = known.evidence.flags.iter().zip(self.taken_back(known)).enumerate();
-        for (index, (flag, taken_back)) in flags {
-            if let Some((at, because @ (v1::EndedBecause::Mistake | v1::EndedBecause::Upheld))) =
-                taken_back
-                && flag.position.member == self.me
-                && period.contains(at)
-            {
-                let case = signed.entry((at, because, flag.reason, &flag.case));
-                case.or_insert((flag.position, index)).1 = index;
-            }
-        }
-        let mut cases = BTreeMap::new();
-        for ((at, because, reason, digest), (first, latest)) in signed {
-            let number = self.own_case(known, latest)?;
-            let case = if number.is_empty() { digest.clone() } else { Some(number.clone()) };
-            let flags = cases.entry((at, because, reason, case));
-            let flags = flags.or_insert(MistakenFlags { first, latest, number });
-            flags.first = flags.first.min(first);
-        }
-        Ok(cases)
-    }
-
-    /// The consortium's most severe measure in force from `from` to `to`.
-    fn worst_measure(
-        &self,
-        subject: SubjectTag,
-        from: Time,
-        to: Time,
-    ) -> Result<Measure, LedgerError> {
-        let scope =
-            decision_of(&self.store, subject)?.and_then(|row| row.consortium).unwrap_or_default();
-        let during =
-            scope.effective.iter().filter(|it| (from.micros()..to.micros()).contains(&it.at));
-        Ok(during.map(|step| measure(step.measure)).fold(scope.in_force(from), Measure::max))
-    }
+/// The consortium's most severe measure in force from `from` to `to`.
+fn worst_measure(
+    store: &Store,
+    subject: SubjectTag,
+    from: Time,
+    to: Time,
+) -> Result<Measure, LedgerError> {
+    let scope = decision_of(store, subject)?.and_then(|row| row.consortium).unwrap_or_default();
+    let during = scope.effective.iter().filter(|it| (from.micros()..to.micros()).contains(&it.at));
+    Ok(during.map(|step| measure(step.measure)).fold(scope.in_force(from), Measure::max))
 }
 
 impl From<Tally> for v1::MonthTotals {

@@ -15,6 +15,7 @@ use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, own_case_number,
 };
 use interlock_record::{ActivityKind, IdType, MemberId, SubjectTag};
+use interlock_store::Store;
 use interlock_wire::sibling::ReadLookupsRequest;
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
@@ -26,8 +27,9 @@ use super::super::journal_stream::floor;
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
+use super::history::{flag_histories, member_name};
 use super::losses::{affects_person, lost_period};
-use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
+use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked, source_after_loss};
 use crate::checks::recorded_check;
 use crate::counter::CounterKey;
 
@@ -79,7 +81,7 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     let (search, lost_periods) = scanner.rows(audit, (search, Vec::new()), read_actions).await?;
     let lookup_coverage = send_lookups(&scanner, search.tags).await?;
     let last = Part { lookup_coverage, changes_after, lost_periods, ..Part::default() };
-    let source = affects_person(&last).then(|| scanner.context.source_after_loss());
+    let source = affects_person(&last).then(|| source_after_loss(&scanner.context));
     Ok(Part { source, ..last })
 }
 
@@ -297,15 +299,15 @@ impl ReadContext {
         all: &PersonEvidence,
         counted: &CountedPerson,
     ) -> Result<(Part, Search), LedgerError> {
-        let mut found = Part { follow_ups: self.follow_ups(all), ..Part::default() };
+        let mut found = Part { follow_ups: follow_ups(self, all), ..Part::default() };
         let roles = self.dispute_roles(all, None)?;
         let role = |opened_by| Ok(roles.get(&opened_by).copied().unwrap_or_default());
         for (subject, known) in all {
-            found.flags.extend(self.flag_histories(*subject, known)?);
+            found.flags.extend(flag_histories(self, *subject, known)?);
             found
                 .disputes
                 .extend(self.dispute_histories(*subject, known, role)?.into_iter().map(|it| it.1));
-            found.activities.extend(self.recorded_activities(*subject, known)?);
+            found.activities.extend(recorded_activities(&self.store, self.me, *subject, known)?);
         }
         // After the switch to a counter, the feed may have a copy of the same activity.
         found.activities.retain(|old| {
@@ -318,7 +320,7 @@ impl ReadContext {
         found.activities.extend_from_slice(&counted.activities);
         found.disputes.extend_from_slice(&counted.disputes);
         for rows in &profile.tags {
-            found.flags.extend(self.simulated_flags(rows)?);
+            found.flags.extend(simulated_flags(self, rows)?);
         }
         let flags = found.flags.iter().filter_map(|history| history.flag.as_ref());
         let cases =
@@ -333,68 +335,71 @@ impl ReadContext {
         };
         Ok((found, search))
     }
+}
 
-    fn follow_ups(&self, all: &PersonEvidence) -> Vec<v1::FollowUp> {
-        let flags = all.values().flat_map(|known| &known.evidence.flags);
-        let named: BTreeSet<MemberId> =
-            flags.map(|it| it.position.member).chain([self.me]).collect();
-        let mut found = Vec::new();
-        for (subject, known) in all {
-            let cures = known.evidence.cures.iter().map(|it| {
-                let kind = v1::follow_up::Kind::Cure(v1::CureKind::from(it.kind).into());
-                (it.position, kind, it.withdrawn_at)
-            });
-            let receipts = known.evidence.receipts.iter().map(|it| {
-                (it.position, v1::follow_up::Kind::Receipt(measure_number(it.measure)), None)
-            });
-            found.extend(cures.chain(receipts).map(|(position, kind, withdrawn_at)| {
-                let issuer = named.get(&position.member);
-                v1::FollowUp {
-                    subject: subject.0.to_vec(),
-                    issuer_name: issuer.map(|it| self.member_name(*it)).unwrap_or_default(),
-                    at: Some(timestamp(position.time)),
-                    kind: Some(kind),
-                    withdrawn_at: withdrawn_at.map(timestamp),
-                }
-            }));
-        }
-        found
-    }
-
-    fn recorded_activities(
-        &self,
-        subject: SubjectTag,
-        known: &SubjectEvidence,
-    ) -> Result<Vec<v1::RecordedActivity>, LedgerError> {
-        let activities = known.evidence.activities.iter().zip(&known.ids.activities);
-        let own = activities.filter(|(it, _)| it.position.member == self.me).map(|(it, id)| {
-            Ok(v1::RecordedActivity {
-                subject: subject.0.to_vec(),
-                kind: v1::ActivityKind::from(it.kind).into(),
-                case_ref: own_case_number(&self.store, *id)?.unwrap_or_default(),
-                observed_at: Some(timestamp(it.observed_at)),
-                closed_at: it.withdrawn_at.map(timestamp),
-            })
+fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> {
+    let flags = all.values().flat_map(|known| &known.evidence.flags);
+    let named: BTreeSet<MemberId> =
+        flags.map(|it| it.position.member).chain([context.me]).collect();
+    let mut found = Vec::new();
+    for (subject, known) in all {
+        let cures = known.evidence.cures.iter().map(|it| {
+            let kind = v1::follow_up::Kind::Cure(v1::CureKind::from(it.kind).into());
+            (it.position, kind, it.withdrawn_at)
         });
-        own.collect()
-    }
-
-    fn simulated_flags(&self, rows: &TagRows) -> Result<Vec<v1::FlagHistory>, LedgerError> {
-        let stored = rows.local.iter().flat_map(|local| &local.simulated_flags);
-        let statements =
-            stored.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());
-        let statements = statements.collect::<Result<Vec<_>, _>>()?;
-        let (evidence, ids) = assemble(&statements);
-        let mut flags =
-            self.flag_histories(rows.tag, &SubjectEvidence { statements, evidence, ids })?;
-        for history in &mut flags {
-            history.simulated = true;
-            if let Some(flag) = &mut history.flag {
-                (flag.standing, flag.points, flag.supports) = Default::default();
+        let receipts = known.evidence.receipts.iter().map(|it| {
+            (it.position, v1::follow_up::Kind::Receipt(measure_number(it.measure)), None)
+        });
+        found.extend(cures.chain(receipts).map(|(position, kind, withdrawn_at)| {
+            let issuer = named.get(&position.member);
+            v1::FollowUp {
+                subject: subject.0.to_vec(),
+                issuer_name: issuer.map(|it| member_name(context, *it)).unwrap_or_default(),
+                at: Some(timestamp(position.time)),
+                kind: Some(kind),
+                withdrawn_at: withdrawn_at.map(timestamp),
             }
-        }
-        Ok(flags)
+        }));
     }
+    found
+}
+
+fn recorded_activities(
+    store: &Store,
+    me: MemberId,
+    subject: SubjectTag,
+    known: &SubjectEvidence,
+) -> Result<Vec<v1::RecordedActivity>, LedgerError> {
+    let activities = known.evidence.activities.iter().zip(&known.ids.activities);
+    let own = activities.filter(|(it, _)| it.position.member == me).map(|(it, id)| {
+        Ok(v1::RecordedActivity {
+            subject: subject.0.to_vec(),
+            kind: v1::ActivityKind::from(it.kind).into(),
+            case_ref: own_case_number(store, *id)?.unwrap_or_default(),
+            observed_at: Some(timestamp(it.observed_at)),
+            closed_at: it.withdrawn_at.map(timestamp),
+        })
+    });
+    own.collect()
+}
+
+fn simulated_flags(
+    context: &ReadContext,
+    rows: &TagRows,
+) -> Result<Vec<v1::FlagHistory>, LedgerError> {
+    let stored = rows.local.iter().flat_map(|local| &local.simulated_flags);
+    let statements = stored.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());
+    let statements = statements.collect::<Result<Vec<_>, _>>()?;
+    let (evidence, ids) = assemble(&statements);
+    let mut flags =
+        flag_histories(context, rows.tag, &SubjectEvidence { statements, evidence, ids })?;
+    for history in &mut flags {
+        history.simulated = true;
+        if let Some(flag) = &mut history.flag {
+            (flag.standing, flag.points, flag.supports) = Default::default();
+        }
+    }
+    Ok(flags)
 }
 
 fn searched(

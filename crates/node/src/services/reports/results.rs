@@ -19,7 +19,7 @@ use super::super::responses::measure_number;
 use super::super::{ReadContext, SubjectScan, audit_entry, decode_row};
 use super::Period;
 use super::losses::lost_period;
-use super::scan::{Found, ROWS_PER_STEP, Scanner};
+use super::scan::{Found, ROWS_PER_STEP, Scanner, source_after_loss};
 use crate::config::Amount;
 
 type Part = v1::ReportResultsResponse;
@@ -69,8 +69,7 @@ pub(super) async fn send(
     let audit = SubjectScan::new(&context.store, Column::Audit, ROWS_PER_STEP);
     let last_loss = scanner.rows(audit, None, read_losses).await?;
     // A restore loses the earlier checks too, so a loss after the period also counts.
-    let source =
-        (last_loss >= Some(results.loan_period.start)).then(|| context.source_after_loss());
+    let source = (last_loss >= Some(results.loan_period.start)).then(|| source_after_loss(context));
 
     let to = period.to.min(now);
     let measures = results.measures.iter().map(|(&(alone, sharing), it)| v1::MeasureResults {

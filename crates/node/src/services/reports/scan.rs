@@ -16,6 +16,7 @@ use tonic::Status;
 use super::super::journal_stream::{MessageSender, stream};
 use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 use super::Parts;
+use super::history::member_name;
 
 /// The rows or journal entries that one step reads.
 pub(super) const ROWS_PER_STEP: usize = 512;
@@ -171,16 +172,11 @@ impl<M: Part> Scanner<M> {
 }
 
 impl ReadContext {
-    /// The source of a report that a loss may affect, even if the loss has been acknowledged.
-    pub(super) fn source_after_loss(&self) -> v1::ReportSource {
-        v1::ReportSource { data_lost: true, ..self.report_source() }
-    }
-
     pub(in crate::services) fn report_source(&self) -> v1::ReportSource {
         let (now, freshness) = self.freshness();
         v1::ReportSource {
             member: self.me.to_string(),
-            member_name: self.member_name(self.me),
+            member_name: member_name(self, self.me),
             time_zone: zone_name(&self.time_zone, now),
             as_of: freshness.as_of,
             readiness: freshness.readiness,
@@ -188,6 +184,11 @@ impl ReadContext {
             simulated: self.settings.mode == Mode::Simulated,
         }
     }
+}
+
+/// The source of a report that a loss may affect, even if the loss has been acknowledged.
+pub(super) fn source_after_loss(context: &ReadContext) -> v1::ReportSource {
+    v1::ReportSource { data_lost: true, ..context.report_source() }
 }
 
 /// A zone's name, or its current offset: a copied `/etc/localtime` has no name.

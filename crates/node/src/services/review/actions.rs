@@ -59,7 +59,7 @@ impl ReviewService {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let (resolver, read) = self.read_action(&mut request, &mut violations).await?;
+        let (resolver, read) = read_action(self, &mut request, &mut violations).await?;
         let Common { by, why, key, .. } = request.common();
         resolver.check_key(key, &mut violations);
         resolver.check_audited(&origin, &[why, by])?;
@@ -74,26 +74,6 @@ impl ReviewService {
 }
 
 impl ReadContext {
-    /// Validates the person and the terms of a manual action.
-    pub(in crate::services) async fn read_action(
-        &self,
-        request: &mut impl ActionRequest,
-        violations: &mut Violations,
-    ) -> Result<(Resolver, Option<(Borrower, Action)>), Status> {
-        let Common { subject, borrower, unchanged_since, .. } = request.common();
-        let resolver = self.resolver(Names::of_tag(subject, borrower.as_deref())).await?;
-        let borrower = resolver.tag_or_borrower(subject, borrower, violations);
-        let Some((borrower, act)) = borrower.zip(request.act(violations)) else {
-            return Ok((resolver, None));
-        };
-        let target = ActTarget {
-            identifiers: borrower.identifiers.clone(),
-            customer: borrower.customer.clone(),
-        };
-        let borrower = self.affected_by(&act, borrower).await?;
-        Ok((resolver, Some((borrower, Action::Take { target, act, unchanged_since }))))
-    }
-
     /// After a lift, the answer must show what applies again under every identifier that was covered.
     pub(in crate::services) async fn affected_by(
         &self,
@@ -109,21 +89,41 @@ impl ReadContext {
         }
         Ok(borrower)
     }
+}
 
-    /// A person's overall decision.
-    pub(in crate::services) async fn decision_on(
-        &self,
-        borrower: Borrower,
-        at: Time,
-    ) -> Result<v1::SubjectDecision, Status> {
-        let this = self.clone();
-        read_store(move || {
-            let profile = this.profile(&borrower)?;
-            let person = this.decide(&borrower, &profile, Timing::InForce, at);
-            Ok(person.overall(&this.evidence(&profile)?).1)
-        })
-        .await
-    }
+/// Validates the person and the terms of a manual action.
+pub(in crate::services) async fn read_action(
+    context: &ReadContext,
+    request: &mut impl ActionRequest,
+    violations: &mut Violations,
+) -> Result<(Resolver, Option<(Borrower, Action)>), Status> {
+    let Common { subject, borrower, unchanged_since, .. } = request.common();
+    let resolver = context.resolver(Names::of_tag(subject, borrower.as_deref())).await?;
+    let borrower = resolver.tag_or_borrower(subject, borrower, violations);
+    let Some((borrower, act)) = borrower.zip(request.act(violations)) else {
+        return Ok((resolver, None));
+    };
+    let target = ActTarget {
+        identifiers: borrower.identifiers.clone(),
+        customer: borrower.customer.clone(),
+    };
+    let borrower = context.affected_by(&act, borrower).await?;
+    Ok((resolver, Some((borrower, Action::Take { target, act, unchanged_since }))))
+}
+
+/// A person's overall decision.
+pub(in crate::services) async fn decision_on(
+    context: &ReadContext,
+    borrower: Borrower,
+    at: Time,
+) -> Result<v1::SubjectDecision, Status> {
+    let context = context.clone();
+    read_store(move || {
+        let profile = context.profile(&borrower)?;
+        let person = context.decide(&borrower, &profile, Timing::InForce, at);
+        Ok(person.overall(&context.evidence(&profile)?).1)
+    })
+    .await
 }
 
 impl WriteContext {
@@ -139,7 +139,7 @@ impl WriteContext {
             audit: done.audit,
             effect: effect.map(|it| self.effect(&it, false)),
             decision: match borrower {
-                Some(borrower) => Some(self.decision_on(borrower, self.now()).await?),
+                Some(borrower) => Some(decision_on(self, borrower, self.now()).await?),
                 None => None,
             },
             repeated_request: done.repeated == Repeated::Yes,

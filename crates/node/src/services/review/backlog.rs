@@ -5,6 +5,8 @@ use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError, time
 use interlock_record::Time;
 
 use super::super::{ReadContext, decode_row};
+use super::open_disputes::role_of;
+use super::queue::document_queued_earlier;
 
 /// Only this many disputes are checked for being copies or moot, because that reads their records.
 const MAX_DISPUTES_CHECKED: usize = 1_000;
@@ -27,7 +29,7 @@ impl ReadContext {
         let mut count = rows.len();
         for (key, _) in rows.iter().take(MAX_QUEUED_CHECKED) {
             let Some((_, subject)) = timer_of_key(key) else { continue };
-            count -= usize::from(self.document_queued_earlier(subject)?.is_some());
+            count -= usize::from(document_queued_earlier(self, subject)?.is_some());
         }
         Ok(Waiting { count, first })
     }
@@ -42,7 +44,7 @@ impl ReadContext {
         let mut waiting = Waiting::default();
         for (index, (_, value)) in rows.iter().enumerate() {
             let row: DisputeRow = decode_row(value)?;
-            let role = (index < MAX_DISPUTES_CHECKED).then(|| self.role_of(&row)).transpose()?;
+            let role = (index < MAX_DISPUTES_CHECKED).then(|| role_of(self, &row)).transpose()?;
             if role.is_none_or(|role| !role.is_copy && !role.is_moot) {
                 waiting.count += 1;
                 waiting.first = waiting.first.or(Time::from_micros(row.deadline));

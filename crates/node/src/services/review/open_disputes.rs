@@ -8,6 +8,8 @@ use interlock_record::{Reason, StatementId, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
+use super::super::approvals::add_pending_answers;
+use super::super::disputes::listed_dispute;
 use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{ANY_PAGE, filtered_page, page};
 
@@ -66,7 +68,7 @@ impl ReviewService {
     ) -> Result<v1::ListDisputesResponse, LedgerError> {
         let keep = |row: Option<DisputeRow>| {
             let row = row.filter(|row| filter.matches(row, self));
-            row.map(|row| self.role_of(&row).map(|role| (row, role))).transpose()
+            row.map(|row| role_of(self, &row).map(|role| (row, role))).transpose()
         };
         let (rows, next_page) = if let Some(flag) = filter.flag {
             (keep(self.dispute_row_of(flag, at)?)?.into_iter().collect(), String::new())
@@ -81,25 +83,17 @@ impl ReviewService {
             };
             filtered_page(&self.store, (Column::Disputes, from, to), limit, select)?
         };
-        let listed = rows.into_iter().map(|(row, role)| self.listed_dispute(row, role, at));
+        let listed = rows.into_iter().map(|(row, role)| listed_dispute(self, row, role, at));
         let mut disputes = listed.collect::<Result<Vec<_>, _>>()?;
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
-        self.add_pending_answers(&mut disputes, at)?;
+        add_pending_answers(self, &mut disputes, at)?;
         let as_of = Some(timestamp(at));
         Ok(v1::ListDisputesResponse { disputes, next_page, as_of, knows_filters: true })
     }
 }
 
 impl ReadContext {
-    /// Whether an open dispute is a copy of another, and whether it is moot. Blocks.
-    pub(super) fn role_of(&self, row: &DisputeRow) -> Result<DisputeRole, LedgerError> {
-        let named = SubjectTag::from_slice(&row.subject).zip(StatementId::from_slice(&row.flag));
-        named.map_or(Ok(DisputeRole::default()), |(subject, flag)| {
-            self.evidence_reader(&self.charters.now()).open_dispute_role(subject, flag)
-        })
-    }
-
     /// The open dispute that covers a statement. Its row may name a renewal of the flag.
     pub(in crate::services) fn dispute_row_of(
         &self,
@@ -122,4 +116,12 @@ impl ReadContext {
         let mut rows = self.row::<LocalRow>(subject)?.unwrap_or_default().disputes.into_iter();
         Ok(rows.find(|row| row.flag == id.0 || (wanted.is_some() && covering(&row.flag) == wanted)))
     }
+}
+
+/// Whether an open dispute is a copy of another, and whether it is moot. Blocks.
+pub(super) fn role_of(context: &ReadContext, row: &DisputeRow) -> Result<DisputeRole, LedgerError> {
+    let named = SubjectTag::from_slice(&row.subject).zip(StatementId::from_slice(&row.flag));
+    named.map_or(Ok(DisputeRole::default()), |(subject, flag)| {
+        context.evidence_reader(&context.charters.now()).open_dispute_role(subject, flag)
+    })
 }

@@ -7,6 +7,7 @@ use interlock_engine::ledger::{
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_store::Store;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
@@ -37,7 +38,7 @@ impl ReviewService {
                 if answered_only && reviews.answer_to(&this, subject)? == 0 {
                     return Ok(None);
                 }
-                Ok((matches && !this.is_listed_earlier(subject, at)?)
+                Ok((matches && !is_listed_earlier(&this, subject, at)?)
                     .then_some((subject, measure, since)))
             };
             let (rows, next_page) = if answered_only && reviews.is_empty() {
@@ -47,7 +48,7 @@ impl ReviewService {
             };
             let mut items = Vec::with_capacity(rows.len());
             for (subject, measure, since) in rows {
-                let Some(item) = this.queue_item(subject, measure, since, at)? else { continue };
+                let Some(item) = queue_item(&this, subject, measure, since, at)? else { continue };
                 items.push(v1::QueueItem {
                     pending_answer: reviews.answer_to(&this, subject)?,
                     ..item
@@ -68,105 +69,107 @@ impl ReadContext {
         at: Time,
     ) -> Result<Option<v1::QueueItem>, LedgerError> {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
-        let Some((since, measure)) = self.queued(subject, &local)? else { return Ok(None) };
-        self.queue_item(subject, measure, since, at)
+        let Some((since, measure)) = queued(&self.store, subject, &local)? else { return Ok(None) };
+        queue_item(self, subject, measure, since, at)
     }
+}
 
-    /// Since when a subject is in the queue, and for which measure.
-    fn queued(
-        &self,
-        subject: SubjectTag,
-        local: &LocalRow,
-    ) -> Result<Option<(Time, Measure)>, LedgerError> {
-        let Some(since) = local.queued.and_then(Time::from_micros) else { return Ok(None) };
-        let row = self.store.get(Column::Queue, &timer_key(since, subject))?;
-        row.map(|row| Ok((since, measure(decode_row::<QueueRow>(&row)?.measure)))).transpose()
-    }
+/// Since when a subject is in the queue, and for which measure.
+fn queued(
+    store: &Store,
+    subject: SubjectTag,
+    local: &LocalRow,
+) -> Result<Option<(Time, Measure)>, LedgerError> {
+    let Some(since) = local.queued.and_then(Time::from_micros) else { return Ok(None) };
+    let row = store.get(Column::Queue, &timer_key(since, subject))?;
+    row.map(|row| Ok((since, measure(decode_row::<QueueRow>(&row)?.measure)))).transpose()
+}
 
-    /// Another document of the same customer that is ahead of this one in the queue, for the same
-    /// measure. A loan is flagged under each document, but one answer for the customer covers them all.
-    pub(super) fn document_queued_earlier(
-        &self,
-        subject: SubjectTag,
-    ) -> Result<Option<SubjectTag>, LedgerError> {
-        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
-        let [only] = &local.customers[..] else { return Ok(None) };
-        let customer = self.customer(&only.reference)?.unwrap_or_default();
-        let tags: Vec<_> = customer.documents().collect();
-        let own = self.queued(subject, &local)?.filter(|_| tags.contains(&subject));
-        let Some((since, measure)) = own else { return Ok(None) };
-        for tag in tags.into_iter().filter(|tag| *tag != subject) {
-            let other = self.row::<LocalRow>(tag)?.unwrap_or_default();
-            if self
-                .queued(tag, &other)?
-                .is_some_and(|(at, it)| it == measure && (at, tag) < (since, subject))
-            {
-                return Ok(Some(tag));
-            }
+/// Another document of the same customer that is ahead of this one in the queue, for the same
+/// measure. A loan is flagged under each document, but one answer for the customer covers them all.
+pub(super) fn document_queued_earlier(
+    context: &ReadContext,
+    subject: SubjectTag,
+) -> Result<Option<SubjectTag>, LedgerError> {
+    let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
+    let [only] = &local.customers[..] else { return Ok(None) };
+    let customer = context.customer(&only.reference)?.unwrap_or_default();
+    let tags: Vec<_> = customer.documents().collect();
+    let own = queued(&context.store, subject, &local)?.filter(|_| tags.contains(&subject));
+    let Some((since, measure)) = own else { return Ok(None) };
+    for tag in tags.into_iter().filter(|tag| *tag != subject) {
+        let other = context.row::<LocalRow>(tag)?.unwrap_or_default();
+        if queued(&context.store, tag, &other)?
+            .is_some_and(|(at, it)| it == measure && (at, tag) < (since, subject))
+        {
+            return Ok(Some(tag));
         }
-        Ok(None)
     }
+    Ok(None)
+}
 
-    fn is_listed_earlier(&self, subject: SubjectTag, at: Time) -> Result<bool, LedgerError> {
-        let Some(other) = self.document_queued_earlier(subject)? else { return Ok(false) };
-        Ok(self.queue_item_of(other, at)?.is_some())
-    }
+fn is_listed_earlier(
+    context: &ReadContext,
+    subject: SubjectTag,
+    at: Time,
+) -> Result<bool, LedgerError> {
+    let Some(other) = document_queued_earlier(context, subject)? else { return Ok(false) };
+    Ok(context.queue_item_of(other, at)?.is_some())
+}
 
-    /// `None` if manual actions have settled the measure for every customer with this tag.
-    fn queue_item(
-        &self,
-        subject: SubjectTag,
-        measure: Measure,
-        since: Time,
-        at: Time,
-    ) -> Result<Option<v1::QueueItem>, LedgerError> {
-        let charters = self.charters.now();
-        let known = subject_evidence(&self.store, &charters, subject)?;
-        let decided = self.row::<DecisionRow>(subject)?.unwrap_or_default();
-        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
-        let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
-        let view = self.own_view();
-        let members = charters.member_ids();
-        let setting = EvaluationContext {
-            policies: &view.policies,
-            members,
-            view: Perspective::Member(self.me),
-        };
-        let explanation = explain(&setting, &known.evidence, at);
-        let mut flags =
-            responses::flag_accounts(&known, &explanation.flags, view.policies.at(at), at);
-        self.show_cases(subject, &mut flags)?;
-        let (flags, flag_count) = weightiest(flags, measure);
-        let mut people: Vec<Borrower> =
-            local.customers.iter().map(|it| Borrower::of_customer(&it.reference)).collect();
-        if people.is_empty() {
-            people.push(Borrower::of_tag(subject));
-        }
-        let (mut customers, mut apply) = (Vec::new(), 0);
-        let mut waits = local.stranger_waits || local.customers.is_empty();
-        for borrower in &people {
-            let profile = self.profile(borrower)?;
-            let person = self.decide(borrower, &profile, Timing::InForce, at);
-            waits |= person.waiting().any(|tag| tag.rows.tag == subject);
-            apply = apply.max(person.apply());
-            customers.extend(
-                borrower
-                    .customer
-                    .as_ref()
-                    .map(|it| person.of_customer(it, &self.required_peppers())),
-            );
-        }
-        Ok(waits.then(|| v1::QueueItem {
-            subject: subject.0.to_vec(),
-            measure: responses::measure_number(measure),
-            since: Some(timestamp(since)),
-            effective: responses::measure_number(scope.in_force(at)),
-            apply,
-            flags,
-            flag_count,
-            customers,
-            braked: local.braked.is_some(),
-            pending_answer: 0,
-        }))
+/// `None` if manual actions have settled the measure for every customer with this tag.
+fn queue_item(
+    context: &ReadContext,
+    subject: SubjectTag,
+    measure: Measure,
+    since: Time,
+    at: Time,
+) -> Result<Option<v1::QueueItem>, LedgerError> {
+    let charters = context.charters.now();
+    let known = subject_evidence(&context.store, &charters, subject)?;
+    let decided = context.row::<DecisionRow>(subject)?.unwrap_or_default();
+    let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
+    let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
+    let view = context.own_view();
+    let members = charters.member_ids();
+    let setting = EvaluationContext {
+        policies: &view.policies,
+        members,
+        view: Perspective::Member(context.me),
+    };
+    let explanation = explain(&setting, &known.evidence, at);
+    let mut flags = responses::flag_accounts(&known, &explanation.flags, view.policies.at(at), at);
+    context.show_cases(subject, &mut flags)?;
+    let (flags, flag_count) = weightiest(flags, measure);
+    let mut people: Vec<Borrower> =
+        local.customers.iter().map(|it| Borrower::of_customer(&it.reference)).collect();
+    if people.is_empty() {
+        people.push(Borrower::of_tag(subject));
     }
+    let (mut customers, mut apply) = (Vec::new(), 0);
+    let mut waits = local.stranger_waits || local.customers.is_empty();
+    for borrower in &people {
+        let profile = context.profile(borrower)?;
+        let person = context.decide(borrower, &profile, Timing::InForce, at);
+        waits |= person.waiting().any(|tag| tag.rows.tag == subject);
+        apply = apply.max(person.apply());
+        customers.extend(
+            borrower
+                .customer
+                .as_ref()
+                .map(|it| person.of_customer(it, &context.required_peppers())),
+        );
+    }
+    Ok(waits.then(|| v1::QueueItem {
+        subject: subject.0.to_vec(),
+        measure: responses::measure_number(measure),
+        since: Some(timestamp(since)),
+        effective: responses::measure_number(scope.in_force(at)),
+        apply,
+        flags,
+        flag_count,
+        customers,
+        braked: local.braked.is_some(),
+        pending_answer: 0,
+    }))
 }

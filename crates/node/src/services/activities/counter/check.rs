@@ -10,11 +10,12 @@ use interlock_wire::{time, timestamp, v1};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
-use super::super::check::Application;
+use super::super::check::{Application, decide_application, read_applicant};
+use super::super::keeping::keep_check;
 use super::{CounterSharing, entries};
 use crate::checks::new_row;
 use crate::counter::{Counter, counted_row, unavailable};
-use crate::services::borrower::{Applicant, is_counted};
+use crate::services::borrower::{Applicant, add_hashed_placeholders, is_counted};
 use crate::services::person::Origin;
 use crate::services::responses::measure_number;
 
@@ -27,7 +28,7 @@ impl CounterSharing<'_> {
         let (node, at) = (self.node, self.node.now());
         let activity = &application.activity;
         let (mut read, mut found) =
-            node.read_applicant(&application, at, |_, _, _| Ok(None)).await?;
+            read_applicant(node, &application, at, |_, _, _| Ok(None)).await?;
         let most = self.most_for_person(&read.profile, at);
         let asked = self.ask(origin, &application, &read.profile, most).await;
         let (response, mut answer) = match asked {
@@ -38,9 +39,10 @@ impl CounterSharing<'_> {
                     not_recorded_reason: error.get_details_error_info().ok_or(error)?.reason,
                     complete: false,
                     counts_unknown: true,
-                    ..node.decide_application(&application, read, at)
+                    ..decide_application(node, &application, read, at)
                 };
-                node.keep_check(
+                keep_check(
+                    node,
                     new_row(at, None, activity.observed_at),
                     &application,
                     &found,
@@ -69,7 +71,7 @@ impl CounterSharing<'_> {
             let measure = if is_shared && until.is_none() { measure.min(most) } else { measure };
             read.profile.raise(identifier, measure, (at, until));
         }
-        node.add_hashed_placeholders(&read.profile, &mut answer.shared);
+        add_hashed_placeholders(node, &read.profile, &mut answer.shared);
         let counted = answer.attributes.unwrap_or_default();
         let shared = answer.shared.into_iter().filter_map(|it| {
             Some(v1::SharedIdentifier {
@@ -93,10 +95,10 @@ impl CounterSharing<'_> {
             shared_identifiers: shared.collect(),
             counts_partial: answer.is_partial || node.counter_context.counts_are_partial(),
             counts_recovering: answer.is_recovering,
-            ..node.decide_application(&application, read, at)
+            ..decide_application(node, &application, read, at)
         };
         response.complete &= !response.counts_recovering;
-        node.keep_check(row, &application, &found, &response);
+        keep_check(node, row, &application, &found, &response);
         Ok(response)
     }
 

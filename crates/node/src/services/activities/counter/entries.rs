@@ -17,7 +17,8 @@ use tokio::time::{Instant, timeout};
 use tonic::Status;
 
 use super::CounterSharing;
-use super::replay::ReplayState;
+use super::erased::feed_copies;
+use super::replay::{ReplayState, deferred_cases, replay_state};
 use crate::counter::{Counter, UnsealedEntry, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
@@ -79,7 +80,7 @@ impl WriteContext {
             return Ok(Some(write));
         }
         let (sharing, ids) = (CounterSharing { node: self, counter }, [id.0.to_vec()]);
-        let replay = self.replay(counter, &[(String::new(), ids.to_vec())]).await?;
+        let replay = replay_state(self, counter, &[(String::new(), ids.to_vec())]).await?;
         let mut found = counter.get(&self.counter_context, &ids).await?;
         let unsent = replay.unsent(&ids, &[]).pop().filter(|_| write.closes);
         found.retain(|it| unsent.is_none() || it.closed_at.is_none());
@@ -124,7 +125,7 @@ impl WriteContext {
         let mut item = sharing.item(&entry, action, &detail);
         if matches!(statement, Statement::Erase(_)) {
             let (node, key) = (self.clone(), counter.key.clone());
-            item.feed_copies = read_store(move || node.feed_copies(&key, &entry)).await?;
+            item.feed_copies = read_store(move || feed_copies(&node, &key, &entry)).await?;
         }
         if !item.feed_copies.is_empty() {
             self.check_can_sign()?;
@@ -164,115 +165,120 @@ impl WriteContext {
     }
 }
 
-impl ReadContext {
-    /// Completes an item of the queue from the stored copy of its entry.
-    pub(in crate::services) fn describe_entry(&self, encoded: &[u8], listed: &mut v1::OpenDispute) {
-        let entry = Entry::decode(encoded).unwrap_or_default();
-        let owned =
-            self.counter_context.configured.as_ref().and_then(|it| it.key.open(self.me, &entry));
-        listed.case_ref = owned.map(|it| it.case_ref).unwrap_or_default();
-        listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
-        (listed.activity_kind, listed.activity_at) =
-            (entry.kind, Some(timestamp(time(entry.observed_at))));
-        let dispute = entry.dispute.unwrap_or_default();
-        let forwarder = dispute.member.parse().map(|it| self.reporter(it)).unwrap_or_default();
-        (listed.forwarder_name, listed.forwarder_contact) = (forwarder.name, forwarder.contact);
-        (listed.disputed, listed.ground) = (entry.id, dispute.ground);
-    }
+/// Completes an item of the queue from the stored copy of its entry.
+pub(in crate::services) fn describe_entry(
+    node: &ReadContext,
+    encoded: &[u8],
+    listed: &mut v1::OpenDispute,
+) {
+    let entry = Entry::decode(encoded).unwrap_or_default();
+    let owned =
+        node.counter_context.configured.as_ref().and_then(|it| it.key.open(node.me, &entry));
+    listed.case_ref = owned.map(|it| it.case_ref).unwrap_or_default();
+    listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
+    (listed.activity_kind, listed.activity_at) =
+        (entry.kind, Some(timestamp(time(entry.observed_at))));
+    let dispute = entry.dispute.unwrap_or_default();
+    let forwarder = dispute.member.parse().map(|it| node.reporter(it)).unwrap_or_default();
+    (listed.forwarder_name, listed.forwarder_contact) = (forwarder.name, forwarder.contact);
+    (listed.disputed, listed.ground) = (entry.id, dispute.ground);
+}
 
-    /// This member's entries with a short reference; none during an outage.
-    pub(in crate::services) async fn entries_with(&self, prefix: Vec<u8>) -> Vec<UnsealedEntry> {
-        let Ok(Some(counter)) = self.counter() else { return Vec::new() };
-        let listed = counter
-            .list(&self.counter_context, Of::Prefix(prefix), Vec::new(), 1)
-            .await
-            .unwrap_or_default();
-        listed.entries.iter().filter_map(|it| counter.key.open(self.me, it)).collect()
-    }
+/// This member's entries with a short reference; none during an outage.
+pub(in crate::services) async fn entries_with(
+    node: &ReadContext,
+    prefix: Vec<u8>,
+) -> Vec<UnsealedEntry> {
+    let Ok(Some(counter)) = node.counter() else { return Vec::new() };
+    let listed = counter
+        .list(&node.counter_context, Of::Prefix(prefix), Vec::new(), 1)
+        .await
+        .unwrap_or_default();
+    listed.entries.iter().filter_map(|it| counter.key.open(node.me, it)).collect()
+}
 
-    /// Asks the counter which loans run. During an outage, the reports decide.
-    pub(in crate::services) async fn ask_if_running(
-        &self,
-        loans: &mut [v1::Loan],
-    ) -> Result<(), Status> {
-        let Ok(Some(counter)) = self.counter() else { return Ok(()) };
-        let (node, key) = (self.clone(), counter.key.clone());
-        let ids = move |number: String| {
-            let borrower = node
-                .evidence_reader(&node.charters.now())
-                .loan(&number)?
-                .map(|it| it.identifiers());
-            Ok(key.ids(
-                node.me,
-                ActivityKind::Granted,
-                &number,
-                borrower.into_iter().flatten().flat_map(|it| it.all),
-            ))
-        };
-        let numbers: Vec<_> = loans.iter().map(|it| it.loan.clone()).collect();
-        let ids: Vec<Vec<_>> = read_store(move || numbers.into_iter().map(ids).collect()).await?;
-        if let Ok(Ok(mut entries)) =
-            timeout(counter.config.timeout(), counter.get(&self.counter_context, &ids.concat()))
-                .await
-        {
-            entries.retain(|it| it.is_running(self.now().micros()));
-            for (loan, ids) in loans.iter_mut().zip(ids) {
-                loan.running = entries.iter().any(|it| ids.contains(&it.id));
-            }
+/// Asks the counter which loans run. During an outage, the reports decide.
+pub(in crate::services) async fn ask_if_running(
+    node: &ReadContext,
+    loans: &mut [v1::Loan],
+) -> Result<(), Status> {
+    let Ok(Some(counter)) = node.counter() else { return Ok(()) };
+    let reader = node.clone();
+    let key = counter.key.clone();
+    let ids = move |number: String| {
+        let borrower = reader
+            .evidence_reader(&reader.charters.now())
+            .loan(&number)?
+            .map(|it| it.identifiers());
+        Ok(key.ids(
+            reader.me,
+            ActivityKind::Granted,
+            &number,
+            borrower.into_iter().flatten().flat_map(|it| it.all),
+        ))
+    };
+    let numbers: Vec<_> = loans.iter().map(|it| it.loan.clone()).collect();
+    let ids: Vec<Vec<_>> = read_store(move || numbers.into_iter().map(ids).collect()).await?;
+    if let Ok(Ok(mut entries)) =
+        timeout(counter.config.timeout(), counter.get(&node.counter_context, &ids.concat())).await
+    {
+        entries.retain(|it| it.is_running(node.now().micros()));
+        for (loan, ids) in loans.iter_mut().zip(ids) {
+            loan.running = entries.iter().any(|it| ids.contains(&it.id));
         }
-        Ok(())
     }
+    Ok(())
+}
 
-    pub(super) async fn undo_at_counter(&self, import: ImportRow) -> Result<Undo, Status> {
-        let store = self.store.clone();
-        read_store(move || undo_of(&import, &store)).await
-    }
+pub(super) async fn undo_at_counter(node: &ReadContext, import: ImportRow) -> Result<Undo, Status> {
+    let store = node.store.clone();
+    read_store(move || undo_of(&import, &store)).await
+}
 
-    /// How many entries the undo of an import removes, and whether all were counted by the deadline.
-    pub(in crate::services) async fn undone_entries(
-        &self,
-        import: &ImportRow,
-        deadline: Instant,
-    ) -> Result<(u64, bool), Status> {
-        let Some(counter) = self.counter()?.filter(|_| import.is_at_counter) else {
-            return Ok((0, true));
-        };
-        counter.flush(&self.counter_context).await?;
-        let undo = self.undo_at_counter(import.clone()).await?;
-        let removed = |replay: ReplayState, ids: &[Vec<u8>], mut found: Vec<Entry>| {
-            replay.apply(ids, &mut found);
-            found.iter().filter(|it| it.is_undone_by(&undo)).count() as u64
-        };
-        let (mut count, mut deferred, mut next) =
-            (0, BTreeSet::new(), import.can_undo().then(Vec::new));
-        while let Some(from) = next {
-            let (cases, following) = self.deferred_cases(counter, import.id, from).await?;
-            let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
-            ids.retain(|id| deferred.insert(id.clone()));
-            count += removed(
-                self.replay(counter, &cases).await?,
-                &ids,
-                counter.get(&self.counter_context, &ids).await?,
-            );
-            next = following;
-            if next.is_some() && Instant::now() >= deadline {
-                return Ok((count, false));
-            }
+/// How many entries the undo of an import removes, and whether all were counted by the deadline.
+pub(in crate::services) async fn undone_entries(
+    node: &ReadContext,
+    import: &ImportRow,
+    deadline: Instant,
+) -> Result<(u64, bool), Status> {
+    let Some(counter) = node.counter()?.filter(|_| import.is_at_counter) else {
+        return Ok((0, true));
+    };
+    counter.flush(&node.counter_context).await?;
+    let undo = undo_at_counter(node, import.clone()).await?;
+    let removed = |replay: ReplayState, ids: &[Vec<u8>], mut found: Vec<Entry>| {
+        replay.apply(ids, &mut found);
+        found.iter().filter(|it| it.is_undone_by(&undo)).count() as u64
+    };
+    let (mut count, mut deferred, mut next) =
+        (0, BTreeSet::new(), import.can_undo().then(Vec::new));
+    while let Some(from) = next {
+        let (cases, following) = deferred_cases(node, counter, import.id, from).await?;
+        let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
+        ids.retain(|id| deferred.insert(id.clone()));
+        count += removed(
+            replay_state(node, counter, &cases).await?,
+            &ids,
+            counter.get(&node.counter_context, &ids).await?,
+        );
+        next = following;
+        if next.is_some() && Instant::now() >= deadline {
+            return Ok((count, false));
         }
-        let mut from = Vec::new();
-        loop {
-            let mut page =
-                counter.list(&self.counter_context, Of::Sender(undo.sender), from, 1).await?;
-            page.entries.retain(|it| !deferred.contains(&it.id));
-            let case =
-                |it: &Entry| Some((counter.key.open(self.me, it)?.case_ref, vec![it.id.clone()]));
-            let cases: Vec<_> = page.entries.iter().filter_map(case).collect();
-            let ids: Vec<_> = page.entries.iter().map(|it| it.id.clone()).collect();
-            count += removed(self.replay(counter, &cases).await?, &ids, page.entries);
-            from = page.next;
-            if from.is_empty() || Instant::now() >= deadline {
-                return Ok((count, from.is_empty()));
-            }
+    }
+    let mut from = Vec::new();
+    loop {
+        let mut page =
+            counter.list(&node.counter_context, Of::Sender(undo.sender), from, 1).await?;
+        page.entries.retain(|it| !deferred.contains(&it.id));
+        let case =
+            |it: &Entry| Some((counter.key.open(node.me, it)?.case_ref, vec![it.id.clone()]));
+        let cases: Vec<_> = page.entries.iter().filter_map(case).collect();
+        let ids: Vec<_> = page.entries.iter().map(|it| it.id.clone()).collect();
+        count += removed(replay_state(node, counter, &cases).await?, &ids, page.entries);
+        from = page.next;
+        if from.is_empty() || Instant::now() >= deadline {
+            return Ok((count, from.is_empty()));
         }
     }
 }

@@ -10,6 +10,7 @@ use interlock_wire::counter::Entry;
 use interlock_wire::{sentence_and_code, v1};
 use tonic::Status;
 
+use super::super::own::add_loan_identifiers;
 use super::CounterSharing;
 use crate::counter::{CounterKey, NamedLoan, UnsealedEntry};
 use crate::services::borrower::Borrower;
@@ -65,47 +66,48 @@ impl CounterSharing<'_> {
     }
 }
 
-impl ReadContext {
-    /// The loans of these reports, if this member uses a counter.
-    pub(in crate::services) fn counted_loans(&self, reports: &[LoanReport]) -> Vec<NamedLoan> {
-        let name = |report: &LoanReport| -> NamedLoan {
-            let tags = report.borrower.iter().flat_map(|it| it.all.iter().copied());
-            (report.loan.clone(), tags.collect())
-        };
-        if self.uses_counter() { reports.iter().map(name).collect() } else { Vec::new() }
-    }
+/// The loans of these reports, if this member uses a counter.
+pub(in crate::services) fn counted_loans(
+    node: &ReadContext,
+    reports: &[LoanReport],
+) -> Vec<NamedLoan> {
+    let name = |report: &LoanReport| -> NamedLoan {
+        let tags = report.borrower.iter().flat_map(|it| it.all.iter().copied());
+        (report.loan.clone(), tags.collect())
+    };
+    if node.uses_counter() { reports.iter().map(name).collect() } else { Vec::new() }
+}
 
-    /// The ids of this member's statements of the same application or loan as an entry. Blocks.
-    pub(super) fn feed_copies(
-        &self,
-        key: &CounterKey,
-        entry: &Entry,
-    ) -> Result<Vec<Vec<u8>>, LedgerError> {
-        let (Some(UnsealedEntry { subject, case_ref }), Ok(kind)) =
-            (key.open(self.me, entry), ActivityKind::try_from(entry.kind()))
-        else {
-            return Ok(Vec::new());
-        };
-        let charters = self.charters.now();
-        let mut borrower = Borrower::of_tag(subject);
-        self.add_loan_identifiers(&mut borrower, &case_ref)?;
-        let tags: BTreeSet<_> = self.expand(borrower)?.tags().collect();
-        let mut copies = Vec::new();
-        for tag in tags {
-            let known = subject_evidence(&self.store, &charters, tag)?;
-            if case_ref.is_empty() {
-                let ids = known.statements.iter().map(|it| it.id);
-                copies.extend(ids.filter(|id| {
-                    let case = CounterKey::unnumbered_case(*id);
-                    key.ids(self.me, kind, &case, [tag].into_iter()).contains(&entry.id)
-                }));
-            } else {
-                let own = activities_of_case(&known, self.me, (tag, &case_ref)).into_iter();
-                copies.extend(own.filter(|it| it.kind == kind && !it.is_retracted).map(|it| it.id));
-            }
+/// The ids of this member's statements of the same application or loan as an entry. Blocks.
+pub(super) fn feed_copies(
+    node: &ReadContext,
+    key: &CounterKey,
+    entry: &Entry,
+) -> Result<Vec<Vec<u8>>, LedgerError> {
+    let (Some(UnsealedEntry { subject, case_ref }), Ok(kind)) =
+        (key.open(node.me, entry), ActivityKind::try_from(entry.kind()))
+    else {
+        return Ok(Vec::new());
+    };
+    let charters = node.charters.now();
+    let mut borrower = Borrower::of_tag(subject);
+    add_loan_identifiers(node, &mut borrower, &case_ref)?;
+    let tags: BTreeSet<_> = node.expand(borrower)?.tags().collect();
+    let mut copies = Vec::new();
+    for tag in tags {
+        let known = subject_evidence(&node.store, &charters, tag)?;
+        if case_ref.is_empty() {
+            let ids = known.statements.iter().map(|it| it.id);
+            copies.extend(ids.filter(|id| {
+                let case = CounterKey::unnumbered_case(*id);
+                key.ids(node.me, kind, &case, [tag].into_iter()).contains(&entry.id)
+            }));
+        } else {
+            let own = activities_of_case(&known, node.me, (tag, &case_ref)).into_iter();
+            copies.extend(own.filter(|it| it.kind == kind && !it.is_retracted).map(|it| it.id));
         }
-        Ok(copies.into_iter().map(|id| id.0.to_vec()).collect())
     }
+    Ok(copies.into_iter().map(|id| id.0.to_vec()).collect())
 }
 
 /// `None` unless it is a loan with a number.

@@ -23,8 +23,12 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
-use self::entries::encoded;
-pub(in crate::services) use self::person::CountedPerson;
+pub(in crate::services) use self::entries::{
+    ask_if_running, describe_entry, entries_with, undone_entries,
+};
+use self::entries::{encoded, undo_at_counter};
+pub(in crate::services) use self::erased::counted_loans;
+pub(in crate::services) use self::person::{CountedPerson, counted_disputes, opened_disputes};
 use self::replay::CaseIds;
 use super::check::Application;
 use super::feeds::FeedSharing;
@@ -254,7 +258,7 @@ impl Sharing for CounterSharing<'_> {
         }
         let found: Vec<_> = found.into_iter().zip(self.are_erased(loans).await?).collect();
         let undone = match undo.clone() {
-            Some(import) => Some(self.node.undo_at_counter(import).await?),
+            Some(import) => Some(undo_at_counter(self.node, import).await?),
             None => None,
         };
         let public = FeedSharing(self.node).preview(changes.clone(), undo).await?.previews;

@@ -59,7 +59,7 @@ impl ReadContext {
                     Operation::Read(counter.key.person(&borrower.identifiers)),
                 )
                 .await?;
-            Ok(self.own_view_of(counter, borrower.preferred().current, response))
+            Ok(own_view_of(self, counter, borrower.preferred().current, response))
         };
         let counted = Box::pin(read).await.unwrap_or_else(|error| CountedPerson {
             error: Some(error),
@@ -67,96 +67,95 @@ impl ReadContext {
         });
         CountedPerson { checks, uses_counter: self.uses_counter(), ..counted }
     }
+}
 
-    /// The disputes that this member has opened at the counter, by the borrower's pseudonym.
-    pub(in crate::services) async fn opened_disputes(
-        &self,
-    ) -> Result<BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>, Status> {
-        let mut opened = BTreeMap::<_, Vec<_>>::new();
-        let listed = self.all_disputes().await?;
-        for total in listed.disputes.into_iter().filter(|it| it.shared == 0) {
-            let subject = total.dispute.as_ref().map(|it| it.subject.clone()).unwrap_or_default();
-            opened.entry(subject).or_default().push(history(total, listed.at));
-        }
-        Ok(opened)
+/// The disputes that this member has opened at the counter, by the borrower's pseudonym.
+pub(in crate::services) async fn opened_disputes(
+    node: &ReadContext,
+) -> Result<BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>, Status> {
+    let mut opened = BTreeMap::<_, Vec<_>>::new();
+    let listed = all_disputes(node).await?;
+    for total in listed.disputes.into_iter().filter(|it| it.shared == 0) {
+        let subject = total.dispute.as_ref().map(|it| it.subject.clone()).unwrap_or_default();
+        opened.entry(subject).or_default().push(history(total, listed.at));
     }
+    Ok(opened)
+}
 
-    /// The disputes that this member has opened or received at the counter. Only the latter have a subject.
-    pub(in crate::services) async fn counted_disputes(
-        &self,
-    ) -> Result<Vec<v1::DisputeHistory>, Status> {
-        let CallResponse { at, entries, disputes, .. } = self.all_disputes().await?;
-        let received = entries.iter().flat_map(|it| self.received_disputes(it, at));
-        Ok(received.chain(disputes.into_iter().map(|it| history(it, at))).collect())
+/// The disputes that this member has opened or received at the counter. Only the latter have a subject.
+pub(in crate::services) async fn counted_disputes(
+    node: &ReadContext,
+) -> Result<Vec<v1::DisputeHistory>, Status> {
+    let CallResponse { at, entries, disputes, .. } = all_disputes(node).await?;
+    let received = entries.iter().flat_map(|it| received_disputes(node, it, at));
+    Ok(received.chain(disputes.into_iter().map(|it| history(it, at))).collect())
+}
+
+async fn all_disputes(node: &ReadContext) -> Result<CallResponse, Status> {
+    let Some(counter) = node.counter()?.filter(|_| node.settings.mode != Mode::Simulated) else {
+        return Ok(CallResponse::default());
+    };
+    let listed = counter
+        .list(&node.counter_context, Of::Opened(true), Vec::new(), MAX_DISPUTE_PAGES)
+        .await?;
+    if listed.next.is_empty() {
+        Ok(listed)
+    } else {
+        Err(unavailable("this member has too many disputes at the counter to list"))
     }
+}
 
-    async fn all_disputes(&self) -> Result<CallResponse, Status> {
-        let Some(counter) = self.counter()?.filter(|_| self.settings.mode != Mode::Simulated)
-        else {
-            return Ok(CallResponse::default());
-        };
-        let listed = counter
-            .list(&self.counter_context, Of::Opened(true), Vec::new(), MAX_DISPUTE_PAGES)
-            .await?;
-        if listed.next.is_empty() {
-            Ok(listed)
-        } else {
-            Err(unavailable("this member has too many disputes at the counter to list"))
-        }
-    }
-
-    /// Other members' disputes of an entry. This member's own are among the totals.
-    fn received_disputes(
-        &self,
-        entry: &Entry,
-        now: i64,
-    ) -> impl Iterator<Item = v1::DisputeHistory> {
-        let shared = if entry.is_link() { entry.id_type } else { 0 };
-        let received = entry.dispute_results().filter(|it| it.member != self.me.as_str());
-        received.filter_map(move |dispute| {
-            let UnsealedEntry { subject, case_ref } =
-                self.counter_context.configured.as_ref()?.key.open(self.me, entry)?;
-            Some(v1::DisputeHistory {
-                subject: subject.0.to_vec(),
-                own: true,
-                opened_here: false,
-                issuer_name: self.reporter(self.me).name,
-                case_ref,
-                ..history(DisputeTotal { dispute: Some(dispute), entries: 1, shared }, now)
-            })
+/// Other members' disputes of an entry. This member's own are among the totals.
+fn received_disputes(
+    node: &ReadContext,
+    entry: &Entry,
+    now: i64,
+) -> impl Iterator<Item = v1::DisputeHistory> {
+    let shared = if entry.is_link() { entry.id_type } else { 0 };
+    let received = entry.dispute_results().filter(|it| it.member != node.me.as_str());
+    received.filter_map(move |dispute| {
+        let UnsealedEntry { subject, case_ref } =
+            node.counter_context.configured.as_ref()?.key.open(node.me, entry)?;
+        Some(v1::DisputeHistory {
+            subject: subject.0.to_vec(),
+            own: true,
+            opened_here: false,
+            issuer_name: node.reporter(node.me).name,
+            case_ref,
+            ..history(DisputeTotal { dispute: Some(dispute), entries: 1, shared }, now)
         })
-    }
+    })
+}
 
-    fn own_view_of(
-        &self,
-        counter: &Counter,
-        tag: SubjectTag,
-        response: CallResponse,
-    ) -> CountedPerson {
-        let CallResponse { at, answer, entries, disputes, .. } = response;
-        let about = |total| v1::DisputeHistory { subject: tag.0.to_vec(), ..history(total, at) };
-        let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
-        let (mut activities, mut running) = (Vec::new(), Vec::new());
-        for entry in entries.iter().filter(|it| !it.is_link()) {
-            let Some(UnsealedEntry { subject, case_ref }) = counter.key.open(self.me, entry) else {
-                continue;
-            };
-            disputes.extend(self.received_disputes(entry, at));
-            running.extend(
-                (entry.kind() == v1::ActivityKind::Granted && entry.is_running(at))
-                    .then(|| case_ref.clone()),
-            );
-            activities.push(v1::RecordedActivity {
-                subject: subject.0.to_vec(),
-                kind: entry.kind,
-                case_ref,
-                observed_at: Some(timestamp(time(entry.observed_at))),
-                closed_at: entry.closed_at.map(|at| timestamp(time(at))),
-            });
-        }
-        let (last_answer, running) = (answer.map(|it| counter.findings(it)), Some(running));
-        CountedPerson { last_answer, activities, disputes, running, ..CountedPerson::default() }
+fn own_view_of(
+    node: &ReadContext,
+    counter: &Counter,
+    tag: SubjectTag,
+    response: CallResponse,
+) -> CountedPerson {
+    let CallResponse { at, answer, entries, disputes, .. } = response;
+    let about = |total| v1::DisputeHistory { subject: tag.0.to_vec(), ..history(total, at) };
+    let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
+    let (mut activities, mut running) = (Vec::new(), Vec::new());
+    for entry in entries.iter().filter(|it| !it.is_link()) {
+        let Some(UnsealedEntry { subject, case_ref }) = counter.key.open(node.me, entry) else {
+            continue;
+        };
+        disputes.extend(received_disputes(node, entry, at));
+        running.extend(
+            (entry.kind() == v1::ActivityKind::Granted && entry.is_running(at))
+                .then(|| case_ref.clone()),
+        );
+        activities.push(v1::RecordedActivity {
+            subject: subject.0.to_vec(),
+            kind: entry.kind,
+            case_ref,
+            observed_at: Some(timestamp(time(entry.observed_at))),
+            closed_at: entry.closed_at.map(|at| timestamp(time(at))),
+        });
     }
+    let (last_answer, running) = (answer.map(|it| counter.findings(it)), Some(running));
+    CountedPerson { last_answer, activities, disputes, running, ..CountedPerson::default() }
 }
 
 impl CountedPerson {

@@ -191,76 +191,77 @@ fn entry_of(id: &[u8], draft: &Draft, recorded_at: i64) -> Entry {
     Entry { id: id.to_vec(), kind, id_type, sealed, recorded_at, ..Entry::default() }
 }
 
-impl ReadContext {
-    pub(super) async fn replay(
-        &self,
-        counter: &Counter,
-        cases: &[CaseIds],
-    ) -> Result<ReplayState, Status> {
-        let (node, key, cases) = (self.clone(), counter.key.clone(), cases.to_vec());
-        read_store(move || -> Result<ReplayState, LedgerError> {
-            let (store, mut replay) = (&node.store, ReplayState::default());
-            if node.settings.mode == Mode::Simulated || !is_replaying(store)? {
-                return Ok(replay);
+pub(super) async fn replay_state(
+    node: &ReadContext,
+    counter: &Counter,
+    cases: &[CaseIds],
+) -> Result<ReplayState, Status> {
+    let node = node.clone();
+    let key = counter.key.clone();
+    let cases = cases.to_vec();
+    read_store(move || -> Result<ReplayState, LedgerError> {
+        let (store, mut replay) = (&node.store, ReplayState::default());
+        if node.settings.mode == Mode::Simulated || !is_replaying(store)? {
+            return Ok(replay);
+        }
+        replay.lost = loss_awaiting_replay(store)?.map(lost_period);
+        let imports = ImportRow::list(store, u64::MAX, usize::MAX)?;
+        replay.imports = imports.iter().map(sender_of).collect();
+        let is_old = |it: &ImportRow| replay.lost.is_some_and(|lost| it.started_at < lost.until);
+        let old = imports.iter().filter(|it| is_old(it) && it.can_undo());
+        let old: BTreeSet<_> = old.map(|it| &it.file.items_digest).collect();
+        let repeats =
+            imports.iter().filter(|it| !is_old(it) && old.contains(&it.file.items_digest));
+        replay.repeats = repeats.map(sender_of).collect();
+        for (number, ids) in cases {
+            for id in &ids {
+                for item in deferred_updates(store, id)? {
+                    replay.add(&item, &imports);
+                }
             }
-            replay.lost = loss_awaiting_replay(store)?.map(lost_period);
-            let imports = ImportRow::list(store, u64::MAX, usize::MAX)?;
-            replay.imports = imports.iter().map(sender_of).collect();
-            let is_old =
-                |it: &ImportRow| replay.lost.is_some_and(|lost| it.started_at < lost.until);
-            let old = imports.iter().filter(|it| is_old(it) && it.can_undo());
-            let old: BTreeSet<_> = old.map(|it| &it.file.items_digest).collect();
-            let repeats =
-                imports.iter().filter(|it| !is_old(it) && old.contains(&it.file.items_digest));
-            replay.repeats = repeats.map(sender_of).collect();
-            for (number, ids) in cases {
-                for id in &ids {
-                    for item in deferred_updates(store, id)? {
-                        replay.add(&item, &imports);
-                    }
-                }
-                let row = row::<LoanRow>(store, &loan_key(&number))?;
-                let Some(row) = row.filter(|it| it.counted.is_some()) else { continue };
-                let loan = row.counted();
-                let draft = key.loan_draft(node.me, &row, &loan);
-                if draft.is_none() {
-                    replay.unshared.extend(ids);
-                }
-                if let Some(draft) = draft.filter(|_| loan.is_running()) {
-                    let entry = entry_of(&draft.ids[0], &draft, loan.reported_at);
-                    let tags = loan.borrower.iter().flat_map(|it| it.all.iter().copied());
-                    let ids = key.ids(node.me, ActivityKind::Granted, &number, tags);
-                    replay.running.extend(ids.into_iter().map(|id| (id, entry.clone())));
-                }
-                replay.voided.extend(row.identifiers.is_empty().then(|| number.clone()));
-                replay.reported.insert(number);
+            let row = row::<LoanRow>(store, &loan_key(&number))?;
+            let Some(row) = row.filter(|it| it.counted.is_some()) else { continue };
+            let loan = row.counted();
+            let draft = key.loan_draft(node.me, &row, &loan);
+            if draft.is_none() {
+                replay.unshared.extend(ids);
             }
-            Ok(replay)
-        })
-        .await
-    }
+            if let Some(draft) = draft.filter(|_| loan.is_running()) {
+                let entry = entry_of(&draft.ids[0], &draft, loan.reported_at);
+                let tags = loan.borrower.iter().flat_map(|it| it.all.iter().copied());
+                let ids = key.ids(node.me, ActivityKind::Granted, &number, tags);
+                replay.running.extend(ids.into_iter().map(|id| (id, entry.clone())));
+            }
+            replay.voided.extend(row.identifiers.is_empty().then(|| number.clone()));
+            replay.reported.insert(number);
+        }
+        Ok(replay)
+    })
+    .await
+}
 
-    /// The cases that an import has recorded among a page of the deferred items, and the next page.
-    pub(super) async fn deferred_cases(
-        &self,
-        counter: &Counter,
-        import: u64,
-        from: Vec<u8>,
-    ) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
-        let (node, key, mut from) = (self.clone(), counter.key.clone(), Some(from));
-        read_store(move || -> Result<_, LedgerError> {
-            let items = deferred_items(&node.store, &mut from)?.into_iter();
-            let cases = items.filter(|it| it.import == Some(import)).filter_map(|item| {
-                let Action::Record(draft) = action_of(&item)? else {
-                    return None;
-                };
-                let owned = key.open(node.me, &entry_of(&draft.ids[0], &draft, 0))?;
-                Some((owned.case_ref, vec![item.entry]))
-            });
-            Ok((cases.collect(), from))
-        })
-        .await
-    }
+/// The cases that an import has recorded among a page of the deferred items, and the next page.
+pub(super) async fn deferred_cases(
+    node: &ReadContext,
+    counter: &Counter,
+    import: u64,
+    from: Vec<u8>,
+) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
+    let node = node.clone();
+    let key = counter.key.clone();
+    let mut from = Some(from);
+    read_store(move || -> Result<_, LedgerError> {
+        let items = deferred_items(&node.store, &mut from)?.into_iter();
+        let cases = items.filter(|it| it.import == Some(import)).filter_map(|item| {
+            let Action::Record(draft) = action_of(&item)? else {
+                return None;
+            };
+            let owned = key.open(node.me, &entry_of(&draft.ids[0], &draft, 0))?;
+            Some((owned.case_ref, vec![item.entry]))
+        });
+        Ok((cases.collect(), from))
+    })
+    .await
 }
 
 impl CounterSharing<'_> {
@@ -270,7 +271,7 @@ impl CounterSharing<'_> {
         cases: &[CaseIds],
     ) -> Result<ReplayState, Status> {
         let Self { node, counter } = self;
-        let mut replay = node.replay(counter, cases).await?;
+        let mut replay = replay_state(node, counter, cases).await?;
         let Some(lost) = replay.lost else { return Ok(replay) };
         let mut ids: Vec<_> = cases.iter().flat_map(|(_, ids)| ids).cloned().collect();
         while !ids.is_empty() {
@@ -295,7 +296,7 @@ impl CounterSharing<'_> {
         Ok(ReplayState {
             deleted: replay.deleted,
             moved: replay.moved,
-            ..node.replay(counter, &cases).await?
+            ..replay_state(node, counter, &cases).await?
         })
     }
 
@@ -309,7 +310,7 @@ impl CounterSharing<'_> {
         let Self { node, counter } = self;
         let mut waiting = BTreeMap::new();
         if is_replaying(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))? {
-            waiting = node.replay(counter, &[(String::new(), ids.to_vec())]).await?.updates;
+            waiting = replay_state(node, counter, &[(String::new(), ids.to_vec())]).await?.updates;
         }
         if waiting.is_empty() {
             return counter.await_barrier(&node.counter_context, number, ids).await;

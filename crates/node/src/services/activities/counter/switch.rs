@@ -6,6 +6,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
 use interlock_engine::replica::{FeedActivity, Input, activity_kept, record_at};
 use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
+use interlock_store::Store;
 use interlock_wire::counter::Entry;
 use interlock_wire::counter::update::Action;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
@@ -52,7 +53,7 @@ impl WriteContext {
             ));
         }
         let node = self.clone();
-        let (activities, mut page) = read_store(move || node.feed_activities(from)).await?;
+        let (activities, mut page) = read_store(move || feed_activities(&node, from)).await?;
         Box::pin(self.move_page(origin, counter, activities, &mut page)).await?;
         if page.next_page_token.is_empty() && self.counter_context.awaits_activity_move() {
             let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
@@ -76,7 +77,7 @@ impl WriteContext {
         let tombstones = counter.held(&self.counter_context, &ids.concat()).await?.tombstones;
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
         let node = self.clone();
-        let erased = read_store(move || node.erased_among(ids.concat())).await?;
+        let erased = read_store(move || erased_among(&node.store, ids.concat())).await?;
         let (mut moved, mut withdrawals) = (Vec::new(), Vec::new());
         for (((named, state), draft), entries) in activities.into_iter().zip(drafts).zip(found) {
             let is_erased = entries.is_empty() && draft.ids.iter().any(|id| erased.contains(id));
@@ -113,58 +114,55 @@ impl WriteContext {
     }
 }
 
-impl ReadContext {
-    /// Blocks.
-    fn erased_among(&self, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, LedgerError> {
-        let mut erased = BTreeSet::new();
-        for id in ids {
-            if erased_at(&self.store, &id)?.is_some() {
-                erased.insert(id);
-            }
+/// Blocks.
+fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, LedgerError> {
+    let mut erased = BTreeSet::new();
+    for id in ids {
+        if erased_at(store, &id)?.is_some() {
+            erased.insert(id);
         }
-        Ok(erased)
     }
+    Ok(erased)
+}
 
-    /// A page of current activities, and a response with the number of the others and the next token. Blocks.
-    fn feed_activities(
-        &self,
-        from: Position,
-    ) -> Result<(Vec<(FeedActivityRef, FeedActivity)>, v1::MoveActivityResponse), LedgerError> {
-        let (charters, mut page) = (self.charters.now(), v1::MoveActivityResponse::default());
-        let (reader, mut found, mut read) = (self.evidence_reader(&charters), Vec::new(), 0);
-        let is_kept = |it: &FeedActivity| {
-            reader.now < it.activity.observed_at.plus(activity_kept(it.activity.kind))
-        };
-        for feed in
-            charters.newest().feeds().filter(|it| it.member == self.me && it.number.0 >= from.0)
-        {
-            let (number, first, mut done) = from.max((feed.number.0, 1, 0));
-            for sequence in first..u64::MAX {
-                if read >= STATEMENTS_PER_PAGE {
-                    page.next_page_token = format!("{number}/{sequence}/0");
+/// A page of current activities, and a response with the number of the others and the next token. Blocks.
+fn feed_activities(
+    node: &ReadContext,
+    from: Position,
+) -> Result<(Vec<(FeedActivityRef, FeedActivity)>, v1::MoveActivityResponse), LedgerError> {
+    let (charters, mut page) = (node.charters.now(), v1::MoveActivityResponse::default());
+    let (reader, mut found, mut read) = (node.evidence_reader(&charters), Vec::new(), 0);
+    let is_kept = |it: &FeedActivity| {
+        reader.now < it.activity.observed_at.plus(activity_kept(it.activity.kind))
+    };
+    for feed in charters.newest().feeds().filter(|it| it.member == node.me && it.number.0 >= from.0)
+    {
+        let (number, first, mut done) = from.max((feed.number.0, 1, 0));
+        for sequence in first..u64::MAX {
+            if read >= STATEMENTS_PER_PAGE {
+                page.next_page_token = format!("{number}/{sequence}/0");
+                return Ok((found, page));
+            }
+            let Some(row) = record_at(&node.store, feed, sequence)? else { break };
+            let record = row.verified()?;
+            for (index, named) in reader.activities_in(&record)? {
+                if index < done {
+                    continue;
+                }
+                if found.len() == ACTIVITIES_PER_PAGE {
+                    page.next_page_token = format!("{number}/{sequence}/{index}");
                     return Ok((found, page));
                 }
-                let Some(row) = record_at(&self.store, feed, sequence)? else { break };
-                let record = row.verified()?;
-                for (index, named) in reader.activities_in(&record)? {
-                    if index < done {
-                        continue;
-                    }
-                    if found.len() == ACTIVITIES_PER_PAGE {
-                        page.next_page_token = format!("{number}/{sequence}/{index}");
-                        return Ok((found, page));
-                    }
-                    match reader.feed_activity(&named)?.filter(is_kept) {
-                        Some(state) => found.push((named, state)),
-                        None => page.skipped += 1,
-                    }
+                match reader.feed_activity(&named)?.filter(is_kept) {
+                    Some(state) => found.push((named, state)),
+                    None => page.skipped += 1,
                 }
-                read += u64::from(record.header().statements).max(1);
-                done = 0;
             }
+            read += u64::from(record.header().statements).max(1);
+            done = 0;
         }
-        Ok((found, page))
     }
+    Ok((found, page))
 }
 
 fn position(token: &str) -> Option<Position> {

@@ -8,12 +8,14 @@ use interlock_i18n::{Language, msg};
 use interlock_record::{Statement, Time};
 use interlock_wire::{timestamp, v1};
 
+use super::arrears::reported_arrears;
 use super::text;
 use crate::services::ReadContext;
 use crate::services::activities::CountedPerson;
 use crate::services::approvals::pending_statements;
 use crate::services::borrower::{Borrower, PersonEvidence};
 use crate::services::disputes::ground_number;
+use crate::services::platform::borrower_part::with_disputed_flag;
 
 impl ReadContext {
     /// What the borrower may be told at `at`.
@@ -28,7 +30,7 @@ impl ReadContext {
         let mut explained = self.explanation(asked, at, (None, 1))?;
         counted.explain(&mut explained, past);
         let mut borrower = explained.borrower.unwrap_or_default();
-        self.add_notice_facts(&mut borrower, asked, past, at)?;
+        add_notice_facts(self, &mut borrower, asked, past, at)?;
         let v1::SubjectDecision { mut warning, warning_diagnostic, .. } =
             explained.decision.unwrap_or_default();
         let mut text = text(&borrower, language, &self.time_zone);
@@ -52,65 +54,64 @@ impl ReadContext {
             borrower: Some(borrower),
         })
     }
+}
 
-    /// Completes the borrower's part of an explanation. `past` is set if the caller chose the time. Blocks.
-    fn add_notice_facts(
-        &self,
-        part: &mut v1::BorrowerPart,
-        borrower: &Borrower,
-        past: Option<Time>,
-        at: Time,
-    ) -> Result<(), LedgerError> {
-        let all = self.evidence(&self.profile(borrower)?)?;
-        part.arrears = self.reported_arrears(&all, at)?;
-        if past.is_none() {
-            self.add_pending_disputes(part, &all, at)?;
-        }
-        if may_be_victim(part) {
-            part.repayment_helps = false;
-        }
-        Ok(())
+/// Completes the borrower's part of an explanation. `past` is set if the caller chose the time. Blocks.
+fn add_notice_facts(
+    context: &ReadContext,
+    part: &mut v1::BorrowerPart,
+    borrower: &Borrower,
+    past: Option<Time>,
+    at: Time,
+) -> Result<(), LedgerError> {
+    let all = context.evidence(&context.profile(borrower)?)?;
+    part.arrears = reported_arrears(context, &all, at)?;
+    if past.is_none() {
+        add_pending_disputes(context, part, &all, at)?;
     }
+    if may_be_victim(part) {
+        part.repayment_helps = false;
+    }
+    Ok(())
+}
 
-    /// Lists the disputes that wait for a second person, and no longer invites them. Other requests stay
-    /// out of a notice: no borrower has asked for them, and a fraud suspect must not be warned.
-    fn add_pending_disputes(
-        &self,
-        part: &mut v1::BorrowerPart,
-        all: &PersonEvidence,
-        at: Time,
-    ) -> Result<(), LedgerError> {
-        let find = |id: &[u8]| {
-            all.values().find_map(|it| Some((it, it.ids.flags.iter().position(|it| it.0 == id)?)))
-        };
-        let mut covered = BTreeSet::new();
-        for row in PendingChangeRow::pending(&self.store, at)?.iter().filter(|it| it.is_dispute) {
-            for statement in pending_statements(row) {
-                if let Statement::Dispute(dispute) = statement
-                    && !covered.contains(&dispute.flag)
-                    && let Some((known, index)) = find(&dispute.flag.0)
-                {
-                    let state = v1::BorrowerDispute {
-                        since: self.audit_entry(row.id)?.at,
-                        deadline: Time::from_micros(row.due_at).map(timestamp),
-                        ground: ground_number(dispute.ground),
-                        ..Default::default()
-                    };
-                    part.pending_disputes.push(self.with_disputed_flag(state, known, index)?);
-                    covered.extend(self.flags_of_request(row, all)?);
-                }
+/// Lists the disputes that wait for a second person, and no longer invites them. Other requests stay
+/// out of a notice: no borrower has asked for them, and a fraud suspect must not be warned.
+fn add_pending_disputes(
+    context: &ReadContext,
+    part: &mut v1::BorrowerPart,
+    all: &PersonEvidence,
+    at: Time,
+) -> Result<(), LedgerError> {
+    let find = |id: &[u8]| {
+        all.values().find_map(|it| Some((it, it.ids.flags.iter().position(|it| it.0 == id)?)))
+    };
+    let mut covered = BTreeSet::new();
+    for row in PendingChangeRow::pending(&context.store, at)?.iter().filter(|it| it.is_dispute) {
+        for statement in pending_statements(row) {
+            if let Statement::Dispute(dispute) = statement
+                && !covered.contains(&dispute.flag)
+                && let Some((known, index)) = find(&dispute.flag.0)
+            {
+                let state = v1::BorrowerDispute {
+                    since: context.audit_entry(row.id)?.at,
+                    deadline: Time::from_micros(row.due_at).map(timestamp),
+                    ground: ground_number(dispute.ground),
+                    ..Default::default()
+                };
+                part.pending_disputes.push(with_disputed_flag(context, state, known, index)?);
+                covered.extend(context.flags_of_request(row, all)?);
             }
         }
-        part.disputable_flags.retain(|id| covered.iter().all(|it| it.0 != id.as_slice()));
-        for principal in &mut part.reasons {
-            let reason = principal.reason();
-            let mut left = part.disputable_flags.iter().filter_map(|id| find(id.as_slice()));
-            principal.disputable &= left.any(|(known, index)| {
-                v1::Reason::from(known.evidence.flags[index].reason) == reason
-            });
-        }
-        Ok(())
     }
+    part.disputable_flags.retain(|id| covered.iter().all(|it| it.0 != id.as_slice()));
+    for principal in &mut part.reasons {
+        let reason = principal.reason();
+        let mut left = part.disputable_flags.iter().filter_map(|id| find(id.as_slice()));
+        principal.disputable &= left
+            .any(|(known, index)| v1::Reason::from(known.evidence.flags[index].reason) == reason);
+    }
+    Ok(())
 }
 
 /// Whether the debts may be an impostor's. Disputes of applications and loans are listed without their ground.

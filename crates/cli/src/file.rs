@@ -101,10 +101,12 @@ fn open_pipe(pipe: impl Read + 'static) -> io::Result<(Box<dyn Read>, u64)> {
 }
 
 fn decode_text(path: &Path, bytes: Vec<u8>) -> anyhow::Result<String> {
-    let text = decode(bytes).map_err(|error| FileError {
-        file: path.display().to_string(),
-        line: u32::try_from(error.line).unwrap_or(u32::MAX),
-        message: error.message.to_owned(),
+    let text = decode(bytes).map_err(|error| {
+        FileError::new(
+            &path.display().to_string(),
+            u32::try_from(error.line).unwrap_or(u32::MAX),
+            error.message.to_owned(),
+        )
     })?;
     Ok(text)
 }
@@ -118,7 +120,7 @@ fn unreadable(path: &Path, error: &io::Error, limit: u64) -> anyhow::Error {
 
 fn too_large(path: &Path, limit: u64) -> anyhow::Error {
     let message = format!("expected at most {limit} bytes");
-    FileError { file: path.display().to_string(), line: 1, message }.into()
+    FileError::new(&path.display().to_string(), 1, message).into()
 }
 
 #[cfg(test)]

@@ -78,7 +78,7 @@ pub enum Error {
 impl Error {
     pub(crate) fn at(file: &str, line: u64, message: impl Into<String>) -> Self {
         let line = u32::try_from(line).unwrap_or(u32::MAX);
-        FileError { file: file.to_owned(), line, message: message.into() }.into()
+        FileError::new(file, line, message.into()).into()
     }
 }
 

@@ -250,7 +250,7 @@ impl Charter {
                 "expected at most {MAX_CHARTER_BYTES} bytes of charter, got {}",
                 text.len()
             );
-            return Err(FileError { file: file.to_owned(), line: 1, message });
+            return Err(FileError::new(file, 1, message));
         }
         interlock_text::parse_toml(file, text, |table| read::charter(table, text))
     }

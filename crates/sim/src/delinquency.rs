@@ -38,8 +38,7 @@ pub fn events(
 ) -> Result<Vec<PlayedEvent>, FileErrors> {
     let mut table = Table::read(file, table, &COLUMNS)?;
     let mut mistakes = Mistakes::new(file);
-    let months =
-        months(&table).map_err(|message| FileError { file: file.to_owned(), line: 1, message })?;
+    let months = months(&table).map_err(|message| FileError::new(file, 1, message))?;
     let mut dice = Dice::new(seed);
     let mut events = Vec::new();
     loop {

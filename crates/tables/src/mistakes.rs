@@ -75,7 +75,7 @@ impl Mistakes {
 /// A mistake on one line.
 pub(crate) fn error(file: &str, line: u64, message: impl Into<String>) -> FileError {
     let line = u32::try_from(line).unwrap_or(u32::MAX);
-    FileError { file: file.to_owned(), line, message: message.into() }
+    FileError::new(file, line, message.into())
 }
 
 #[cfg(test)]

@@ -16,6 +16,45 @@ pub struct FileError {
     pub line: u32,
     /// What is wrong, and what was expected.
     pub message: String,
+    /// The TOML setting that it is about, such as `trust.default`; empty if there is none.
+    pub setting: Box<str>,
+    /// The type of mistake, for callers that word it themselves.
+    pub fault: SettingFault,
+}
+
+/// What is wrong with a setting in a TOML file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names are the descriptions")]
+pub enum SettingFault {
+    Syntax,
+    Missing,
+    UnknownKey,
+    NotInRange { min: u64, max: u64 },
+    NotBoolean,
+    NotText,
+    NotList,
+    NotDuration,
+    OverLimit,
+    RepeatedEntry,
+    NeedsNewerVersion,
+    DaysNotRising,
+    StepsOutOfOrder,
+    EmptyRule,
+    Other,
+}
+
+impl FileError {
+    /// A mistake that is about no particular setting.
+    pub fn new(file: &str, line: u32, message: String) -> Self {
+        let file = file.to_owned();
+        Self { file, line, message, setting: Box::default(), fault: SettingFault::Other }
+    }
+
+    /// Sets the type of mistake.
+    #[must_use]
+    pub fn with(self, fault: SettingFault) -> Self {
+        Self { fault, ..self }
+    }
 }
 
 impl fmt::Display for FileError {

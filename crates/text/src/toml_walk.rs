@@ -9,7 +9,7 @@ use std::str::FromStr;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::{FileError, quoted};
+use super::{FileError, SettingFault, quoted};
 
 /// The document being read: its name and text.
 #[derive(Debug, Clone, Copy)]
@@ -26,8 +26,11 @@ impl Source<'_> {
         u32::try_from(breaks).unwrap_or(u32::MAX - 1) + 1
     }
 
-    fn error(&self, offset: usize, message: String) -> FileError {
-        FileError { file: self.file.to_owned(), line: self.line(offset), message }
+    fn error(&self, offset: usize, setting: &str, message: String) -> FileError {
+        FileError {
+            setting: setting.into(),
+            ..FileError::new(self.file, self.line(offset), message)
+        }
     }
 }
 
@@ -44,7 +47,8 @@ pub fn parse_toml<T>(
     let source = Source { file, text };
     let document = DeTable::parse(text).map_err(|error| {
         let offset = error.span().map_or(0, |span| span.start);
-        source.error(offset, format!("expected TOML: {}", error.message().replace('\n', ", ")))
+        let message = format!("expected TOML: {}", error.message().replace('\n', ", "));
+        source.error(offset, "", message).with(SettingFault::Syntax)
     })?;
     let mut root = Table::new(source, String::new(), 0..0, document.get_ref());
     let value = read(&mut root)?;
@@ -87,10 +91,13 @@ impl<'a> Table<'a> {
     /// # Errors
     /// When the file does not have it.
     pub fn require(&mut self, key: &'static str) -> Result<Item<'a>, FileError> {
-        let span = self.span.start;
+        if let Some(item) = self.take(key) {
+            return Ok(item);
+        }
         let path = self.path_of(key);
-        self.take(key)
-            .ok_or_else(|| self.source.error(span, format!("{path}: required, but not given")))
+        let error =
+            self.source.error(self.span.start, &path, format!("{path}: required, but not given"));
+        Err(error.with(SettingFault::Missing))
     }
 
     /// What `read` makes of the value of `key`, if the file has it.
@@ -136,7 +143,7 @@ impl<'a> Table<'a> {
     /// An error about this table as a whole.
     pub fn error(&self, message: impl Display) -> FileError {
         let prefix = if self.path.is_empty() { String::new() } else { format!("{}: ", self.path) };
-        self.source.error(self.span.start, format!("{prefix}{message}"))
+        self.source.error(self.span.start, &self.path, format!("{prefix}{message}"))
     }
 
     /// Ends the reading of this table.
@@ -153,7 +160,10 @@ impl<'a> Table<'a> {
             self.path_of(key),
             self.asked.join(", ")
         );
-        Err(self.source.error(span.start, message))
+        Err(self
+            .source
+            .error(span.start, &self.path_of(key), message)
+            .with(SettingFault::UnknownKey))
     }
 
     fn item(&self, key: &str, key_span: Range<usize>, value: &'a Spanned<DeValue<'a>>) -> Item<'a> {
@@ -178,12 +188,12 @@ impl<'a> Item<'a> {
             DeValue::Table(_) => self.key_span.start,
             _ => self.value.span().start,
         };
-        self.source.error(offset, format!("{}: {message}", self.path))
+        self.source.error(offset, &self.path, format!("{}: {message}", self.path))
     }
 
     /// An error about this value's key.
     pub fn key_error(&self, message: impl Display) -> FileError {
-        self.source.error(self.key_span.start, format!("{}: {message}", self.path))
+        self.source.error(self.key_span.start, &self.path, format!("{}: {message}", self.path))
     }
 
     fn found(&self) -> String {
@@ -216,6 +226,7 @@ impl<'a> Item<'a> {
             .filter(|number| range.contains(number))
             .ok_or_else(|| {
                 self.unexpected(format!("a whole number from {} to {}", range.start(), range.end()))
+                    .with(SettingFault::NotInRange { min: *range.start(), max: *range.end() })
             })
     }
 
@@ -226,7 +237,7 @@ impl<'a> Item<'a> {
     pub fn boolean(&self) -> Result<bool, FileError> {
         match self.value.get_ref() {
             DeValue::Boolean(value) => Ok(*value),
-            _ => Err(self.unexpected("true or false")),
+            _ => Err(self.unexpected("true or false").with(SettingFault::NotBoolean)),
         }
     }
 
@@ -237,7 +248,7 @@ impl<'a> Item<'a> {
     pub fn text(&self) -> Result<&'a str, FileError> {
         match self.value.get_ref() {
             DeValue::String(text) => Ok(text),
-            _ => Err(self.unexpected("a text in quotes")),
+            _ => Err(self.unexpected("a text in quotes").with(SettingFault::NotText)),
         }
     }
 
@@ -255,12 +266,11 @@ impl<'a> Item<'a> {
     /// For anything else, and for a longer list.
     pub fn list(&self, most: usize) -> Result<Vec<Item<'a>>, FileError> {
         let DeValue::Array(values) = self.value.get_ref() else {
-            return Err(self.unexpected("a list"));
+            return Err(self.unexpected("a list").with(SettingFault::NotList));
         };
         if values.len() > most {
-            return Err(
-                self.error(format!("expected at most {most} entries, got {}", values.len()))
-            );
+            let message = format!("expected at most {most} entries, got {}", values.len());
+            return Err(self.error(message).with(SettingFault::OverLimit));
         }
         Ok(values
             .iter()

@@ -34,7 +34,7 @@ impl Overlay {
         if text.len() > MAX_POLICY_BYTES {
             let message =
                 format!("expected at most {MAX_POLICY_BYTES} bytes of overlay, got {}", text.len());
-            return Err(FileError { file: file.to_owned(), line: 1, message });
+            return Err(FileError::new(file, 1, message));
         }
         parse_toml(file, text, |table| read(table, text))
     }

@@ -245,21 +245,18 @@ ui_policy_warning_activity_redundant = It adds nothing, because another rule is 
 ui_policy_download = Download this policy
 ui_policy_next_step = To propose it, give the file to your administrator, who drafts a charter version for the members to sign.
 ui_policy_original = Technical details
-ui_policy_mistake =
-    { $kind ->
-        [SYNTAX] The format is wrong. Check the quotes, brackets and equals signs, and that no setting appears twice.
-        [MISSING] The setting { $setting } is missing.
-        [UNKNOWN] There is no setting { $setting }. Check its spelling.
-        [RANGE] { $setting } must be a whole number in the range { $range }.
-        [BOOLEAN] { $setting } must be true or false.
-        [TEXT] The value of { $setting } must be in double quotes.
-        [LIST] { $setting } must be a list in square brackets.
-        [DURATION] { $setting } must be a duration, such as "30d" or "12h".
-        [TOO_MUCH] { $setting } exceeds its limit.
-        [REPEATED] { $setting } has the same entry twice.
-        [VERSION] { $setting } needs a newer policy version.
-        [DAYS] The days in { $setting } must rise with the severity.
-        [STEPS] In { $setting }, the time must rise and the percentage must fall from step to step.
-        [EMPTY_RULE] { $setting } has no condition, so everybody would meet it.
-       *[other] This value is not allowed for { $setting }.
-    }
+ui_policy_mistake_syntax = The format is wrong. Check the quotes, brackets and equals signs, and that no setting appears twice.
+ui_policy_mistake_missing = The setting { $setting } is missing.
+ui_policy_mistake_unknown = There is no setting { $setting }. Check its spelling.
+ui_policy_mistake_range = { $setting } must be a whole number in the range { $min }–{ $max }.
+ui_policy_mistake_boolean = { $setting } must be true or false.
+ui_policy_mistake_text = The value of { $setting } must be in double quotes.
+ui_policy_mistake_list = { $setting } must be a list in square brackets.
+ui_policy_mistake_duration = { $setting } must be a duration, such as "30d" or "12h".
+ui_policy_mistake_too_much = { $setting } exceeds its limit.
+ui_policy_mistake_repeated = { $setting } has the same entry twice.
+ui_policy_mistake_version = { $setting } needs a newer policy version.
+ui_policy_mistake_days = The days in { $setting } must rise with the severity.
+ui_policy_mistake_steps = In { $setting }, the time must rise and the percentage must fall from step to step.
+ui_policy_mistake_empty_rule = { $setting } has no condition, so everybody would meet it.
+ui_policy_mistake_other = This value is not allowed for { $setting }.

@@ -233,21 +233,18 @@ ui_policy_warning_activity_redundant = 此条是多余的，另一条会先触�
 ui_policy_download = 下载此策略
 ui_policy_next_step = 如需提议采用，请将文件交给管理员，由其起草新版章程供各成员签署。
 ui_policy_original = 技术详情（英文）
-ui_policy_mistake =
-    { $kind ->
-        [SYNTAX] 格式有误。请检查引号、括号和等号是否齐全且为半角，设置项是否重复。
-        [MISSING] 缺少设置项 { $setting }。
-        [UNKNOWN] 无法识别设置项 { $setting }，请检查拼写。
-        [RANGE] { $setting } 须为 { $range } 范围内的整数。
-        [BOOLEAN] { $setting } 只能填 true 或 false。
-        [TEXT] { $setting } 的值须加半角双引号。
-        [LIST] { $setting } 须为用方括号括起的列表。
-        [DURATION] { $setting } 须为时长，例如 "30d"（30 天）或 "12h"（12 小时）。
-        [TOO_MUCH] { $setting } 超出了允许的上限。
-        [REPEATED] { $setting } 中有重复项。
-        [VERSION] { $setting } 需要更高的策略版本。
-        [DAYS] { $setting } 的天数须随严重程度递增。
-        [STEPS] { $setting } 中，各档的时间须递增，百分比须递减。
-        [EMPTY_RULE] { $setting } 未设任何条件，将对所有人生效。
-       *[other] { $setting } 不能使用该值。
-    }
+ui_policy_mistake_syntax = 格式有误。请检查引号、括号和等号是否齐全且为半角，设置项是否重复。
+ui_policy_mistake_missing = 缺少设置项 { $setting }。
+ui_policy_mistake_unknown = 无法识别设置项 { $setting }，请检查拼写。
+ui_policy_mistake_range = { $setting } 须为 { $min }–{ $max } 范围内的整数。
+ui_policy_mistake_boolean = { $setting } 只能填 true 或 false。
+ui_policy_mistake_text = { $setting } 的值须加半角双引号。
+ui_policy_mistake_list = { $setting } 须为用方括号括起的列表。
+ui_policy_mistake_duration = { $setting } 须为时长，例如 "30d"（30 天）或 "12h"（12 小时）。
+ui_policy_mistake_too_much = { $setting } 超出了允许的上限。
+ui_policy_mistake_repeated = { $setting } 中有重复项。
+ui_policy_mistake_version = { $setting } 需要更高的策略版本。
+ui_policy_mistake_days = { $setting } 的天数须随严重程度递增。
+ui_policy_mistake_steps = { $setting } 中，各档的时间须递增，百分比须递减。
+ui_policy_mistake_empty_rule = { $setting } 未设任何条件，将对所有人生效。
+ui_policy_mistake_other = { $setting } 不能使用该值。

@@ -91,7 +91,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
         // In JSON a document is on one line, so the message gives the line within it.
         let before = text.split("\"document\"").next().unwrap_or_default();
         let line = u32::try_from(before.matches('\n').count()).unwrap_or(u32::MAX);
-        FileError { file: name.to_owned(), line: line.saturating_add(1), message }
+        FileError::new(name, line.saturating_add(1), message)
     };
     let first = Charter::parse(name, &document).map_err(|error| {
         at_first(format!("the first charter, line {}: {}", error.line, error.message))
@@ -112,11 +112,11 @@ fn json_error(name: &str, error: &serde_json::Error) -> FileError {
     // It may repeat what it found, which may hold anything.
     let text = text.replace(char::is_control, " ");
     let text = text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text);
-    FileError {
-        file: name.to_owned(),
-        line: u32::try_from(error.line()).unwrap_or(u32::MAX).max(1),
-        message: format!("column {}: {text}", error.column()),
-    }
+    FileError::new(
+        name,
+        u32::try_from(error.line()).unwrap_or(u32::MAX).max(1),
+        format!("column {}: {text}", error.column()),
+    )
 }
 
 fn chain_kind<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {

@@ -84,11 +84,7 @@ impl EvidenceFile {
     /// # Errors
     /// [`FileError`] with line and what was expected, for anything that is not understood.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
-        let at = |number: u32, message: String| FileError {
-            file: file.to_owned(),
-            line: number,
-            message,
-        };
+        let at = |number: u32, message: String| FileError::new(file, number, message);
         let mut lines = Vec::with_capacity(text.lines().filter(|it| !it.is_empty()).count());
         let mut named = BTreeMap::new();
         for (number, line) in (1u32..).zip(text.lines()) {

@@ -220,15 +220,15 @@ impl Policy {
     /// [`FileError`] with line and what was expected, for anything that is not understood.
     pub fn from_toml(file: &str, text: &str) -> Result<Self, FileError> {
         if text.len() > crate::limits::MAX_POLICY_BYTES {
-            return Err(FileError {
-                file: file.to_owned(),
-                line: 1,
-                message: format!(
+            return Err(FileError::new(
+                file,
+                1,
+                format!(
                     "expected at most {} bytes of policy, got {}",
                     crate::limits::MAX_POLICY_BYTES,
                     text.len()
                 ),
-            });
+            ));
         }
         interlock_text::parse_toml(file, text, Self::from_table)
     }

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Reason, Severity, Span};
-use interlock_text::{FileError, Item, Table};
+use interlock_text::{FileError, Item, SettingFault, Table};
 
 use super::{
     ActivityRule, Confirm, CurePolicy, CureScope, DecayStep, MeasurePolicy, PeerReceipts, Policy,
@@ -44,7 +44,7 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
     let mut overdue_days = DEFAULT_OVERDUE_DAYS;
     Ok(Policy {
         version,
-        notice_delay: parsed(table, "notice_delay")?.unwrap_or(DEFAULT_NOTICE_DELAY),
+        notice_delay: table.optional("notice_delay", duration)?.unwrap_or(DEFAULT_NOTICE_DELAY),
         issuer_cap: whole(table, "issuer_cap", 0..=MAX_THRESHOLD)?.unwrap_or(DEFAULT_ISSUER_CAP),
         witness_points: whole(table, "witness_points", 1..=MAX_THRESHOLD)?
             .unwrap_or(DEFAULT_WITNESS_POINTS),
@@ -58,8 +58,10 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
             .unwrap_or(PeerReceipts::Ignore),
         peers: table.optional("peers", members)?.unwrap_or_default(),
         groups: table.optional("groups", groups)?.unwrap_or_default(),
-        dispute_deadline: parsed(table, "dispute_deadline")?.unwrap_or(DEFAULT_DISPUTE_DEADLINE),
-        dispute_rest: parsed(table, "dispute_rest")?.unwrap_or(DEFAULT_DISPUTE_REST),
+        dispute_deadline: table
+            .optional("dispute_deadline", duration)?
+            .unwrap_or(DEFAULT_DISPUTE_DEADLINE),
+        dispute_rest: table.optional("dispute_rest", duration)?.unwrap_or(DEFAULT_DISPUTE_REST),
         default_trust,
         trust,
         id_type_ceilings: named::<IdType, _>(table, "id_type", |_, table| {
@@ -69,7 +71,7 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
             if name == Reason::Overdue
                 && let Some(item) = table.take("days")
             {
-                require_version(3, version).map_err(|error| item.key_error(error))?;
+                require_version(3, version, |error| item.key_error(error))?;
                 overdue_days = item.table(days)?;
             }
             reason(name, table, version)
@@ -82,8 +84,8 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
     })
 }
 
-fn parsed<T: FromStr<Err: Display>>(table: &mut Table<'_>, key: &'static str) -> Read<Option<T>> {
-    table.optional(key, Item::parse)
+fn duration(item: &Item<'_>) -> Read<Span> {
+    item.text()?.parse().map_err(|error| item.error(error).with(SettingFault::NotDuration))
 }
 
 fn whole(
@@ -123,7 +125,8 @@ pub fn members(item: &Item<'_>) -> Read<BTreeSet<MemberId>> {
     let mut members = BTreeSet::new();
     for entry in item.list(MAX_MEMBERS)? {
         if !members.insert(entry.parse()?) {
-            return Err(entry.error("expected each member once"));
+            let message = "expected each member once";
+            return Err(entry.error(message).with(SettingFault::RepeatedEntry));
         }
     }
     Ok(members)
@@ -138,9 +141,8 @@ fn groups(item: &Item<'_>) -> Read<Vec<BTreeSet<MemberId>>> {
             return Err(entry.error("expected at least one member"));
         }
         if let Some(member) = group.iter().find(|member| !seen.insert(**member)) {
-            return Err(
-                entry.error(format!("expected each member in one group, {member} is in two"))
-            );
+            let message = format!("expected each member in one group, {member} is in two");
+            return Err(entry.error(message).with(SettingFault::RepeatedEntry));
         }
         groups.push(group);
     }
@@ -162,15 +164,17 @@ fn trust(item: &Item<'_>) -> Read<(u64, BTreeMap<MemberId, u64>)> {
     })
 }
 
-fn require_version(required: u32, version: u64) -> Result<(), String> {
+fn require_version(required: u32, version: u64, locate: impl Fn(String) -> FileError) -> Read<()> {
     if version < u64::from(required) {
-        return Err(format!("expected version = {required} with it, got version = {version}"));
+        let error =
+            locate(format!("expected version = {required} with it, got version = {version}"));
+        return Err(error.with(SettingFault::NeedsNewerVersion));
     }
     Ok(())
 }
 
 fn reason(name: Reason, table: &mut Table<'_>, version: u64) -> Read<ReasonPolicy> {
-    require_version(name.since_rules(), version).map_err(|error| table.error(error))?;
+    require_version(name.since_rules(), version, |error| table.error(error))?;
     let points = table.require("points")?.table(|table| {
         let mut points = [0; 4];
         for (slot, severity) in points.iter_mut().zip(Severity::ALL) {
@@ -182,19 +186,20 @@ fn reason(name: Reason, table: &mut Table<'_>, version: u64) -> Read<ReasonPolic
     let disputed = if name == Reason::FraudSuspected { Measure::Freeze } else { Measure::Review };
     Ok(ReasonPolicy {
         points,
-        max_life: table.require("max_life")?.parse()?,
+        max_life: duration(&table.require("max_life")?)?,
         ceiling: ceiling(name, &table.require("ceiling")?)?,
         propagates: table.optional("propagates", Item::boolean)?.unwrap_or(true),
         decay: table.optional("decay", decay)?.unwrap_or_default(),
         criteria: table.optional("criteria", criteria)?.unwrap_or_default(),
-        disputed_ceiling: parsed(table, "disputed_ceiling")?.unwrap_or(disputed),
+        disputed_ceiling: table.optional("disputed_ceiling", Item::parse)?.unwrap_or(disputed),
     })
 }
 
 fn ceiling(reason: Reason, item: &Item<'_>) -> Read<Measure> {
     let ceiling = item.parse()?;
     if reason == Reason::IdentityTheftVictim && ceiling > Measure::Review {
-        return Err(item.error(format!("expected at most REVIEW for a victim, got {ceiling}")));
+        let message = format!("expected at most REVIEW for a victim, got {ceiling}");
+        return Err(item.error(message).with(SettingFault::OverLimit));
     }
     Ok(ceiling)
 }
@@ -207,9 +212,9 @@ fn days(table: &mut Table<'_>) -> Read<[u32; 4]> {
         *slot =
             u32::try_from(item.whole(1..=u32::MAX.into())?).expect("the range ends at u32::MAX");
         if *slot <= previous {
-            return Err(item.error(format!(
-                "expected more than the previous severity's {previous} days, got {slot}"
-            )));
+            let message =
+                format!("expected more than the previous severity's {previous} days, got {slot}");
+            return Err(item.error(message).with(SettingFault::DaysNotRising));
         }
         previous = *slot;
     }
@@ -221,15 +226,17 @@ fn decay(item: &Item<'_>) -> Read<Vec<DecayStep>> {
     for entry in item.list(MAX_DECAY_STEPS)? {
         let step = entry.table(|table| {
             Ok(DecayStep {
-                after: table.require("after")?.parse()?,
+                after: duration(&table.require("after")?)?,
                 percent: table.require("percent")?.whole(0..=100)?,
             })
         })?;
         if steps.last().is_some_and(|last| last.after >= step.after) {
-            return Err(entry.error("expected `after` to rise from step to step"));
+            let message = "expected `after` to rise from step to step";
+            return Err(entry.error(message).with(SettingFault::StepsOutOfOrder));
         }
         if steps.last().is_some_and(|last| last.percent <= step.percent) {
-            return Err(entry.error("expected `percent` to fall from step to step"));
+            let message = "expected `percent` to fall from step to step";
+            return Err(entry.error(message).with(SettingFault::StepsOutOfOrder));
         }
         steps.push(step);
     }
@@ -245,7 +252,8 @@ fn criteria(item: &Item<'_>) -> Read<BTreeMap<Severity, String>> {
                 let severity = name.parse().map_err(|error| item.key_error(error))?;
                 let text = item.text()?;
                 if text.len() > MAX_CRITERION_BYTES {
-                    return Err(item.error(format!("expected at most {MAX_CRITERION_BYTES} bytes")));
+                    let message = format!("expected at most {MAX_CRITERION_BYTES} bytes");
+                    return Err(item.error(message).with(SettingFault::OverLimit));
                 }
                 Ok((severity, text.to_owned()))
             })
@@ -265,7 +273,8 @@ fn measures(table: &mut Table<'_>) -> Read<BTreeMap<Measure, MeasurePolicy>> {
     })
     .and_then(|measures| {
         if measures.contains_key(&Measure::None) {
-            return Err(table.error("measure.NONE: expected a measure above NONE"));
+            let error = table.error("measure.NONE: expected a measure above NONE");
+            return Err(FileError { setting: "measure.NONE".into(), ..error });
         }
         Ok(measures)
     })
@@ -284,9 +293,8 @@ fn rule(item: &Item<'_>) -> Read<Rule> {
             peer_permille: whole(table, "peer_permille", 0..=1_000)?.unwrap_or(0),
         };
         if rule.points == 0 && rule.issuers == 0 && rule.peer_permille == 0 {
-            return Err(table.error(
-                "expected points, issuers or peer_permille above 0: a rule that asks for nothing is always met",
-            ));
+            let message = "expected points, issuers or peer_permille above 0: a rule that asks for nothing is always met";
+            return Err(table.error(message).with(SettingFault::EmptyRule));
         }
         Ok(rule)
     })
@@ -294,7 +302,7 @@ fn rule(item: &Item<'_>) -> Read<Rule> {
 
 fn activities(table: &mut Table<'_>, version: u64) -> Read<Vec<ActivityRule>> {
     let Some(item) = table.take("activity") else { return Ok(Vec::new()) };
-    require_version(2, version).map_err(|error| item.key_error(error))?;
+    require_version(2, version, |error| item.key_error(error))?;
     item.list(MAX_RULES)?.iter().map(activity).collect()
 }
 
@@ -302,17 +310,18 @@ fn activity(item: &Item<'_>) -> Read<ActivityRule> {
     item.table(|table| {
         let kind = table.require("kind")?.parse()?;
         let within_item = table.require("within")?;
-        let within: Span = within_item.parse()?;
+        let within = duration(&within_item)?;
         let longest = longest_within(kind);
         if within > longest {
-            return Err(within_item.error(format!("expected at most {longest} for {kind}")));
+            let message = format!("expected at most {longest} for {kind}");
+            return Err(within_item.error(message).with(SettingFault::OverLimit));
         }
         let lenders = table.require("lenders")?.whole(2..=MAX_THRESHOLD)?;
         let measure_item = table.require("measure")?;
         let measure = measure_item.parse()?;
         if !(Measure::Observe..=Measure::ReduceLimit).contains(&measure) {
-            return Err(measure_item
-                .error("expected OBSERVE, REVIEW or REDUCE_LIMIT: activity alone locks nobody"));
+            let message = "expected OBSERVE, REVIEW or REDUCE_LIMIT: activity alone locks nobody";
+            return Err(measure_item.error(message).with(SettingFault::OverLimit));
         }
         Ok(ActivityRule { kind, within, lenders, measure })
     })
@@ -322,9 +331,10 @@ fn cure(table: &mut Table<'_>, version: u64) -> Read<CurePolicy> {
     let mut reasons = BTreeSet::new();
     for entry in table.require("reasons")?.list(Reason::ALL.len())? {
         let reason: Reason = entry.parse()?;
-        require_version(reason.since_rules(), version).map_err(|error| entry.error(error))?;
+        require_version(reason.since_rules(), version, |error| entry.error(error))?;
         if !reasons.insert(reason) {
-            return Err(entry.error("expected each reason once"));
+            let message = "expected each reason once";
+            return Err(entry.error(message).with(SettingFault::RepeatedEntry));
         }
     }
     let scope = table.require("scope")?;

@@ -16,10 +16,8 @@ pub fn read_edge_list(
     text: &str,
     direction: Direction,
 ) -> Result<NamedGraph, FileError> {
-    let at = |line: usize, message: String| FileError {
-        file: file.to_owned(),
-        line: u32::try_from(line).unwrap_or(u32::MAX),
-        message,
+    let at = |line: usize, message: String| {
+        FileError::new(file, u32::try_from(line).unwrap_or(u32::MAX), message)
     };
     if text.len() > MAX_GRAPH_FILE_BYTES {
         let message = format!("expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}", text.len());

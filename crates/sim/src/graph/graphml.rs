@@ -20,7 +20,7 @@ const PASSED_OVER: [&str; 4] = ["key", "desc", "data", "default"];
 pub fn read_graphml(file: &str, text: &str) -> Result<NamedGraph, FileError> {
     if text.len() > MAX_GRAPH_FILE_BYTES {
         let message = format!("expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}", text.len());
-        return Err(FileError { file: file.to_owned(), line: 1, message });
+        return Err(FileError::new(file, 1, message));
     }
     let mut walk = Walk::default();
     let mut reader = Reader::from_str(text);
@@ -30,7 +30,7 @@ pub fn read_graphml(file: &str, text: &str) -> Result<NamedGraph, FileError> {
         let line = text.as_bytes()[..byte].split(|byte| *byte == b'\n').count();
         u32::try_from(line).unwrap_or(u32::MAX)
     };
-    let error = |message: String, line: u32| FileError { file: file.to_owned(), line, message };
+    let error = |message: String, line: u32| FileError::new(file, line, message);
     done.map_err(|message| error(message, line_at(walk.at)))?;
     let Some(direction) = walk.direction else {
         return Err(error(

@@ -44,8 +44,8 @@ struct PreviewPage {
 #[derive(Debug)]
 pub(super) struct Mistake {
     pub title: Message,
-    /// The parser's message, which is in English.
-    pub detail: Option<String>,
+    /// The parser's error, whose message is in English.
+    pub detail: Option<Box<FileError>>,
     pub line: u32,
     /// Numbered lines around it.
     pub excerpt: Vec<(u32, String)>,
@@ -203,14 +203,15 @@ impl Outcome {
 }
 
 impl Mistake {
-    fn at(text: &str, FileError { line, message, .. }: FileError) -> Self {
+    fn at(text: &str, error: FileError) -> Self {
+        let line = error.line;
         let near =
             (1..).zip(text.lines()).filter(|(number, _)| line.abs_diff(*number) <= CONTEXT_LINES);
         let excerpt =
             near.map(|(number, text)| (number, text.chars().take(MAX_LINE_CHARS).collect()));
         Self {
             title: msg!(ui_policy_error_line, line),
-            detail: Some(message),
+            detail: Some(Box::new(error)),
             line,
             excerpt: excerpt.collect(),
         }

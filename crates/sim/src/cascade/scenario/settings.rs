@@ -51,11 +51,8 @@ pub(super) fn apply(file: &str, text: &str, settings: &[Setting]) -> Result<Stri
         return Ok(text.to_owned());
     };
     for setting in settings {
-        let place = place(document.as_item_mut(), &setting.key).map_err(|message| FileError {
-            file: file.to_owned(),
-            line: 1,
-            message: format!("{setting}: {message}"),
-        })?;
+        let place = place(document.as_item_mut(), &setting.key)
+            .map_err(|message| FileError::new(file, 1, format!("{setting}: {message}")))?;
         *place = Item::Value(value(&setting.value));
     }
     Ok(document.to_string())

@@ -6,6 +6,7 @@ use interlock_engine::local::{ID_PREFERENCE, IdentifierTags, preference_key};
 use interlock_record::{
     Country, IdType, NEWEST_RULES, Normalised, Placeholders, SubjectTag, normalise,
 };
+use interlock_tables::{Cause, cause};
 
 /// An identifier without its text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,9 +50,9 @@ impl Identifiers {
     ///
     /// # Errors
     /// When the first one is missing or invalid.
-    pub(crate) fn add(&mut self, given: &[(IdType, String)]) -> Result<Box<[Identifier]>, String> {
+    pub(crate) fn add(&mut self, given: &[(IdType, String)]) -> Result<Box<[Identifier]>, Cause> {
         let mut read = given.iter().map(|(id_type, it)| normalise(*id_type, it, NEWEST_RULES));
-        let first = read.next().ok_or("expected an identifier")?.map_err(|it| it.to_string())?;
+        let first = read.next().ok_or_else(|| cause!(NoIdentifier, "expected an identifier"))??;
         let mut valid: Vec<_> = std::iter::once(first).chain(read.flatten()).collect();
         if valid.len() > 1 && !valid.iter().all(|it| self.placeholders.contains(it)) {
             valid.retain(|it| !self.placeholders.contains(it));

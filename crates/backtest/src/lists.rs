@@ -84,7 +84,7 @@ impl ListsBuilder {
                     may_move: loan.may_move,
                     buyer: state.buyer.map(Into::into),
                 }),
-                Err(cause) => refused.add(loan.line, cause),
+                Err(cause) => refused.push(loan.line, cause),
             }
         }
     }

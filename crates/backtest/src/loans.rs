@@ -86,7 +86,7 @@ impl Loans {
         if summary.data == 0 {
             mistakes.add(1, "expected loans below the header, got none");
         }
-        mistakes.or(Self { all, warnings: summary.gaps })
+        mistakes.or(Self { all, warnings: summary.gaps.into_iter().map(String::from).collect() })
     }
 
     /// Spells subjects as the lists do.

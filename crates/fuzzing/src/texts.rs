@@ -162,7 +162,7 @@ pub fn played_events(bytes: &[u8]) {
                 for error in errors.listed {
                     let line = usize::try_from(error.line).unwrap_or(usize::MAX);
                     assert!((1..=last + 1).contains(&line), "line {line} of {last}: {error}");
-                    assert!(error.file == "it" && !error.message.is_empty());
+                    assert!(error.file == "it" && !error.cause.is_empty());
                 }
                 continue;
             }

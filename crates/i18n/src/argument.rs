@@ -18,7 +18,7 @@ pub struct Count(pub(crate) Value);
 #[derive(Debug)]
 pub struct Optional(pub(crate) Value);
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Value {
     Absent,
     Number(u32),

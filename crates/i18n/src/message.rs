@@ -19,10 +19,10 @@ macro_rules! msg {
 }
 
 /// Text that can be rendered in any language. It can be an argument of another message.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Message(Content);
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Content {
     Entry { key: &'static str, arguments: Vec<(&'static str, Value)> },
     Verbatim(String),

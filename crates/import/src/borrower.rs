@@ -6,7 +6,7 @@ use interlock_record::{
     Country, IdType, NEWEST_RULES, Placeholders, has_card_check_digit, may_be_foreign_mobile,
     normalise, normalise_in,
 };
-use interlock_tables::{IdentifierCell, Row, clean, plain_number};
+use interlock_tables::{Cause, IdentifierCell, Row, cause, clean, plain_number};
 
 use crate::items::{Identifier, preference};
 
@@ -19,7 +19,7 @@ static PLACEHOLDERS: LazyLock<Placeholders> = LazyLock::new(Placeholders::defaul
 ///
 /// # Errors
 /// When a cell that is not optional is masked or damaged, or a foreign phone would be recorded as a local one.
-pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>), String> {
+pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
     let cells: Vec<IdentifierCell> = row.identifier_cells().collect();
     let is_valid = |cell: &IdentifierCell| {
         cell.value.as_ref().is_ok_and(|value| is_valid(cell.id_type, value))
@@ -35,13 +35,17 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
     for cell in cells {
         if has_document && !is_valid(&cell) {
             let title = &row.titles()[cell.place];
-            warnings.push(format!(
-                "{title}: this cell is left out, because it is not one valid identifier"
-            ));
+            let cause =
+                cause!(LeftOut, "this cell is left out, because it is not one valid identifier");
+            warnings.push(cause.under(title.as_str()));
             continue;
         }
         if cell.id_type == IdType::IdNumber && may_be_misplaced(row, cell.place) {
-            warnings.push("ID_NUMBER: this looks like an amount or a mobile number. Check it, because nearly any digits are somebody's identity number".to_owned());
+            let cause = cause!(
+                MisplacedNumber,
+                "ID_NUMBER: this looks like an amount or a mobile number. Check it, because nearly any digits are somebody's identity number"
+            );
+            warnings.push(cause.in_field("id_number"));
         }
         let identifier = (cell.id_type, cell.value?);
         if !identifiers.contains(&identifier) {
@@ -53,7 +57,7 @@ pub(crate) fn identifiers(row: &Row<'_>) -> Result<(Vec<Identifier>, Vec<String>
 
 /// Many foreign mobile numbers are also valid in the node's country, where they are somebody else's. Such a phone is refused
 /// beside an identity number of its other country. Otherwise it gets a warning if it is read as a Chinese landline.
-fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
+fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
     const ADVICE: &str = "set `country` on the node, or write + and the calling code";
     let read_in = |country| normalise_in(country, IdType::Phone, phone, NEWEST_RULES);
     let Ok(read) = read_in(row.country) else { return Ok(None) };
@@ -76,16 +80,20 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<String>, String> {
             is_evidence && normalise_in(country, IdType::IdNumber, &text, NEWEST_RULES).is_ok()
         };
         if row.spare_cells().any(is_id_number) {
-            return Err(format!(
+            return Err(cause!(
+                ForeignPhone,
                 "PHONE: expected a number in {}, but the row seems to be from {country}: {ADVICE}",
                 row.country
-            ));
+            )
+            .in_field("phone"));
         }
     }
     Ok((row.country == Country::CHINA && may_be_foreign_mobile(phone)).then(|| {
-        format!(
+        cause!(
+            ForeignPhone,
             "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
         )
+        .in_field("phone")
     }))
 }
 

@@ -4,14 +4,13 @@
 //! loan has ended.
 
 use interlock_record::Time;
+use interlock_tables::{Cause, cause};
 
 use crate::Status;
 use crate::code::{Fact, Role};
 use crate::field::{Field, Qualifier};
 use crate::input::Unusable;
 use crate::mapping::{Cell, Fields, Stated, contradiction};
-
-pub(crate) const NOT_THE_BORROWER: &str = "the row is not about the borrower";
 
 impl<'a> Fields<'a> {
     /// Skips or refuses a row that is not the borrower's.
@@ -20,21 +19,26 @@ impl<'a> Fields<'a> {
         let is_borrower = |field| self.all(field).any(|it| it.reading.role == Some(Role::Borrower));
         let relationship =
             self.all(Field::Relationship).next().filter(|_| !is_borrower(Field::Role));
-        let skipped = |cell: &Cell<'_>| Unusable::Skipped(format!("{cell}: {NOT_THE_BORROWER}"));
+        let skipped = |cell: &Cell<'_>| {
+            let cause = cause!(OtherRole, "{cell}: the row is not about the borrower");
+            Unusable::Skipped(cause.quoting(cell.title()))
+        };
         for cell in self.all(Field::Role).chain(relationship) {
             let cause = match cell.reading.role {
                 Some(Role::Borrower | Role::Unstated) => continue,
                 Some(Role::Other) => return Err(skipped(cell)),
-                Some(Role::Company) => format!("{cell}: the borrower is not a person"),
-                Some(Role::Unclear) => format!(
+                Some(Role::Company) => cause!(NotAPerson, "{cell}: the borrower is not a person"),
+                Some(Role::Unclear) => cause!(
+                    WhoseRelationship,
                     "{cell} may describe the whole row, or only {}: in a map, assign it to role, or ignore both columns",
                     cell.phone_beside()
                 ),
-                None => format!(
+                None => cause!(
+                    BadRole,
                     "{cell}: expected a role such as 借款人 (borrower) or 保证人 (guarantor), or its meaning under [codes] in a map"
                 ),
             };
-            return Err(cause.into());
+            return Err(cause.quoting(cell.title()).into());
         }
         match self.all(Field::OthersList).next() {
             Some(name) if !is_borrower(Field::Role) && !is_borrower(Field::Relationship) => {
@@ -49,7 +53,7 @@ impl<'a> Fields<'a> {
         &self,
         mut status: Stated<'a, Status>,
         until: Time,
-    ) -> Result<Stated<'a, Status>, String> {
+    ) -> Result<Stated<'a, Status>, Cause> {
         if matches!(status, Some((Status::Skip | Status::ReportedInError, _))) {
             return Ok(status);
         }
@@ -70,9 +74,11 @@ impl<'a> Fields<'a> {
                     Some(true) => status = Some(after(status, event, cell)?),
                     Some(false) => check_denial(status.as_ref(), event, cell)?,
                     None => {
-                        return Err(format!(
+                        let cause = cause!(
+                            BadMark,
                             "{cell}: expected yes or no (是 or 否): correct it, or ignore the column in a map"
-                        ));
+                        );
+                        return Err(cause.quoting(cell.title()));
                     }
                 }
             }
@@ -81,7 +87,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Whether a buyer's cell shows that the loan had been sold by `until`.
-    fn is_sold_to(&self, buyer: &Cell<'_>, until: Time) -> Result<bool, String> {
+    fn is_sold_to(&self, buyer: &Cell<'_>, until: Time) -> Result<bool, Cause> {
         let may_be_customer = buyer.is(Qualifier::OrCustomer)
             && buyer.text.contains(|it: char| it == ' ' || !it.is_ascii());
         let is_later =
@@ -104,7 +110,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Checks that the other cells agree on whether the loan is repaid. `basis` is the cell that says so.
-    pub(crate) fn check_end(&self, status: Option<Status>, basis: &Cell<'_>) -> Result<(), String> {
+    pub(crate) fn check_end(&self, status: Option<Status>, basis: &Cell<'_>) -> Result<(), Cause> {
         if let Some(cell) = self.marked(Field::NotGranted)
             && !matches!(status, Some(Status::Skip | Status::ReportedInError | Status::Settled))
         {
@@ -136,7 +142,7 @@ fn after<'a>(
     status: Stated<'a, Status>,
     event: Status,
     cell: &Cell<'a>,
-) -> Result<(Status, Cell<'a>), String> {
+) -> Result<(Status, Cell<'a>), Cause> {
     use Status::{Current, Settled, Sold, WrittenOff};
     let why = match (status.as_ref().map(|it| it.0), event) {
         (Some(Settled), Sold | WrittenOff) | (Some(Sold | WrittenOff), Settled) => {
@@ -157,7 +163,7 @@ fn check_denial(
     status: Option<&(Status, Cell<'_>)>,
     event: Status,
     cell: &Cell<'_>,
-) -> Result<(), String> {
+) -> Result<(), Cause> {
     match status {
         Some((claimed, basis))
             if *claimed == event && cell.amount().is_none() && cell.reading.mark.is_some() =>

@@ -3,8 +3,7 @@
 use std::io;
 
 use interlock_client::view::ChangeView;
-use interlock_tables::FileErrors;
-use interlock_text::FileError;
+use interlock_tables::{Cause, CauseKind, FileErrors, TableError};
 
 /// Why an import stopped. A problem with single rows is not an error: see [`Rows`](crate::Rows).
 #[derive(Debug, thiserror::Error)]
@@ -76,14 +75,29 @@ pub enum Error {
 }
 
 impl Error {
-    pub(crate) fn at(file: &str, line: u64, message: impl Into<String>) -> Self {
-        let line = u32::try_from(line).unwrap_or(u32::MAX);
-        FileError::new(file, line, message.into()).into()
+    pub(crate) fn at(file: &str, line: u64, cause: Cause) -> Self {
+        TableError::new(file, line, cause).into()
+    }
+
+    /// A mistake in a map file.
+    pub(crate) fn in_map(file: &str, line: u64, message: impl Into<String>) -> Self {
+        Self::at(file, line, Cause::new(CauseKind::Other, message.into()))
+    }
+
+    /// Whether the table was not found, and a map has to choose its sheets or assign its titles.
+    pub fn asks_for_map(&self) -> bool {
+        use CauseKind::{DuplicateColumn, Misspelt, NoHeader, WhichSheet};
+        let (errors, kinds): (_, &[_]) = match self {
+            Self::File(errors) => (errors, &[WhichSheet, NoHeader, DuplicateColumn, Misspelt]),
+            Self::MapOutdated(errors) => (errors, &[WhichSheet]),
+            _ => return false,
+        };
+        errors.listed.iter().any(|it| kinds.contains(&it.cause.kind()))
     }
 }
 
-impl From<FileError> for Error {
-    fn from(error: FileError) -> Self {
+impl From<TableError> for Error {
+    fn from(error: TableError) -> Self {
         Self::File(error.into())
     }
 }

@@ -2,9 +2,8 @@
 
 use std::fmt;
 
-use interlock_tables::mask_identifiers;
+use interlock_tables::{Cause, CauseKind, mask_identifiers};
 
-use crate::checks::NOT_THE_BORROWER;
 use crate::items::{ItemId, Items};
 use crate::{RowOutcome, Rows};
 
@@ -22,7 +21,7 @@ pub struct Example {
     /// What happens to it.
     pub fate: RowOutcome,
     /// Why, or a warning.
-    pub cause: Option<String>,
+    pub cause: Option<Cause>,
     /// The name of a [`Status`](crate::Status), or `APPLIED` for an application, or `CUSTOMER`.
     pub state: Option<&'static str>,
     /// The days overdue.
@@ -44,7 +43,7 @@ pub(crate) fn pick<T>(
         line: rows.line(row).unwrap_or_default(),
         key: None,
         fate: rows.fate(row),
-        cause: rows.cause(row).map(str::to_owned),
+        cause: rows.typed_cause(row),
         state: None,
         days_overdue: 0,
         overdue_amount: None,
@@ -58,7 +57,7 @@ pub(crate) fn pick<T>(
         let reason = cause.rsplit(": ").next().and_then(|it| it.split(", got").next());
         let is_shown = match rows.fate(row) {
             RowOutcome::Refused => reasons.len() < MAX_REFUSALS,
-            RowOutcome::Skipped => cause.ends_with(NOT_THE_BORROWER),
+            RowOutcome::Skipped => rows.is(row, CauseKind::OtherRole),
             _ => continue,
         };
         if coded.contains(&row) || (is_shown && !reasons.contains(&reason)) {
@@ -91,7 +90,8 @@ pub(crate) fn pick<T>(
 impl fmt::Display for Example {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { line, days_overdue: days, .. } = self;
-        let [key, cause] = [&self.key, &self.cause].map(|it| it.as_deref().unwrap_or_default());
+        let key = self.key.as_deref().unwrap_or_default();
+        let cause = self.cause.as_deref().unwrap_or_default();
         match (self.fate, self.state.unwrap_or_default()) {
             (RowOutcome::Refused, _) => return write!(f, "Line {line} is refused: {cause}."),
             (RowOutcome::Skipped, _) => return write!(f, "Line {line} is skipped: {cause}."),

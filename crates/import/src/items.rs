@@ -4,6 +4,7 @@ use std::hash::{DefaultHasher, Hash, Hasher as _};
 
 use interlock_client::identifier;
 use interlock_record::IdType;
+use interlock_tables::{Cause, cause};
 use interlock_types::identifiers::ID_PREFERENCE;
 use interlock_wire::v1;
 
@@ -83,7 +84,7 @@ impl<T> Items<T> {
     }
 
     /// Adds a row, or says why it cannot be stored.
-    pub(crate) fn push(&mut self, row: RowId, text: &Text, data: T) -> Result<(), String> {
+    pub(crate) fn push(&mut self, row: RowId, text: &Text, data: T) -> Result<(), Cause> {
         let mut bytes = Vec::with_capacity(128);
         put(&mut bytes, text.key.as_bytes())?;
         put(&mut bytes, text.note.as_bytes())?;
@@ -100,7 +101,7 @@ impl<T> Items<T> {
         }
         let last = self.chunks.len() - 1;
         let start = u32::try_from(last * CHUNK_BYTES + self.chunks[last].len())
-            .map_err(|_| "the file has more than 4 GiB of values: split it")?;
+            .map_err(|_| cause!(TooLarge, "the file has more than 4 GiB of values: split it"))?;
         self.chunks[last].extend(bytes);
         self.all.push(Item { row, data, key_hash: short_hash(text.key.as_bytes()), start });
         Ok(())
@@ -213,9 +214,10 @@ pub(crate) fn subjects(identifiers: Vec<Identifier>) -> impl Iterator<Item = v1:
     identifiers.into_iter().map(|(id_type, value)| identifier(id_type, value))
 }
 
-fn put(bytes: &mut Vec<u8>, field: &[u8]) -> Result<(), String> {
+fn put(bytes: &mut Vec<u8>, field: &[u8]) -> Result<(), Cause> {
     let length = u16::try_from(field.len()).ok().filter(|_| field.len() <= MAX_FIELD_BYTES);
-    let length = length.ok_or_else(|| format!("a cell of {} bytes is too long", field.len()))?;
+    let length =
+        length.ok_or_else(|| cause!(TooLong, "a cell of {} bytes is too long", field.len()))?;
     bytes.extend(length.to_le_bytes());
     bytes.extend(field);
     Ok(())

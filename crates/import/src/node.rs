@@ -2,13 +2,16 @@
 
 use interlock_client::Error;
 use interlock_client::view::DiagnosticView;
-use interlock_wire::v1::DiagnosticCode;
+use interlock_tables::{Cause, CauseKind};
+use interlock_wire::v1::{Diagnostic, DiagnosticCode};
 use tonic::Code;
 
 /// The most items of one call.
 pub(crate) const MAX_BATCH: usize = 1_000;
-pub(crate) const NO_PREVIEW: &str =
-    "the node is too old to preview this import, so the plan counts every row as a change";
+pub(crate) const NO_PREVIEW: Cause = Cause::fixed(
+    CauseKind::OldNode,
+    "the node is too old to preview this import, so the plan counts every row as a change",
+);
 
 /// The answer to a call, or `None` from a node that lacks the method.
 pub(crate) fn if_supported<T>(answer: Result<T, Error>) -> Result<Option<T>, Error> {
@@ -24,6 +27,11 @@ pub(crate) fn one_each<T>(items: Vec<T>, sent: usize) -> Result<Vec<T>, Error> {
         return Ok(items);
     }
     Err(Error::InvalidResponse(format!("the node answered {} of {sent} items", items.len())))
+}
+
+/// A node's remark on a row.
+pub(crate) fn node_cause(why: impl Into<String>, diagnostic: Option<&Diagnostic>) -> Cause {
+    Cause::of_node(why.into(), diagnostic.map_or(0, |it| it.code))
 }
 
 /// An invalid field of a request.
@@ -56,18 +64,19 @@ pub(crate) fn refused_cell(
     why: &str,
     diagnostic: Option<&DiagnosticView>,
     cell: impl Fn(&str) -> Option<String>,
-) -> String {
+) -> Cause {
+    let cause = |text| Cause::of_node(text, diagnostic.map_or(0, |it| it.code.into()));
     let violation = diagnostic.map_or_else(|| Violation::from_sentence(why), Violation::from_code);
     let Some(Violation { field, what, is_sensitive }) = violation else {
-        return why.to_owned();
+        return cause(why.to_owned());
     };
-    let Some((_, below)) = field.split_once("].") else { return what.to_owned() };
-    match cell(below).filter(|_| !is_sensitive) {
+    let Some((_, below)) = field.split_once("].") else { return cause(what.to_owned()) };
+    cause(match cell(below).filter(|_| !is_sensitive) {
         Some(value) => format!("{below}: {what}, got {value:?}"),
         // Of an identifier the reason says which kind it is.
         None if below.contains(['.', '[']) => what.to_owned(),
         None => format!("{below}: {what}"),
-    }
+    })
 }
 
 #[cfg(test)]
@@ -83,7 +92,7 @@ mod tests {
             let sent = code.with("field", "customers[3].group").with("description", "invalid");
             let diagnostic = DiagnosticView::from_wire(Some(sent));
             let cell = |_: &str| Some("value".to_owned());
-            assert_eq!(refused_cell("reworded", diagnostic.as_ref(), cell), expected);
+            assert_eq!(&*refused_cell("reworded", diagnostic.as_ref(), cell), expected);
         }
     }
 
@@ -104,7 +113,7 @@ mod tests {
             ),
             ("over the quota: try later", "over the quota: try later"),
         ] {
-            assert_eq!(refused_cell(why, None, cell), expected);
+            assert_eq!(&*refused_cell(why, None, cell), expected);
         }
     }
 }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use csv::{Terminator, WriterBuilder};
-use interlock_tables::{Outcome, Skip, starts_formula};
+use interlock_tables::{Cause, Outcome, Skip, cause, starts_formula};
 
 use crate::{Error, Input, RowOutcome};
 
@@ -21,7 +21,7 @@ impl Input {
     /// # Errors
     /// [`Error::Write`], or [`Error::File`] if the source has changed since it was read.
     pub fn write_refused(&self, out: impl Write) -> Result<(), Error> {
-        self.write_refused_with(out, str::to_owned)
+        self.write_refused_with(out, Cause::to_string)
     }
 
     /// As [`Self::write_refused`], with each cause reworded.
@@ -31,7 +31,7 @@ impl Input {
     pub fn write_refused_with(
         &self,
         mut out: impl Write,
-        reword: impl Fn(&str) -> String,
+        reword: impl Fn(&Cause) -> String,
     ) -> Result<(), Error> {
         out.write_all(BYTE_ORDER_MARK.as_bytes())?;
         let mut csv =
@@ -60,7 +60,9 @@ impl Input {
         let columns = self.kind.columns();
         let (mut table, mut id) = (self.source.open(self.kind, &columns, self.map())?, 0);
         while left > 0 {
-            let changed = || Error::at(self.name(), 1, "the file changed during the import");
+            let changed = || {
+                Error::at(self.name(), 1, cause!(FileChanged, "the file changed during the import"))
+            };
             let entry = table.next_entry()?.ok_or_else(changed)?;
             if entry.outcome == Outcome::Skipped(Skip::Header) {
                 continue;
@@ -79,7 +81,7 @@ impl Input {
                 let line = row.sheet.map_or_else(String::new, |it| format!("{it}!"))
                     + &row.line.to_string();
                 let mut cells = vec![""; titles.len()];
-                let cause = reword(self.rows.cause(id).unwrap_or_default());
+                let cause = reword(&self.rows.typed_cause(id).unwrap_or(Cause::NONE));
                 cells.extend([line.as_str(), cause.as_str()]);
                 for (index, cell) in row.cells().enumerate() {
                     match places.get(index) {

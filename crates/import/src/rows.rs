@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use interlock_tables::{Cause, CauseClass, CauseKind};
 use serde::Serialize;
 
 /// How many different causes are looked up before they are stored, so that rows can share them.
@@ -39,6 +40,9 @@ pub struct Remark<'a> {
     pub fate: RowOutcome,
     /// Why.
     pub cause: &'a str,
+    /// The type of the cause.
+    #[serde(skip)]
+    pub class: &'a CauseClass,
     /// The sheet; `None` in a text file.
     pub sheet: Option<&'a str>,
     /// Their lines, in order.
@@ -55,7 +59,12 @@ pub struct Rows {
     sheets: Vec<(RowId, Option<String>)>,
     /// What has been noted about rows. It is shown unless they are left out.
     warnings: Vec<(RowId, u32)>,
-    causes: Vec<Box<str>>,
+    /// The sentences of all causes, one after the other.
+    sentences: String,
+    /// For each cause, the end of its sentence and its position in `classes`.
+    causes: Vec<(usize, usize)>,
+    /// Each row may have a sentence of its own, but there are few classes.
+    classes: Vec<CauseClass>,
     shared: HashMap<Box<str>, u32>,
 }
 
@@ -95,10 +104,10 @@ impl Rows {
             let is_used = matches!(fate, RowOutcome::Applied | RowOutcome::Unchanged);
             let own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
             for number in own.filter(|_| is_used).map(|it| it.1).chain([cause]) {
-                let Some(cause) = self.text(number) else { continue };
+                let Some((cause, class)) = self.stored(number) else { continue };
                 let sheet = self.sheet(row);
                 let place = *places.entry((number, fate, sheet)).or_insert_with(|| {
-                    remarks.push(Remark { fate, cause, sheet, lines: Vec::new() });
+                    remarks.push(Remark { fate, cause, class, sheet, lines: Vec::new() });
                     remarks.len() - 1
                 });
                 remarks[place].lines.push(line);
@@ -119,40 +128,48 @@ impl Rows {
     }
 
     /// Sets a row's fate. An empty cause is none.
-    pub(crate) fn set(&mut self, row: RowId, fate: RowOutcome, cause: &str) {
+    pub(crate) fn set(&mut self, row: RowId, fate: RowOutcome, cause: &Cause) {
         let cause = self.number(cause);
         let entry = &mut self.entries[row as usize];
         (entry.fate, entry.cause) = (fate, cause);
     }
 
     /// Adds a warning about a row.
-    pub(crate) fn warn(&mut self, row: RowId, warning: &str) {
+    pub(crate) fn warn(&mut self, row: RowId, warning: &Cause) {
         let number = self.number(warning);
         self.warnings.push((row, number));
     }
 
     /// Stores a cause, and returns its number.
-    fn number(&mut self, cause: &str) -> u32 {
-        match self.shared.get(cause) {
+    fn number(&mut self, cause: &Cause) -> u32 {
+        match self.shared.get(&**cause) {
             _ if cause.is_empty() => 0,
             Some(known) => *known,
             None => {
-                self.causes.push(cause.into());
+                let class = self.classes.iter().position(|it| *it == cause.class);
+                let class = class.unwrap_or_else(|| {
+                    self.classes.push(cause.class.clone());
+                    self.classes.len() - 1
+                });
+                self.sentences.push_str(cause);
+                self.causes.push((self.sentences.len(), class));
                 let number = u32::try_from(self.causes.len()).expect("a few causes per row");
                 if self.shared.len() < MAX_SHARED_CAUSES {
-                    self.shared.insert(cause.into(), number);
+                    self.shared.insert(Box::from(&**cause), number);
                 }
                 number
             }
         }
     }
 
-    fn text(&self, number: u32) -> Option<&str> {
-        Some(&self.causes[number.checked_sub(1)? as usize])
+    fn stored(&self, number: u32) -> Option<(&str, &CauseClass)> {
+        let (&(end, class), earlier) = self.causes[..number as usize].split_last()?;
+        let start = earlier.last().map_or(0, |it| it.0);
+        Some((&self.sentences[start..end], &self.classes[class]))
     }
 
     /// Changes a row's fate, unless it has that fate already: then its cause stays.
-    pub(crate) fn confirm(&mut self, row: RowId, fate: RowOutcome, cause: &str) {
+    pub(crate) fn confirm(&mut self, row: RowId, fate: RowOutcome, cause: &Cause) {
         if self.fate(row) != fate {
             self.set(row, fate, cause);
         }
@@ -163,7 +180,22 @@ impl Rows {
     }
 
     pub(crate) fn cause(&self, row: RowId) -> Option<&str> {
-        self.text(self.entries[row as usize].cause)
+        Some(self.stored(self.entries[row as usize].cause)?.0)
+    }
+
+    pub(crate) fn class(&self, row: RowId) -> Option<&CauseClass> {
+        Some(self.stored(self.entries[row as usize].cause)?.1)
+    }
+
+    pub(crate) fn is(&self, row: RowId, kind: CauseKind) -> bool {
+        self.class(row).is_some_and(|it| it.kind == kind)
+    }
+
+    pub(crate) fn typed_cause(&self, row: RowId) -> Option<Cause> {
+        Some(Cause {
+            sentence: self.cause(row)?.to_owned().into(),
+            class: self.class(row)?.clone(),
+        })
     }
 
     pub(crate) fn line(&self, row: RowId) -> Option<u64> {

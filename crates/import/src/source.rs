@@ -6,7 +6,7 @@ use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
 use interlock_record::Country;
-use interlock_tables::{Column, Limits, Options, Outline, Remedy, Table};
+use interlock_tables::{Column, Limits, Options, Outline, Remedy, Table, cause};
 
 use crate::refused::ADDED_TITLES;
 use crate::{Error, Kind, Map};
@@ -74,13 +74,14 @@ impl Source {
     ) -> Result<Table<'a>, Error> {
         let opened = Table::open(&self.name, self.stream()?, columns, &self.options(kind, map));
         opened.map_err(|mut problem| {
-            problem.error.message += match problem.remedy {
+            let advice = match problem.remedy {
                 Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
                 Some(Remedy::MapColumn) if !map.is_confirmed() => {
                     "; a map file assigns titles under [columns]"
                 }
                 _ => "",
             };
+            problem.error.cause.append(advice);
             if map.is_confirmed() && problem.remedy.is_some() {
                 return Error::MapOutdated(problem.into());
             }
@@ -114,7 +115,10 @@ impl Source {
             Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
             Content::File(file) => {
                 let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
-                Box::new(again.map_err(|error| Error::at(&self.name, 1, error.to_string()))?)
+                Box::new(
+                    again
+                        .map_err(|error| Error::at(&self.name, 1, cause!(Unreadable, "{error}")))?,
+                )
             }
         })
     }

@@ -1,6 +1,7 @@
 //! What a row says about the state of its loan: the status column and the repayment date.
 
 use interlock_record::{Span, Time};
+use interlock_tables::{Cause, cause};
 use serde::{Deserialize, Serialize};
 
 use crate::field::Field;
@@ -60,19 +61,21 @@ impl Status {
 
 impl<'a> Fields<'a> {
     /// What the status column says.
-    pub(crate) fn stated_status(&self) -> Result<Stated<'a, Status>, String> {
+    pub(crate) fn stated_status(&self) -> Result<Stated<'a, Status>, Cause> {
         let Some(cell) = self.get(Field::Status)? else { return Ok(None) };
         let unknown = || {
-            format!(
+            cause!(
+                BadStatus,
                 "status: {} is unknown: give its meaning under [status] in a map file",
                 quoted(cell.text)
             )
+            .in_field("status")
         };
         Ok(Some((cell.reading.status.ok_or_else(unknown)?, cell)))
     }
 
     /// The repayment date. People also write a status such as 未结清 there.
-    pub(crate) fn closed_at(&self) -> Result<Stated<'a, Time>, String> {
+    pub(crate) fn closed_at(&self) -> Result<Stated<'a, Time>, Cause> {
         match self.get(Field::ClosedAt)?.and_then(|it| it.reading.status) {
             Some(Status::Running | Status::Current) => Ok(None),
             _ => self.date(Field::ClosedAt),
@@ -82,7 +85,7 @@ impl<'a> Fields<'a> {
 
 impl<'a> Ending<'a> {
     /// The status that the cells agree on. Repayments after `until` have not happened yet.
-    pub(crate) fn status(&self, until: Time) -> Result<Stated<'a, Status>, String> {
+    pub(crate) fn status(&self, until: Time) -> Result<Stated<'a, Status>, Cause> {
         let Some((closed_at, closed)) = &self.closed_at else { return Ok(self.status) };
         // A date without a time stands for its whole day.
         if let Some((_, granted)) =

@@ -6,6 +6,8 @@ use interlock_record::characters::{ascii_form, is_invisible};
 use interlock_record::{IdType, find_identifier};
 use unicode_normalization::UnicodeNormalization as _;
 
+use crate::{Cause, cause};
+
 /// Stands for a formula without a value. It is text so that a copy of the row is refused too.
 pub(crate) const NOT_CALCULATED: &str = "#NOT_CALCULATED!";
 
@@ -115,24 +117,34 @@ pub(crate) fn column_letters(place: usize) -> String {
 }
 
 /// Why a cell cannot be an identifier or a name, if a spreadsheet has damaged it.
-pub(crate) fn damage(text: &str) -> Option<&'static str> {
+pub(crate) fn damage(text: &str) -> Option<Cause> {
     const ERRORS: [&str; 10] = [
         "#N/A", "#REF!", "#VALUE!", "#NAME?", "#NULL!", "#NUM!", "#DIV/0!", "#DATA!", "#SPILL!",
         "#CALC!",
     ];
     if text == NOT_CALCULATED {
-        return Some(
-            "this formula has never been calculated: open the workbook in a spreadsheet, recalculate it and save it",
-        );
+        return Some(cause!(
+            Formula,
+            "this formula has never been calculated: open the workbook in a spreadsheet, recalculate it and save it"
+        ));
     }
     if text.contains(char::REPLACEMENT_CHARACTER) {
-        return Some("a character is cut off or in another encoding: correct this cell");
+        return Some(cause!(
+            BrokenText,
+            "a character is cut off or in another encoding: correct this cell"
+        ));
     }
     if ERRORS.contains(&text) || (text.len() > 2 && text.bytes().all(|byte| byte == b'#')) {
-        return Some("a spreadsheet shows an error or a cell that is too narrow here, not a value");
+        return Some(cause!(
+            Formula,
+            "a spreadsheet shows an error or a cell that is too narrow here, not a value"
+        ));
     }
-    is_exponential(text).then_some(
-        "a spreadsheet has rounded this number, and the rest of it is lost: format the column as text, and take the numbers from their source again",
+    is_exponential(text).then(||
+        cause!(
+            Rounded,
+            "a spreadsheet has rounded this number, and the rest of it is lost: format the column as text, and take the numbers from their source again"
+        ),
     )
 }
 

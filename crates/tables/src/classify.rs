@@ -13,6 +13,7 @@ use crate::header::{Column, Header};
 use crate::matcher::{Matcher, is_titles};
 use crate::source::Record;
 use crate::title::{Title, folded};
+use crate::{Cause, CauseKind, cause};
 
 /// Labels of totals, in lower case without spaces.
 const TOTALS: [&str; 12] = [
@@ -57,7 +58,7 @@ pub enum Outcome {
     /// It is not meant as data.
     Skipped(Skip),
     /// It may be data, but cannot be read. This is the cause.
-    Refused(String),
+    Refused(Cause),
 }
 
 /// Why a row is not data.
@@ -94,6 +95,19 @@ impl Skip {
     }
 }
 
+impl From<Skip> for Cause {
+    fn from(skip: Skip) -> Self {
+        let kind = match skip {
+            Skip::Hidden => CauseKind::Hidden,
+            Skip::OtherSheet => CauseKind::UnreadSheet,
+            Skip::AboveHeader | Skip::Header | Skip::Total | Skip::Note | Skip::Heading => {
+                CauseKind::NotData
+            }
+        };
+        Self::new(kind, skip.to_string())
+    }
+}
+
 impl fmt::Display for Skip {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -117,7 +131,8 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     };
     if record.line < first {
         return if names_borrower() {
-            Outcome::Refused(format!(
+            Outcome::Refused(cause!(
+                AboveHeader,
                 "this row holds an identifier, but is above the header on line {last}"
             ))
         } else {
@@ -128,7 +143,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
         return Outcome::Skipped(Skip::Header);
     }
     if let Some(fault) = record.fault {
-        return Outcome::Refused(fault.to_owned());
+        return Outcome::Refused(fault.clone());
     }
     // Elsewhere, what looks like a Chinese mobile number may be a total in rupiah.
     let has_identifier = if matcher.options.country == Country::CHINA {
@@ -146,7 +161,10 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
             .or_else(|| is_heading(record, header, matcher.columns).then_some(Skip::Heading))
     };
     if skip.is_some() && record.cells.iter().any(|cell| names_several_pages(&clean(cell))) {
-        return Outcome::Refused("this is one page of several, so rows may be missing".to_owned());
+        return Outcome::Refused(cause!(
+            OnePage,
+            "this is one page of several, so rows may be missing"
+        ));
     }
     skip.map_or(Outcome::Data, Outcome::Skipped)
 }

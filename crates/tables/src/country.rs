@@ -6,6 +6,7 @@ use crate::cell::{identifier_type, plain_number};
 use crate::identifiers::PASSPORT_COUNTRY_COLUMN;
 use crate::moment::{UtcOffset, moment};
 use crate::row::Row;
+use crate::{Cause, cause};
 
 /// An identifier in a spelling that means the same in every country. In China it stays as it is, unvalidated.
 ///
@@ -32,7 +33,7 @@ pub fn qualified(
 
 impl Row<'_> {
     /// Where any digits are a valid number, a foreigner's would silently be that of a local stranger.
-    pub(crate) fn check_nationality(&self, number: &str) -> Result<(), String> {
+    pub(crate) fn check_nationality(&self, number: &str) -> Result<(), Cause> {
         let home = self.country;
         if home.has_distinctive_numbers() || normalise(IdType::IdNumber, number, 1).is_ok() {
             return Ok(());
@@ -41,9 +42,10 @@ impl Row<'_> {
         let nationality = column.and_then(|it| self.value(it).ok()?);
         let Some(other) = nationality.filter(|it| !names_country(it, home)) else { return Ok(()) };
         let other = other.parse().map_or("another country's code", Country::code);
-        Err(format!(
+        Err(cause!(
+            Country,
             "ID_NUMBER: it is not clear which country issued it: write {home} or {other} before the number, or ignore the column of countries if all numbers are from {home}"
-        ))
+        ).in_field("id_number"))
     }
 }
 

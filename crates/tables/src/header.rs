@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::IdType;
 
+use crate::Cause;
 use crate::cell::column_letters;
 use crate::layout::OpenObstacle;
 use crate::names::is_named;
@@ -81,7 +82,7 @@ pub(crate) struct NoHeader {
     pub line: u64,
     /// How many columns its cells name all the same.
     pub known: usize,
-    pub message: String,
+    pub cause: Box<Cause>,
     pub obstacle: Option<OpenObstacle>,
 }
 

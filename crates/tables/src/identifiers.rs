@@ -11,6 +11,7 @@ use crate::mask::mask_identifiers;
 use crate::rounded::ends_in_zeros;
 use crate::row::Row;
 use crate::title::{folded, has_word};
+use crate::{Cause, CauseKind, cause};
 
 const ID_NUMBER_TITLES: &[&str] = &[
     "身份证号",
@@ -189,7 +190,7 @@ pub struct IdentifierCell {
     pub place: usize,
     /// The identifier, which may be invalid; or why the cell is unusable, with its title. Outside China, an identity
     /// number or phone names its country.
-    pub value: Result<String, String>,
+    pub value: Result<String, Cause>,
 }
 
 /// An optional column for each type of identifier, a passport's country and the document type.
@@ -250,7 +251,7 @@ impl Row<'_> {
     ///
     /// # Errors
     /// When one is masked, hashed or rounded, and as for [`Self::text`].
-    pub fn identifiers(&self) -> Result<Vec<(IdType, String)>, String> {
+    pub fn identifiers(&self) -> Result<Vec<(IdType, String)>, Cause> {
         let mut identifiers = Vec::new();
         for IdentifierCell { id_type, value, .. } in self.identifier_cells() {
             let identifier = (id_type, value?);
@@ -275,7 +276,7 @@ impl Row<'_> {
         &self,
         column: IdType,
         place: usize,
-    ) -> Result<Option<(IdType, String)>, String> {
+    ) -> Result<Option<(IdType, String)>, Cause> {
         let Some(value) = self.value_at(place)? else { return Ok(None) };
         let value =
             if column == IdType::Device { value } else { with_final_x(plain_number(value)) };
@@ -284,7 +285,7 @@ impl Row<'_> {
             return Ok(None);
         }
         if let Some(cause) = unusable(column, &value) {
-            return Err(format!("{}: {cause}", self.header.name(place)));
+            return Err(cause.under(self.header.name(place)));
         }
         let id_type =
             if column == IdType::IdNumber { self.document(place, &value)? } else { column };
@@ -294,7 +295,7 @@ impl Row<'_> {
             if id_type == IdType::IdNumber {
                 self.check_nationality(&value)?;
             }
-            qualified(id_type, value, self.country).map_err(|error| error.to_string())?
+            qualified(id_type, value, self.country)?
         };
         Ok(Some((id_type, value)))
     }
@@ -309,7 +310,7 @@ impl Row<'_> {
     }
 
     /// What the number in the column of identity numbers is, according to the document type.
-    fn document(&self, place: usize, number: &str) -> Result<IdType, String> {
+    fn document(&self, place: usize, number: &str) -> Result<IdType, Cause> {
         if let Some(id_type) = self.document_type {
             return Ok(id_type);
         }
@@ -322,17 +323,19 @@ impl Row<'_> {
             Some(Some(id_type)) => Ok(id_type),
             // Lenders have their own codes.
             None if self.is_id_number(number) => Ok(IdType::IdNumber),
-            _ => Err(format!(
+            _ => Err(cause!(
+                DocumentType,
                 "{} {:?}: this document type is not supported, so {} does not identify a borrower",
                 self.header.name(type_place),
                 mask_identifiers(&text),
                 self.header.name(place)
-            )),
+            )
+            .quoting(self.header.name(type_place))),
         }
     }
 
     /// A passport with the country from its own column, if the number is written without it.
-    fn with_country(&self, number: String) -> Result<String, String> {
+    fn with_country(&self, number: String) -> Result<String, Cause> {
         let id_type = IdType::Passport;
         let column = self.columns.iter().position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
         let country = column.map_or(Ok(None), |column| self.value(column))?;
@@ -375,24 +378,28 @@ fn is_hashed(value: &str) -> bool {
 }
 
 /// Why a value is only what is left of an identifier.
-fn unusable(id_type: IdType, value: &str) -> Option<&'static str> {
-    const MASKED: &str =
-        "this value is masked, and the whole identifier is needed: export it without masking";
+fn unusable(id_type: IdType, value: &str) -> Option<Cause> {
+    const MASKED: Cause = Cause::fixed(
+        CauseKind::Masked,
+        "this value is masked, and the whole identifier is needed: export it without masking",
+    );
     if id_type == IdType::Device {
         return value.contains("***").then_some(MASKED);
     }
     // Shorter cards end in zeros by chance; they are judged as a column.
     let is_long_card = id_type == IdType::BankCard && value.len() >= 18;
     if is_hashed(value) {
-        Some(
-            "this value is hashed or encrypted, and the identifier itself is needed: export it as plain text",
-        )
+        Some(cause!(
+            Hashed,
+            "this value is hashed or encrypted, and the identifier itself is needed: export it as plain text"
+        ))
     } else if is_masked(value) {
         Some(MASKED)
     } else if is_long_card && ends_in_zeros(value) && !has_card_check_digit(value) {
-        Some(
-            "a spreadsheet has rounded this number after 15 digits: format the column as text, and take the numbers from their source again",
-        )
+        Some(cause!(
+            Rounded,
+            "a spreadsheet has rounded this number after 15 digits: format the column as text, and take the numbers from their source again"
+        ))
     } else {
         None
     }

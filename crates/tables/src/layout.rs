@@ -7,7 +7,8 @@ use interlock_text::FileError;
 
 use crate::decode::Script;
 use crate::limits::Limits;
-use crate::mistakes::{FileErrors, error};
+use crate::mistakes::FileErrors;
+use crate::{Cause, TableError};
 
 /// The user's choices where a file does not speak for itself.
 #[derive(Debug, Clone, Default)]
@@ -128,7 +129,7 @@ pub struct SheetLayout {
 #[error("{error}")]
 pub struct OpenError {
     /// The file, the line and the cause.
-    pub error: FileError,
+    pub error: TableError,
     /// Which of the [`Options`] could help. Only the caller knows how its user sets them.
     pub remedy: Option<Remedy>,
     /// What a caller can ask its user about.
@@ -158,8 +159,8 @@ pub enum Remedy {
 }
 
 impl OpenError {
-    pub(crate) fn new(file: &str, line: u64, message: impl Into<String>) -> Self {
-        Self { error: error(file, line, message), remedy: None, obstacle: None }
+    pub(crate) fn new(file: &str, line: u64, cause: Cause) -> Self {
+        Self { error: TableError::new(file, line, cause), remedy: None, obstacle: None }
     }
 
     pub(crate) fn with(self, remedy: Remedy) -> Self {
@@ -169,7 +170,7 @@ impl OpenError {
 
 impl From<OpenError> for FileError {
     fn from(error: OpenError) -> Self {
-        error.error
+        error.error.into()
     }
 }
 

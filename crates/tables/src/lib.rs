@@ -6,6 +6,7 @@
 //!
 //! What a row means is for the caller to decide.
 
+mod cause;
 mod cell;
 mod classify;
 mod country;
@@ -35,6 +36,7 @@ mod text;
 mod title;
 mod workbook;
 
+pub use cause::{Cause, CauseClass, CauseKind, Place};
 pub use cell::{clean, composed, is_placeholder, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
 pub use country::{has_foreign_number, qualified};
@@ -56,7 +58,7 @@ pub use list::{List, ListOptions, ListRow, ListValue, read_list};
 pub use listed::match_titles;
 pub use mask::{mask, mask_identifiers};
 pub use matcher::usual_name;
-pub use mistakes::{FileErrors, Mistakes};
+pub use mistakes::{FileErrors, Mistakes, TableError};
 pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
 pub use owner::{names_borrower, names_party, names_staff};

@@ -11,9 +11,9 @@ use crate::identifiers::{DOCUMENT_TYPE_COLUMN, PASSPORT_COUNTRY_COLUMN, identifi
 use crate::layout::{HiddenRows, OpenError, Options, Remedy};
 use crate::open::Shape;
 use crate::row::Row;
-use crate::source;
 use crate::survey::Summary;
 use crate::table::{Entry, Table};
+use crate::{Cause, cause, source};
 
 /// The user's choices for a list that is a table.
 #[derive(Debug, Clone, Default)]
@@ -64,7 +64,7 @@ pub enum ListValue {
     /// The row is not data.
     Skipped(Skip),
     /// The row cannot be read, for this cause.
-    Refused(String),
+    Refused(Cause),
 }
 
 /// Reads a list of identifiers of one type. `unused` are columns whose values would be lost.
@@ -126,28 +126,30 @@ pub fn read_list(
 }
 
 /// Why a table cannot be used as a list. The first `unused` columns after its own must be absent.
-fn objection(header: &Header, unused: usize, options: &ListOptions) -> Option<String> {
+fn objection(header: &Header, unused: usize, options: &ListOptions) -> Option<Cause> {
     if let [(_, first), (_, second), ..] = header.identifiers[..] {
         let [first, second] = [first, second].map(|place| header.name(place));
-        return Some(format!(
+        return Some(cause!(
+            DuplicateColumn,
             "expected one column of these identifiers, got {first:?} and {second:?}"
         ));
     }
     if let Some(place) = (1..=unused).find_map(|column| header.place(column)) {
-        return Some(format!(
+        return Some(cause!(
+            Other,
             "column {:?} would not be used: what it says is taken from the options, for all lines alike. Remove it, or split the file",
             header.name(place)
         ));
     }
     let (title, _) = options.only.iter().find(|(title, _)| place_of(header, title).is_none())?;
-    Some(format!("expected a column {title:?} to select rows by, and there is none"))
+    Some(cause!(NoHeader, "expected a column {title:?} to select rows by, and there is none"))
 }
 
 fn place_of(header: &Header, title: &str) -> Option<usize> {
     (0..header.titles.len()).find(|place| header.is_named(*place, title))
 }
 
-fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<ListValue, String> {
+fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<ListValue, Cause> {
     for place in only.iter().filter_map(|(title, _)| place_of(row.header, title)) {
         let (text, value) = (row.text_at(place)?, row.value_at(place)?);
         let mut allowed = only.iter().filter(|(title, _)| row.header.is_named(place, title));
@@ -162,6 +164,8 @@ fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<Lis
     match row.identifiers()?.pop() {
         None => Ok(ListValue::Missing),
         Some((id_type, value)) if id_type == wanted => Ok(ListValue::Identifier(value)),
-        Some((id_type, _)) => Err(format!("expected {wanted}, but the document type is {id_type}")),
+        Some((id_type, _)) => {
+            Err(cause!(Other, "expected {wanted}, but the document type is {id_type}"))
+        }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::cell::LazyCell;
 
+use crate::cause;
 use crate::cell::{clean, identifier_type};
 use crate::dated::{is_currency_sign, undated};
 use crate::header::{Column, Found, Header, NoHeader, anchored};
@@ -76,12 +77,16 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
     let message = match repeated {
         Some((column, places)) => {
             let names: Vec<_> = places.iter().map(|it| best.name(*it)).collect();
-            format!("expected one column {:?}, got {names:?}: keep one of them", column.name)
+            cause!(
+                DuplicateColumn,
+                "expected one column {:?}, got {names:?}: keep one of them",
+                column.name
+            )
         }
         None if known > 0 => return Ok(best),
-        None => "expected a header with the titles of the map".to_owned(),
+        None => cause!(NoHeader, "expected a header with the titles of the map"),
     };
-    Err(NoHeader { line, known, message, obstacle })
+    Err(NoHeader { line, known, cause: Box::new(message), obstacle })
 }
 
 fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &Options) -> Header {

@@ -8,11 +8,11 @@ use crate::cell::{clean, column_letters, identifier_type, is_blank};
 use crate::header::{Column, Found, Header, NoHeader};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
 use crate::layout::{Checks, OpenObstacle, Options};
-use crate::listed;
 use crate::names::{Purpose, places_named};
 use crate::owner::{Owner, is_group_heading, owner};
 use crate::source::Record;
 use crate::title::{Title, folded, stacked};
+use crate::{Cause, cause, listed};
 
 /// How well a title names a column; less is better. The user's choice has 0, and its own name 1.
 type Rank = (usize, Closeness);
@@ -235,7 +235,8 @@ impl<'a> Matcher<'a> {
     fn header(&self, lines: (u64, u64), titles: &[Title]) -> Found {
         let candidates = self.candidates(titles);
         let known = candidates.iter().filter(|places| !places.is_empty()).count();
-        let no = |message, obstacle| NoHeader { line: lines.1, known, message, obstacle };
+        let no =
+            |cause, obstacle| NoHeader { line: lines.1, known, cause: Box::new(cause), obstacle };
         let (mut places, mut outranked) = (Vec::new(), BTreeMap::new());
         for (column, candidates) in self.columns.iter().zip(&candidates) {
             let Some(&(best, first)) = candidates.first() else {
@@ -254,7 +255,8 @@ impl<'a> Matcher<'a> {
                     read.iter().map(|place| titles[*place].text.as_str()).collect();
                 let letters: Vec<String> =
                     read.iter().map(|place| column_letters(*place)).collect();
-                let message = format!(
+                let message = cause!(
+                    DuplicateColumn,
                     "expected one column {:?}, got {texts:?} (columns {}): keep one of them",
                     column.name,
                     letters.join(" and ")
@@ -267,16 +269,20 @@ impl<'a> Matcher<'a> {
         }
         let is_there = |name: &str| !places_named(titles, name, Purpose::Read).is_empty();
         if let Some((title, name)) = self.options.titles.iter().find(|it| !is_there(&it.0)) {
-            let message =
-                format!("expected a column {title:?} to read as {name}, and there is none");
+            let message = cause!(
+                NoHeader,
+                "expected a column {title:?} to read as {name}, and there is none"
+            );
             return Err(no(message, Some(OpenObstacle::AbsentTitle)));
         }
         if let Some(message) = self.missing(&places) {
             return Err(no(message, None));
         }
         if let Some((title, name)) = self.misspelt(titles, &places) {
-            let message =
-                format!("column {title:?}: did you mean {name:?}? Rename it, or remove it");
+            let message = cause!(
+                Misspelt,
+                "column {title:?}: did you mean {name:?}? Rename it, or remove it"
+            );
             return Err(no(message, Some(OpenObstacle::MisspeltTitle(title))));
         }
         outranked.retain(|place, _| !places.iter().flatten().any(|read| read == place));
@@ -295,7 +301,7 @@ impl<'a> Matcher<'a> {
     }
 
     /// What a header lacks.
-    fn missing(&self, places: &[Vec<usize>]) -> Option<String> {
+    fn missing(&self, places: &[Vec<usize>]) -> Option<Cause> {
         let required = || self.columns.iter().zip(places).filter(|(column, _)| column.is_required);
         if let Some((column, _)) = required().find(|(_, places)| places.is_empty()) {
             let names: Vec<&str> = required().map(|(column, _)| column.name).collect();
@@ -305,7 +311,8 @@ impl<'a> Matcher<'a> {
             };
             let also =
                 chinese_title(column).map(|title| format!(" (or {title})")).unwrap_or_default();
-            return Some(format!(
+            return Some(cause!(
+                NoHeader,
                 "expected a header with {names}; {:?} is missing{also}",
                 column.name
             ));
@@ -316,7 +323,8 @@ impl<'a> Matcher<'a> {
                 Some(title) => format!("{} ({title})", column.name),
                 None => column.name.to_owned(),
             });
-            format!(
+            cause!(
+                NoHeader,
                 "expected a header with titles such as {}",
                 examples.collect::<Vec<_>>().join(", ")
             )

@@ -4,6 +4,8 @@ use std::fmt;
 
 use interlock_text::FileError;
 
+use crate::{Cause, CauseKind};
+
 /// The most mistakes that are listed.
 const MAX_LISTED: usize = 20;
 
@@ -11,7 +13,7 @@ const MAX_LISTED: usize = 20;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FileErrors {
     /// The first ones, by line.
-    pub listed: Vec<FileError>,
+    pub listed: Vec<TableError>,
     /// How many there are beyond these.
     pub more: u64,
 }
@@ -33,6 +35,13 @@ impl fmt::Display for FileErrors {
 
 impl From<FileError> for FileErrors {
     fn from(error: FileError) -> Self {
+        let cause = Cause::new(CauseKind::Other, error.message);
+        TableError::new(&error.file, error.line.into(), cause).into()
+    }
+}
+
+impl From<TableError> for FileErrors {
+    fn from(error: TableError) -> Self {
         Self { listed: vec![error], more: 0 }
     }
 }
@@ -50,10 +59,15 @@ impl Mistakes {
         Self { file: file.to_owned(), found: FileErrors { listed: Vec::new(), more: 0 } }
     }
 
-    /// Adds one.
+    /// Adds one that is only ever shown in English.
     pub fn add(&mut self, line: u64, message: impl Into<String>) {
+        self.push(line, Cause::new(CauseKind::Other, message.into()));
+    }
+
+    /// Adds one with its type.
+    pub fn push(&mut self, line: u64, cause: Cause) {
         if self.found.listed.len() < MAX_LISTED {
-            self.found.listed.push(error(&self.file, line, message));
+            self.found.listed.push(TableError::new(&self.file, line, cause));
         } else {
             self.found.more += 1;
         }
@@ -72,10 +86,30 @@ impl Mistakes {
     }
 }
 
-/// A mistake on one line.
-pub(crate) fn error(file: &str, line: u64, message: impl Into<String>) -> FileError {
-    let line = u32::try_from(line).unwrap_or(u32::MAX);
-    FileError::new(file, line, message.into())
+/// A mistake on one line of a table.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{file}:{line}: {cause}")]
+pub struct TableError {
+    /// The file's name as the caller gave it.
+    pub file: String,
+    /// The line, from 1.
+    pub line: u32,
+    /// What is wrong.
+    pub cause: Box<Cause>,
+}
+
+impl TableError {
+    /// Locates a cause.
+    pub fn new(file: &str, line: u64, cause: Cause) -> Self {
+        let line = u32::try_from(line).unwrap_or(u32::MAX);
+        Self { file: file.to_owned(), line, cause: Box::new(cause) }
+    }
+}
+
+impl From<TableError> for FileError {
+    fn from(error: TableError) -> Self {
+        Self::new(&error.file, error.line, error.cause.to_string())
+    }
 }
 
 #[cfg(test)]

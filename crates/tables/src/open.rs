@@ -2,6 +2,7 @@
 
 use interlock_record::Country;
 
+use crate::cause;
 use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number};
 use crate::country::resembles;
 use crate::header::{Header, NoHeader};
@@ -63,8 +64,9 @@ impl Opener<'_, '_> {
     /// The cells are separated by whatever gives the best header.
     pub(crate) fn text(&self, mut lines: Box<Lines>) -> Result<Part, OpenError> {
         let mut head = |separator| {
-            let unreadable =
-                |error| OpenError::new(self.file, 1, format!("cannot read the file: {error}"));
+            let unreadable = |error| {
+                OpenError::new(self.file, 1, cause!(Damaged, "cannot read the file: {error}"))
+            };
             lines.head(separator).map_err(unreadable)
         };
         let (mut best, mut separator) = (self.matcher.find(&[]), SEPARATORS.first().copied());
@@ -76,7 +78,7 @@ impl Opener<'_, '_> {
                 return Err(OpenError::new(
                     self.file,
                     row.line,
-                    format!("expected at most {MAX_COLUMNS} columns"),
+                    cause!(TooManyColumns, "expected at most {MAX_COLUMNS} columns"),
                 ));
             }
             let found = self.matcher.find(&rows);
@@ -109,7 +111,7 @@ impl Opener<'_, '_> {
         let names: Vec<&str> = sheets.iter().map(|sheet| sheet.name.as_str()).collect();
         let wanted = self.matcher.options.sheets.iter().map(|name| {
             sheet_named(&names, name).map(str::to_owned).ok_or_else(|| {
-                let message = format!("expected a sheet {name:?}, got {names:?}");
+                let message = cause!(WhichSheet, "expected a sheet {name:?}, got {names:?}");
                 OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet)
             })
         });
@@ -130,10 +132,12 @@ impl Opener<'_, '_> {
         for index in chosen {
             let sheet = &sheets[index];
             if let Some((line, cell)) = &sheet.stray {
-                let message = format!(
+                let message = cause!(
+                    TooManyColumns,
                     "sheet {:?}: cell {cell} is beyond the first {MAX_COLUMNS} columns: delete it",
                     sheet.name
-                );
+                )
+                .quoting(format!("{}!{cell}", sheet.name));
                 return Err(OpenError::new(self.file, *line, message));
             }
             let mut header = match (found[index].clone(), last.take()) {
@@ -201,7 +205,8 @@ impl Opener<'_, '_> {
         });
         let names: Vec<String> = rivals.map(|index| sheets[index].name.clone()).collect();
         if names.len() > 1 {
-            let message = format!(
+            let message = cause!(
+                WhichSheet,
                 "expected one sheet with this table, but {} have it: save the one that counts in a file of its own",
                 names.iter().map(|it| format!("{it:?}")).collect::<Vec<_>>().join(" and ")
             );
@@ -249,15 +254,19 @@ impl Opener<'_, '_> {
     fn no_header(
         &self,
         sheet: Option<&str>,
-        NoHeader { line, message, obstacle, .. }: NoHeader,
+        NoHeader { line, cause, obstacle, .. }: NoHeader,
     ) -> OpenError {
         let sheet = sheet.map(|name| format!("sheet {name:?}: ")).unwrap_or_default();
-        let error = OpenError::new(self.file, line, format!("{sheet}{message}"));
+        let error = OpenError::new(self.file, line, cause.reworded(format!("{sheet}{cause}")));
         OpenError { obstacle, ..error.with(Remedy::MapColumn) }
     }
 
     fn nothing(&self) -> OpenError {
-        OpenError::new(self.file, 1, "expected a table, got no visible sheet with anything in it")
+        OpenError::new(
+            self.file,
+            1,
+            cause!(NoRows, "expected a table, got no visible sheet with anything in it"),
+        )
     }
 }
 

@@ -7,6 +7,7 @@ use crate::cell::{clean, damage, is_placeholder};
 use crate::header::{Column, Header};
 use crate::limits::MAX_CELL_BYTES;
 use crate::moment::{Moment, UtcOffset, is_no_date, moment};
+use crate::{Cause, cause};
 
 /// One row. A `column` is an index into the columns that the table was opened with.
 #[derive(Debug, Clone, Copy)]
@@ -31,7 +32,7 @@ impl<'a> Row<'a> {
     ///
     /// # Errors
     /// When it is too long, has a line break, or was damaged by a spreadsheet.
-    pub fn text(&self, column: usize) -> Result<Option<String>, String> {
+    pub fn text(&self, column: usize) -> Result<Option<String>, Cause> {
         self.header.place(column).map_or(Ok(None), |place| self.text_at(place))
     }
 
@@ -44,17 +45,20 @@ impl<'a> Row<'a> {
     ///
     /// # Errors
     /// As [`Self::text`].
-    pub fn text_at(&self, place: usize) -> Result<Option<String>, String> {
+    pub fn text_at(&self, place: usize) -> Result<Option<String>, Cause> {
         let text = clean(self.record.get(place).unwrap_or_default());
-        let refused = |cause: &str| Err(format!("{}: {cause}", self.header.name(place)));
+        let refused = |cause: Cause| Err(cause.under(self.header.name(place)));
         if text.len() > MAX_CELL_BYTES {
-            return refused(&format!(
+            return refused(cause!(
+                TooLong,
                 "expected at most {MAX_CELL_BYTES} bytes, got {}",
                 text.len()
             ));
         }
         if text.contains(['\n', '\r']) {
-            return refused("expected one line: is a quotation mark not closed?");
+            let name = self.header.name(place);
+            let cause = cause!(Quote, "{name}: expected one line: is a quotation mark not closed?");
+            return Err(cause.in_field(name));
         }
         damage(&text).map_or_else(|| Ok((!text.is_empty()).then(|| text.to_string())), refused)
     }
@@ -63,11 +67,11 @@ impl<'a> Row<'a> {
     ///
     /// # Errors
     /// As [`Self::text`].
-    pub fn value(&self, column: usize) -> Result<Option<String>, String> {
+    pub fn value(&self, column: usize) -> Result<Option<String>, Cause> {
         self.header.place(column).map_or(Ok(None), |place| self.value_at(place))
     }
 
-    pub(crate) fn value_at(&self, place: usize) -> Result<Option<String>, String> {
+    pub(crate) fn value_at(&self, place: usize) -> Result<Option<String>, Cause> {
         Ok(self.text_at(place)?.filter(|text| !is_placeholder(text)))
     }
 
@@ -75,9 +79,11 @@ impl<'a> Row<'a> {
     ///
     /// # Errors
     /// Also when it is empty.
-    pub fn required(&self, column: usize) -> Result<String, String> {
-        let missing =
-            || format!("{}: expected a value, got an empty cell", self.columns[column].name);
+    pub fn required(&self, column: usize) -> Result<String, Cause> {
+        let missing = || {
+            cause!(Empty, "{}: expected a value, got an empty cell", self.columns[column].name)
+                .in_field(self.columns[column].name)
+        };
         self.text(column)?.ok_or_else(missing)
     }
 
@@ -86,17 +92,19 @@ impl<'a> Row<'a> {
     ///
     /// # Errors
     /// When it is no date, and as for [`Self::text`].
-    pub fn moment(&self, column: usize, offset: UtcOffset) -> Result<Option<Moment>, String> {
+    pub fn moment(&self, column: usize, offset: UtcOffset) -> Result<Option<Moment>, Cause> {
         let Some(text) = self.value(column)?.filter(|text| !is_no_date(text)) else {
             return Ok(None);
         };
         let name = self.columns[column].name;
         // The usual message repeats the value.
         moment(&text, offset).map(Some).map_err(|error| match find_identifier(&text) {
-            Some(_) => {
-                format!("{name}: expected a date, got an identifier: are the columns shifted?")
-            }
-            None => format!("{name}: {error}"),
+            Some(_) => cause!(
+                HasIdentifier,
+                "{name}: expected a date, got an identifier: are the columns shifted?"
+            )
+            .in_field(name),
+            None => cause!(BadDate, "{name}: {error}").in_field(name),
         })
     }
 

@@ -11,6 +11,7 @@ use crate::layout::{Format, OpenError, Options};
 use crate::limits::{Limits, size};
 use crate::text::Lines;
 use crate::workbook::{self, Sheet};
+use crate::{Cause, CauseKind, cause};
 
 const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
@@ -42,7 +43,7 @@ pub(crate) struct Record {
     pub cells: StringRecord,
     pub is_hidden: bool,
     /// Why its cells could not be told apart.
-    pub fault: Option<&'static str>,
+    pub fault: Option<&'static Cause>,
 }
 
 /// What a file holds.
@@ -92,7 +93,7 @@ impl Input {
 enum Unreadable {
     Io(io::Error),
     Text(BadText),
-    Other(String),
+    Other(Cause),
 }
 
 impl From<io::Error> for Unreadable {
@@ -103,7 +104,10 @@ impl From<io::Error> for Unreadable {
 
 impl From<zip::result::ZipError> for Unreadable {
     fn from(error: zip::result::ZipError) -> Self {
-        Self::Other(format!("this XLSX or zip file is damaged, incomplete or encrypted: {error}"))
+        Self::Other(cause!(
+            Damaged,
+            "this XLSX or zip file is damaged, incomplete or encrypted: {error}"
+        ))
     }
 }
 
@@ -117,8 +121,12 @@ pub(crate) fn open(
     options: &Options,
 ) -> Result<Content, OpenError> {
     content(Box::new(source), Format::Csv, options).map_err(|unreadable| match unreadable {
-        Unreadable::Io(error) => OpenError::new(file, 1, format!("cannot read the file: {error}")),
-        Unreadable::Text(bad) => OpenError::new(file, bad.line, bad.message),
+        Unreadable::Io(error) => {
+            OpenError::new(file, 1, cause!(Damaged, "cannot read the file: {error}"))
+        }
+        Unreadable::Text(bad) => {
+            OpenError::new(file, bad.line, Cause::fixed(CauseKind::Encoding, bad.message))
+        }
         Unreadable::Other(message) => OpenError::new(file, 1, message),
     })
 }
@@ -131,8 +139,13 @@ fn content(
 ) -> Result<Content, Unreadable> {
     const MAGIC_BYTES: u64 = 16;
     let limits = options.limits;
-    let too_large =
-        || Unreadable::Other(format!("expected at most {}: split the file", size(limits.bytes)));
+    let too_large = || {
+        Unreadable::Other(cause!(
+            TooLarge,
+            "expected at most {}: split the file",
+            size(limits.bytes)
+        ))
+    };
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
         return Err(too_large());
     }
@@ -195,16 +208,17 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
             zip.by_index(index)?.read_to_end(&mut inner)?;
             content(Box::new(Cursor::new(inner)), Format::ZippedCsv, options)
         }
-        _ => Err(Unreadable::Other(
+        _ => Err(Unreadable::Other(cause!(
+            OtherFormat,
             "expected one table, got a zip archive that holds something else or several files: unpack it"
-                .to_owned(),
-        )),
+        ))),
     }
 }
 
 fn check_unpacked(bytes: u64, limits: Limits) -> Result<(), Unreadable> {
     if bytes > limits.unpacked_bytes {
-        return Err(Unreadable::Other(format!(
+        return Err(Unreadable::Other(cause!(
+            TooLarge,
             "expected at most {} after unpacking: save the table as CSV, or split it",
             size(limits.unpacked_bytes)
         )));
@@ -231,7 +245,8 @@ fn markup(beginning: &str) -> Option<&'static str> {
 }
 
 fn other_format(name: &str) -> Unreadable {
-    Unreadable::Other(format!(
+    Unreadable::Other(cause!(
+        OtherFormat,
         "expected CSV, XLSX or XLS, got {name}: save or export the table as XLSX or CSV"
     ))
 }

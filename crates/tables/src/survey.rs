@@ -3,7 +3,6 @@
 use std::fmt;
 
 use interlock_record::{Country, IdType};
-use interlock_text::FileError;
 
 use crate::cell::{clean, is_placeholder};
 use crate::country::resembles;
@@ -13,6 +12,7 @@ use crate::owner::Owner;
 use crate::rounded::RoundedNumbers;
 use crate::source::Record;
 use crate::title::{self, has_word};
+use crate::{Cause, CauseKind, TableError};
 
 /// How many values of a column are checked for identifiers and dates.
 const SAMPLE: u64 = 1_000;
@@ -87,13 +87,13 @@ pub struct Summary {
     /// The number of rows that the reader refused.
     pub refused: u64,
     /// Why the file was not read completely, a phrase each.
-    pub gaps: Vec<String>,
+    pub gaps: Vec<Cause>,
     /// The columns that were neither read nor ignored.
     pub unread: Vec<Unread>,
     /// The titles of identifiers that are read as the user has asked, but seem to be somebody else's.
     pub doubted: Vec<String>,
     /// Columns whose numbers a spreadsheet has rounded. No row of such a file can be trusted.
-    pub rounded: Vec<FileError>,
+    pub rounded: Vec<TableError>,
 }
 
 impl Summary {
@@ -220,10 +220,10 @@ impl Survey {
     pub(crate) fn rounded<'a>(
         &'a self,
         header: &'a Header,
-    ) -> impl Iterator<Item = (u64, String)> + 'a {
+    ) -> impl Iterator<Item = (u64, Cause)> + 'a {
         self.read.iter().filter_map(|(place, numbers)| {
             let (line, message) = numbers.found()?;
-            Some((line, format!("{}: {message}", header.name(*place))))
+            Some((line, Cause::new(CauseKind::Rounded, message).under(header.name(*place))))
         })
     }
 }

@@ -9,11 +9,11 @@ use crate::classify::{Outcome, Skip, classify, is_other_header};
 use crate::header::{Column, FileColumn, Header};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
 use crate::matcher::Matcher;
-use crate::mistakes::error;
 use crate::open::{Opener, Part, Role, Rows, Shape};
 use crate::row::Row;
 use crate::source::{self, Content, Record};
 use crate::survey::{Summary, Survey};
+use crate::{Cause, TableError, cause};
 
 /// A table whose header has been found.
 pub struct Table<'a> {
@@ -82,8 +82,12 @@ impl<'a> Table<'a> {
         let checks = options.checks.iter().flat_map(|checks| checks.names.iter().copied());
         let names: Vec<&str> = columns.iter().map(|column| column.name).chain(checks).collect();
         if let Some((title, name)) = options.titles.iter().find(|it| !names.contains(&&*it.1)) {
-            let message =
-                format!("cannot read {title:?} as {name:?}: expected one of {}", names.join(", "));
+            let message = cause!(
+                UnknownField,
+                "cannot read {title:?} as {name:?}: expected one of {}",
+                names.join(", ")
+            )
+            .quoting(title.as_str());
             return Err(OpenError::new(file, 1, message));
         }
         let opener = Opener { file, matcher: Matcher::new(columns, options), shape };
@@ -128,11 +132,12 @@ impl<'a> Table<'a> {
                 });
                 if let Some((other, read)) = rival {
                     let titles = [read, other].map(|place| &header.titles[*place]);
-                    let message = format!(
+                    let message = cause!(
+                        DuplicateColumn,
                         "expected one column {:?}, got {titles:?}: keep one of them",
                         column.name
                     );
-                    return Err(error(file, header.lines.1, message));
+                    return Err(TableError::new(file, header.lines.1, message).into());
                 }
             }
         }
@@ -162,7 +167,7 @@ impl<'a> Table<'a> {
     ///
     /// # Errors
     /// When the file cannot be read on, or has too many rows. No entry follows.
-    pub fn next_entry(&mut self) -> Result<Option<Entry<'_>>, FileError> {
+    pub fn next_entry(&mut self) -> Result<Option<Entry<'_>>, TableError> {
         Ok(self.advance()?.map(|outcome| Entry { row: self.row(), outcome }))
     }
 
@@ -178,11 +183,11 @@ impl<'a> Table<'a> {
                 Some(Outcome::Data) => return Ok(Some(self.row())),
                 Some(Outcome::Refused(message)) => message,
                 Some(Outcome::Skipped(Skip::Hidden)) => {
-                    "this row is hidden or filtered out: show it, or delete it".to_owned()
+                    cause!(Hidden, "this row is hidden or filtered out: show it, or delete it")
                 }
                 Some(Outcome::Skipped(_)) => continue,
             };
-            return Err(error(&self.file, self.record.line, message));
+            return Err(TableError::new(&self.file, self.record.line, message).into());
         }
     }
 
@@ -204,13 +209,14 @@ impl<'a> Table<'a> {
         let mut summary = Summary { data, skipped, refused, ..Summary::default() };
         for (count, what) in [(refused, "refused"), (hidden, "hidden or filtered out")] {
             let rows = if count == 1 { "row is" } else { "rows are" };
-            summary.gaps.extend((count > 0).then(|| format!("{count} {rows} {what}")));
+            summary.gaps.extend((count > 0).then(|| cause!(Counted, "{count} {rows} {what}")));
         }
         for (part, survey) in &self.parts {
             if let (Role::Missed | Role::Refused, Some(name)) = (part.role, &part.name) {
-                summary
-                    .gaps
-                    .push(format!("sheet {name:?} is not read, and may hold rows of the table"));
+                summary.gaps.push(cause!(
+                    OtherSheet,
+                    "sheet {name:?} is not read, and may hold rows of the table"
+                ));
             }
             for unread in survey.unread(&part.header) {
                 match summary.unread.iter_mut().find(|it| it.title == unread.title) {
@@ -229,7 +235,9 @@ impl<'a> Table<'a> {
                 }
             }
             let rounded = survey.rounded(&part.header);
-            summary.rounded.extend(rounded.map(|(line, message)| error(&self.file, line, message)));
+            summary
+                .rounded
+                .extend(rounded.map(|(line, message)| TableError::new(&self.file, line, message)));
         }
         summary
     }
@@ -255,14 +263,14 @@ impl<'a> Table<'a> {
     }
 
     /// Moves to the next non-empty row, and accounts for it.
-    fn advance(&mut self) -> Result<Option<Outcome>, FileError> {
+    fn advance(&mut self) -> Result<Option<Outcome>, TableError> {
         match self.next_record() {
             Ok(true) => {}
             Ok(false) => return Ok(None),
             Err(message) => {
                 self.current = self.parts.len();
                 self.counts.refused += 1;
-                return Err(error(&self.file, self.record.line, message));
+                return Err(TableError::new(&self.file, self.record.line, message));
             }
         }
         let outcome = self.outcome();
@@ -284,17 +292,17 @@ impl<'a> Table<'a> {
         Ok(Some(outcome))
     }
 
-    fn next_record(&mut self) -> Result<bool, String> {
+    fn next_record(&mut self) -> Result<bool, Cause> {
         while let Some((part, _)) = self.parts.get_mut(self.current) {
             let has_row = match &mut part.rows {
                 Rows::Text(lines, dialect) => lines
                     .next_row(*dialect, &mut self.record)
-                    .map_err(|error| format!("cannot read the file: {error}"))?,
+                    .map_err(|error| cause!(Damaged, "cannot read the file: {error}"))?,
                 Rows::Sheet(rows) => rows.next().map(|record| self.record = record).is_some(),
             };
             let most = self.matcher.options.limits.rows;
             if has_row && self.counts.all() == most {
-                return Err(format!("expected at most {most} rows: split the file"));
+                return Err(cause!(TooManyRows, "expected at most {most} rows: split the file"));
             }
             if has_row {
                 return Ok(true);
@@ -310,7 +318,8 @@ impl<'a> Table<'a> {
         let outcome = match part.role {
             Role::Read => classify(&self.record, &part.header, &self.matcher),
             Role::Skipped | Role::PassedOver | Role::Missed => Outcome::Skipped(Skip::OtherSheet),
-            Role::Refused => Outcome::Refused(format!(
+            Role::Refused => Outcome::Refused(cause!(
+                OtherSheet,
                 "sheet {:?} may hold rows of the table, but does not have its header: move them to the table's sheet, or choose the sheets to read",
                 part.name.as_deref().unwrap_or_default()
             )),
@@ -325,7 +334,8 @@ impl<'a> Table<'a> {
             && (cells.len() < width || !cells.iter().skip(width).all(is_blank));
         match outcome {
             Outcome::Data | Outcome::Refused(_) if is_left_out => Outcome::Skipped(Skip::Hidden),
-            Outcome::Data if self.other_header.is_some() => Outcome::Refused(format!(
+            Outcome::Data if self.other_header.is_some() => Outcome::Refused(cause!(
+                OtherTable,
                 "another table with other columns begins on line {}: move it to a file of its own",
                 self.other_header.unwrap_or_default()
             )),
@@ -335,7 +345,8 @@ impl<'a> Table<'a> {
                 } else {
                     ""
                 };
-                Outcome::Refused(format!(
+                Outcome::Refused(cause!(
+                    Fields,
                     "expected {width} fields as in the header, got {}{hint}",
                     cells.len()
                 ))

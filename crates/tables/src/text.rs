@@ -12,13 +12,16 @@ use crate::cell::is_blank;
 use crate::decode::{Chunks, Decoded};
 use crate::limits::{MAX_HEAD_ROWS, MAX_ROW_BYTES};
 use crate::source::Record;
+use crate::{Cause, CauseKind};
 
 /// The most lines of one row.
 const MAX_LINES_PER_ROW: usize = 1_000;
 
-const UNCLOSED: &str =
-    "a quotation mark opens a cell and is not closed on this line: close it or remove it";
-const TOO_LONG: &str = "expected a line of at most 1 MiB";
+static UNCLOSED: Cause = Cause::fixed(
+    CauseKind::Quote,
+    "a quotation mark opens a cell and is not closed on this line: close it or remove it",
+);
+static TOO_LONG: Cause = Cause::fixed(CauseKind::TooLong, "expected a line of at most 1 MiB");
 
 /// The lines of a text, with look-ahead.
 pub(crate) struct Lines {
@@ -107,13 +110,13 @@ impl Lines {
         let mut splitter = Splitter::new(dialect.separator);
         splitter.feed(&self.ahead[at], record);
         if self.ahead[at].len() > MAX_ROW_BYTES {
-            record.fault = Some(TOO_LONG);
+            record.fault = Some(&TOO_LONG);
         } else if !splitter.is_open {
             return Ok(1);
         } else if let Some(count) = self.continue_row(at, dialect, splitter, record)? {
             return Ok(count);
         } else {
-            record.fault = Some(UNCLOSED);
+            record.fault = Some(&UNCLOSED);
         }
         record.cells.clear();
         let cells = self.ahead[at].split(|letter| Some(letter) == dialect.separator);

@@ -8,8 +8,8 @@ use clap::Args;
 use interlock_record::{Country, IdType, NEWEST_RULES, normalise};
 use interlock_sim::events::FLAG_COLUMNS;
 use interlock_tables::{
-    Column, Concern, FileErrors, HiddenRows, ListOptions, ListRow, ListValue, Mistakes, OpenError,
-    Remedy, Skip, Summary, read_list,
+    CauseKind, Column, Concern, FileErrors, HiddenRows, ListOptions, ListRow, ListValue, Mistakes,
+    OpenError, Remedy, Skip, Summary, read_list,
 };
 
 use crate::exit::{Exit, Failure, say};
@@ -133,7 +133,7 @@ impl<'a> ListUse<'a> {
                         Ok(_) => ListValue::Identifier(raw),
                         Err(error) => {
                             has_malformed = true;
-                            ListValue::Refused(error.to_string())
+                            ListValue::Refused(error.into())
                         }
                     }
                 }
@@ -147,7 +147,8 @@ impl<'a> ListUse<'a> {
                     continue;
                 }
                 ListValue::Refused(cause) => {
-                    let on_sheet = if cause.starts_with("sheet ") { "" } else { &on_sheet };
+                    let on_sheet =
+                        if cause.kind() == CauseKind::OtherSheet { "" } else { &on_sheet };
                     mistakes.add(line, format!("{on_sheet}{cause}"));
                     continue;
                 }
@@ -182,7 +183,7 @@ impl<'a> ListUse<'a> {
     }
 
     fn with_advice(self, OpenError { mut error, remedy, .. }: OpenError) -> FileErrors {
-        error.message.push_str(match remedy.filter(|_| self.args().is_some()) {
+        error.cause.append(match remedy.filter(|_| self.args().is_some()) {
             Some(Remedy::ChooseSheet) => ". --sheet NAME chooses a sheet",
             Some(Remedy::MapColumn) => {
                 ". --column TITLE chooses the column to read, and --ignore-column TITLE leaves one out"
@@ -196,7 +197,7 @@ impl<'a> ListUse<'a> {
     fn check_columns(self, id_type: IdType, summary: &Summary) -> Result<(), FileErrors> {
         let mut mistakes = Mistakes::new(FILE);
         for error in &summary.rounded {
-            mistakes.add(error.line.into(), &error.message);
+            mistakes.add(error.line.into(), error.cause.to_string());
         }
         let zeros = summary.unread.iter().filter(|it| it.has_zero_arrears && it.concern.is_none());
         for title in zeros.filter(|_| matches!(self, Self::Flags(_))).map(|it| &it.title) {

@@ -486,158 +486,170 @@ ui_import_waiting =
        *[no] Waiting for room in the quota or the daily limit.
     }
 ui_import_contradiction = “{ $one }” and “{ $other }” contradict each other. Correct one of them, or choose not to read a column that does not matter.
-ui_import_cause =
-    { $cause ->
-        [NEW_CAPTION] A caption is not in the map, so it has no effect.
-        [TOO_MANY_HEADINGS] The table has too many headings and notes. Remove them, or split the file.
-        [NO_ZONE] The map has no time zone, so dates are in China time.
-        [NEGATIVE_DAYS] No count of days is above zero. Check that a negative one still means not due yet.
-        [BY_POSITION] A column is recognised only by its position. Check that the columns have not moved.
-        [CAPTION_UNIT] A caption may give a unit, but the amounts are sent as written.
-        [UNREADABLE_CHECK] This cell cannot be read, so the row cannot be checked.
-        [NEGATIVE_DEBTS] This list writes debts as negative amounts, so the loan may not be repaid.
-        [UNIDENTIFIED] Nothing in this row identifies the loan's borrower. Add their identity number.
-        [TOO_LARGE] The table is too large once unpacked. Split it, or save it as CSV.
-        [TOO_MANY_ROWS] The table has too many rows. Split it.
-        [OTHER_FORMAT] This is not a CSV, XLSX or XLS file. Save or export the table in one of these formats.
-        [PASSWORD] The workbook has a password. Save it without one.
-        [DAMAGED] The file is damaged, encrypted or too old. Save it again as XLSX or CSV.
-        [ENCODING] The text encoding is unclear. Save the file again as “CSV UTF-8”.
-        [NO_ROWS] There are no rows below the column titles.
-        [WHICH_SHEET] Several sheets could hold this table. Choose the ones to read.
-        [DUPLICATE_COLUMN] Two columns are read as the same thing. Keep one of them.
-        [NO_HEADER] The column titles were not recognised. The table needs a row of titles; choose what each column is.
-        [MISSPELT] A column title may be misspelt. Choose what that column is.
-        [ROUNDED] A spreadsheet has rounded the number. Format the column as text, and copy the numbers from their source again.
-        [MASKED] The value is masked. Export it in full.
-        [HASHED] The value is hashed or encrypted. Export it as plain text.
-        [FORMULA] The cell holds an error or an uncalculated formula.
-        [CHECK_DIGIT] The check digit is wrong, so at least one digit is mistyped.
-        [LENGTH] The number has the wrong length.
-        [CHARACTER] The number contains an invalid character.
-        [BIRTH_DATE] The birth date in the number is impossible.
-        [IMPOSSIBLE] No such number can exist.
-        [COUNTRY] The issuing country is missing. Write it before the number, as in USA 123456789.
-        [CHINESE_LENGTH] The number has the wrong length for China. For another country, write its code before the number, or ask your administrator to set the node's country.
-        [MISPLACED_NUMBER] This ID number looks like an amount or a mobile number. Please check it.
-        [FOREIGN_PHONE] This phone may be from another country, but this node reads it as a local one. Write + and the calling code, or ask your administrator to set the node's country.
-        [PHONE_FORM] Write the phone as +, the calling code and the current number, without a dialling prefix such as 0.
-        [PLACEHOLDER] This is a placeholder, not a real number. Leave the cell empty.
-        [HAS_IDENTIFIER] This column must not contain an ID, phone or card number.
-        [NO_IDENTIFIER] The ID number or another identifier is missing.
-        [NO_NUMBER] The loan number is missing.
-        [EMPTY] The value is missing.
-        [NO_DAYS] The days overdue are missing.
-        [BAD_DAYS] This must be a whole number of days.
-        [NO_DATE] The date of the loan or application is missing.
-        [BAD_DATE] This is not a valid date. Write it like 2026-01-05.
-        [OTHER_DATE] The row is dated more than a day away from the date that you gave.
-        [BAD_STATUS] The meaning of this status has not been chosen.
-        [BAD_KIND] This must say “application” or “loan”.
-        [BAD_MEASURE] An overdue loan needs a known measure, such as FREEZE or LOCK.
-        [LEFT_OUT] The cell is not one valid identifier, and is left out. The identity document is used.
-        [OTHER_ROLE] The row is not about the borrower.
-        [NOT_A_PERSON] The borrower is not a person.
-        [NOT_ZERO] This is not zero, although nothing is overdue.
-        [DOUBTFUL_UNIT] The amounts may not be in yuan, so they are not sent. Put the unit in the column's title.
-        [CHARGES_ADDED] This may not include interest and penalties, so those in other columns are added.
-        [LIKE_ARREARS] This column may hold arrears, and is not zero although nothing is overdue. Check the row.
-        [LOAN_AGE] This is read as the age of the loan, not of its arrears.
-        [OTHER_MONTH] This is more than a month away from the date that you entered.
-        [WHOSE_RELATIONSHIP] This may describe the whole row, or only the phone beside it. Read it as the role, or ignore both columns.
-        [UNSOLD_BUYER] The loan has a buyer, but is not reported as sold.
-        [UNCLEAR_AMOUNT] This amount cannot be read, so it is not sent. Check the cell and the decimal mark.
-        [OMITTED_AMOUNT] This amount is not sent. It is negative, in another unit or in several columns, or the row has a damaged cell.
-        [AMOUNTS_OF_ROWS] The loan has several rows, which may be instalments, so its amounts are not sent.
-        [PARTIAL_AMOUNT] This amount is unclear or may not be all that is overdue, so it is not sent.
-        [IN_COLLECTION] The loan is in collection, although nothing is overdue.
-        [ONE_INSTALMENT] The row may be about one instalment, but the whole loan is reported as repaid.
-        [AFTER_SALE] This loan was sold to a member, so the debt may count twice. Unless you have bought it back, correct the row to sold, with its buyer.
-        [HISTORY_INCOMPLETE] Earlier arrears do not count under all of this borrower's documents. Import the past lists to add them.
-        [FLAG_WAITS] The renewed or milder flag waits for room in the quota. The node then sends it automatically.
-        [BORROWER_ASSUMED] This row has none of the borrower's known identifiers, but the loan keeps its borrower. To change the borrower, give an identity document.
-        [UNCONFIRMED_BORROWER] The loan's earlier reports name another borrower. If they were wrong, mark the list as a correction.
-        [UNCONFIRMED_BUY_BACK] This loan was sold to a member. If you have bought it back, mark the list as a correction.
-        [CORRECTION_MATCHED] This row corrects the only report with the same date.
-        [NOTHING_CORRECTED] This correction matches no report, and is stored as a new one. Check the date of the list.
-        [NO_LOAN_TO_CORRECT] This correction matches no report, and is stored as the loan's first. Check the loan number.
-        [NOT_A_REPAYMENT] A trustee can only report that a loan is settled or no longer overdue.
-        [LOAN_ERASED] The loan is not shared, because it was erased at the counter, for withdrawn consent or on another ground.
-        [REPAYMENT_UNMATCHED] No flag is withdrawn, because this borrower has none with this loan number.
-        [BEFORE_RESTORE] Not flagged: this report dates from before the node lost data, and may have been corrected or erased since. If the arrears are true, mark the list as a correction, or use today's list.
-        [RECALL_INCOMPLETE] This node has lost data since, so the recall may miss loan flags that waited for the quota and were sent after its period. Recall by rule version alone, or correct those loans.
-        [REPAYMENT_LEFT] A loan stays cleared by a repayment or sale from a separate entry, or from a report that this node has lost. If that is wrong too, report the arrears with a later date.
-        [REPEAT_LEFT] This import may have been incomplete, and its list was imported again after a restore. The loans that the later import added stay until you undo that import too.
-        [RETURNED_FLAGS_LEFT] Flags and repayments of this date that other members returned after a loss of data may stay. If the list was not imported again in full, import it and undo that import too.
-        [FLAG_LEFT] A loan stays flagged by a separate entry, or by a report that this node has lost. If that flag is wrong too, report the loan as reported in error.
-        [DISPUTE_MOOT] The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.
-        [MOVES_LOAN] This loan was reported for another person. Check the loan number. If the earlier report was wrong, mark the list as a correction.
-        [REFUSED_CODE] The map says to refuse rows with this value.
-        [NOT_A_CODE] This value cannot be a code. Check the cell, and what the column is read as.
-        [NO_CAPTION_DATE] The map expects the list's date in a caption, but the file has none. Check the date that you entered.
-        [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
-        [BAD_MARK] This must say yes or no.
-        [NOT_CHECKED] The value is not understood, so the row was not checked against it.
-        [FILLER] Every row has the same amount, so it is not checked against the status.
-        [DOCUMENT_TYPE] This type of document does not identify a borrower.
-        [BROKEN_TEXT] A character is cut off, or in another encoding.
-        [LIST_DATE] The list gives itself another date. Enter that date, or confirm yours under “More options”.
-        [CAPTION_DATE] This differs from the date that you entered, which is used.
-        [DOUBTED] This column is read as the borrower's, but its title or the columns around it suggest somebody else.
-        [SIMILAR_SHEET] A sheet that is not read may be the same list for another date. Check the choice of sheets.
-        [DISAGREE] Several rows about this loan disagree. Keep one row per loan.
-        [IN_DOUBT] A refused or unread row may be about the same loan or customer.
-        [GROUPS] This customer's rows name different groups.
-        [FIELDS] The row has more or fewer cells than there are titles.
-        [QUOTE] A cell has a line break, or a quotation mark that is not closed.
-        [OTHER_SHEET] A sheet that is not read may hold rows of the table.
-        [REPEATED] It repeats an earlier row.
-        [NOT_A_LOAN] Its status says that it is not a loan.
-        [NOT_DATA] A title, total or note.
-        [HIDDEN] Hidden or filtered out.
-        [UNREAD_SHEET] On a sheet that is not read.
-        [TOO_OLD] Too long ago to count.
-        [NO_MATCH] It has ended, but nothing is recorded for this borrower under this number.
-        [FLAGGED_ELSEWHERE] It is repaid, but this number is flagged for another borrower or identifier, and that flag stays.
-        [BORROWER_CHANGED] This loan was reported for another borrower before. That report is withdrawn as a mistake.
-        [OTHER_BORROWER] The same number is also recorded for another borrower or identifier.
-        [STAYS_ENDED] It was repaid or successfully disputed before, and stays ended.
-        [CONFLICT] A different report with the same date exists. Use a later date, or mark the list as a correction.
-        [SUPERSEDED] A report with a later date exists.
-        [UPHELD] Not flagged, because a dispute about this loan was upheld. If the arrears are new, update the loan on the borrower’s page, and tick “These are new arrears”.
-        [NOT_SHARED] This list does not share the new loan with the counter. To share it, tick “Let other members count the running loans”.
-        [FLAG_ENDED] Not flagged again, because its flag was withdrawn or has lapsed. Use a later date if it is still overdue.
-        [REPAID_LATER] Not flagged, because it was reported as repaid later.
-        [NO_WEIGHT] The flag supports no measure, because the policy gives it no weight or you applied none.
-        [SIMULATED] The node is in simulated mode, so this is not shared.
-        [ONLY_REFUSED] The file holds only the refused rows of another file.
-        [DOCUMENTS_REPLACED] None of this customer's earlier documents is kept, so flags under those no longer count for the customer, and a loan report by reference would withdraw them. After a renewal, list the old document too.
-        [ACTION_KEPT] The measure that was set by hand stays with this customer, and with the earlier documents.
-        [ACTION_LEFT] A manual action no longer applies to this customer. Set it again if it should.
-        [RELIEF] What it withdraws or repays takes effect at once.
-        [DETAILS_DIFFER] The amounts and the buyer are not sent, because the stored report with this date has others or none. To replace it, mark the list as a correction.
-        [BAD_APPLICATION] The application number is not sent, because it is unreadable, ambiguous or too long, or contains an identifier.
-        [UNREAD_GRANT] This date is not sent. It is unclear, later than the list, or differs between the loan's rows.
-        [BAD_BUYER] The amounts and the buyer are not sent, because the buyer is your own institution, is too long or contains an identifier.
-        [OTHER_UNIT] A caption gives the amounts in thousands or more. They are checked, but not sent.
-        [PAST_LIST] This looks like a past list. To load it without changing any current flag, go back and mark it as one.
-        [BELOW_MINIMUM] Not flagged, because the overdue amount is below the minimum. An earlier flag ends.
-        [SOLD_TO_MEMBER] The buyer is a member, so your flags stay only as history. The debt is unflagged until the buyer reports it.
-        [FLAG_CONTINUES] The flag stays in force, because the buyer is not given as the id of an active member.
-        [HISTORY_WAITS] Past arrears have to wait for room in the quota or the daily limit.
-        [NOT_PAST] A past list does not change the loan's current state. Import the latest list as usual.
-        [HISTORY_ADDED] A report with a later date exists, so this one joins the loan's history.
-        [VOIDED] Not part of the history, because the loan was later reported in error or for another borrower. If the row is true, mark the list as a correction.
-        [DOCUMENT_KEPT] A document that this correction omits stays flagged, because another report names it.
-        [DOCUMENT_REMOVED] This correction omits a document, so the loan's flags under it are withdrawn as mistakes.
-        [DOCUMENT_WAITS] A new document is not flagged while the loan is disputed, or soon after a dispute was rejected.
-        [SEVERAL_IDS] Several ID numbers are treated as one person's. Give each joint borrower a row and a number of their own.
-        [WRONG_DOCUMENT_FLAGGED] Your flags still count under a document that this correction omits. Correct those loans, or withdraw the flags.
-        [APPROVAL_DROPPED] A request for approval is dropped, because the customer's documents changed. Make it again if it still applies.
-        [ACTION_EASES] A manual action now eases a freeze or lock on an added document. Check that the document is this customer's.
-        [ACTION_YIELDS] A manual action does not ease a freeze or lock on an added document, because no second person has approved that.
-        [DETAILS_IGNORED] The node is too old for amounts and buyers, and ignores them. Upgrade it.
-        [PAST_MISMATCH] The loan's other reports name another borrower.
-        [OLD_NODE] The node is too old to preview this import, so every row counts as a change.
-       *[other] { $cause }
-    }
+ui_cause_new_caption = A caption is not in the map, so it has no effect.
+ui_cause_too_many_headings = The table has too many headings and notes. Remove them, or split the file.
+ui_cause_no_zone = The map has no time zone, so dates are in China time.
+ui_cause_negative_days = No count of days is above zero. Check that a negative one still means not due yet.
+ui_cause_by_position = A column is recognised only by its position. Check that the columns have not moved.
+ui_cause_caption_unit = A caption may give a unit, but the amounts are sent as written.
+ui_cause_unreadable_check = This cell cannot be read, so the row cannot be checked.
+ui_cause_negative_debts = This list writes debts as negative amounts, so the loan may not be repaid.
+ui_cause_unidentified = Nothing in this row identifies the loan's borrower. Add their identity number.
+ui_cause_too_large = The table is too large once unpacked. Split it, or save it as CSV.
+ui_cause_too_many_rows = The table has too many rows. Split it.
+ui_cause_other_format = This is not a CSV, XLSX or XLS file. Save or export the table in one of these formats.
+ui_cause_password = The workbook has a password. Save it without one.
+ui_cause_damaged = The file is damaged, encrypted or too old. Save it again as XLSX or CSV.
+ui_cause_encoding = The text encoding is unclear. Save the file again as “CSV UTF-8”.
+ui_cause_no_rows = There are no rows below the column titles.
+ui_cause_which_sheet = Several sheets could hold this table. Choose the ones to read.
+ui_cause_duplicate_column = Two columns are read as the same thing. Keep one of them.
+ui_cause_no_header = The column titles were not recognised. The table needs a row of titles; choose what each column is.
+ui_cause_misspelt = A column title may be misspelt. Choose what that column is.
+ui_cause_rounded = A spreadsheet has rounded the number. Format the column as text, and copy the numbers from their source again.
+ui_cause_masked = The value is masked. Export it in full.
+ui_cause_hashed = The value is hashed or encrypted. Export it as plain text.
+ui_cause_formula = The cell holds an error or an uncalculated formula.
+ui_cause_check_digit = The check digit is wrong, so at least one digit is mistyped.
+ui_cause_length = The number has the wrong length.
+ui_cause_character = The number contains an invalid character.
+ui_cause_birth_date = The birth date in the number is impossible.
+ui_cause_impossible = No such number can exist.
+ui_cause_country = The issuing country is missing. Write it before the number, as in USA 123456789.
+ui_cause_chinese_length = The number has the wrong length for China. For another country, write its code before the number, or ask your administrator to set the node's country.
+ui_cause_misplaced_number = This ID number looks like an amount or a mobile number. Please check it.
+ui_cause_foreign_phone = This phone may be from another country, but this node reads it as a local one. Write + and the calling code, or ask your administrator to set the node's country.
+ui_cause_phone_form = Write the phone as +, the calling code and the current number, without a dialling prefix such as 0.
+ui_cause_placeholder = This is a placeholder, not a real number. Leave the cell empty.
+ui_cause_has_identifier = This column must not contain an ID, phone or card number.
+ui_cause_no_identifier = The ID number or another identifier is missing.
+ui_cause_no_number = The loan number is missing.
+ui_cause_empty = The value is missing.
+ui_cause_no_days = The days overdue are missing.
+ui_cause_bad_days = This must be a whole number of days.
+ui_cause_no_date = The date of the loan or application is missing.
+ui_cause_bad_date = This is not a valid date. Write it like 2026-01-05.
+ui_cause_other_date = The row is dated more than a day away from the date that you gave.
+ui_cause_bad_status = The meaning of this status has not been chosen.
+ui_cause_bad_kind = This must say “application” or “loan”.
+ui_cause_bad_measure = An overdue loan needs a known measure, such as FREEZE or LOCK.
+ui_cause_left_out = The cell is not one valid identifier, and is left out. The identity document is used.
+ui_cause_other_role = The row is not about the borrower.
+ui_cause_not_a_person = The borrower is not a person.
+ui_cause_not_zero = This is not zero, although nothing is overdue.
+ui_cause_doubtful_unit = The amounts may not be in yuan, so they are not sent. Put the unit in the column's title.
+ui_cause_charges_added = This may not include interest and penalties, so those in other columns are added.
+ui_cause_like_arrears = This column may hold arrears, and is not zero although nothing is overdue. Check the row.
+ui_cause_loan_age = This is read as the age of the loan, not of its arrears.
+ui_cause_other_month = This is more than a month away from the date that you entered.
+ui_cause_whose_relationship = This may describe the whole row, or only the phone beside it. Read it as the role, or ignore both columns.
+ui_cause_unsold_buyer = The loan has a buyer, but is not reported as sold.
+ui_cause_unclear_amount = This amount cannot be read, so it is not sent. Check the cell and the decimal mark.
+ui_cause_omitted_amount = This amount is not sent. It is negative, in another unit or in several columns, or the row has a damaged cell.
+ui_cause_amounts_of_rows = The loan has several rows, which may be instalments, so its amounts are not sent.
+ui_cause_partial_amount = This amount is unclear or may not be all that is overdue, so it is not sent.
+ui_cause_in_collection = The loan is in collection, although nothing is overdue.
+ui_cause_one_instalment = The row may be about one instalment, but the whole loan is reported as repaid.
+ui_cause_after_sale = This loan was sold to a member, so the debt may count twice. Unless you have bought it back, correct the row to sold, with its buyer.
+ui_cause_history_incomplete = Earlier arrears do not count under all of this borrower's documents. Import the past lists to add them.
+ui_cause_flag_waits = The renewed or milder flag waits for room in the quota. The node then sends it automatically.
+ui_cause_borrower_assumed = This row has none of the borrower's known identifiers, but the loan keeps its borrower. To change the borrower, give an identity document.
+ui_cause_unconfirmed_borrower = The loan's earlier reports name another borrower. If they were wrong, mark the list as a correction.
+ui_cause_unconfirmed_buy_back = This loan was sold to a member. If you have bought it back, mark the list as a correction.
+ui_cause_correction_matched = This row corrects the only report with the same date.
+ui_cause_nothing_corrected = This correction matches no report, and is stored as a new one. Check the date of the list.
+ui_cause_no_loan_to_correct = This correction matches no report, and is stored as the loan's first. Check the loan number.
+ui_cause_not_a_repayment = A trustee can only report that a loan is settled or no longer overdue.
+ui_cause_loan_erased = The loan is not shared, because it was erased at the counter, for withdrawn consent or on another ground.
+ui_cause_repayment_unmatched = No flag is withdrawn, because this borrower has none with this loan number.
+ui_cause_before_restore = Not flagged: this report dates from before the node lost data, and may have been corrected or erased since. If the arrears are true, mark the list as a correction, or use today's list.
+ui_cause_recall_incomplete = This node has lost data since, so the recall may miss loan flags that waited for the quota and were sent after its period. Recall by rule version alone, or correct those loans.
+ui_cause_repayment_left = A loan stays cleared by a repayment or sale from a separate entry, or from a report that this node has lost. If that is wrong too, report the arrears with a later date.
+ui_cause_repeat_left = This import may have been incomplete, and its list was imported again after a restore. The loans that the later import added stay until you undo that import too.
+ui_cause_returned_flags_left = Flags and repayments of this date that other members returned after a loss of data may stay. If the list was not imported again in full, import it and undo that import too.
+ui_cause_flag_left = A loan stays flagged by a separate entry, or by a report that this node has lost. If that flag is wrong too, report the loan as reported in error.
+ui_cause_dispute_moot = The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.
+ui_cause_moves_loan = This loan was reported for another person. Check the loan number. If the earlier report was wrong, mark the list as a correction.
+ui_cause_refused_code = The map says to refuse rows with this value.
+ui_cause_not_a_code = This value cannot be a code. Check the cell, and what the column is read as.
+ui_cause_no_caption_date = The map expects the list's date in a caption, but the file has none. Check the date that you entered.
+ui_cause_bad_role = The role is unknown. It must say borrower or, for example, guarantor.
+ui_cause_bad_mark = This must say yes or no.
+ui_cause_not_checked = The value is not understood, so the row was not checked against it.
+ui_cause_filler = Every row has the same amount, so it is not checked against the status.
+ui_cause_document_type = This type of document does not identify a borrower.
+ui_cause_broken_text = A character is cut off, or in another encoding.
+ui_cause_list_date = The list gives itself another date. Enter that date, or confirm yours under “More options”.
+ui_cause_caption_date = This differs from the date that you entered, which is used.
+ui_cause_doubted = This column is read as the borrower's, but its title or the columns around it suggest somebody else.
+ui_cause_similar_sheet = A sheet that is not read may be the same list for another date. Check the choice of sheets.
+ui_cause_disagree = Several rows about this loan disagree. Keep one row per loan.
+ui_cause_in_doubt = A refused or unread row may be about the same loan or customer.
+ui_cause_groups = This customer's rows name different groups.
+ui_cause_fields = The row has more or fewer cells than there are titles.
+ui_cause_quote = A cell has a line break, or a quotation mark that is not closed.
+ui_cause_other_sheet = A sheet that is not read may hold rows of the table.
+ui_cause_repeated = It repeats an earlier row.
+ui_cause_not_a_loan = Its status says that it is not a loan.
+ui_cause_not_data = A title, total or note.
+ui_cause_hidden = Hidden or filtered out.
+ui_cause_unread_sheet = On a sheet that is not read.
+ui_cause_too_old = Too long ago to count.
+ui_cause_no_match = It has ended, but nothing is recorded for this borrower under this number.
+ui_cause_flagged_elsewhere = It is repaid, but this number is flagged for another borrower or identifier, and that flag stays.
+ui_cause_borrower_changed = This loan was reported for another borrower before. That report is withdrawn as a mistake.
+ui_cause_other_borrower = The same number is also recorded for another borrower or identifier.
+ui_cause_stays_ended = It was repaid or successfully disputed before, and stays ended.
+ui_cause_conflict = A different report with the same date exists. Use a later date, or mark the list as a correction.
+ui_cause_superseded = A report with a later date exists.
+ui_cause_upheld = Not flagged, because a dispute about this loan was upheld. If the arrears are new, update the loan on the borrower’s page, and tick “These are new arrears”.
+ui_cause_not_shared = This list does not share the new loan with the counter. To share it, tick “Let other members count the running loans”.
+ui_cause_flag_ended = Not flagged again, because its flag was withdrawn or has lapsed. Use a later date if it is still overdue.
+ui_cause_repaid_later = Not flagged, because it was reported as repaid later.
+ui_cause_no_weight = The flag supports no measure, because the policy gives it no weight or you applied none.
+ui_cause_simulated = The node is in simulated mode, so this is not shared.
+ui_cause_only_refused = The file holds only the refused rows of another file.
+ui_cause_documents_replaced = None of this customer's earlier documents is kept, so flags under those no longer count for the customer, and a loan report by reference would withdraw them. After a renewal, list the old document too.
+ui_cause_action_kept = The measure that was set by hand stays with this customer, and with the earlier documents.
+ui_cause_action_left = A manual action no longer applies to this customer. Set it again if it should.
+ui_cause_relief = What it withdraws or repays takes effect at once.
+ui_cause_details_differ = The amounts and the buyer are not sent, because the stored report with this date has others or none. To replace it, mark the list as a correction.
+ui_cause_bad_application = The application number is not sent, because it is unreadable, ambiguous or too long, or contains an identifier.
+ui_cause_unread_grant = This date is not sent. It is unclear, later than the list, or differs between the loan's rows.
+ui_cause_bad_buyer = The amounts and the buyer are not sent, because the buyer is your own institution, is too long or contains an identifier.
+ui_cause_other_unit = A caption gives the amounts in thousands or more. They are checked, but not sent.
+ui_cause_past_list = This looks like a past list. To load it without changing any current flag, go back and mark it as one.
+ui_cause_below_minimum = Not flagged, because the overdue amount is below the minimum. An earlier flag ends.
+ui_cause_sold_to_member = The buyer is a member, so your flags stay only as history. The debt is unflagged until the buyer reports it.
+ui_cause_flag_continues = The flag stays in force, because the buyer is not given as the id of an active member.
+ui_cause_history_waits = Past arrears have to wait for room in the quota or the daily limit.
+ui_cause_not_past = A past list does not change the loan's current state. Import the latest list as usual.
+ui_cause_history_added = A report with a later date exists, so this one joins the loan's history.
+ui_cause_voided = Not part of the history, because the loan was later reported in error or for another borrower. If the row is true, mark the list as a correction.
+ui_cause_document_kept = A document that this correction omits stays flagged, because another report names it.
+ui_cause_document_removed = This correction omits a document, so the loan's flags under it are withdrawn as mistakes.
+ui_cause_document_waits = A new document is not flagged while the loan is disputed, or soon after a dispute was rejected.
+ui_cause_several_ids = Several ID numbers are treated as one person's. Give each joint borrower a row and a number of their own.
+ui_cause_wrong_document_flagged = Your flags still count under a document that this correction omits. Correct those loans, or withdraw the flags.
+ui_cause_approval_dropped = A request for approval is dropped, because the customer's documents changed. Make it again if it still applies.
+ui_cause_action_eases = A manual action now eases a freeze or lock on an added document. Check that the document is this customer's.
+ui_cause_action_yields = A manual action does not ease a freeze or lock on an added document, because no second person has approved that.
+ui_cause_details_ignored = The node is too old for amounts and buyers, and ignores them. Upgrade it.
+ui_cause_past_mismatch = The loan's other reports name another borrower.
+ui_cause_old_node = The node is too old to preview this import, so every row counts as a change.
+ui_cause_above_header = This row holds an identifier, but is above the header.
+ui_cause_one_page = This is one page of several, so rows may be missing.
+ui_cause_too_many_columns = The table has too many columns. Delete the cells to the right of the data.
+ui_cause_too_long = A cell or a line is too long.
+ui_cause_unknown_field = The map reads this column as a field that this import does not have.
+ui_cause_other_table = This row belongs to another table with other columns. Move that table to a file of its own.
+ui_cause_one_document = The node is too old for several documents, so only the preferred one of each row is used.
+ui_cause_too_many_identifiers = This customer’s rows have too many identifiers for one person.
+ui_cause_undecided_column = This column is not read, but looks like a status, a repayment date or identifiers. Assign it, or choose not to read it.
+ui_cause_unclear_owner = This column is not read, because it may be somebody else’s.
+ui_cause_flags_not_listed = Listing your flags timed out, so missing loans are not shown, and renewals count as changes.
+ui_cause_unnamed_flags = This node lacks the loan numbers of some of your flags, so it cannot tell whether they are missing from the list. After a restore, import the earlier lists first.
+ui_cause_unknown_quota = The node does not report its quota, so the import may use all of it.
+ui_cause_file_changed = The file changed during the import.
+ui_cause_unreadable = The file could not be read.
+ui_cause_corrected_since = This correction was stored before, and has been corrected since. Use a later date.

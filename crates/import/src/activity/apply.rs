@@ -4,13 +4,14 @@ use interlock_client::Client;
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
 use interlock_record::{MAX_STATEMENTS, WithdrawCause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, StatementEffect};
 use tonic::Code;
 
 use super::{Changes, NO_MATCH, Plan};
 use crate::items::ItemId;
-use crate::node::{MAX_BATCH, one_each};
+use crate::node::{MAX_BATCH, node_cause, one_each};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest, item_tree};
@@ -139,7 +140,8 @@ impl Plan {
     ) -> Result<(), Error> {
         if answer.simulated {
             for id in batch {
-                self.set(*id, RowOutcome::Skipped, "a node in simulated mode records no activity");
+                let cause = cause!(Simulated, "a node in simulated mode records no activity");
+                self.set(*id, RowOutcome::Skipped, &cause);
             }
             return Ok(());
         }
@@ -152,16 +154,18 @@ impl Plan {
                 StatementEffect::NoEffect => {
                     self.changes.known += 1;
                     if self.fate(id) == RowOutcome::Applied {
-                        self.set(id, RowOutcome::Unchanged, "");
+                        self.set(id, RowOutcome::Unchanged, &Cause::NONE);
                     }
                 }
                 StatementEffect::Inert => {
                     self.changes.recorded += 1;
-                    self.set(id, RowOutcome::Applied, &outcome.why);
+                    let cause = node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
+                    self.set(id, RowOutcome::Applied, &cause);
                 }
                 _ => {
                     self.changes.recorded += 1;
-                    self.input.rows.confirm(self.items.get(id).row, RowOutcome::Applied, "");
+                    let row = self.items.get(id).row;
+                    self.input.rows.confirm(row, RowOutcome::Applied, &Cause::NONE);
                 }
             }
         }
@@ -179,7 +183,8 @@ impl Plan {
         let Some(answer) = self.send(node, request, batch, pending).await? else { return Ok(()) };
         self.changes.closed += u64::from(answer.closed);
         for id in answer.unknown.iter().filter_map(|index| batch.get(*index as usize)) {
-            self.set(*id, RowOutcome::Skipped, &format!("{NO_MATCH}, or was closed before"));
+            let cause = cause!(NoMatch, "{NO_MATCH}, or was closed before");
+            self.set(*id, RowOutcome::Skipped, &cause);
         }
         Ok(())
     }

@@ -11,6 +11,7 @@ use interlock_client::term::wire;
 use interlock_client::{Borrower, Client};
 use interlock_record::{ActivityKind, Time, WithdrawCause};
 use interlock_rules::limits::activity_kept;
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 use tonic::Code;
@@ -22,10 +23,18 @@ use crate::{
     Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Status, examples,
 };
 
-const NO_DATE: &str = "expected the day of the loan or application (observed_at, 放款日期)";
-const IN_DOUBT: &str = "not ended, because a row that was not read may be about the same loan";
-const NO_MATCH: &str =
-    "it has ended, but matches no loan recorded for this borrower under this number";
+const NO_DATE: Cause = Cause::fixed(
+    CauseKind::NoDate,
+    "expected the day of the loan or application (observed_at, 放款日期)",
+);
+const IN_DOUBT: Cause = Cause::fixed(
+    CauseKind::InDoubt,
+    "not ended, because a row that was not read may be about the same loan",
+);
+const NO_MATCH: Cause = Cause::fixed(
+    CauseKind::NoMatch,
+    "it has ended, but matches no loan recorded for this borrower under this number",
+);
 const OTHER_BORROWER: &str = "its number also stands under another borrower or identifier";
 
 /// A loan book or a list of applications that has been read.
@@ -141,7 +150,8 @@ impl Plan {
                 .await
             {
                 Err(error @ interlock_client::Error::Unsupported { .. }) => {
-                    input.warnings.push(format!(
+                    input.warnings.push(cause!(
+                        OneDocument,
                         "only the preferred document of each line is used, because {error}"
                     ));
                     has_borrowers = false;
@@ -178,7 +188,8 @@ impl Plan {
                     .any(|two| items.get(two[0]).data.end != items.get(two[1]).data.end)
                 {
                     let rows = input.rows.name(items.rows(&same));
-                    let cause = format!(
+                    let cause = cause!(
+                        Disagree,
                         "{rows} disagree on whether this loan has ended: keep one row per loan"
                     );
                     items
@@ -195,13 +206,13 @@ impl Plan {
             match end {
                 _ if self.fate(id) != RowOutcome::Applied => {}
                 Some(_) if self.input.may_contradict(&self.items.text(id)) => {
-                    self.set(id, RowOutcome::Refused, IN_DOUBT);
+                    self.set(id, RowOutcome::Refused, &IN_DOUBT);
                 }
                 // Counted from today, an old loan would speak against its borrower.
-                None if observed_at == Time::MIN => self.set(id, RowOutcome::Refused, NO_DATE),
+                None if observed_at == Time::MIN => self.set(id, RowOutcome::Refused, &NO_DATE),
                 None if observed_at.plus(activity_kept(kind)) <= now => {
                     self.changes.too_old += 1;
-                    self.set(id, RowOutcome::Skipped, "too old to count");
+                    self.set(id, RowOutcome::Skipped, &cause!(TooOld, "too old to count"));
                 }
                 _ => {}
             }
@@ -222,15 +233,13 @@ impl Plan {
                     let kind = item.data.kind.number();
                     if !seen.insert((kind, items.text(id).borrower())) {
                         self.repeats += u64::from(item.data.end.is_none());
-                        rows.set(item.row, RowOutcome::Skipped, "it repeats an earlier row");
+                        let cause = cause!(Repeated, "it repeats an earlier row");
+                        rows.set(item.row, RowOutcome::Skipped, &cause);
                         continue;
                     }
                     if seen.iter().filter(|it| it.0 == kind).nth(1).is_some() {
-                        rows.set(
-                            item.row,
-                            RowOutcome::Applied,
-                            &format!("{OTHER_BORROWER} in this file"),
-                        );
+                        let cause = cause!(OtherBorrower, "{OTHER_BORROWER} in this file");
+                        rows.set(item.row, RowOutcome::Applied, &cause);
                     }
                 }
                 selected.push(id);
@@ -242,7 +251,7 @@ impl Plan {
     /// Refuses the new rows whose number the file gives to several people.
     fn refuse_shared_numbers(&mut self) {
         let Self { items, input, selected, .. } = self;
-        let cause = format!("{OTHER_BORROWER} in this file");
+        let cause = cause!(OtherBorrower, "{OTHER_BORROWER} in this file");
         for group in items.groups().filter(|group| group.len() > 1) {
             for kind in ActivityKind::ALL {
                 let chosen = group.iter().filter(|id| selected.binary_search(id).is_ok());
@@ -260,7 +269,7 @@ impl Plan {
         self.input.rows.fate(self.items.get(id).row)
     }
 
-    fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &str) {
+    fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &Cause) {
         self.input.rows.set(self.items.get(id).row, fate, cause);
     }
 

@@ -4,17 +4,21 @@ use interlock_client::Client;
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
 use interlock_record::{WithdrawCause, hex};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::{self, ActivityState, subject::By};
 
 use super::{NO_MATCH, OTHER_BORROWER, Plan};
 use crate::items::ItemId;
-use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, one_each, refused_cell};
+use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, node_cause, one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
-pub(super) const STAYS_ENDED: &str = "it was repaid or successfully disputed before, and stays ended. If a repaid loan runs again, \
-    use `interlock loan report` with --status CURRENT, a current --as-of and --record-activity";
+pub(super) const STAYS_ENDED: Cause = Cause::fixed(
+    CauseKind::StaysEnded,
+    "it was repaid or successfully disputed before, and stays ended. If a repaid loan runs again, \
+    use `interlock loan report` with --status CURRENT, a current --as-of and --record-activity",
+);
 
 impl Plan {
     /// Gives each selected row its fate, and counts the changes.
@@ -38,7 +42,7 @@ impl Plan {
                 self.changes.closed = closed as u64;
                 self.changes.recorded = (self.selected.len() - closed) as u64;
                 self.measures = None;
-                self.input.warnings.push(NO_PREVIEW.to_owned());
+                self.input.warnings.push(NO_PREVIEW);
                 return Ok(());
             }
             for (batch, answer) in answers {
@@ -115,18 +119,22 @@ impl Plan {
             (None, ActivityState::Unknown | ActivityState::Withdrawn) => self.changes.recorded += 1,
             (None, ActivityState::Open) => {
                 self.changes.known += 1;
-                self.set(id, RowOutcome::Unchanged, "");
+                self.set(id, RowOutcome::Unchanged, &Cause::NONE);
             }
             (None, ActivityState::Ended) => {
                 self.changes.known += 1;
-                let why = if preview.why.is_empty() { STAYS_ENDED } else { preview.why.as_str() };
-                self.set(id, RowOutcome::Skipped, why);
+                let why = if preview.why.is_empty() {
+                    STAYS_ENDED
+                } else {
+                    node_cause(&preview.why, preview.why_diagnostic.as_ref())
+                };
+                self.set(id, RowOutcome::Skipped, &why);
             }
             (Some(_), ActivityState::Open) => self.changes.closed += 1,
             (Some(WithdrawCause::Error), _) if preview.history => self.changes.closed += 1,
-            (Some(_), ActivityState::Unknown) => self.set(id, RowOutcome::Skipped, NO_MATCH),
+            (Some(_), ActivityState::Unknown) => self.set(id, RowOutcome::Skipped, &NO_MATCH),
             (Some(_), ActivityState::Ended | ActivityState::Withdrawn) => {
-                self.set(id, RowOutcome::Unchanged, "");
+                self.set(id, RowOutcome::Unchanged, &Cause::NONE);
             }
         }
     }
@@ -166,7 +174,8 @@ impl Plan {
                         && let Some(v1::Subject { by: Some(By::Tag(tag)) }) = &case.subject
                     {
                         let (tag, number) = (hex(tag), &case.case_ref);
-                        let cause = format!(
+                        let cause = cause!(
+                            OtherBorrower,
                             "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"
                         );
                         let is_confirmed = self.input.map().is_confirmed();

@@ -1,6 +1,7 @@
 //! What the rows of a loan book or a list of applications mean.
 
 use interlock_record::{ActivityKind, NEWEST_RULES, Time, WithdrawCause, normalise};
+use interlock_tables::{Cause, cause};
 
 use crate::field::{Field, Qualifier};
 use crate::input::{Reader, Unusable, Usable};
@@ -60,7 +61,10 @@ impl Reader for ActivityReader {
         }
         let end = match status.map(|it| it.0) {
             Some(Status::Skip) => {
-                return Err(Unusable::Skipped("its status says that it is not a loan".to_owned()));
+                return Err(Unusable::Skipped(cause!(
+                    NotALoan,
+                    "its status says that it is not a loan"
+                )));
             }
             Some(Status::Settled) => Some(WithdrawCause::Repaid),
             Some(Status::Sold) => Some(WithdrawCause::Other),
@@ -82,8 +86,10 @@ impl Reader for ActivityReader {
 impl ActivityReader {
     fn kind(&self, row: &Fields<'_>) -> Result<ActivityKind, Unusable> {
         if let Some(cell) = row.get(Field::Kind)? {
-            let unknown =
-                || format!("kind: expected APPLIED or GRANTED, got {}", quoted(cell.text));
+            let unknown = || {
+                cause!(BadKind, "kind: expected APPLIED or GRANTED, got {}", quoted(cell.text))
+                    .in_field("kind")
+            };
             return Ok(cell.reading.kind.ok_or_else(unknown)?);
         }
         if let Some(kind) = self.kind {
@@ -103,7 +109,7 @@ impl ActivityReader {
     }
 }
 
-fn number(row: &Fields<'_>, kind: ActivityKind) -> Result<String, String> {
+fn number(row: &Fields<'_>, kind: ActivityKind) -> Result<String, Cause> {
     let column = match kind {
         ActivityKind::Applied if row.has(Field::Application) => Field::Application,
         _ if row.has(Field::CaseRef) => Field::CaseRef,
@@ -111,20 +117,22 @@ fn number(row: &Fields<'_>, kind: ActivityKind) -> Result<String, String> {
     };
     match row.value(column)? {
         Some(number) => Ok(number),
-        None => Ok(row
-            .value(Field::Contract)?
-            .ok_or("expected the number of the loan (case_ref, 借据号)")?),
+        None => Ok(row.value(Field::Contract)?.ok_or_else(|| {
+            cause!(NoNumber, "expected the number of the loan (case_ref, 借据号)")
+        })?),
     }
 }
 
 /// All valid identity documents, since the loan may be recorded under any of them; else the preferred identifier.
-fn recorded_under(mut identifiers: Vec<Identifier>) -> Result<Vec<Identifier>, &'static str> {
+fn recorded_under(mut identifiers: Vec<Identifier>) -> Result<Vec<Identifier>, Cause> {
     sort_by_preference(&mut identifiers);
     let is_valid_document = |(id_type, value): &Identifier| {
         id_type.is_document() && normalise(*id_type, value, NEWEST_RULES).is_ok()
     };
     match &identifiers[..] {
-        [] => return Err("expected an identity number, or another identifier"),
+        [] => {
+            return Err(cause!(NoIdentifier, "expected an identity number, or another identifier"));
+        }
         [first, second, ..] if second.0.is_document() && is_valid_document(first) => {
             identifiers.retain(is_valid_document);
         }

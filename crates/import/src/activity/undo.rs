@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
 use interlock_record::{Span, Time, WithdrawCause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::time;
 use interlock_wire::v1::{self, ActivityState};
 
@@ -61,8 +62,11 @@ impl Book {
             selected.retain(|id| plan.fate(*id) == RowOutcome::Applied);
             plan.selected = selected;
         } else {
-            let warning = "the node cannot tell which import recorded a row, so all of the file's rows are withdrawn";
-            plan.input.warnings.push(warning.to_owned());
+            let warning = cause!(
+                Other,
+                "the node cannot tell which import recorded a row, so all of the file's rows are withdrawn"
+            );
+            plan.input.warnings.push(warning);
         }
         plan.preview(node, progress).await?;
         Ok(plan)
@@ -96,10 +100,10 @@ impl Plan {
                     }
                     ActivityState::Open => open.push((id, at)),
                     _ if preview.history => open.push((id, at)),
-                    ActivityState::Ended => self.set(id, RowOutcome::Skipped, STAYS_ENDED),
-                    ActivityState::Withdrawn => self.set(id, RowOutcome::Unchanged, ""),
+                    ActivityState::Ended => self.set(id, RowOutcome::Skipped, &STAYS_ENDED),
+                    ActivityState::Withdrawn => self.set(id, RowOutcome::Unchanged, &Cause::NONE),
                     ActivityState::Unknown => {
-                        self.set(id, RowOutcome::Skipped, "it is not recorded");
+                        self.set(id, RowOutcome::Skipped, &cause!(Other, "it is not recorded"));
                     }
                     ActivityState::Unspecified => {
                         let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
@@ -118,7 +122,8 @@ impl Plan {
         open.retain(|(_, at)| *at < since);
         kept.append(&mut open);
         if let Some(earliest) = kept.iter().filter_map(|(_, at)| *at).min() {
-            let cause = format!(
+            let cause = cause!(
+                Other,
                 "another import or call recorded it. To withdraw it too, add --since {earliest}"
             );
             for (id, _) in kept {

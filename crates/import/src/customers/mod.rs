@@ -7,13 +7,14 @@ use std::ops::RangeInclusive;
 
 use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
+use interlock_tables::{Cause, Place, cause};
 use interlock_wire::imports::{Hash, ItemTree, customer_leaves};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items, subjects};
-use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
+use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, node_cause, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending};
@@ -99,11 +100,11 @@ impl CustomerList {
             let key = items.key(group[0]);
             // Importing the remaining rows would drop the identifiers of the others.
             let problem = if input.has_unread_row(key) {
-                Some("another row of this customer is refused or hidden".to_owned())
+                Some(cause!(InDoubt, "another row of this customer is refused or hidden"))
             } else if group.len() > 1 {
                 merge(&items, group)
                     .err()
-                    .map(|it| format!("{} {it}", input.rows.name(items.rows(group))))
+                    .map(|it| it.reworded(format!("{} {it}", input.rows.name(items.rows(group)))))
             } else {
                 None
             };
@@ -162,7 +163,7 @@ impl CustomerList {
             for (batch, (preview, leaves)) in previews {
                 plan.note_effect(&preview);
                 for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
-                    plan.set(*id, RowOutcome::Unchanged, "");
+                    plan.set(*id, RowOutcome::Unchanged, &Cause::NONE);
                 }
                 let answer = preview.add.unwrap_or_default();
                 if is_correction || answer.changed > 0 || !answer.warnings.is_empty() {
@@ -249,7 +250,7 @@ impl Plan {
             for (batch, answer) in answers {
                 if answer.added + answer.changed == 0 {
                     for id in batch {
-                        self.set(*id, RowOutcome::Unchanged, "");
+                        self.set(*id, RowOutcome::Unchanged, &Cause::NONE);
                     }
                 }
                 self.count(batch, answer);
@@ -329,13 +330,14 @@ impl Plan {
 
     /// Whether the missing customers stay, because they may be in a part of the file that was not read.
     fn withholds(&mut self, missing: usize) -> bool {
-        let refused =
-            (self.input.rows.counts().refused > 0).then(|| "some rows are refused".to_owned());
+        let refused = (self.input.rows.counts().refused > 0)
+            .then(|| cause!(Counted, "some rows are refused"));
         let Some(gap) = self.input.gaps.first().cloned().or(refused).filter(|_| missing > 0) else {
             return false;
         };
         self.changes.not_removed = u32::try_from(missing).unwrap_or(u32::MAX);
-        self.input.warnings.push(format!(
+        self.input.warnings.push(cause!(
+            Counted,
             "nobody is removed, because the file was not read completely: {gap}. Customers not found in it: {missing}"
         ));
         true
@@ -358,7 +360,7 @@ impl Plan {
     fn give_up_measures(&mut self, error: interlock_client::Error) -> Result<(), Error> {
         if_supported::<()>(Err(error))?;
         self.measures = None;
-        self.input.warnings.push(NO_PREVIEW.to_owned());
+        self.input.warnings.push(NO_PREVIEW);
         Ok(())
     }
 
@@ -379,12 +381,13 @@ impl Plan {
         self.changes.changed += answer.changed;
         self.changes.unchanged += answer.unchanged;
         self.changes.groups_without_limit.extend(answer.groups_without_limit);
-        for v1::CustomerWarning { index, why, .. } in answer.warnings {
+        for v1::CustomerWarning { index, why, why_diagnostic } in answer.warnings {
             let Some(id) = batch.get(index as usize) else { continue };
             let rows = self.items.rows(self.items.find(self.items.key(*id)));
-            let warning = format!("{}: {why}", self.input.rows.name(rows));
-            if self.warned.insert(warning.clone()) {
-                self.input.warnings.push(warning);
+            let lines = self.input.rows.name(rows);
+            let warning = node_cause(format!("{lines}: {why}"), why_diagnostic.as_ref());
+            if self.warned.insert(warning.to_string()) {
+                self.input.warnings.push(warning.at(Place::Lines(lines.into())));
             }
         }
         for v1::RefusedCustomer { index, why, why_diagnostic } in answer.refused {
@@ -409,7 +412,7 @@ impl Plan {
     }
 
     /// Sets the fate of all rows of a customer.
-    fn set(&mut self, first: ItemId, fate: RowOutcome, cause: &str) {
+    fn set(&mut self, first: ItemId, fate: RowOutcome, cause: &Cause) {
         let rows = self.items.rows(group(&self.items, &self.merged, &first));
         rows.for_each(|row| self.input.rows.set(row, fate, cause));
     }

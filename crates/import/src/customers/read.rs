@@ -1,7 +1,7 @@
 //! What the rows of a customer list mean.
 
 use interlock_record::{Country, has_id_number};
-use interlock_tables::has_foreign_number;
+use interlock_tables::{Cause, cause, has_foreign_number};
 
 use crate::Kind;
 use crate::field::Field;
@@ -25,14 +25,18 @@ impl Reader for CustomerReader {
     }
 
     fn read(&mut self, _: RowId, row: &mut Fields<'_>) -> Result<Usable<()>, Unusable> {
-        let key = row
-            .value(Field::Reference)?
-            .ok_or("reference: expected a value, got an empty cell or a placeholder")?;
-        let refuse = |why: String| refusal(&key, &why, self.0);
+        let key = row.value(Field::Reference)?.ok_or_else(|| {
+            cause!(Empty, "reference: expected a value, got an empty cell or a placeholder")
+                .in_field("reference")
+        })?;
+        let refuse = |why: Cause| refusal(&key, &why, self.0);
         let (identifiers, warnings) = row.identifiers().map_err(refuse)?;
         if identifiers.is_empty() {
-            let why = "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only";
-            return Err(refusal(&key, why, self.0).into());
+            let why = cause!(
+                NoIdentifier,
+                "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only"
+            );
+            return Err(refusal(&key, &why, self.0).into());
         }
         let note = row.value(Field::Group).map_err(refuse)?.unwrap_or_default().to_lowercase();
         Ok(Usable { text: Text { key, note, identifiers, ..Text::default() }, data: (), warnings })
@@ -40,11 +44,11 @@ impl Reader for CustomerReader {
 }
 
 /// One customer from all of their rows, or what is wrong with these rows.
-pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, &'static str> {
+pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, Cause> {
     let mut customer = items.text(rows[0]);
     for Text { note, identifiers, .. } in rows[1..].iter().map(|id| items.text(*id)) {
         if note != customer.note {
-            return Err("give different groups");
+            return Err(cause!(Groups, "give different groups"));
         }
         for identifier in identifiers {
             if !customer.identifiers.contains(&identifier) {
@@ -52,14 +56,14 @@ pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, &'static
             }
         }
         if customer.identifiers.len() > MAX_IDENTIFIERS {
-            return Err("have too many identifiers for one person");
+            return Err(cause!(TooManyIdentifiers, "have too many identifiers for one person"));
         }
     }
     Ok(customer)
 }
 
 /// A cause with the customer's reference, unless that may be an identifier.
-pub(super) fn refusal(reference: &str, why: &str, country: Country) -> String {
+pub(super) fn refusal(reference: &str, why: &Cause, country: Country) -> Cause {
     const PHONE_DIGITS: usize = 11;
     /// The usual length of an older Kenyan identity number.
     const BARE_DIGITS: usize = 7;
@@ -70,7 +74,7 @@ pub(super) fn refusal(reference: &str, why: &str, country: Country) -> String {
         || digits >= PHONE_DIGITS
         || reference.len() > interlock_record::MAX_CASE_REF_BYTES
     {
-        return why.to_owned();
+        return why.clone();
     }
-    format!("customer {reference}: {why}")
+    why.reworded(format!("customer {reference}: {why}"))
 }

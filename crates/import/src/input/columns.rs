@@ -1,6 +1,6 @@
 //! Whether a file lacks a column, or has an unread one that could change what its rows mean.
 
-use interlock_tables::{Concern, Mistakes, Unread};
+use interlock_tables::{Concern, Mistakes, Unread, cause};
 
 use crate::{Error, Input};
 
@@ -29,16 +29,19 @@ impl Input {
         let line = self.header_line();
         for names in self.kind.missing(|name| self.reads(name)) {
             let names = names.join(" or ");
-            mistakes.add(
+            mistakes.push(
                 line,
-                format!("expected a column for {names}: assign it under [columns] in a map file"),
+                cause!(
+                    MissingColumn,
+                    "expected a column for {names}: assign it under [columns] in a map file"
+                ),
             );
         }
         for (column, concern) in self.undecided() {
             let title = &column.title;
-            mistakes.add(
+            mistakes.push(
                 line,
-                format!("column {title:?} is not read, but looks like {concern}: assign it under [columns] in a map file, or add ignore = [{title:?}]"),
+                cause!(UndecidedColumn, "column {title:?} is not read, but looks like {concern}: assign it under [columns] in a map file, or add ignore = [{title:?}]").quoting(title.as_str()),
             );
         }
         Ok(mistakes.or(())?)

@@ -5,7 +5,9 @@ mod columns;
 use std::collections::{BTreeMap, HashSet};
 
 use interlock_record::Country;
-use interlock_tables::{Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, undated};
+use interlock_tables::{
+    Cause, Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, cause, undated,
+};
 use interlock_wire::v1::EffectWarning;
 
 use crate::items::{Identifier, Items, Text, hash};
@@ -32,9 +34,9 @@ pub struct Input {
     /// The format, the sheets and the columns.
     pub layout: Layout,
     /// Why the file was not read completely; empty if it was.
-    pub gaps: Vec<String>,
+    pub gaps: Vec<Cause>,
     /// Warnings about the import as a whole.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Cause>,
     /// The import at the node, once applying has begun.
     pub(crate) session: Option<Session>,
     /// The warnings in the previews' effects, for the approver.
@@ -80,20 +82,20 @@ pub(crate) trait Reader {
 pub(crate) struct Usable<T> {
     pub text: Text,
     pub data: T,
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Cause>,
 }
 
 /// Why a row is not imported.
 pub(crate) enum Unusable {
-    Skipped(String),
-    Refused(String),
+    Skipped(Cause),
+    Refused(Cause),
     /// The whole import cannot go on.
     Stop(Error),
 }
 
-impl<T: Into<String>> From<T> for Unusable {
-    fn from(cause: T) -> Self {
-        Self::Refused(cause.into())
+impl From<Cause> for Unusable {
+    fn from(cause: Cause) -> Self {
+        Self::Refused(cause)
     }
 }
 
@@ -169,7 +171,7 @@ impl Input {
         items.index();
         // A row may be readable without the column, but such a file is never imported.
         if let Some(names) = R::KIND.missing(|name| input.reads(name)).first() {
-            let cause = format!("expected a column for {}", names.join(" or "));
+            let cause = cause!(MissingColumn, "expected a column for {}", names.join(" or "));
             for id in items.ids() {
                 input.rows.set(items.get(id).row, RowOutcome::Refused, &cause);
             }
@@ -201,7 +203,7 @@ impl Input {
         {
             let warning = captions.check(&row, map, options);
             let warning = warning.map_err(|cause| Error::at(self.name(), row.line, cause))?;
-            let is_new = |it: &String| {
+            let is_new = |it: &Cause| {
                 self.warnings.len() < MAX_CAPTION_WARNINGS && !self.warnings.contains(it)
             };
             let warning = warning.filter(is_new);
@@ -229,7 +231,7 @@ impl Input {
                     Skip::OtherSheet if self.map().sheets.is_empty() => self.note_mentions(&row),
                     _ => {}
                 }
-                self.rows.set(id, RowOutcome::Skipped, &skip.to_string());
+                self.rows.set(id, RowOutcome::Skipped, &skip.into());
                 Ok(())
             }
         };
@@ -284,10 +286,10 @@ impl Input {
         self.warnings.extend(check_sheets(&self.layout, options.as_of, self.map().offset()));
         let expected = self.map().setting(Setting::CaptionDate).and_then(|it| it.parse().ok());
         if expected > Some(self.mapping.captions.dates.len()) && !self.is_refused_rows() {
-            self.warnings.push(
+            self.warnings.push(cause!(
+                NoCaptionDate,
                 "the map expects the list's date above the header, but there is none to check"
-                    .to_owned(),
-            );
+            ));
         }
     }
 
@@ -311,12 +313,12 @@ impl Input {
     fn finish(&mut self, rows: &str) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
         for error in &self.summary.rounded {
-            mistakes.add(error.line.into(), &error.message);
+            mistakes.push(error.line.into(), Cause::clone(&error.cause));
         }
         self.gaps.clone_from(&self.summary.gaps);
         if self.summary.data + self.summary.refused == 0 {
             let gaps = self.gaps.iter().fold(String::new(), |text, gap| text + "; " + gap);
-            mistakes.add(1, format!("expected {rows} below the header, got none{gaps}"));
+            mistakes.push(1, cause!(NoRows, "expected {rows} below the header, got none{gaps}"));
         }
         // A map that names last month's sheet would otherwise read it unnoticed.
         let names = |is_read| {
@@ -326,7 +328,7 @@ impl Input {
         if let Some(other) =
             names(false).find(|other| names(true).any(|it| undated(it) == undated(other)))
         {
-            self.warnings.push(format!("sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
+            self.warnings.push(cause!(SimilarSheet, "sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
         }
         let passed = self
             .layout
@@ -334,23 +336,24 @@ impl Input {
             .iter()
             .filter(|it| it.is_passed_over && self.mapping.map.is_confirmed());
         self.warnings.extend(passed.filter_map(|it| it.name.as_ref()).map(|name| {
-            format!("sheet {name:?} is not in the map, and may hold rows of the table")
+            cause!(OtherSheet, "sheet {name:?} is not in the map, and may hold rows of the table")
         }));
         let left_out = self.summary.unread.iter().filter(|it| self.is_dispensable(it));
         let left_out = left_out.map(|it| {
-            format!("{}: this column is not read, because it may be somebody else's: assign or ignore it in a map", it.title)
+            cause!(UnclearOwner, "{}: this column is not read, because it may be somebody else's: assign or ignore it in a map", it.title).quoting(it.title.as_str())
         });
         let doubted = self.summary.doubted.iter().map(|title| {
-            format!("{title}: the map reads this column as the borrower's, but its title or the columns around it suggest somebody else")
+            cause!(Doubted, "the map reads this column as the borrower's, but its title or the columns around it suggest somebody else").under(title.as_str())
         });
         let warnings: Vec<_> = left_out.chain(doubted).collect();
         self.warnings.extend(warnings);
         let needs_zone = self.source.country != Country::CHINA && self.kind != Kind::Customers;
         if needs_zone && self.map().is_confirmed() && self.map().time_zone.is_none() {
-            self.warnings.push("the map has no time_zone, so dates are in China time".to_owned());
+            self.warnings
+                .push(cause!(NoZone, "the map has no time_zone, so dates are in China time"));
         }
         if self.is_refused_rows() {
-            self.gaps.push("it has only the refused rows of another file".to_owned());
+            self.gaps.push(cause!(OnlyRefused, "it has only the refused rows of another file"));
         }
         Ok(mistakes.or(())?)
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{Span, Time};
+use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
 use crate::code::{Fact, Grade};
@@ -83,7 +84,7 @@ impl NegativeAmounts {
 
 impl Claim<'_> {
     /// Gives a warning about a cell that is not understood, or a contradiction that changes nothing.
-    pub(super) fn check(&self, row: &Fields<'_>) -> Result<Option<String>, String> {
+    pub(super) fn check(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         match self.status {
             LoanStatus::Current | LoanStatus::Settled => {
                 row.check_readable(|_| true)?;
@@ -100,17 +101,17 @@ impl Claim<'_> {
         }
     }
 
-    pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: &str) -> Result<(), String> {
+    pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: &str) -> Result<(), Cause> {
         cell.map_or(Ok(()), |cell| Err(contradiction(self.basis, cell, why)))
     }
 
-    fn check_easing(&self, row: &Fields<'_>) -> Result<Option<String>, String> {
+    fn check_easing(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let is_settled = self.status == LoanStatus::Settled;
         // A current loan may have any balance.
         if let Some((_, cause)) =
             row.damaged_checks().find(|it| is_settled || it.0 != Field::Balance)
         {
-            return Err(cause.to_owned());
+            return Err(cause.clone());
         }
         let has_current_days = self.has_current_days();
         let mut arrears = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
@@ -137,7 +138,11 @@ impl Claim<'_> {
                     self.refuse(Some(cell), "the loan is not classified as performing")?;
                 }
                 Some(_) => {}
-                None => warning = Some(format!("{cell} is not understood, so it was not checked")),
+                None => {
+                    let cause =
+                        cause!(NotChecked, "{cell} is not understood, so it was not checked");
+                    warning = Some(cause.quoting(cell.title()));
+                }
             }
         }
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Classification));
@@ -156,7 +161,7 @@ impl Claim<'_> {
     }
 
     /// A warning about a cell that suggests a debt on a current or repaid loan.
-    fn doubt(&self, row: &Fields<'_>) -> Option<String> {
+    fn doubt(&self, row: &Fields<'_>) -> Option<Cause> {
         let is_settled = self.status == LoanStatus::Settled;
         // A negative amount is an overpayment in some ledgers, and a debt in others.
         let owed = row.all(Field::Owed).find(|it| it.is_positive() && !it.is(Qualifier::Total));
@@ -168,34 +173,30 @@ impl Claim<'_> {
             row.all(Field::Interest)
                 .find(|it| it.is_positive() && (is_settled || it.is(Qualifier::Unpaid)))
         });
-        let mut warning =
-            owed.map(|it| format!("{}: this is not zero, although nothing is overdue", it.title()));
+        let mut warning = owed.map(|it| {
+            cause!(NotZero, "this is not zero, although nothing is overdue").under(it.title())
+        });
         if let Some(cell) =
             row.all(Field::Remark).find(|it| !is_settled && it.says(Fact::InCollection))
         {
-            warning = Some(format!(
-                "{}: the loan is in collection, although nothing is overdue",
-                cell.title()
-            ));
+            let cause =
+                cause!(InCollection, "the loan is in collection, although nothing is overdue");
+            warning = Some(cause.under(cell.title()));
         }
         if let Some(age) =
             row.all(Field::Arrears).find(|it| warning.is_none() && self.may_be_loan_age(it))
         {
-            warning = Some(format!(
-                "{}: this is read as the age of the loan, not of its arrears",
-                age.title()
-            ));
+            let cause = cause!(LoanAge, "this is read as the age of the loan, not of its arrears");
+            warning = Some(cause.under(age.title()));
         }
         if let Some(buyer) = row.all(Field::Buyer).find(|it| it.reading.mark.is_none()) {
-            warning = Some(format!(
-                "{}: the loan has a buyer, but is not reported as sold",
-                buyer.title()
-            ));
+            let cause = cause!(UnsoldBuyer, "the loan has a buyer, but is not reported as sold");
+            warning = Some(cause.under(buyer.title()));
         }
         warning
     }
 
-    fn check_arrears(&self, row: &Fields<'_>) -> Result<(), String> {
+    fn check_arrears(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Arrears));
         self.refuse(row.all(Field::Remark).find(|it| it.says(Fact::Impersonated)), IMPERSONATED)?;
         let ended = remarks.find(|it| it.says(Fact::Repaid));
@@ -268,7 +269,7 @@ impl Claim<'_> {
     }
 
     /// Compares the days overdue with buckets and other counts, since they decide the severity.
-    fn check_days(&self, row: &Fields<'_>) -> Result<(), String> {
+    fn check_days(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let Some((days, cell)) = self.days else { return Ok(()) };
         let is_far_below = |one: u16, other: u16| one.saturating_add(BUCKET_DAYS + 1) < other;
         let disagrees = |it: &&Cell<'_>| {
@@ -286,7 +287,7 @@ impl Claim<'_> {
         }
     }
 
-    fn check_dates(&self, row: &Fields<'_>) -> Result<(), String> {
+    fn check_dates(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let Some((days, cell)) = self.days else { return Ok(()) };
         let began = self.as_of.minus(Span::from_days(*days));
         // A date without a time stands for its whole day, and some lenders count the first day too.

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use interlock_client::term::wire;
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::Time;
+use interlock_tables::{Cause, CauseKind};
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
 use interlock_wire::{time, timestamp};
@@ -21,10 +22,14 @@ use crate::{Error, OnProgress, RowOutcome, Stage};
 /// How many reports are sent before the progress and the use of the quota are updated.
 const MAX_TOGETHER: usize = 16 * MAX_BATCH;
 
-const WAITING: &str = "waiting for room in the quota or the daily limit";
-const RELIEF: &str = "its withdrawals and cures do not wait";
+const WAITING: Cause =
+    Cause::fixed(CauseKind::Waiting, "waiting for room in the quota or the daily limit");
+const RELIEF: Cause = Cause::fixed(CauseKind::Relief, "its withdrawals and cures do not wait");
 
-const DETAILS_IGNORED: &str = "the node is too old for amounts and buyers, and ignores them: trivial arrears are flagged, and a sold loan keeps its flag. Upgrade it to a release after 0.2.0";
+const DETAILS_IGNORED: Cause = Cause::fixed(
+    CauseKind::DetailsIgnored,
+    "the node is too old for amounts and buyers, and ignores them: trivial arrears are flagged, and a sold loan keeps its flag. Upgrade it to a release after 0.2.0",
+);
 
 impl Plan {
     /// Sends what fits now: cures and withdrawals, then changes by severity, then renewals. A fifth
@@ -251,10 +256,10 @@ impl Plan {
 
     fn warn_of_ignored_details(&mut self) {
         let mut loans = self.items.ids().map(|id| self.items.get(id).data);
-        if !self.input.warnings.iter().any(|it| it == DETAILS_IGNORED)
+        if !self.input.warnings.contains(&DETAILS_IGNORED)
             && loans.any(|it| it != it.without_details())
         {
-            self.input.warnings.push(DETAILS_IGNORED.to_owned());
+            self.input.warnings.push(DETAILS_IGNORED);
         }
     }
 
@@ -293,13 +298,11 @@ impl Plan {
         for queued in waiting {
             let row = self.items.get(queued.id).row;
             // The plan's warning about a row is worth more than the reminder that it waits.
-            let warning = self.input.rows.cause(row);
-            if warning.is_some_and(|it| it.starts_with(WAITING)) {
+            if self.input.rows.class(row).is_some_and(|it| it.is_waiting) {
                 continue;
             }
-            let relief = (queued.has_relief && queued.flags > 0).then_some(RELIEF);
-            let parts: Vec<_> = [Some(WAITING), relief, warning].into_iter().flatten().collect();
-            self.input.rows.set(row, RowOutcome::Skipped, &parts.join("; "));
+            let cause = waiting_cause(queued, self.input.rows.typed_cause(row));
+            self.input.rows.set(row, RowOutcome::Skipped, &cause);
         }
         let flags = waiting.iter().map(|it| u64::from(it.flags)).sum();
         let by = |flags| self.quota.map_or(now, |it| it.fits_by(flags, now));
@@ -313,4 +316,20 @@ impl Plan {
 /// Daily limits are counted in UTC.
 fn next_midnight(now: Time) -> Option<Time> {
     Time::from_micros((now.micros().div_euclid(DAY.micros()) + 1) * DAY.micros())
+}
+
+/// Says that a loan waits, followed by the warning that its row already has.
+fn waiting_cause(queued: &Queued, warning: Option<Cause>) -> Cause {
+    let mut cause = WAITING;
+    if queued.has_relief && queued.flags > 0 {
+        cause = RELIEF.reworded(format!("{cause}; {RELIEF}"));
+    }
+    if let Some(mut warning) = warning {
+        if warning.kind() == CauseKind::Node && cause.kind() == CauseKind::Relief {
+            warning.class.kind = CauseKind::Relief;
+        }
+        cause = warning.reworded(format!("{cause}; {warning}"));
+    }
+    cause.class.is_waiting = true;
+    cause
 }

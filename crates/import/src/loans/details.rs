@@ -3,6 +3,7 @@
 //! A small overdue amount can lift a flag, so an amount is sent only if the whole row supports it.
 
 use interlock_record::MAX_CASE_REF_BYTES;
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::read::Loan;
@@ -18,9 +19,13 @@ const SMALL_AMOUNT: u64 = 10_000;
 const MIN_AMOUNTS: usize = 10;
 
 const UNCLEAR_AMOUNT: &str = "this amount is unclear and is left out: write it like 1234.50, or confirm a map with its decimal_mark and symbols";
-pub(super) const BAD_APPLICATION: &str =
-    "application: this is not one usable application number, so it is not sent";
-pub(super) const DOUBTFUL_UNIT: &str = "this may not be in yuan, so the amounts are not sent";
+pub(super) const BAD_APPLICATION: Cause = Cause::of_field(
+    CauseKind::BadApplication,
+    "application",
+    "application: this is not one usable application number, so it is not sent",
+);
+const DOUBTFUL_UNIT: Cause =
+    Cause::fixed(CauseKind::DoubtfulUnit, "this may not be in yuan, so the amounts are not sent");
 
 /// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -33,9 +38,8 @@ pub struct Amounts {
 
 impl Amounts {
     /// A row's amounts, and a warning if the overdue amount is not sent as it is written.
-    pub(super) fn of(row: &Fields<'_>, status: LoanStatus) -> (Self, Option<String>) {
-        let warning =
-            |text: &str| Some(format!("{}: {text}", only(row, Field::OverdueAmount)?.title()));
+    pub(super) fn of(row: &Fields<'_>, status: LoanStatus) -> (Self, Option<Cause>) {
+        let warning = |cause: Cause| Some(cause.under(only(row, Field::OverdueAmount)?.title()));
         if row.damaged_checks().next().is_some() {
             return (Self::default(), None);
         }
@@ -64,19 +68,23 @@ impl Amounts {
         let overdue = stated.map(|it| with_charges(it, row));
         let warning = match overdue {
             None if only(row, Field::OverdueAmount).is_some_and(Cell::is_positive) => {
-                warning("this is unclear or may not be all that is overdue, so it is not sent")
+                warning(cause!(
+                    PartialAmount,
+                    "this is unclear or may not be all that is overdue, so it is not sent"
+                ))
             }
             _ if overdue == stated => None,
-            _ => warning(
-                "interest and penalties from other columns are added, because this may not include them",
-            ),
+            _ => warning(cause!(
+                ChargesAdded,
+                "interest and penalties from other columns are added, because this may not include them"
+            )),
         };
         (Self { balance, overdue }, warning)
     }
 }
 
 /// Why an amount that [`Amounts::of`] has not taken is left out; nothing if the row states none.
-pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<String> {
+pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
     // Accounting formats show zero as `$ -`.
     let is_stated =
         |it: &&Cell<'_>| it.has_figure() || (it.amount().is_none() && !it.text.ends_with('-'));
@@ -87,7 +95,9 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<String> {
         return None;
     }
     let title = cell.map(Cell::title).or_else(|| row.title(field))?;
-    let because = |why: &str| format!("{title}: this amount is left out, because {why}");
+    let because = |why: &str| {
+        cause!(OmittedAmount, "{title}: this amount is left out, because {why}").in_column(title)
+    };
     Some(if let Some((_, cause)) = row.damaged_checks().next() {
         because(&format!("a cell is damaged ({cause})"))
     } else if has_unknown_unit || may_have_other_unit(row) {
@@ -97,7 +107,7 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<String> {
     } else if cell.is_some_and(Cell::is_negative) {
         because("it is negative")
     } else {
-        format!("{title}: {UNCLEAR_AMOUNT}")
+        cause!(UnclearAmount, "{title}: {UNCLEAR_AMOUNT}").in_column(title)
     })
 }
 
@@ -166,13 +176,14 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
     let (count, large) = (overdue().count(), overdue().filter(|it| *it >= SMALL_AMOUNT).count());
     let note = input.mapping.unexplained_note().filter(|_| count > 0 && large == 0);
     let warning = match (input.mapping.other_unit(), input.mapping.amount_without_unit()) {
-        (Some(note), _) => format!("{note:?}: amounts in such a unit are checked, but not sent"),
-        (None, Some(title)) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => format!(
-            "{title}: nearly all amounts are below 100 and may not be in yuan, so they are not sent: add (元) or (万元) to the title"
-        ),
-        (None, Some(title)) if doubted >= count.max(1) => format!("{title}: {DOUBTFUL_UNIT}"),
+        (Some(note), _) => cause!(OtherUnit, "{note:?}: amounts in such a unit are checked, but not sent"),
+        (None, Some(title)) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => cause!(
+            DoubtfulUnit,
+            "nearly all amounts are below 100 and may not be in yuan, so they are not sent: add (元) or (万元) to the title"
+        ).under(title),
+        (None, Some(title)) if doubted >= count.max(1) => DOUBTFUL_UNIT.under(title),
         _ => {
-            input.warnings.extend(note.map(|it| format!("{it:?}: this may give a unit, but the amounts are sent as written: set amount_unit in a map")));
+            input.warnings.extend(note.map(|it| cause!(CaptionUnit, "{it:?}: this may give a unit, but the amounts are sent as written: set amount_unit in a map")));
             return;
         }
     };

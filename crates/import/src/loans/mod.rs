@@ -15,6 +15,7 @@ use std::collections::BTreeSet;
 use interlock_client::Borrower;
 use interlock_client::term::wire;
 use interlock_record::{Measure, Time};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
@@ -30,7 +31,8 @@ use crate::input::Reader as _;
 use crate::items::{ItemId, Items, subjects};
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
-const IN_DOUBT: &str = "a row that was not read may be about the same loan";
+const IN_DOUBT: Cause =
+    Cause::fixed(CauseKind::InDoubt, "a row that was not read may be about the same loan");
 
 /// What holds for all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -189,10 +191,13 @@ impl LoanList {
             drop((input, items));
             reader.reset();
             (input, items) = Input::read(source, map, &mut reader, progress)?;
-            input.warnings.push(format!(
-                "{}: every row has the same amount, so it is not checked against the status",
-                reader.omitted.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
-            ));
+            let titles =
+                reader.omitted.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+            let warning = cause!(
+                Filler,
+                "every row has the same amount, so it is not checked against the status"
+            );
+            input.warnings.push(warning.under(titles));
         }
         reader.unread.warn(&mut input.rows);
         let mut repeated = Vec::new();
@@ -208,16 +213,23 @@ impl LoanList {
             repeated.extend((group.len() > 1).then(|| group.to_vec()));
             let refusal = if group[1..].iter().any(|id| facts(*id) != facts(group[0])) {
                 let rows = input.rows.name(items.rows(group));
-                format!("{rows} disagree on this loan's state or borrower: keep one row per loan")
+                cause!(
+                    Disagree,
+                    "{rows} disagree on this loan's state or borrower: keep one row per loan"
+                )
             } else if input.has_unread_row(key)
                 || (!first.is_in_arrears() && input.may_contradict(&items.text(group[0])))
             {
-                IN_DOUBT.to_owned()
+                IN_DOUBT
             } else if items.rows(group).any(|it| reader.negatives.is_owing(it)) {
-                "this list writes debts as negative amounts, so money is still owed".to_owned()
+                cause!(
+                    NegativeDebts,
+                    "this list writes debts as negative amounts, so money is still owed"
+                )
             } else {
                 items.rows(&group[1..]).for_each(|row| {
-                    input.rows.set(row, RowOutcome::Skipped, "it repeats an earlier row");
+                    let cause = cause!(Repeated, "it repeats an earlier row");
+                    input.rows.set(row, RowOutcome::Skipped, &cause);
                 });
                 continue;
             };
@@ -244,12 +256,20 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     let has_amounts = loans().any(|it| it.amounts != Amounts::default());
     let warnings = [
         (!has_one_application).then_some(BAD_APPLICATION),
-        (!has_one_grant)
-            .then_some("granted_at: this loan date is left out, because the loan's rows differ"),
-        has_amounts.then_some("the loan has several rows, so its amounts are left out"),
+        (!has_one_grant).then_some(
+            cause!(
+                UnreadGrant,
+                "granted_at: this loan date is left out, because the loan's rows differ"
+            )
+            .in_field("granted_at"),
+        ),
+        has_amounts.then_some(cause!(
+            AmountsOfRows,
+            "the loan has several rows, so its amounts are left out"
+        )),
     ];
     for warning in warnings.into_iter().flatten() {
-        input.rows.warn(items.get(group[0]).row, warning);
+        input.rows.warn(items.get(group[0]).row, &warning);
     }
     let loan = items.data_mut(group[0]);
     *loan = Loan {
@@ -349,7 +369,7 @@ impl Plan {
         request
     }
 
-    fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &str) {
+    fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &Cause) {
         self.input.rows.set(self.items.get(id).row, fate, cause);
     }
 }

@@ -7,6 +7,7 @@ use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::{Span, Time};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
 use tonic::Code;
 
@@ -14,21 +15,40 @@ use super::details::BAD_APPLICATION;
 use super::standing::StandingFlags;
 use super::{Changes, Class, Loan, LoanList, Options, Plan, Queued, Turn};
 use crate::items::ItemId;
-use crate::node::{one_each, refused_cell};
+use crate::node::{node_cause, one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
-const OTHER_BORROWER: &str = "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake";
-const NO_MOVE: &str = "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers";
-const UNIDENTIFIED: &str =
-    "nothing in this row identifies the loan's borrower: add the identity number";
-pub(super) const NO_MATCH: &str =
-    "it is repaid, but matches no flag or running loan of this borrower";
-const DETAILS_DIFFER: &str = "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it";
-const BAD_BUYER: &str = "its amounts and buyer are not sent, because the buyer is not accepted";
-const PAST_LIST: &str = "this looks like a past list: --backfill loads it as history, without changing any current flag";
+const OTHER_BORROWER: Cause = Cause::fixed(
+    CauseKind::BorrowerChanged,
+    "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake",
+);
+const NO_MOVE: Cause = Cause::fixed(
+    CauseKind::MovesLoan,
+    "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers",
+);
+const UNIDENTIFIED: Cause = Cause::fixed(
+    CauseKind::Unidentified,
+    "nothing in this row identifies the loan's borrower: add the identity number",
+);
+const NO_MATCH: Cause = Cause::fixed(
+    CauseKind::NoMatch,
+    "it is repaid, but matches no flag or running loan of this borrower",
+);
+const DETAILS_DIFFER: Cause = Cause::fixed(
+    CauseKind::DetailsDiffer,
+    "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it",
+);
+const BAD_BUYER: Cause = Cause::fixed(
+    CauseKind::BadBuyer,
+    "its amounts and buyer are not sent, because the buyer is not accepted",
+);
+const PAST_LIST: Cause = Cause::fixed(
+    CauseKind::PastList,
+    "this looks like a past list: --backfill loads it as history, without changing any current flag",
+);
 /// From this age on, a monthly list has a successor.
 const MAX_CURRENT_AGE: Span = Span::from_days(45);
 
@@ -73,7 +93,7 @@ impl LoanList {
         let standing = match standing {
             // A long history of flags must not keep repayments from being sent.
             Err(error @ interlock_client::Error::TimedOut { .. }) => {
-                plan.input.warnings.push(format!("missing loans are not shown, and renewals count as changes, because listing your flags failed: {error}"));
+                plan.input.warnings.push(cause!(FlagsNotListed, "missing loans are not shown, and renewals count as changes, because listing your flags failed: {error}"));
                 StandingFlags::default()
             }
             standing => standing?,
@@ -91,7 +111,7 @@ impl LoanList {
             plan.missing = standing.missing(node, before, is_listed).await?;
             let unnamed = plan.missing.extract_if(.., |it| it.starts_with("sha256:")).count();
             if unnamed > 0 {
-                plan.input.warnings.push(format!("this node lacks the loan numbers of some of your flags ({unnamed}), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first"));
+                plan.input.warnings.push(cause!(UnnamedFlags, "this node lacks the loan numbers of some of your flags ({unnamed}), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first"));
             }
         }
         plan.defer(plan.fitting(), now, None);
@@ -160,11 +180,14 @@ impl Plan {
         let Options { as_of, correction, backfill, .. } = self.options;
         let is_past = as_of.plus(MAX_CURRENT_AGE) < now || superseded * 2 > listed;
         if is_past && !(backfill || correction) {
-            self.input.warnings.push(PAST_LIST.to_owned());
+            self.input.warnings.push(PAST_LIST);
         }
         if self.feed.is_empty() && !self.queue.is_empty() {
-            let warning = "the node does not tell its quota, so the import may use all of it";
-            self.input.warnings.push(warning.to_owned());
+            let warning = cause!(
+                UnknownQuota,
+                "the node does not tell its quota, so the import may use all of it"
+            );
+            self.input.warnings.push(warning);
         }
         Ok(())
     }
@@ -213,7 +236,7 @@ impl Plan {
         for (&id, outcome) in batch.iter().zip(outcomes) {
             self.input.warn_approver(
                 DiagnosticCode::ImportMovesLoan,
-                OTHER_BORROWER,
+                &OTHER_BORROWER,
                 (outcome.borrower_corrected
                     && code(&outcome) != DiagnosticCode::LoanBorrowerChanged)
                     .into(),
@@ -241,7 +264,7 @@ impl Plan {
                 }
                 _ => continue,
             };
-            self.set(id, RowOutcome::Refused, cause);
+            self.set(id, RowOutcome::Refused, &cause);
             refused.push(id);
         }
         (!refused.is_empty())
@@ -270,7 +293,7 @@ impl Plan {
             if loan != reduced {
                 *self.items.data_mut(id) = reduced;
                 has_dropped = true;
-                self.input.rows.warn(self.items.get(id).row, warning);
+                self.input.rows.warn(self.items.get(id).row, &warning);
             }
         }
         has_dropped
@@ -364,11 +387,14 @@ impl Plan {
                 && !self.options.backfill
             {
                 let cause = if standing.has(loan) {
-                    "it is repaid, but this number is flagged for another borrower or identifier, where the flag stays"
+                    cause!(
+                        FlaggedElsewhere,
+                        "it is repaid, but this number is flagged for another borrower or identifier, where the flag stays"
+                    )
                 } else {
                     NO_MATCH
                 };
-                rows.set(item.row, RowOutcome::Applied, cause);
+                rows.set(item.row, RowOutcome::Applied, &cause);
             }
             *self.planned.of(queued.class) += u64::from(rows.fate(item.row) == RowOutcome::Applied);
         }
@@ -383,7 +409,7 @@ impl Plan {
         } else {
             self.withheld.remove(&id);
         }
-        let why = outcome.why.as_str();
+        let why = &node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
         match outcome.result() {
             LoanResult::Refused | LoanResult::Unspecified => {
                 let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic.clone());
@@ -399,12 +425,14 @@ impl Plan {
                 if !outcome.statements.is_empty()
                     || code(outcome) == DiagnosticCode::LoanHistoryWaits =>
             {
-                self.set(id, RowOutcome::Applied, &format!("added to the loan's history: {why}"));
+                let mut cause = why.reworded(format!("added to the loan's history: {why}"));
+                cause.class.kind = CauseKind::HistoryAdded;
+                self.set(id, RowOutcome::Applied, &cause);
             }
             LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),
-            _ if outcome.borrower_corrected => self.set(id, RowOutcome::Applied, OTHER_BORROWER),
+            _ if outcome.borrower_corrected => self.set(id, RowOutcome::Applied, &OTHER_BORROWER),
             _ if why.is_empty() => {
-                self.input.rows.confirm(self.items.get(id).row, RowOutcome::Applied, "");
+                self.input.rows.confirm(self.items.get(id).row, RowOutcome::Applied, &Cause::NONE);
             }
             _ => self.set(id, RowOutcome::Applied, why),
         }

@@ -1,11 +1,12 @@
 //! What the rows of a list of loans mean.
 
 use interlock_record::{Measure, Span, Time};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers, NegativeAmounts};
-use super::details::{Amounts, BAD_APPLICATION, DOUBTFUL_UNIT, application, buyer, why_left_out};
+use super::details::{Amounts, BAD_APPLICATION, application, buyer, why_left_out};
 use super::unread::UnreadColumns;
 use crate::field::{Field, Qualifier};
 use crate::input::{Reader, Unusable, Usable};
@@ -15,9 +16,16 @@ use crate::rows::RowId;
 use crate::status::{DAY, Ending, quoted};
 use crate::{Error, Kind, Status};
 
-const UNREAD_GRANT: &str = "granted_at: this loan date is unclear and is left out: correct it, or set date_format in a map";
-const FUTURE_GRANT: &str =
-    "granted_at: this loan date is left out, because it is after the date of this import";
+const UNREAD_GRANT: Cause = Cause::of_field(
+    CauseKind::UnreadGrant,
+    "granted_at",
+    "granted_at: this loan date is unclear and is left out: correct it, or set date_format in a map",
+);
+const FUTURE_GRANT: Cause = Cause::of_field(
+    CauseKind::UnreadGrant,
+    "granted_at",
+    "granted_at: this loan date is left out, because it is after the date of this import",
+);
 const MONTH: Span = Span::from_days(31);
 
 /// What a row says.
@@ -108,20 +116,28 @@ impl Reader for LoanReader<'_> {
             granted_at.map(|it| it.0).filter(|at| *at <= self.end_of_day()).map(|at| at.min(as_of));
         let granted_at = match granted_at.map(|it| it.0) {
             _ if !(self.options.record_activity && is_running) => None,
-            None => return Err("granted_at: expected the loan date, to record the activity".into()),
+            None => {
+                return Err(cause!(
+                    NoDate,
+                    "granted_at: expected the loan date, to record the activity"
+                )
+                .in_field("granted_at")
+                .into());
+            }
             Some(at) if at <= self.end_of_day() => Some(at.min(as_of)),
             later => later,
         };
-        let unread_grant = unread_grant.filter(|_| granted_at.is_none()).map(str::to_owned);
+        let unread_grant = unread_grant.filter(|_| granted_at.is_none());
         let (mut identifiers, mut warnings) = row.identifiers()?;
         if identifiers.is_empty() {
-            return Err("expected an identity number, or another identifier".into());
+            let cause = cause!(NoIdentifier, "expected an identity number, or another identifier");
+            return Err(cause.into());
         }
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
         row.omit(|it| self.omitted.contains(it.title()));
         let (amounts, buyer) = (self.amounts(row, status, &mut warnings), buyer(row, status));
-        warnings.extend(application.is_none().then(|| BAD_APPLICATION.to_owned()));
+        warnings.extend(application.is_none().then_some(BAD_APPLICATION));
         let application = application.unwrap_or_default();
         let (has_buyer, has_application) = (!buyer.is_empty(), !application.is_empty());
         let note = row.value(Field::Notice)?.unwrap_or_default();
@@ -150,11 +166,11 @@ impl LoanReader<'_> {
         &mut self,
         row: &Fields<'_>,
         status: LoanStatus,
-        warnings: &mut Vec<String>,
+        warnings: &mut Vec<Cause>,
     ) -> Amounts {
         let (amounts, doubt) = Amounts::of(row, status);
         if matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff) {
-            let covers_both = doubt.as_ref().is_some_and(|it| it.ends_with(DOUBTFUL_UNIT));
+            let covers_both = doubt.as_ref().is_some_and(|it| it.kind() == CauseKind::DoubtfulUnit);
             if doubt.is_none() && amounts.overdue.is_none() {
                 warnings.extend(why_left_out(row, Field::OverdueAmount));
             }
@@ -172,14 +188,16 @@ impl LoanReader<'_> {
 
     /// Compares the import's date with the columns that date the row. Gives a warning if the column may
     /// mean another day, such as that of the export.
-    fn check_date(&self, row: &Fields<'_>) -> Result<Option<String>, String> {
+    fn check_date(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let Options { as_of, trust_as_of, .. } = *self.options;
         let is_away =
             |first: Time, last: Time, slack| last.plus(slack) < as_of || as_of.plus(slack) < first;
         if let Some((_, cell)) = row.date(Field::AsOf)?.filter(|it| is_away(it.0, it.0, DAY)) {
-            return Err(format!(
+            let cause = cause!(
+                OtherDate,
                 "{cell}: the row is dated more than a day away from the date of this import"
-            ));
+            );
+            return Err(cause.quoting(cell.title()));
         }
         row.check_readable(|it| matches!(it, Field::ListDay | Field::ListMonth))?;
         let mut warning = None;
@@ -195,13 +213,17 @@ impl LoanReader<'_> {
                 _ => (last, MONTH, "more than a month away"),
             };
             if is_away(first, last, slack) {
+                let kind = if slack == DAY { CauseKind::OtherDate } else { CauseKind::OtherMonth };
+                let cause = |text: String| Cause::new(kind, text).quoting(cell.title());
                 if cell.field() != Field::ReportDate && !trust_as_of {
-                    return Err(format!(
+                    return Err(cause(format!(
                         "{cell}: the row is dated {away} from the date of this import"
-                    ));
+                    )));
                 }
-                warning =
-                    Some(format!("{}: this is {away} from the date of this import", cell.title()));
+                warning = Some(cause(format!(
+                    "{}: this is {away} from the date of this import",
+                    cell.title()
+                )));
             }
         }
         Ok(warning)
@@ -214,7 +236,7 @@ impl LoanReader<'_> {
         row: &mut Fields<'a>,
         status: Stated<'a, Status>,
         granted_at: Stated<'a, Time>,
-    ) -> Result<(LoanStatus, u16, Option<String>), Unusable> {
+    ) -> Result<(LoanStatus, u16, Option<Cause>), Unusable> {
         let (until, has_status) = (self.end_of_day(), status.is_some());
         let ending =
             Ending { status: row.status(status, until)?, granted_at, closed_at: row.closed_at()? };
@@ -250,22 +272,27 @@ impl LoanReader<'_> {
             return Ok(measure);
         }
         match (cell.map(|it| it.text), self.options.applied_measure) {
-            (Some(text), _) => Err(format!(
+            (Some(text), _) => Err(cause!(
+                BadMeasure,
                 "applied_measure: expected a measure such as REVIEW, FREEZE or LOCK, got {}",
                 quoted(text)
             )
+            .in_field("applied_measure")
             .into()),
             (None, Some(measure)) => Ok(measure),
-            (None, None) if row.has(Field::Measure) => {
-                Err("applied_measure: required for an overdue or written-off loan".into())
-            }
+            (None, None) if row.has(Field::Measure) => Err(cause!(
+                BadMeasure,
+                "applied_measure: required for an overdue or written-off loan"
+            )
+            .in_field("applied_measure")
+            .into()),
             (None, None) => Err(Unusable::Stop(Error::MeasureNeeded)),
         }
     }
 }
 
 /// Checks a state that rests on the days overdue alone against the name of the list.
-fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), String> {
+fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), Cause> {
     let (subject, why) = if status == LoanStatus::Current {
         (Field::DisposedList, "a sale, write-off or payment by a guarantor is not a repayment")
     } else {
@@ -274,27 +301,30 @@ fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(
     row.all(subject).next().map_or(Ok(()), |name| Err(contradiction(days, name, why)))
 }
 
-fn number(row: &Fields<'_>) -> Result<String, String> {
+fn number(row: &Fields<'_>) -> Result<String, Cause> {
     match row.value(Field::Loan)? {
         Some(number) => Ok(number),
         None => Ok(row
             .value(Field::Contract)?
-            .ok_or("expected the number of the loan (loan, 借据号)")?),
+            .ok_or_else(|| cause!(NoNumber, "expected the number of the loan (loan, 借据号)"))?),
     }
 }
 
 /// The largest of the row's counts of days overdue.
-fn days_overdue<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, String> {
-    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| match cell
+fn days_overdue<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
+    let count = |cell: Cell<'a>, name: &dyn std::fmt::Display| {
+        match cell
         .days()
         .filter(|_| !row.may_be_grouped(&cell))
     {
         Some(days) => Ok((days, cell)),
-        None if row.is_confirmed && cell.is_negative() => Err(format!(
+        None if row.is_confirmed && cell.is_negative() => Err(cause!(
+            BadDays,
             "{name}: expected a whole number of days, got {}: if that means not due yet, add the qualifier signed in the map",
             quoted(cell.text)
-        )),
-        None => Err(format!("{name}: expected a whole number of days, got {}", quoted(cell.text))),
+        ).in_field(name.to_string())),
+        None => Err(cause!(BadDays, "{name}: expected a whole number of days, got {}", quoted(cell.text)).in_field(name.to_string())),
+    }
     };
     let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
     for cell in row.all(Field::OtherDays) {
@@ -312,7 +342,7 @@ fn days_overdue<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, String> {
 fn with_days_of_status<'a>(
     counted: Stated<'a, u16>,
     status: Stated<'a, Status>,
-) -> Result<Stated<'a, u16>, String> {
+) -> Result<Stated<'a, u16>, Cause> {
     match (counted, status.and_then(|(_, cell)| Some((cell.reading.days()?, cell)))) {
         (Some((days, count)), Some((least, status)))
             if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
@@ -330,7 +360,10 @@ fn reported<'r, 'a>(
 ) -> Result<(LoanStatus, &'r Cell<'a>), Unusable> {
     Ok(match (status, days) {
         (Some((Status::Skip, _)), _) => {
-            return Err(Unusable::Skipped("its status says that it is not a loan".to_owned()));
+            return Err(Unusable::Skipped(cause!(
+                NotALoan,
+                "its status says that it is not a loan"
+            )));
         }
         (None | Some((Status::Running | Status::Overdue, _)), Some((1.., cell))) => {
             (LoanStatus::Overdue, cell)
@@ -338,7 +371,8 @@ fn reported<'r, 'a>(
         (None | Some((Status::Running, _)), Some((0, cell)))
         | (Some((Status::Current, cell)), None | Some((0, _))) => (LoanStatus::Current, cell),
         (None | Some((Status::Running | Status::Overdue, _)), None) => {
-            return Err("expected the days overdue (days_overdue, 逾期天数)".into());
+            let cause = cause!(NoDays, "expected the days overdue (days_overdue, 逾期天数)");
+            return Err(cause.into());
         }
         (Some((Status::Overdue, status)), Some((0, days))) => {
             let why = "the status says overdue, but the days overdue are 0";

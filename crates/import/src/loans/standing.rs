@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use interlock_client::{Client, Error};
 use interlock_record::Time;
+use interlock_tables::{Cause, CauseKind};
 use interlock_wire::{time, v1};
 
 use super::Plan;
-use super::plan::NO_MATCH;
 use crate::RowOutcome;
 use crate::node::MAX_BATCH;
 
@@ -111,13 +111,13 @@ impl Plan {
             return Ok(());
         }
         let mut ids: Vec<_> = self.queue.iter().map(|it| it.id).collect();
-        ids.retain(|id| self.input.rows.cause(self.items.get(*id).row) == Some(NO_MATCH));
+        ids.retain(|id| self.input.rows.is(self.items.get(*id).row, CauseKind::NoMatch));
         for batch in ids.chunks(MAX_BATCH) {
             let loans = batch.iter().map(|id| self.items.key(*id).to_owned()).collect();
             let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
             for loan in stored.iter().filter(|it| it.status() == v1::LoanStatus::Settled) {
                 if let Some(&id) = self.items.find(&loan.loan).first() {
-                    self.set(id, RowOutcome::Applied, "");
+                    self.set(id, RowOutcome::Applied, &Cause::NONE);
                 }
             }
         }

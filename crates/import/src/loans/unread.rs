@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::Span;
+use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::agreement::{Claim, IMPERSONATED};
@@ -50,9 +51,10 @@ impl UnreadColumns {
             if is_pattern(column.overdue_with_number, column.overdue_without)
                 && is_pattern(column.current_without, column.current_with_number.len())
             {
-                let warning = format!(
-                    "{title}: this column may hold arrears, and is not zero although nothing is overdue: assign it to arrears or ignore it in a map"
-                );
+                let warning = cause!(
+                    LikeArrears,
+                    "this column may hold arrears, and is not zero although nothing is overdue: assign it to arrears or ignore it in a map"
+                ).under(title);
                 for id in &column.current_with_number {
                     rows.warn(*id, &warning);
                 }
@@ -77,7 +79,7 @@ impl Column {
 
 impl Claim<'_> {
     /// Refuses a row that one of the lesser signs contradicts, or gives a warning.
-    pub(super) fn check_signs(&self, row: &Fields<'_>) -> Result<Option<String>, String> {
+    pub(super) fn check_signs(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let stating = |fact| row.all(Field::Unread).find(|it| it.says(fact));
         match self.status {
             LoanStatus::Overdue | LoanStatus::WrittenOff => {
@@ -106,7 +108,7 @@ impl Claim<'_> {
                 let instalment =
                     row.all(Field::Instalment).find(|_| !self.basis.is(Qualifier::OfLoan));
                 return Ok(instalment.map(Cell::title).map(|title| {
-                    format!("{title}: the row may be about one instalment, but the whole loan is reported as repaid")
+                    cause!(OneInstalment, "the row may be about one instalment, but the whole loan is reported as repaid").under(title)
                 }));
             }
             _ => {}

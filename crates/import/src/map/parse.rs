@@ -64,7 +64,7 @@ impl Map {
         let version =
             text.parse::<toml::Table>().ok().and_then(|it| it.get("version")?.as_integer());
         if let Some(version) = version.filter(|it| !(1..=VERSION).contains(it)) {
-            return Err(Error::at(
+            return Err(Error::in_map(
                 file,
                 1,
                 format!(
@@ -77,10 +77,10 @@ impl Map {
             let advice = if text[before.len()..].split(['\r', '\n']).next().is_some_and(|it| !it.is_ascii()) {
  ": put Chinese text in straight quotation marks, and use only ASCII spaces and punctuation outside them" } else { "" };
             let line = before.matches('\n').count() as u64 + 1;
-            Error::at(file, line, format!("{}{advice}", error.message()))
+            Error::in_map(file, line, format!("{}{advice}", error.message()))
         })?;
         document.into_map().map_err(|(at, message)| {
-            Error::at(
+            Error::in_map(
                 file,
                 text.get(..at).unwrap_or_default().matches('\n').count() as u64 + 1,
                 message,

@@ -222,7 +222,7 @@ fn own_lines(text: &str) -> impl Iterator<Item = &str> {
 
 fn document(file: &str, text: &str) -> Result<DocumentMut, Error> {
     let kept: String = own_lines(text).flat_map(|line| [line, "\n"]).collect();
-    kept.parse().map_err(|error: toml_edit::TomlError| Error::at(file, 1, error.message()))
+    kept.parse().map_err(|error: toml_edit::TomlError| Error::in_map(file, 1, error.message()))
 }
 
 /// A table of the document with a header of its own, below which comments can follow.

@@ -1,7 +1,7 @@
 //! What the text around a table says about its date, its unit and its rows.
 
 use interlock_record::Time;
-use interlock_tables::{Outcome, Row, Skip, clean, mask_identifiers, written_dates};
+use interlock_tables::{Cause, Outcome, Row, Skip, cause, clean, mask_identifiers, written_dates};
 
 use super::terms::whole_digits;
 use crate::Map;
@@ -222,7 +222,7 @@ impl Captions {
         row: &Row<'_>,
         map: &Map,
         options: &Options,
-    ) -> Result<Option<String>, String> {
+    ) -> Result<Option<Cause>, Cause> {
         let own =
             self.dates.iter().filter(|it| it.line == row.line && it.sheet.as_deref() == row.sheet);
         let stated = map.setting(Setting::CaptionDate).filter(|_| own.clone().next().is_some());
@@ -244,9 +244,10 @@ impl Captions {
             }
         };
         match found {
-            Some(OtherDate { text, is_certain: true }) if !options.trust_as_of => Err(format!(
+            Some(OtherDate { text, is_certain: true }) if !options.trust_as_of => Err(cause!(
+                ListDate,
                 "{text:?} is not the date given for this import: use the list's own date, or add --trust-as-of if the caption is wrong"
-            )),
+            ).quoting(format!("{text:?}"))),
             other => Ok(other.map(|it| list_date::warning(&it.text))),
         }
     }

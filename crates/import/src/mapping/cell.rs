@@ -4,7 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use interlock_record::Time;
-use interlock_tables::{MomentError, is_no_date, mask_identifiers, moment, month, whole_number};
+use interlock_tables::{
+    Cause, MomentError, Place, cause, is_no_date, mask_identifiers, moment, month, whole_number,
+};
 
 use crate::code::{CellReading, Fact};
 use crate::field::{Field, Qualifier, Qualifiers};
@@ -44,8 +46,9 @@ pub(crate) struct Cell<'a> {
 pub(crate) type Stated<'a, T> = Option<(T, Cell<'a>)>;
 
 /// The cause for refusing a row whose cells disagree.
-pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &str) -> String {
-    format!("{one} contradicts {other}: {why}")
+pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &str) -> Cause {
+    cause!(Contradiction, "{one} contradicts {other}: {why}")
+        .at(Place::Pair(one.title().into(), other.title().into()))
 }
 
 impl<'a> Cell<'a> {
@@ -293,6 +296,12 @@ impl<'a> Cell<'a> {
             date => Some(date.is_some_and(|at| at <= until)),
         };
         self.reading.mark.or_else(by_date).or(self.says(Fact::Normal).then_some(false))
+    }
+}
+
+impl From<&Title> for Arc<str> {
+    fn from(title: &Title) -> Self {
+        title.0.clone()
     }
 }
 

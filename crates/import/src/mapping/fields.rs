@@ -1,7 +1,7 @@
 //! A row as typed fields. This is all that the readers and their checks see of a file.
 
 use interlock_record::{Country, Time, find_identifier};
-use interlock_tables::Row;
+use interlock_tables::{Cause, Row, cause};
 
 use super::cell::{Cell, Label, Stated, Title};
 use super::column::Column;
@@ -17,7 +17,7 @@ use crate::status::{in_quotes, is_harmless};
 pub(crate) struct Fields<'a> {
     pub(super) cells: Vec<Cell<'a>>,
     /// The cells that cannot be read, and why.
-    pub(super) damaged: Vec<(Field, &'a str)>,
+    pub(super) damaged: Vec<(Field, &'a Cause)>,
     pub(super) columns: &'a [Column],
     pub(super) row: Row<'a>,
     pub is_confirmed: bool,
@@ -35,41 +35,45 @@ impl<'a> Fields<'a> {
     }
 
     /// The cell of a field, or why it cannot be read.
-    pub(crate) fn get(&self, field: Field) -> Result<Option<Cell<'a>>, String> {
+    pub(crate) fn get(&self, field: Field) -> Result<Option<Cell<'a>>, Cause> {
         match self.damaged.iter().find(|it| it.0 == field) {
-            Some((_, cause)) => Err((*cause).to_owned()),
+            Some((_, cause)) => Err((*cause).clone()),
             None => Ok(self.all(field).next().copied()),
         }
     }
 
-    pub(crate) fn value(&self, field: Field) -> Result<Option<String>, String> {
+    pub(crate) fn value(&self, field: Field) -> Result<Option<String>, Cause> {
         Ok(self.get(field)?.map(|it| it.text.to_owned()))
     }
 
-    pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, String> {
+    pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, Cause> {
         let (Some(cell), name) = (self.get(field)?, field.name()) else { return Ok(None) };
         match cell.moment() {
             Ok(date) => Ok(date.map(|it| (it, cell))),
             // The usual message repeats the value.
-            Err(_) if find_identifier(cell.text).is_some() => {
-                Err(format!("{name}: expected a date, got an identifier: are the columns shifted?"))
-            }
+            Err(_) if find_identifier(cell.text).is_some() => Err(cause!(
+                HasIdentifier,
+                "{name}: expected a date, got an identifier: are the columns shifted?"
+            )
+            .in_field(name)),
             Err(error) => {
                 let example = match cell.label.notation.order {
-                    None => return Err(format!("{name}: {error}")),
+                    None => return Err(cause!(BadDate, "{name}: {error}").in_field(name)),
                     Some(DateOrder::DayFirst) => "31/01/2026",
                     Some(DateOrder::MonthFirst) => "01/31/2026",
                 };
-                Err(format!(
+                Err(cause!(
+                    BadDate,
                     "{name}: expected a time like {example} or {example} 09:00, got {}",
                     in_quotes(&super::mask_caption(cell.text))
-                ))
+                )
+                .in_field(name))
             }
         }
     }
 
     /// The borrower's identifiers, and a warning for each cell that is left out.
-    pub(crate) fn identifiers(&self) -> Result<(Vec<Identifier>, Vec<String>), String> {
+    pub(crate) fn identifiers(&self) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
         let mut row = self.row;
         let coded = self.all(Field::DocumentType).find(|it| it.reading.meaning.is_some());
         row.document_type = coded.and_then(|it| it.reading.document);
@@ -77,21 +81,25 @@ impl<'a> Fields<'a> {
     }
 
     /// The checks whose cells cannot be read, and why.
-    pub(crate) fn damaged_checks(&self) -> impl Iterator<Item = (Field, &'a str)> {
+    pub(crate) fn damaged_checks(&self) -> impl Iterator<Item = (Field, &'a Cause)> {
         self.damaged.iter().copied().filter(|it| LOAN_CHECKS.contains(&it.0.name()))
     }
 
     /// Under a confirmed map, refuses a row in which one of these fields is filled but cannot be read.
-    pub(crate) fn check_readable(&self, is_checked: impl Fn(Field) -> bool) -> Result<(), String> {
+    pub(crate) fn check_readable(&self, is_checked: impl Fn(Field) -> bool) -> Result<(), Cause> {
         if !self.is_confirmed {
             return Ok(());
         }
         if let Some((_, cause)) = self.damaged.iter().copied().find(|it| is_checked(it.0)) {
-            return Err(cause.to_owned());
+            return Err(cause.clone());
         }
         let unreadable = self.cells.iter().find(|it| is_checked(it.field()) && !it.is_readable());
         unreadable.map_or(Ok(()), |cell| {
-            Err(format!("{cell}: this cell cannot be read, so the row cannot be checked"))
+            Err(cause!(
+                UnreadableCheck,
+                "{cell}: this cell cannot be read, so the row cannot be checked"
+            )
+            .quoting(cell.title()))
         })
     }
 
@@ -103,14 +111,15 @@ impl<'a> Fields<'a> {
     }
 
     /// Refuses a row with a code to which the map gives no meaning.
-    pub(crate) fn check_codes(&self) -> Result<(), String> {
+    pub(crate) fn check_codes(&self) -> Result<(), Cause> {
         match self.cells.iter().find(|it| it.reading.meaning.is_some_and(|it| it.code == REFUSE)) {
             Some(cell) if is_harmless(cell.text) => {
-                Err(format!("{cell}: the map refuses this value"))
+                Err(cause!(RefusedCode, "{cell}: the map refuses this value").quoting(cell.title()))
             }
-            Some(cell) => Err(format!(
+            Some(cell) => Err(cause!(
+                NotACode,
                 "{cell}: this cannot be a code unless the map lists it under [codes]: are the columns shifted?"
-            )),
+            ).quoting(cell.title())),
             None => Ok(()),
         }
     }

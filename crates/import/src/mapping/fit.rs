@@ -2,7 +2,9 @@
 
 use std::fmt;
 
-use interlock_tables::{ColumnUsage, Mistakes, folded, is_placeholder, mask_identifiers};
+use interlock_tables::{
+    Cause, ColumnUsage, Mistakes, cause, folded, is_placeholder, mask_identifiers,
+};
 
 use super::captions::{CaptionPosition, MAX_CAPTIONS};
 use super::{Column, Mapping, mask_caption};
@@ -162,7 +164,8 @@ impl Mapping {
         if let Some(line) =
             self.captions.overflow.filter(|_| is_confirmed && self.kind != Kind::Customers)
         {
-            let cause = format!(
+            let cause = cause!(
+                TooManyHeadings,
                 "expected at most {MAX_CAPTIONS} different headings and notes: remove them, or split the file"
             );
             return Err(Error::at(file, line, cause));
@@ -261,7 +264,7 @@ impl Mapping {
     }
 
     /// What a confirmed map leaves in doubt without stopping the import.
-    pub(crate) fn warnings(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<Cause> {
         let notes = self.captions.all.iter().filter(|it| {
             (self.kind, it.position) == (Kind::Loans, CaptionPosition::Note)
                 && !it.wording.is_empty()
@@ -269,22 +272,28 @@ impl Mapping {
         });
         let notes = notes.map(|it| (mask_caption(&it.text), it.wording.clone()));
         let added = self.new_captions().map(|it| (it.sample, it.key)).chain(notes);
-        let added = added.map(|(sample, key)| format!("{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&sample), in_quotes(&key)));
+        let added = added.map(|(sample, key)| cause!(NewCaption, "{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&sample), in_quotes(&key)));
         let repeated = self.columns().filter(|it| it.read_as().is_some()).filter_map(|it| {
             let anchored = it
                 .place
                 .anchored
                 .as_ref()
                 .filter(|_| it.place.named_by.as_ref() == Some(&it.place.name))?;
-            Some(format!(
-                "{}: this column is matched by its position: name it {} in the map",
-                it.place.name,
-                in_quotes(anchored)
-            ))
+            Some(
+                cause!(
+                    ByPosition,
+                    "{}: this column is matched by its position: name it {} in the map",
+                    it.place.name,
+                    in_quotes(anchored)
+                )
+                .in_field(it.place.name.clone()),
+            )
         });
         let reversed = (self.cell_terms.day_signs == [false, true]).then(|| {
-            "no count of days is above zero: check that a negative one still means not due yet"
-                .to_owned()
+            cause!(
+                NegativeDays,
+                "no count of days is above zero: check that a negative one still means not due yet"
+            )
         });
         added.chain(repeated).chain(reversed).filter(|_| self.map.is_confirmed()).collect()
     }

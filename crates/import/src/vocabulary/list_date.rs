@@ -2,7 +2,8 @@
 
 use interlock_record::{Span, Time};
 use interlock_tables::{
-    Layout, Row, UtcOffset, clean, english_month, has_word, mask_identifiers, moment, month,
+    Cause, Layout, Row, UtcOffset, cause, clean, english_month, has_word, mask_identifiers, moment,
+    month,
 };
 
 use crate::field::Field;
@@ -91,7 +92,7 @@ pub(crate) fn has_label(text: &str) -> bool {
 
 /// A warning if the name of a sheet that is read has another date. People reuse last month's sheet
 /// without renaming it, so this does not stop the import.
-pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<String> {
+pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<Cause> {
     let mut names =
         layout.sheets.iter().filter(|it| it.is_read).filter_map(|it| it.name.as_deref());
     let other = names.find(|name| {
@@ -103,8 +104,9 @@ pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> O
 }
 
 /// The warning about a text that gives the list another date.
-pub(crate) fn warning(text: &str) -> String {
-    format!("{text:?} differs from the date given for this import, which is used")
+pub(crate) fn warning(text: &str) -> Cause {
+    cause!(CaptionDate, "{text:?} differs from the date given for this import, which is used")
+        .quoting(format!("{text:?}"))
 }
 
 /// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.

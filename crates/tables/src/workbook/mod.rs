@@ -18,6 +18,7 @@ pub(crate) use self::xlsx::read as read_xlsx;
 use crate::cell::{column_letters, is_blank};
 use crate::limits::{Limits, MAX_COLUMNS, size};
 use crate::source::Record;
+use crate::{Cause, CauseKind, cause};
 
 /// A worksheet.
 pub(crate) struct Sheet {
@@ -68,22 +69,29 @@ struct Grid {
     limits: Limits,
 }
 
-fn too_large(Limits { workbook_cells, unpacked_bytes, .. }: Limits) -> String {
-    format!(
+fn too_large(Limits { workbook_cells, unpacked_bytes, .. }: Limits) -> Cause {
+    cause!(
+        TooLarge,
         "expected a workbook of at most {workbook_cells} cells and {} of text: save the table as CSV, or split it",
         size(unpacked_bytes)
     )
 }
 
+/// The cause for a workbook that cannot be read. An error of a library means that it is damaged.
+fn unreadable(format: &str, error: &(dyn std::error::Error + 'static)) -> Cause {
+    let kind = error.downcast_ref().map_or(CauseKind::Damaged, Cause::kind);
+    Cause::new(kind, format!("cannot read this {format} workbook: {error}"))
+}
+
 impl Grid {
-    fn set_value(&mut self, at: Position, value: Data, format: Option<&str>) -> Result<(), String> {
+    fn set_value(&mut self, at: Position, value: Data, format: Option<&str>) -> Result<(), Cause> {
         if matches!(value, Data::Float(number) if number.fract() != 0.0) {
             self.fractions.push(at);
         }
         self.set(at, display::text(value, format))
     }
 
-    fn set(&mut self, (row, column): Position, text: String) -> Result<(), String> {
+    fn set(&mut self, (row, column): Position, text: String) -> Result<(), Cause> {
         if is_blank(&text) {
             return Ok(());
         }
@@ -107,7 +115,7 @@ impl Grid {
     fn merge(
         &mut self,
         Dimensions { start: (top, column), end: (bottom, _) }: Dimensions,
-    ) -> Result<(), String> {
+    ) -> Result<(), Cause> {
         let first = self.rows.get(&top).and_then(|cells| cells.get(column as usize));
         let Some(text) = first.filter(|_| top < bottom).cloned() else { return Ok(()) };
         let below: Vec<u32> = self.rows.range(top + 1..=bottom).map(|(row, _)| *row).collect();

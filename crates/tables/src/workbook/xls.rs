@@ -10,6 +10,7 @@ use super::compound::Compound;
 use super::{Grid, Position, Sheet, too_large};
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
+use crate::{Cause, CauseKind};
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
@@ -37,17 +38,18 @@ const COLUMNS: u16 = 256;
 const UTF_16_CODE_PAGE: u16 = 1_200;
 
 const DAMAGED: &str = "it is damaged";
-const ENCRYPTED: &str = "it has a password: save it without one";
+const ENCRYPTED: Cause =
+    Cause::fixed(CauseKind::Password, "it has a password: save it without one");
 
 /// Reads all worksheets.
 ///
 /// # Errors
 /// When the workbook is damaged, encrypted, too old or too large.
-pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, String> {
+pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, Cause> {
     // Calamine indexes into records without checking their lengths.
     let sheets =
         std::panic::catch_unwind(|| sheets(bytes, limits)).unwrap_or_else(|_| Err(DAMAGED.into()));
-    sheets.map_err(|error| format!("cannot read this XLS or encrypted workbook: {error}"))
+    sheets.map_err(|error| super::unreadable("XLS or encrypted", &*error))
 }
 
 fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
@@ -113,15 +115,15 @@ struct Globals {
 }
 
 impl Globals {
-    fn read(stream: &[u8]) -> Result<Self, &'static str> {
+    fn read(stream: &[u8]) -> Fallible<Self> {
         let mut globals = Self::default();
         for (kind, data) in records(stream).ok_or(DAMAGED)? {
             let word = |at| word(data, at).ok_or(DAMAGED);
             match kind {
                 BOF if word(0)? != BIFF8 => {
-                    return Err("it is older than Excel 97: save it as XLSX");
+                    return Err("it is older than Excel 97: save it as XLSX".into());
                 }
-                FILE_PASS => return Err(ENCRYPTED),
+                FILE_PASS => return Err(ENCRYPTED.into()),
                 BOUND_SHEET => {
                     globals.offsets.push(usize::from(word(2)?) << 16 | usize::from(word(0)?));
                 }

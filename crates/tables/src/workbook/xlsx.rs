@@ -10,6 +10,7 @@ use zip::ZipArchive;
 
 use super::string_count::without_large_count;
 use super::{Grid, Position, Sheet};
+use crate::Cause;
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
 
@@ -20,8 +21,8 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 ///
 /// # Errors
 /// When the workbook is damaged or too large.
-pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, String> {
-    sheets(bytes, limits).map_err(|error| format!("cannot read this XLSX workbook: {error}"))
+pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, Cause> {
+    sheets(bytes, limits).map_err(|error| super::unreadable("XLSX", &*error))
 }
 
 fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {

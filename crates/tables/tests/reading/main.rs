@@ -64,7 +64,7 @@ fn try_read(bytes: impl Into<Vec<u8>>, options: &Options) -> Result<Read, OpenEr
         let shown = match outcome {
             Outcome::Data => values(&row),
             Outcome::Skipped(skip) => Ok(format!("({})", skip.name())),
-            Outcome::Refused(cause) => Err(cause),
+            Outcome::Refused(cause) => Err(cause.into()),
         };
         let line = row.line;
         rows.push(

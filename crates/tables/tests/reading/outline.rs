@@ -36,7 +36,7 @@ fn lowered_limits_hold_after_unpacking() {
     let limits = Limits { unpacked_bytes: 1 << 20, workbook_cells: 100, ..Limits::default() };
     let refusal = |bytes: Vec<u8>| {
         let read = try_read(bytes, &Options { limits, ..Options::default() });
-        read.expect_err("too large").error.message
+        read.expect_err("too large").error.cause.to_string()
     };
     let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
     zip.start_file("a.csv", zip::write::SimpleFileOptions::default()).expect("in memory");
@@ -58,7 +58,9 @@ fn six_rows() -> Vec<u8> {
 
 fn opening_error(workbook: Vec<u8>, limits: Limits) -> Option<String> {
     let options = Options { limits, ..Options::default() };
-    Outline::open("t", Cursor::new(workbook), &COLUMNS, &options).err().map(|it| it.error.message)
+    Outline::open("t", Cursor::new(workbook), &COLUMNS, &options)
+        .err()
+        .map(|it| it.error.cause.to_string())
 }
 
 #[test]

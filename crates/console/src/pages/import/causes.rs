@@ -1,34 +1,26 @@
-//! Rewords why a file or a row is not accepted.
+//! Words for staff why a file or a row is not accepted.
 //!
-//! The libraries and the node give English sentences, which name options of the command line. The
-//! common ones are recognised here by a phrase; any other is shown as it is, with identifiers masked.
+//! The English sentence of a cause names options of the command line, so its class selects a text
+//! from the catalogue. An unknown remark of a node is shown as it is, with identifiers masked.
 
-mod phrases;
+mod node;
 
 use interlock_i18n::{Message, msg};
 use interlock_import::{Error, Kind};
-use interlock_tables::mask_identifiers;
+use interlock_tables::{Cause, CauseClass, CauseKind, Place, mask_identifiers};
 
-use self::phrases::{NOT_DATA, OF_CELLS, OF_TITLES, PHRASES, WAITING};
 use super::check::shown;
 use super::field;
 
 /// A cause without what is particular to one row, so that rows can be grouped by it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Cause {
-    Known(&'static str, Place),
+pub(super) enum Wording {
+    /// The text, and the column that it is about.
+    Known(Message, Option<Message>),
     /// The titles of two cells that disagree.
     Contradiction(String, String),
     Waiting(Option<Box<Self>>),
     Other(String),
-}
-
-/// The column that a cause is about.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Place {
-    Row,
-    Field(&'static str),
-    Title(String),
 }
 
 /// Why a whole file is not accepted.
@@ -36,62 +28,46 @@ pub(super) fn of_file(error: &Error) -> Vec<Message> {
     let Error::File(errors) = error else {
         return vec![msg!(ui_import_problem, problem = "FAILED")];
     };
-    errors.listed.iter().map(|it| Cause::of(&it.message).message()).collect()
+    errors.listed.iter().map(|it| message(&it.cause)).collect()
 }
 
-impl Cause {
-    pub(super) fn of(text: &str) -> Self {
-        if let Some(rest) = text.strip_prefix(WAITING) {
-            return Self::Waiting(rest.strip_prefix("; ").map(|it| Box::new(Self::of(it))));
+pub(super) fn message(cause: &Cause) -> Message {
+    Wording::of(&cause.class, cause).message()
+}
+
+impl Wording {
+    pub(super) fn of(class: &CauseClass, sentence: &str) -> Self {
+        if class.is_waiting {
+            let warning = sentence.split_once("; ").map(|(_, rest)| Self::of_part(class, rest));
+            return Self::Waiting(warning.map(Box::new));
         }
-        if NOT_DATA.contains(&text) {
-            return Self::Known("NOT_DATA", Place::Row);
-        }
-        if let Some((one, other)) = text.split_once("\" contradicts ") {
-            return Self::Contradiction(title_of(one), title_of(other));
-        }
-        // The summary of an empty file also lists its gaps.
-        let text = text.split_inclusive("got none").next().unwrap_or(text);
-        let found = PHRASES.iter().find_map(|(code, phrases)| {
-            phrases.iter().find_map(|phrase| Some((*code, text.find(phrase)?)))
-        });
-        match found {
-            Some((code, _)) if OF_CELLS.contains(&code) => {
-                // A warning for many rows names only the title.
-                let named = text.split(": this is ").next().unwrap_or(text);
-                Self::Known(code, Place::Title(title_of(named)))
-            }
-            Some(("LENGTH", at)) if text.contains(" for China") => {
-                Self::Known("CHINESE_LENGTH", Place::of("LENGTH", &text[..at]))
-            }
-            // The date is what the person needs to see.
-            Some((code @ ("LIST_DATE" | "CAPTION_DATE"), at)) => {
-                Self::Known(code, Place::Title(shown(text[..at].trim())))
-            }
-            Some((code, at)) => Self::Known(code, Place::of(code, &text[..at])),
-            None => Self::Other(mask_identifiers(text)),
-        }
+        Self::of_part(class, sentence)
     }
 
-    /// Whether a note on the whole file says something that its rows and figures do not.
-    pub(super) fn is_news(&self) -> bool {
-        !matches!(self, Self::Known("", _))
-    }
-
-    pub(super) const fn is_waiting(&self) -> bool {
-        matches!(self, Self::Waiting(_))
+    fn of_part(class: &CauseClass, sentence: &str) -> Self {
+        if let Some(code) = class.node_code
+            && let Some(text) = node::wording(class.kind, code, sentence)
+        {
+            // A node names the field in a label, as in `customer C-1: PHONE: expected 11 digits`.
+            return Self::Known(text, sentence.split(": ").find_map(known_field));
+        }
+        let column = match &class.place {
+            Place::Whole | Place::Lines(_) => None,
+            Place::Field(name) => known_field(name),
+            Place::Column(title) => known_field(title).or(Some(Message::verbatim(shown(title)))),
+            Place::Quoted(text) => Some(Message::verbatim(shown(text))),
+            Place::Pair(one, other) => return Self::Contradiction(shown(one), shown(other)),
+        };
+        match class.kind.wording() {
+            Some(text) => Self::Known(text, column),
+            None => Self::Other(mask_identifiers(sentence)),
+        }
     }
 
     pub(super) fn message(&self) -> Message {
         match self {
-            Self::Known(cause, place) => {
-                let value = msg!(ui_import_cause, cause);
-                match place {
-                    Place::Row => value,
-                    Place::Field(name) => msg!(ui_import_pair, name = field(name), value),
-                    Place::Title(name) => msg!(ui_import_pair, name, value),
-                }
-            }
+            Self::Known(text, None) => text.clone(),
+            Self::Known(text, Some(column)) => msg!(ui_import_pair, name = *column, value = *text),
             Self::Contradiction(one, other) => msg!(ui_import_contradiction, one, other),
             Self::Waiting(warning) => {
                 let warning = warning.as_ref().map(|it| it.message());
@@ -102,28 +78,24 @@ impl Cause {
     }
 }
 
-/// The title in a text that begins like `逾期天数 "0"`, after any customer's reference.
-fn title_of(text: &str) -> String {
-    let before = text.split(" \"").next().unwrap_or_default();
-    shown(before.rsplit(": ").next().unwrap_or_default())
+/// A note on the whole file and the lines that it is about, unless the counts of rows say the same.
+pub(super) fn note(cause: &Cause) -> Option<(Message, Option<Message>)> {
+    if cause.kind() == CauseKind::Counted {
+        return None;
+    }
+    let wording = Wording::of(&cause.class, cause);
+    // An untranslated sentence names its lines itself.
+    let lines = match (&wording, &cause.class.place) {
+        (Wording::Known(..), Place::Lines(lines)) => Some(Message::verbatim(&**lines)),
+        _ => None,
+    };
+    Some((wording.message(), lines))
 }
 
-impl Place {
-    /// `before` is what precedes the phrase, such as `customer C-1: PHONE: expected 11 digits, `.
-    fn of(code: &str, before: &str) -> Self {
-        let Some((labels, _)) = before.rsplit_once(": ") else { return Self::Row };
-        let mut columns =
-            [Kind::Loans, Kind::Customers, Kind::Activity].into_iter().flat_map(Kind::columns);
-        match columns.find(|it| labels.split(": ").any(|label| label.eq_ignore_ascii_case(it.name)))
-        {
-            Some(column) => Self::Field(column.name),
-            None if OF_TITLES.contains(&code) => {
-                let title = labels.split(": ").find(|it| !it.starts_with("customer "));
-                title.map_or(Self::Row, |title| Self::Title(shown(title)))
-            }
-            None => Self::Row,
-        }
-    }
+fn known_field(name: &str) -> Option<Message> {
+    let mut columns =
+        [Kind::Loans, Kind::Customers, Kind::Activity].into_iter().flat_map(Kind::columns);
+    columns.find(|it| it.name.eq_ignore_ascii_case(name)).map(|it| field(it.name))
 }
 
 #[cfg(test)]

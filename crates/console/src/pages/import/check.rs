@@ -7,7 +7,7 @@ use interlock_import::{Draft, Example, Kind, RowOutcome};
 use interlock_tables::mask_identifiers;
 
 use super::answers::{Fields, Trouble};
-use super::causes::Cause;
+use super::causes;
 use super::entries::{self, IGNORE, MapEntry, MapSection};
 use super::field;
 use super::job::{MapStatus, Stage, State, Upload};
@@ -107,7 +107,7 @@ pub(super) fn shortened(text: &str) -> String {
 
 fn requests(draft: &Draft, groups: &[MapSection]) -> Vec<Message> {
     let mut requests = Vec::new();
-    requests.extend(draft.problem.iter().map(|it| Cause::of(&it.error.message).message()));
+    requests.extend(draft.problem.iter().map(|it| causes::message(&it.error.cause)));
     for (title, name) in &draft.gone {
         let field = (*name != IGNORE).then(|| field(name));
         requests.push(msg!(ui_import_gone, title = shown(title), field));
@@ -124,7 +124,7 @@ fn requests(draft: &Draft, groups: &[MapSection]) -> Vec<Message> {
 
 /// What a row says, and what the node would do about it.
 fn sentence(example: &Example) -> Message {
-    let cause = example.cause.as_deref().map(|it| Cause::of(it).message());
+    let cause = example.cause.as_ref().map(causes::message);
     let line = example.line.to_string();
     let first = match (example.fate, &example.key, example.state) {
         (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {

@@ -194,7 +194,7 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
     let mut file = Download::new(&shared.memory, MAX_MEMORY_BYTES);
     let written = tokio::task::spawn_blocking(move || {
         let _parser = parser;
-        let reword = |cause: &str| causes::Cause::of(cause).message().text(language);
+        let reword = |cause: &interlock_tables::Cause| causes::message(cause).text(language);
         let written = upload.with_input(|input| input.write_refused_with(&mut file, reword))?;
         Some(written.map(|()| file))
     });

@@ -10,7 +10,7 @@ use interlock_import::loans::{self, Quota, Remaining};
 use interlock_import::{Counts, Draft, Input, Kind, Measures, RowOutcome, activity, customers};
 
 use super::answers::Trouble;
-use super::causes::Cause;
+use super::causes::{self, Wording};
 use super::check::shown;
 use super::field;
 use super::job::{MapStatus, State, Upload};
@@ -147,13 +147,7 @@ impl Summary {
             Plan::Activity(plan) => self.activity(plan),
         }
         let input = plan.input();
-        for note in input.gaps.iter().chain(&input.warnings) {
-            let cause = Cause::of(note);
-            // A translation lacks the line numbers with which a note on one customer begins.
-            let lines = note.split_once(": ").map(|it| it.0).filter(|it| it.starts_with("line"));
-            let lines = lines.filter(|_| matches!(cause, Cause::Known(..))).map(Message::verbatim);
-            self.warnings.extend(cause.is_news().then(|| (cause.message(), lines)));
-        }
+        self.warnings.extend(input.gaps.iter().chain(&input.warnings).filter_map(causes::note));
         (self.counts, self.import) = (input.rows.counts(), input.import_id());
         self.remarks = remarks(input);
         let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);
@@ -261,11 +255,11 @@ fn remarks(input: &Input) -> Vec<Remark> {
     let has_sheets = input.layout.sheets.len() > 1;
     let mut groups = BTreeMap::<_, Vec<u32>>::new();
     for remark in input.rows.remarks() {
-        let cause = Cause::of(remark.cause);
+        let cause = Wording::of(remark.class, remark.cause);
         let rank = match remark.fate {
             RowOutcome::Refused => 0,
             RowOutcome::Applied | RowOutcome::Unchanged => 1,
-            RowOutcome::Skipped if cause.is_waiting() => 2,
+            RowOutcome::Skipped if remark.class.is_waiting => 2,
             RowOutcome::Skipped => 3,
         };
         let sheet = remark.sheet.filter(|_| has_sheets);
@@ -273,7 +267,7 @@ fn remarks(input: &Input) -> Vec<Remark> {
     }
     let mut groups: Vec<_> = groups.into_iter().collect();
     groups.sort_by_key(|((rank, ..), lines)| (*rank, usize::MAX - lines.len()));
-    let remark = |((rank, cause, sheet), mut lines): ((usize, Cause, Option<&str>), Vec<u32>)| {
+    let remark = |((rank, cause, sheet), mut lines): ((usize, Wording, Option<&str>), Vec<u32>)| {
         lines.sort_unstable();
         let first: Vec<_> = lines.iter().take(MAX_LINES).map(u32::to_string).collect();
         let sheet = sheet.map(|name| shown(name) + ": ").unwrap_or_default();

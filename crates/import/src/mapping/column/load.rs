@@ -37,7 +37,7 @@ impl Column {
                 self.value_of(BLANK.to_owned())
             }
             Ok(_) => CurrentCell::default(),
-            Err(cause) => CurrentCell { damage: Some(cause), ..CurrentCell::default() },
+            Err(cause) => CurrentCell { damage: Some(Box::new(cause)), ..CurrentCell::default() },
         };
     }
 

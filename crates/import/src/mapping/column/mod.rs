@@ -4,7 +4,7 @@ mod load;
 
 use std::collections::HashMap;
 
-use interlock_tables::{ColumnUsage, FileColumn, column_id_type, folded, is_placeholder};
+use interlock_tables::{Cause, ColumnUsage, FileColumn, column_id_type, folded, is_placeholder};
 
 use super::cell::{Label, Title};
 use crate::code::{BLANK, CellReading, CodeMeaning, Codes};
@@ -75,7 +75,7 @@ pub(crate) struct FileCode {
 pub(crate) struct CurrentCell {
     pub text: String,
     pub reading: CellReading,
-    pub(super) damage: Option<String>,
+    pub(super) damage: Option<Box<Cause>>,
     /// Its index in [`Column::seen`].
     pub(super) code: Option<usize>,
 }

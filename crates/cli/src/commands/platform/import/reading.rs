@@ -142,7 +142,7 @@ impl ImportArgs {
         };
         match result {
             // The questions say the same.
-            Err(error) if error.to_string().contains("; a map file ") => {}
+            Err(error) if error.asks_for_map() => {}
             Err(Error::MeasureNeeded) | Ok(_) => {}
             Err(error) => lines.push(failure(error).to_string()),
         }

@@ -27,7 +27,7 @@ pub(super) struct Outcome<'a, C> {
     rows: Counts,
     remarks: Vec<Remark<'a>>,
     measures: Option<&'a Measures>,
-    warnings: &'a [String],
+    warnings: Vec<&'a str>,
     file: FileView<'a>,
 }
 
@@ -38,7 +38,7 @@ struct FileView<'a> {
     separator: Option<char>,
     time_zone: String,
     sheets: Vec<SheetView<'a>>,
-    gaps: &'a [String],
+    gaps: Vec<&'a str>,
 }
 
 #[derive(Serialize)]
@@ -73,7 +73,7 @@ impl<'a, C> Outcome<'a, C> {
             rows,
             remarks: input.rows.remarks(),
             measures: *measures,
-            warnings: &input.warnings,
+            warnings: input.warnings.iter().map(|it| &*it.sentence).collect(),
             file: FileView::of(input),
         }
     }
@@ -98,7 +98,7 @@ impl<'a> FileView<'a> {
             separator: input.layout.separator,
             time_zone: input.map().offset().to_string(),
             sheets: sheets.collect(),
-            gaps: &input.gaps,
+            gaps: input.gaps.iter().map(|it| &*it.sentence).collect(),
         }
     }
 }
@@ -161,7 +161,7 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
     let (refused, others): (Vec<_>, Vec<_>) =
         input.rows.remarks().into_iter().partition(|it| it.fate == RowOutcome::Refused);
     let mut text = Vec::new();
-    for Remark { fate, cause, sheet, lines } in others.iter().take(MAX_NAMED) {
+    for Remark { fate, cause, sheet, lines, .. } in others.iter().take(MAX_NAMED) {
         let label = if *fate == RowOutcome::Skipped { "skipped" } else { "warning" };
         text.push(format!("{}: {label}: {cause}{}", place(*sheet, lines[0]), also(&lines[1..])));
     }

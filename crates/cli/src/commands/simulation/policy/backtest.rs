@@ -221,9 +221,8 @@ impl BacktestCommand {
             let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
             lists.add((lender, as_of), list.states(), minimum.map(|it| it.0), &mut refused);
             if let Err(rows) = refused.or(()) {
-                let rows = rows.to_string();
-                rows.lines().for_each(say);
-                let advice = if rows.contains(" for China") {
+                rows.to_string().lines().for_each(say);
+                let advice = if rows.listed.iter().any(|it| it.cause.kind().expects_chinese_id()) {
                     ". If their numbers are another country's, pass --country"
                 } else {
                     ""

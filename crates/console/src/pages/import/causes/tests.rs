@@ -1,7 +1,6 @@
-//! The real sentences are recognised, and each cause has a wording.
+//! Real files give the right kinds of cause, and kinds and codes select the texts.
 
-use std::path::Path;
-
+use interlock_client::v1::DiagnosticCode as Code;
 use interlock_client::{IdType, Language, Measure};
 use interlock_import::loans::{LoanList, Options};
 use interlock_import::{Map, Source};
@@ -10,14 +9,6 @@ use interlock_record::{Country, NEWEST_RULES, normalise};
 use super::*;
 
 const ID: &str = "999999199001010016";
-
-fn code(text: &str) -> &'static str {
-    match Cause::of(text) {
-        Cause::Known(code, _) => code,
-        Cause::Contradiction(..) => "CONTRADICTION",
-        other => panic!("not recognised: {other:?}"),
-    }
-}
 
 fn read(text: String) -> Result<LoanList, Error> {
     read_with(Source::bytes("t", text.into()), &Map::default())
@@ -40,43 +31,43 @@ fn read_with(source: Source, map: &Map) -> Result<LoanList, Error> {
 fn an_unreadable_optional_grant_date_gets_a_warning() {
     let list = read(format!("loan,id_number,days_overdue,granted_at\nL,{ID},5,01/02/2026\n"));
     let rows = list.expect("a table").input.rows;
-    assert_eq!((rows.counts().applied, code(rows.remarks()[0].cause)), (1, "UNREAD_GRANT"));
+    assert_eq!((rows.counts().applied, rows.remarks()[0].class.kind), (1, CauseKind::UnreadGrant));
 }
 
 #[test]
 fn an_unusable_application_is_recognised() {
     let list = read(format!("loan,id_number,days_overdue,application\nL,{ID},5,online\n"));
     let rows = list.expect("a table").input.rows;
-    assert_eq!(code(rows.remarks()[0].cause), "BAD_APPLICATION");
+    assert_eq!(rows.remarks()[0].class.kind, CauseKind::BadApplication);
 }
 
 #[test]
-fn the_readers_causes_for_rows_are_recognised() {
+fn the_readers_causes_for_rows_have_their_kinds() {
     for (rows, expected) in [
-        (",ID,,5,", "NO_NUMBER"),
-        ("L,,,5,", "NO_IDENTIFIER"),
-        ("L,9999**0016,,5,", "MASKED"),
-        ("L,9.99E+17,,5,", "ROUNDED"),
-        ("L,#N/A,,5,", "FORMULA"),
-        ("L,ID,,,", "NO_DAYS"),
-        ("L,ID,,five,", "BAD_DAYS"),
-        ("L,ID,odd,5,", "BAD_STATUS"),
-        ("L,ID,settled,5,", "CONTRADICTION"),
-        ("L,ID,overdue,0,", "CONTRADICTION"),
-        ("L,ID,overdue,5,2026-01-01", "CONTRADICTION"),
-        ("L,ID,,0,01/02/2026", "BAD_DATE"),
-        ("L,ID,,0,2026-02-31", "BAD_DATE"),
-        ("L,ID,,0,ID", "HAS_IDENTIFIER"),
-        ("L,ID,rejected,,", "NOT_A_LOAN"),
-        ("L,ID,,5", "FIELDS"),
-        ("L,ID,,5,\nL,ID,,6,", "DISAGREE"),
-        ("L,ID,,5,\nL,ID,,5,", "REPEATED"),
-        ("L,ID,,5,\nL,ID,,x,", "IN_DOUBT"),
-        ("L,ID,,5,\n合计,,,,", "NOT_DATA"),
+        (",ID,,5,", CauseKind::NoNumber),
+        ("L,,,5,", CauseKind::NoIdentifier),
+        ("L,9999**0016,,5,", CauseKind::Masked),
+        ("L,9.99E+17,,5,", CauseKind::Rounded),
+        ("L,#N/A,,5,", CauseKind::Formula),
+        ("L,ID,,,", CauseKind::NoDays),
+        ("L,ID,,five,", CauseKind::BadDays),
+        ("L,ID,odd,5,", CauseKind::BadStatus),
+        ("L,ID,settled,5,", CauseKind::Contradiction),
+        ("L,ID,overdue,0,", CauseKind::Contradiction),
+        ("L,ID,overdue,5,2026-01-01", CauseKind::Contradiction),
+        ("L,ID,,0,01/02/2026", CauseKind::BadDate),
+        ("L,ID,,0,2026-02-31", CauseKind::BadDate),
+        ("L,ID,,0,ID", CauseKind::HasIdentifier),
+        ("L,ID,rejected,,", CauseKind::NotALoan),
+        ("L,ID,,5", CauseKind::Fields),
+        ("L,ID,,5,\nL,ID,,6,", CauseKind::Disagree),
+        ("L,ID,,5,\nL,ID,,5,", CauseKind::Repeated),
+        ("L,ID,,5,\nL,ID,,x,", CauseKind::InDoubt),
+        ("L,ID,,5,\n合计,,,,", CauseKind::NotData),
     ] {
         let text = format!("loan,id_number,status,dpd,closed_at\n{}\n", rows.replace("ID", ID));
         let list = read(text).expect("a table");
-        assert_eq!(code(list.input.rows.remarks()[0].cause), expected, "{rows}");
+        assert_eq!(list.input.rows.remarks()[0].class.kind, expected, "{rows}");
     }
 }
 
@@ -100,7 +91,9 @@ fn causes_name_the_columns_of_the_file_in_chinese() {
     ] {
         let text = format!("借据号,证件号码,逾期天数,{title}\nL,{ID},0,{cell}\n");
         let list = read(text).expect("a table");
-        let text = Cause::of(list.input.rows.remarks()[0].cause).message().text(Language::Chinese);
+        let text = Wording::of(list.input.rows.remarks()[0].class, "reworded")
+            .message()
+            .text(Language::Chinese);
         assert!(text.starts_with(expected), "{text}");
     }
 }
@@ -111,24 +104,25 @@ fn warnings_about_a_confirmed_map_are_in_chinese() {
     let map = Map::parse("map.toml", map).expect("a map");
     let source = Source::bytes("t", b"a,b,c\nL,99000002,-5\n".to_vec()).in_country(Country::KENYA);
     let warnings = read_with(source, &map).expect("a table").input.warnings;
-    let text: String =
-        warnings.iter().map(|it| Cause::of(it).message().text(Language::Chinese)).collect();
+    let text: String = warnings.iter().map(|it| message(it).text(Language::Chinese)).collect();
     assert!(text.contains("映射未指定时区") && text.contains("逾期天数均不大于零"), "{text}");
 }
 
 #[test]
-fn the_readers_causes_for_files_are_recognised() {
+fn the_readers_causes_for_files_have_their_kinds() {
     for (text, expected) in [
-        ("%PDF-1.7", "OTHER_FORMAT"),
-        ("PK\x03\x04", "DAMAGED"),
-        ("loan,dpd\n", "NO_ROWS"),
-        ("x,y\n1,2\n", "NO_HEADER"),
-        ("loan,loan\n1,2\n", "DUPLICATE_COLUMN"),
-        ("as of 2026-09-30\nloan,dpd\n1,2\n", "LIST_DATE"),
-        ("loan,stauts\n1,2\n", "MISSPELT"),
+        ("%PDF-1.7", CauseKind::OtherFormat),
+        ("PK\x03\x04", CauseKind::Damaged),
+        ("loan,dpd\n", CauseKind::NoRows),
+        ("x,y\n1,2\n", CauseKind::NoHeader),
+        ("loan,loan\n1,2\n", CauseKind::DuplicateColumn),
+        ("as of 2026-09-30\nloan,dpd\n1,2\n", CauseKind::ListDate),
+        ("loan,stauts\n1,2\n", CauseKind::Misspelt),
     ] {
         let error = read(text.to_owned()).expect_err("no table");
-        assert_eq!(code(&error.to_string()), expected, "{text}");
+        assert_eq!(error.asks_for_map(), error.to_string().contains("; a map file "), "{text}");
+        let Error::File(errors) = error else { panic!("{error}") };
+        assert_eq!(errors.listed[0].cause.kind(), expected, "{text}");
     }
 }
 
@@ -140,60 +134,90 @@ fn invalid_identifiers_are_described_in_chinese_with_their_column() {
         ("99999919900101a016", "无效字符"),
     ] {
         let error = normalise(IdType::IdNumber, value, NEWEST_RULES).expect_err("invalid");
-        let text = Cause::of(&format!("customer C-1: {error}")).message().text(Language::Chinese);
+        let text = message(&error.into()).text(Language::Chinese);
         assert!(text.starts_with("身份证号：") && text.contains(expected), "{text}");
     }
 }
 
-/// The text of all files in a directory and below.
-fn sources(path: &Path) -> String {
-    let Ok(entries) = std::fs::read_dir(path) else {
-        return std::fs::read_to_string(path).unwrap_or_default();
-    };
-    entries.flatten().map(|it| sources(&it.path())).collect()
+#[test]
+fn a_cell_that_looks_like_a_cause_does_not_change_the_text() {
+    let list = read(format!("loan,id_number,status\nL,{ID},did you mean\n")).expect("a table");
+    assert_eq!(list.input.rows.remarks()[0].class.kind, CauseKind::BadStatus);
+}
+
+fn of_node(code: Code, sentence: &str) -> Cause {
+    Cause::of_node(sentence.to_owned(), code.into())
 }
 
 #[test]
-fn no_cause_is_lost_when_its_sentence_is_reworded() {
-    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let names = [
-        "client", "engine", "import", "node", "record", "rules", "tables", "text", "types", "wire",
-    ];
-    let text = names.map(|name| sources(&crates.join(name).join("src"))).concat();
-    for (code, phrases) in PHRASES {
-        assert!(phrases.iter().any(|it| text.contains(it)), "{code}: {phrases:?}");
+fn a_nodes_code_decides_and_phrases_fill_the_gaps() {
+    for (code, sentence, expected) in [
+        (Code::LoanFlagWaits, "reworded", msg!(ui_cause_flag_waits)),
+        (Code::NoWeight, "a later report is stored", msg!(ui_cause_no_weight)),
+        (Code::Unspecified, "a later report is stored", msg!(ui_cause_superseded)),
+        (Code::NoWeight, "x; also, several ID numbers are", msg!(ui_cause_several_ids)),
+        (Code::LoanConflict, "it has been corrected since", msg!(ui_cause_corrected_since)),
+        (Code::LoanConflict, "reworded", msg!(ui_cause_conflict)),
+        (Code::InvalidField, ID, Message::verbatim("999****016")),
+    ] {
+        assert_eq!(message(&of_node(code, sentence)), expected, "{sentence}");
     }
 }
 
 #[test]
-fn the_nodes_remarks_on_renewals_corrections_and_restores_are_recognised() {
+fn an_invalid_identifier_reads_the_same_from_the_reader_and_from_any_node() {
+    for (id_type, value, code) in [
+        (IdType::IdNumber, "999999199001010017", Code::IdentifierCheckDigit),
+        (IdType::IdNumber, "99999919900101", Code::IdentifierLength),
+        (IdType::IdNumber, "99999919900101a016", Code::IdentifierCharacter),
+        (IdType::BankCard, "62220212", Code::IdentifierLength),
+    ] {
+        let own = Cause::from(normalise(id_type, value, NEWEST_RULES).expect_err("invalid"));
+        for code in [code, Code::Unspecified] {
+            assert_eq!(message(&of_node(code, &format!("customer C-1: {own}"))), message(&own));
+        }
+    }
+}
+
+#[test]
+fn a_waiting_row_shows_its_most_important_warning() {
+    for (kind, code, warning) in [
+        (CauseKind::HistoryAdded, Code::LoanSuperseded, msg!(ui_cause_history_added)),
+        (CauseKind::HistoryAdded, Code::LoanHistoryWaits, msg!(ui_cause_history_waits)),
+        (CauseKind::Relief, Code::OverQuotaHeld, msg!(ui_cause_relief)),
+        (CauseKind::Relief, Code::LoanFlagWaits, msg!(ui_cause_flag_waits)),
+        (CauseKind::Node, Code::Unspecified, Message::verbatim("odd")),
+    ] {
+        let mut cause = of_node(code, "waiting; odd");
+        cause.class.kind = kind;
+        cause.class.is_waiting = true;
+        assert_eq!(message(&cause), msg!(ui_import_waiting, warning = Some(warning)));
+    }
+}
+
+#[test]
+fn notes_keep_their_lines_and_do_not_repeat_the_counts() {
+    let cause = of_node(Code::ActionKept, "reworded").at(Place::Lines("line 2".into()));
+    assert_eq!(note(&cause), Some((msg!(ui_cause_action_kept), Some(Message::verbatim("line 2")))));
+    let list = read(format!("loan,id_number,dpd\nL,{ID}\n")).expect("a table");
+    assert_eq!(note(&list.input.gaps[0]), None);
+}
+
+#[test]
+fn the_nodes_sentences_that_share_a_code_are_told_apart() {
     let source = include_str!("../../../../../node/src/services/loans/outcome.rs");
-    for (caveat, expected) in [
-        ("FlagWaits(_)", "FLAG_WAITS"),
-        ("BorrowerAssumed", "BORROWER_ASSUMED"),
-        ("UnconfirmedBorrower", "UNCONFIRMED_BORROWER"),
-        ("UnconfirmedBuyBack(at)", "UNCONFIRMED_BUY_BACK"),
-        ("CorrectionMatched(at)", "CORRECTION_MATCHED"),
-        ("NothingCorrected(Some(at))", "NOTHING_CORRECTED"),
-        ("NothingCorrected(None)", "NO_LOAN_TO_CORRECT"),
-        ("NotARepayment", "NOT_A_REPAYMENT"),
-        ("UnmatchedRepayment", "REPAYMENT_UNMATCHED"),
-        ("BeforeRestore", "BEFORE_RESTORE"),
-        ("RecallIncomplete", "RECALL_INCOMPLETE"),
-        ("RepaymentLeft(at)", "REPAYMENT_LEFT"),
-        ("ReturnedFlagsLeft(at)", "RETURNED_FLAGS_LEFT"),
-        ("RepeatLeft(import)", "REPEAT_LEFT"),
-        ("FlagLeft(at)", "FLAG_LEFT"),
+    for (caveat, code, expected) in [
+        ("OtherBorrower", Code::LoanPastMismatch, msg!(ui_cause_past_mismatch)),
+        ("UnconfirmedBorrower", Code::LoanNeedsConfirmation, msg!(ui_cause_unconfirmed_borrower)),
+        (
+            "NothingCorrected(Some(at))",
+            Code::LoanNothingCorrected,
+            msg!(ui_cause_nothing_corrected),
+        ),
+        ("AlreadyCorrected", Code::LoanConflict, msg!(ui_cause_corrected_since)),
     ] {
         let (_, arm) = source.split_once(&format!("::{caveat} => (")).expect(caveat);
-        assert_eq!(code(arm.split("LoanCaveat::").next().expect("a sentence")), expected);
+        let sentence = arm.split("LoanCaveat::").next().expect("a sentence");
+        assert_eq!(message(&of_node(code, sentence)), expected);
     }
-}
-
-#[test]
-fn every_code_has_a_wording_and_other_causes_are_masked() {
-    for (cause, _) in PHRASES.iter().filter(|(code, _)| !code.is_empty()) {
-        assert!(!msg!(ui_import_cause, cause).text(Language::Chinese).is_ascii(), "{cause}");
-    }
-    assert_eq!(Cause::of(&format!("odd {ID}")), Cause::Other("odd 999****016".to_owned()));
 }

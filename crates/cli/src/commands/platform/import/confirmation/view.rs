@@ -199,7 +199,7 @@ impl fmt::Display for Screen<'_> {
         self.write_entries(f)?;
         let questions = draft.questions();
         let problem = draft.problem.iter().filter(|_| questions.is_empty());
-        write_list(f, "The file cannot be read in this way", problem.map(|it| &it.error.message))?;
+        write_list(f, "The file cannot be read in this way", problem.map(|it| &it.error.cause))?;
         write_list(f, "Questions", questions.iter().map(|it| &it.text))?;
         match self.examples {
             Ok(examples) => write_list(f, "With this map", examples),

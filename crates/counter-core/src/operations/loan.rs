@@ -66,6 +66,9 @@ impl Call {
                 let Draft { ids, id_type, sealed, .. } = draft.clone();
                 (subject, entry) =
                     (draft.subject.clone(), Entry { id: ids[0].clone(), id_type, sealed, ..entry });
+                if let Some(replaced) = self.entry(&subject, &entry.id, rows) {
+                    keep_disputes(&mut entry, replaced);
+                }
             }
             if is_shared {
                 entry.documents.clone_from(&draft.documents);
@@ -141,6 +144,13 @@ impl Call {
         let others = found.map(|(_, it)| it.to_vec()).filter(|it| !documents.contains(it));
         others.collect::<BTreeSet<_>>().into_iter().collect()
     }
+}
+
+/// Keeps the disputes of a replaced entry on record. Otherwise its copy could reopen them after a loss.
+fn keep_disputes(entry: &mut Entry, replaced: &Entry) {
+    entry.earlier_disputes.extend(replaced.dispute_results());
+    entry.earlier_disputes.sort_by_key(|it| it.since);
+    entry.earlier_disputes = latest_disputes(entry);
 }
 
 /// Removes the entries of a loan that were recorded again under an id from which it has moved.

@@ -1,4 +1,4 @@
-//! The counter's tables in memory, with the same reads and commits as in PostgreSQL.
+//! The counter's tables in memory, with the same reads and commits as in the database.
 
 use std::collections::BTreeMap;
 

@@ -25,25 +25,25 @@ pub struct LastFrame {
 /// Why the clock is unreliable, and how far it is ahead in µs (negative: behind).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ClockProblem {
-    /// See [`ClockState::Uncertain`].
+    /// It differs from those of too few members to tell which is wrong.
     #[error(
         "this node's clock is {} those of the reachable members, which are too few to tell which clock is wrong",
         Offset(*.0)
     )]
     Uncertain(i64),
-    /// See [`ClockState::Apart`].
+    /// It differs from those of most other groups.
     #[error(
         "this node's clock is {} those of more than half of the other groups: correct it",
         Offset(*.0)
     )]
     Apart(i64),
-    /// See [`ClockState::BehindRecords`].
+    /// It is behind the records of most other groups.
     #[error(
         "this node's clock is at least {} records of more than half of the other groups: correct it",
         Offset(*.0)
     )]
     BehindRecords(i64),
-    /// See [`ClockState::Unconfirmed`].
+    /// It has jumped, and no other member confirms it yet.
     #[error(
         "this node's clock is {} the time that it was using before, and no other member's clock confirms it yet",
         Offset(*.0)

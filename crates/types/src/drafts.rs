@@ -46,7 +46,7 @@ pub enum ReviewCaveat {
     /// No customers are registered.
     #[error("no customers are registered, so only the figures for all borrowers show the effect")]
     NoCustomers,
-    /// See [`AnnouncedMoves::unjudged`].
+    /// The activity rules could not be applied to this many applicants.
     #[error(
         "applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: {0}"
     )]
@@ -56,9 +56,9 @@ pub enum ReviewCaveat {
         "in your application checks of the last 30 days, the activity rules would have been stricter for {stricter} and milder for {milder}"
     )]
     ChangedChecks {
-        /// See [`AnnouncedMoves::stricter_checks`].
+        /// How many would have had a more severe measure.
         stricter: u64,
-        /// See [`AnnouncedMoves::milder_checks`].
+        /// How many would have had a milder one.
         milder: u64,
     },
     /// The node is in simulated mode.

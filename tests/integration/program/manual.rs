@@ -122,7 +122,7 @@ fn api_errors_match_the_source() {
     let pair = |it: &ErrorReason| (format!("{:?}", it.code()).to_uppercase(), it.to_string());
     assert_eq!(documented, ErrorReason::ALL.iter().filter(is_grpc).map(pair).collect());
 
-    let sources = ["counter", "node", "wire"]
+    let sources = ["counter", "counter-core", "node", "wire"]
         .map(|it| text_files(&root().join("crates").join(it).join("src")));
     for reason in ErrorReason::ALL {
         let used = format!("ErrorReason::{reason:?}");

@@ -54,18 +54,18 @@ fn a_loan_is_judged_by_its_window_once_that_has_ended() {
         (vec![(50, ReportedInError, 40), (90, Current, 0)], Good, 90),
     ] {
         let row = loan(states.iter().copied());
-        assert_eq!(CRITERIA.judge(&row, 0, day(90)), (outcome, Some(balance)), "{states:?}");
-        assert_eq!(CRITERIA.judge(&row, 0, day(90).just_before()).0, Immature, "{states:?}");
+        assert_eq!(judge(CRITERIA, &row, 0, day(90)), (outcome, Some(balance)), "{states:?}");
+        assert_eq!(judge(CRITERIA, &row, 0, day(90).just_before()).0, Immature, "{states:?}");
     }
 }
 
 #[test]
 fn trivial_arrears_and_states_before_the_grant_do_not_count() {
     let mut row = loan([(90, Overdue, 60)]);
-    assert_eq!(CRITERIA.judge(&row, days(91), day(300)).0, Unknown);
-    assert_eq!(CRITERIA.judge(&loan([(90, Settled, 0)]), days(91), day(300)).0, Unknown);
+    assert_eq!(judge(CRITERIA, &row, days(91), day(300)).0, Unknown);
+    assert_eq!(judge(CRITERIA, &loan([(90, Settled, 0)]), days(91), day(300)).0, Unknown);
     row.history[0].state.is_trivial = true;
-    assert_eq!(CRITERIA.judge(&row, 0, day(300)).0, Good);
+    assert_eq!(judge(CRITERIA, &row, 0, day(300)).0, Good);
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn nightly_states_are_judged_while_packed_until_too_many_are_dropped() {
         let late = loan((first..first + 400).map(|on| (on, Overdue, on - 10)));
         let paying = loan((first..first + 400).map(|on| (on, Current, 0)));
         assert!(late.is_packed() && paying.is_packed());
-        let judged = [late, paying].map(|it| CRITERIA.judge(&it, 0, day(500)));
+        let judged = [late, paying].map(|it| judge(CRITERIA, &it, 0, day(500)));
         assert_eq!(judged.map(|it| it.0), expected, "{first}");
         assert_eq!(judged[0].1 == Some(40), expected[0] == Bad, "{first}");
     }

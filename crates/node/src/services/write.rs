@@ -147,7 +147,7 @@ impl WriteContext {
             write.run(&Writing { context: self, origin, oversight, now: self.now() }).await?;
         match self.counter_context.configured.as_ref().filter(|_| !self.writer.is_mirror()) {
             Some(counter) if closes_entries => {
-                Box::pin(counter.flush(&self.counter_context)).await?
+                Box::pin(counter.flush(&self.counter_context)).await?;
             }
             Some(counter) if self.queued_for_counter() != queued => {
                 Box::pin(counter.flush_briefly(&self.counter_context)).await;

@@ -159,6 +159,7 @@ impl Charters {
     }
 
     /// The same versions, as if the policy that governs `later` applied from `now` on.
+    #[must_use]
     pub fn with_policy_brought_forward(&self, later: Time, now: Time) -> Self {
         let policies = self.policies.clone().before(now).then(now, self.policy_at(later).clone());
         // A full schedule without a pending policy has nothing to bring forward.

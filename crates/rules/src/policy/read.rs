@@ -121,6 +121,9 @@ where
 }
 
 /// Members, each once.
+///
+/// # Errors
+/// If the item is not a list of different member ids.
 pub fn members(item: &Item<'_>) -> Read<BTreeSet<MemberId>> {
     let mut members = BTreeSet::new();
     for entry in item.list(MAX_MEMBERS)? {
@@ -281,6 +284,9 @@ fn measures(table: &mut Table<'_>) -> Read<BTreeMap<Measure, MeasurePolicy>> {
 }
 
 /// The rules of one measure.
+///
+/// # Errors
+/// The first mistake in the list.
 pub fn rules(item: &Item<'_>) -> Read<Vec<Rule>> {
     item.list(MAX_RULES)?.iter().map(rule).collect()
 }

@@ -1,6 +1,6 @@
 //! The chain, and what happens to it when somebody touches it.
 
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 use proptest::prelude::*;
 
 use super::*;

@@ -3,8 +3,6 @@
 //! The diagnostic code decides. Phrases serve older nodes, which send none, and the released
 //! sentences that share a code or have none of their own.
 
-use std::sync::LazyLock;
-
 use interlock_client::v1::DiagnosticCode as Code;
 use interlock_i18n::{Message, msg};
 use interlock_tables::CauseKind;
@@ -16,7 +14,8 @@ const ABOVE_HISTORY: usize = 6;
 
 /// The remarks by priority.
 #[rustfmt::skip]
-static REMARKS: LazyLock<Vec<(Code, &str, Message)>> = LazyLock::new(|| vec![
+#[expect(clippy::disallowed_types, reason = "the table is a constant, and holds no state")]
+static REMARKS: std::sync::LazyLock<Vec<(Code, &str, Message)>> = std::sync::LazyLock::new(|| vec![
     (Code::LoanBelowMinimum, "below this node's min_overdue_amount", msg!(ui_cause_below_minimum)),
     (Code::LoanSoldToMember, "the buyer is a member, so", msg!(ui_cause_sold_to_member)),
     (Code::LoanFlagContinues, "the flag stays in force", msg!(ui_cause_flag_continues)),

@@ -54,11 +54,10 @@ fn a_log_as_it_was_written_verifies() {
     }
     let (log, _) = written(2);
     let row = SealedRow::decode(&log[1].1).expect("a row");
-    let row = AuditChain {
-        last: AuditHead { number: 1, hash: SealedRow::decode(&log[0].1).expect("a row").hash },
-    }
-    .next(2, &row.hash.0, &row.entry)
-    .expect("it follows");
+    let first = SealedRow::decode(&log[0].1).expect("a row");
+    let mut chain = AuditChain::default();
+    chain.next(1, &first.hash.0, &first.entry).expect("the first entry is intact");
+    let row = chain.next(2, &row.hash.0, &row.entry).expect("it follows");
     assert_eq!((row.by.as_str(), row.why.as_str(), row.uid), ("li", "a test", Some(1_000)));
     assert_eq!(row.subject(), Some(SubjectTag([7; 32])));
 }

@@ -31,11 +31,6 @@ async fn random_histories() {
     check_seeds(target(), common_seeds).await;
 }
 
-#[tokio::test]
-async fn a_clerk_alone() {
-    check_clerk_alone(target(), 0..1).await;
-}
-
 mod ci {
     use super::coverage::{RARE, seeds_reaching};
 
@@ -66,7 +61,7 @@ mod full {
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test full`"]
     async fn a_clerk_alone() {
-        super::check_clerk_alone(super::target(), 1..60).await;
+        super::check_clerk_alone(super::target(), 0..60).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -101,7 +96,7 @@ async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
 }
 
 async fn check_clerk_alone(target: Target, seeds: std::ops::Range<u64>) {
-    check(target, "a_clerk_alone", || seeds.collect(), history::act_alone).await;
+    check(target, "full::a_clerk_alone -- --ignored", || seeds.collect(), history::act_alone).await;
 }
 
 /// Runs each seed's history as `edit` changes it. `test` is for the command that repeats a failure.

@@ -12,7 +12,6 @@ use std::path::{Path, PathBuf};
 const LAYERS: &[&str] = &[
     "step::clock",
     "step::interface",
-    "step::not_signing",
     "step::heads",
     "step::journal",
     "step::work",

@@ -289,9 +289,9 @@ async fn a_notice_promises_nothing_milder_than_the_lenders_own_measure() {
 #[tokio::test]
 async fn a_forecast_says_that_an_equal_own_measure_stays() {
     let acme = Lender::start(3).await;
-    acme.flag_applying("REVIEW", "OVERDUE", "CRITICAL", "L-1");
+    acme.flag_applying("OBSERVE", "OVERDUE", "CRITICAL", "L-1");
     acme.on("01-02").await;
-    acme.notice(&["changes on"], &["stays in force"]);
+    acme.notice(&["a payment is late"], &["stays in force"]);
     acme.flag_applying("REDUCE_LIMIT", "OVERDUE", "CRITICAL", "L-1");
     acme.on("01-03").await;
     let stays = "stays in force until we change it: your credit limit is reduced";

@@ -1,6 +1,7 @@
 //! What a borrower can do about a decision: disputes, victim protection and notices. One lender with
 //! a stepped clock and a sample policy is driven through the command line.
 
+mod activity;
 mod arrears;
 mod disputes;
 mod notices;

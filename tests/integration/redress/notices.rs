@@ -296,6 +296,11 @@ async fn a_forecast_says_that_an_equal_own_measure_stays() {
     acme.on("01-03").await;
     let stays = "stays in force until we change it: your credit limit is reduced";
     acme.notice(&["changes on", stays, "在变更前仍然有效"], &["a milder measure"]);
+
+    let file = acme.0.path("person.html");
+    acme.run(&format!("report person {WHO} --lang en --out {}", word(&file)));
+    let report = std::fs::read_to_string(file).expect("the report is written");
+    assert!(report.contains("Our own decision, until we lift it"), "{report}");
 }
 
 #[tokio::test]

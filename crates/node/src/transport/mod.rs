@@ -13,6 +13,7 @@ mod accept_failures;
 mod binding;
 mod certificate;
 mod closing;
+mod delegate;
 mod dial;
 mod http2;
 mod identity;
@@ -31,6 +32,7 @@ use crate::system::clock::Clock;
 pub use accept_failures::{ACCEPT_PAUSE, AcceptFailures};
 pub use binding::{BINDING_OID, Binding};
 pub use closing::OpenConnection;
+pub(crate) use delegate::delegate_writes;
 pub use dial::{CONNECT_TIMEOUT, Dial, DialError, Dialled};
 pub use http2::{
     API_CONNECTION_WINDOW, API_MAX_STREAMS, API_STREAM_WINDOW, CONNECTION_WINDOW,

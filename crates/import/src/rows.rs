@@ -192,10 +192,8 @@ impl Rows {
     }
 
     pub(crate) fn typed_cause(&self, row: RowId) -> Option<Cause> {
-        Some(Cause {
-            sentence: self.cause(row)?.to_owned().into(),
-            class: self.class(row)?.clone(),
-        })
+        let (sentence, class) = self.stored(self.entries[row as usize].cause)?;
+        Some(Cause { sentence: sentence.to_owned().into(), class: class.clone() })
     }
 
     pub(crate) fn line(&self, row: RowId) -> Option<u64> {

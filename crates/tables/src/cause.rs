@@ -133,6 +133,12 @@ impl Cause {
         self.reworded([&*title, &*self].join(": ")).in_column(title)
     }
 
+    /// Sets a [`Place::Field`], and puts its name before the sentence.
+    #[must_use]
+    pub fn under_field(self, name: &'static str) -> Self {
+        self.reworded(format!("{name}: {self}")).in_field(name)
+    }
+
     /// The same class with another sentence.
     #[must_use]
     pub fn reworded(&self, sentence: String) -> Self {

@@ -12,7 +12,7 @@ use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
 use crate::matcher::{Matcher, score};
 use crate::moment::{UtcOffset, moment};
 use crate::names::sheet_named;
-use crate::source::Record;
+use crate::source::{Record, read_failed};
 use crate::text::{Dialect, Lines};
 use crate::workbook::Sheet;
 
@@ -64,10 +64,7 @@ impl Opener<'_, '_> {
     /// The cells are separated by whatever gives the best header.
     pub(crate) fn text(&self, mut lines: Box<Lines>) -> Result<Part, OpenError> {
         let mut head = |separator| {
-            let unreadable = |error| {
-                OpenError::new(self.file, 1, cause!(Damaged, "cannot read the file: {error}"))
-            };
-            lines.head(separator).map_err(unreadable)
+            lines.head(separator).map_err(|error| OpenError::new(self.file, 1, read_failed(&error)))
         };
         let (mut best, mut separator) = (self.matcher.find(&[]), SEPARATORS.first().copied());
         // A list has a separator only if nothing follows it, as in a copied SQL list.
@@ -262,11 +259,8 @@ impl Opener<'_, '_> {
     }
 
     fn nothing(&self) -> OpenError {
-        OpenError::new(
-            self.file,
-            1,
-            cause!(NoRows, "expected a table, got no visible sheet with anything in it"),
-        )
+        let cause = cause!(NoRows, "expected a table, got no visible sheet with anything in it");
+        OpenError::new(self.file, 1, cause)
     }
 }
 

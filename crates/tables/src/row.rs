@@ -80,10 +80,8 @@ impl<'a> Row<'a> {
     /// # Errors
     /// Also when it is empty.
     pub fn required(&self, column: usize) -> Result<String, Cause> {
-        let missing = || {
-            cause!(Empty, "{}: expected a value, got an empty cell", self.columns[column].name)
-                .in_field(self.columns[column].name)
-        };
+        let name = self.columns[column].name;
+        let missing = || cause!(Empty, "expected a value, got an empty cell").under_field(name);
         self.text(column)?.ok_or_else(missing)
     }
 
@@ -101,10 +99,10 @@ impl<'a> Row<'a> {
         moment(&text, offset).map(Some).map_err(|error| match find_identifier(&text) {
             Some(_) => cause!(
                 HasIdentifier,
-                "{name}: expected a date, got an identifier: are the columns shifted?"
+                "expected a date, got an identifier: are the columns shifted?"
             )
-            .in_field(name),
-            None => cause!(BadDate, "{name}: {error}").in_field(name),
+            .under_field(name),
+            None => cause!(BadDate, "{error}").under_field(name),
         })
     }
 

@@ -121,9 +121,7 @@ pub(crate) fn open(
     options: &Options,
 ) -> Result<Content, OpenError> {
     content(Box::new(source), Format::Csv, options).map_err(|unreadable| match unreadable {
-        Unreadable::Io(error) => {
-            OpenError::new(file, 1, cause!(Damaged, "cannot read the file: {error}"))
-        }
+        Unreadable::Io(error) => OpenError::new(file, 1, read_failed(&error)),
         Unreadable::Text(bad) => {
             OpenError::new(file, bad.line, Cause::fixed(CauseKind::Encoding, bad.message))
         }
@@ -140,11 +138,8 @@ fn content(
     const MAGIC_BYTES: u64 = 16;
     let limits = options.limits;
     let too_large = || {
-        Unreadable::Other(cause!(
-            TooLarge,
-            "expected at most {}: split the file",
-            size(limits.bytes)
-        ))
+        let limit = size(limits.bytes);
+        Unreadable::Other(cause!(TooLarge, "expected at most {limit}: split the file"))
     };
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
         return Err(too_large());
@@ -242,6 +237,10 @@ fn markup(beginning: &str) -> Option<&'static str> {
     } else {
         None
     }
+}
+
+pub(crate) fn read_failed(error: &io::Error) -> Cause {
+    cause!(Damaged, "cannot read the file: {error}")
 }
 
 fn other_format(name: &str) -> Unreadable {

@@ -297,7 +297,7 @@ impl<'a> Table<'a> {
             let has_row = match &mut part.rows {
                 Rows::Text(lines, dialect) => lines
                     .next_row(*dialect, &mut self.record)
-                    .map_err(|error| cause!(Damaged, "cannot read the file: {error}"))?,
+                    .map_err(|error| source::read_failed(&error))?,
                 Rows::Sheet(rows) => rows.next().map(|record| self.record = record).is_some(),
             };
             let most = self.matcher.options.limits.rows;

@@ -60,12 +60,7 @@ impl Reader for ActivityReader {
             }
         }
         let end = match status.map(|it| it.0) {
-            Some(Status::Skip) => {
-                return Err(Unusable::Skipped(cause!(
-                    NotALoan,
-                    "its status says that it is not a loan"
-                )));
-            }
+            Some(Status::Skip) => return Err(Unusable::not_a_loan()),
             Some(Status::Settled) => Some(WithdrawCause::Repaid),
             Some(Status::Sold) => Some(WithdrawCause::Other),
             Some(Status::ReportedInError) => Some(WithdrawCause::Error),

@@ -93,6 +93,12 @@ pub(crate) enum Unusable {
     Stop(Error),
 }
 
+impl Unusable {
+    pub(crate) fn not_a_loan() -> Self {
+        Self::Skipped(cause!(NotALoan, "its status says that it is not a loan"))
+    }
+}
+
 impl From<Cause> for Unusable {
     fn from(cause: Cause) -> Self {
         Self::Refused(cause)

@@ -257,11 +257,8 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     let warnings = [
         (!has_one_application).then_some(BAD_APPLICATION),
         (!has_one_grant).then_some(
-            cause!(
-                UnreadGrant,
-                "granted_at: this loan date is left out, because the loan's rows differ"
-            )
-            .in_field("granted_at"),
+            cause!(UnreadGrant, "this loan date is left out, because the loan's rows differ")
+                .under_field("granted_at"),
         ),
         has_amounts.then_some(cause!(
             AmountsOfRows,

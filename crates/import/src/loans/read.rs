@@ -117,12 +117,8 @@ impl Reader for LoanReader<'_> {
         let granted_at = match granted_at.map(|it| it.0) {
             _ if !(self.options.record_activity && is_running) => None,
             None => {
-                return Err(cause!(
-                    NoDate,
-                    "granted_at: expected the loan date, to record the activity"
-                )
-                .in_field("granted_at")
-                .into());
+                let cause = cause!(NoDate, "expected the loan date, to record the activity");
+                return Err(cause.under_field("granted_at").into());
             }
             Some(at) if at <= self.end_of_day() => Some(at.min(as_of)),
             later => later,
@@ -220,10 +216,9 @@ impl LoanReader<'_> {
                         "{cell}: the row is dated {away} from the date of this import"
                     )));
                 }
-                warning = Some(cause(format!(
-                    "{}: this is {away} from the date of this import",
-                    cell.title()
-                )));
+                let title = cell.title();
+                warning =
+                    Some(cause(format!("{title}: this is {away} from the date of this import")));
             }
         }
         Ok(warning)
@@ -280,12 +275,10 @@ impl LoanReader<'_> {
             .in_field("applied_measure")
             .into()),
             (None, Some(measure)) => Ok(measure),
-            (None, None) if row.has(Field::Measure) => Err(cause!(
-                BadMeasure,
-                "applied_measure: required for an overdue or written-off loan"
-            )
-            .in_field("applied_measure")
-            .into()),
+            (None, None) if row.has(Field::Measure) => {
+                let cause = cause!(BadMeasure, "required for an overdue or written-off loan");
+                Err(cause.under_field("applied_measure").into())
+            }
             (None, None) => Err(Unusable::Stop(Error::MeasureNeeded)),
         }
     }
@@ -359,12 +352,7 @@ fn reported<'r, 'a>(
     days: &'r Stated<'a, u16>,
 ) -> Result<(LoanStatus, &'r Cell<'a>), Unusable> {
     Ok(match (status, days) {
-        (Some((Status::Skip, _)), _) => {
-            return Err(Unusable::Skipped(cause!(
-                NotALoan,
-                "its status says that it is not a loan"
-            )));
-        }
+        (Some((Status::Skip, _)), _) => return Err(Unusable::not_a_loan()),
         (None | Some((Status::Running | Status::Overdue, _)), Some((1.., cell))) => {
             (LoanStatus::Overdue, cell)
         }

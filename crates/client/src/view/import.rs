@@ -107,23 +107,18 @@ impl From<v1::Import> for ImportView {
 
 impl From<v1::ImportFile> for ImportFileView {
     fn from(file: v1::ImportFile) -> Self {
-        let (kind, digest, measures) =
-            (file.kind().into(), hex(&file.digest), measures(&file.measures));
-        let (as_of, applied_measure) =
-            (time(file.as_of), file.applied_measure.map(Term::from_wire));
-        let v1::ImportFile { name, items, changes, refused, correction, backfill, .. } = file;
         Self {
-            kind,
-            name,
-            digest,
-            items,
-            changes,
-            refused,
-            measures,
-            as_of,
-            applied_measure,
-            correction,
-            backfill,
+            kind: file.kind().into(),
+            name: file.name,
+            digest: hex(&file.digest),
+            items: file.items,
+            changes: file.changes,
+            refused: file.refused,
+            measures: measures(&file.measures),
+            as_of: time(file.as_of),
+            applied_measure: file.applied_measure.map(Term::from_wire),
+            correction: file.correction,
+            backfill: file.backfill,
         }
     }
 }

@@ -232,19 +232,8 @@ fn read_file(
     context: &ReadContext,
     v1::StartImportRequest { file, items_root, warnings, .. }: v1::StartImportRequest,
 ) -> Result<ImportFile, Status> {
-    let v1::ImportFile {
-        kind,
-        name,
-        digest,
-        items,
-        changes,
-        refused,
-        measures,
-        as_of,
-        applied_measure,
-        correction,
-        backfill,
-    } = file.unwrap_or_default();
+    let file = file.unwrap_or_default();
+    let v1::ImportFile { kind, name, digest, measures, as_of, .. } = file;
     let mut violations = Violations::default();
     let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
         .flatten()
@@ -291,14 +280,14 @@ fn read_file(
         name,
         digest,
         items_digest,
-        items,
-        changes,
-        refused,
+        items: file.items,
+        changes: file.changes,
+        refused: file.refused,
         measures,
         as_of,
-        applied_measure,
-        correction,
-        backfill,
+        applied_measure: file.applied_measure,
+        correction: file.correction,
+        backfill: file.backfill,
         measures_unknown,
         warnings,
     }))
@@ -310,39 +299,24 @@ fn keyed(context: &ReadContext, hash: &[u8]) -> Vec<Vec<u8>> {
     context.peppers.all().map(|(_, pepper)| pepper.key_digest(&text).0.to_vec()).collect()
 }
 
-fn file(
-    ImportFile {
-        kind,
-        name,
-        digest,
-        items,
-        changes,
-        refused,
-        measures,
-        as_of,
-        applied_measure,
-        correction,
-        backfill,
-        ..
-    }: ImportFile,
-) -> v1::ImportFile {
-    let measures = measures
+fn file(row: ImportFile) -> v1::ImportFile {
+    let measures = row
+        .measures
         .iter()
         .map(|it| v1::MeasureChange { from: it.from, to: it.to, subjects: it.subjects })
         .collect();
-    let as_of = as_of.and_then(Time::from_micros).map(timestamp);
     v1::ImportFile {
-        kind,
-        name,
-        digest,
-        items,
-        changes,
-        refused,
+        kind: row.kind,
+        name: row.name,
+        digest: row.digest,
+        items: row.items,
+        changes: row.changes,
+        refused: row.refused,
         measures,
-        as_of,
-        applied_measure,
-        correction,
-        backfill,
+        as_of: row.as_of.and_then(Time::from_micros).map(timestamp),
+        applied_measure: row.applied_measure,
+        correction: row.correction,
+        backfill: row.backfill,
     }
 }
 

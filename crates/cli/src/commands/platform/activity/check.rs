@@ -127,52 +127,41 @@ impl Check {
         let mut response = node.call(&request).await?;
         let attributes = response.attributes.take().map(Scorecard::from);
         let v1::CheckApplicationResponse { counts_partial, counts_recovering, .. } = response;
-        let ApplicationView {
-            applicant,
-            counts: seen,
-            activities,
-            shared_identifiers,
-            activity,
-            known,
-            recorded,
-            not_recorded_reason,
-            freshness,
-            ..
-        } = response.into();
-        self.readiness.check(&freshness)?;
-        if let Some(reason) = &not_recorded_reason {
+        let view = ApplicationView::from(response);
+        self.readiness.check(&view.freshness)?;
+        if let Some(reason) = &view.not_recorded_reason {
             say(&format!(
                 "warning: the application was not recorded ({reason}); repeat this check later so that it counts"
             ));
         }
-        let is_well_formed = report_problems(&labels, &applicant.identifiers);
-        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = applicant;
-        if self.attributes && attributes.is_none() && seen.is_some() {
+        let is_well_formed = report_problems(&labels, &view.applicant.identifiers);
+        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = view.applicant;
+        if self.attributes && attributes.is_none() && view.counts.is_some() {
             say(NO_ATTRIBUTES);
         }
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
         let decided_by = decided_by.map(|index| label(&labels, index));
-        let shared = shared_identifiers.into_iter().map(|mut users| SharedArgument {
+        let shared = view.shared_identifiers.into_iter().map(|mut users| SharedArgument {
             argument: label(&labels, users.index.take().unwrap_or_default()),
             users,
         });
         output.result(&Answer {
             apply,
             decided_by,
-            seen,
-            counts_unknown: seen.is_none(),
+            seen: view.counts,
+            counts_unknown: view.counts.is_none(),
             counts_partial,
             counts_recovering,
-            activities,
+            activities: view.activities,
             shared_identifiers: shared.collect(),
             complete,
             verify_identity,
             attributes,
-            activity,
-            known,
-            recorded,
-            not_recorded_reason,
-            freshness,
+            activity: view.activity,
+            known: view.known,
+            recorded: view.recorded,
+            not_recorded_reason: view.not_recorded_reason,
+            freshness: view.freshness,
         })?;
         if !is_well_formed {
             return Ok(Exit::Refused);

@@ -64,8 +64,9 @@ impl ReadContext {
             tag.decision.apply == decision.apply
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
-        let reported = reported_measure(person, &reports);
-        let own = reports.own_measure(person.has_document()).map(|(measure, _)| measure);
+        let own = reports.own_measure(person.has_document());
+        let reported = own.max(own_receipt(person, &reports)).filter(|it| it.0 > reports.applied());
+        let own = own.map(|(measure, _)| measure);
         let mut part = v1::BorrowerPart {
             own_measure: own.filter(|it| *it > Measure::Observe).map(responses::measure_number),
             reported_measure: reported.map(|(measure, at)| v1::ReportedMeasure {
@@ -259,13 +260,11 @@ pub(super) fn with_disputed_flag(
     Ok(dispute)
 }
 
-/// What this member says it has applied, in a flag or a receipt, if that is more severe than the decision.
-fn reported_measure(person: &PersonDecision<'_>, reports: &Reports<'_>) -> Option<(Measure, Time)> {
+/// What this member says in a receipt that it has applied.
+fn own_receipt(person: &PersonDecision<'_>, reports: &Reports<'_>) -> Option<(Measure, Time)> {
     let has_document = person.has_document();
     // A receipt on a phone, card or device may be about another customer.
-    let receipt =
-        reports.own_receipt(|it| !has_document || person.profile.identifiers[it].is_document());
-    reports.own_measure(has_document).max(receipt).filter(|it| it.0 > reports.applied())
+    reports.own_receipt(|it| !has_document || person.profile.identifiers[it].is_document())
 }
 
 /// The API's number of a type of identifier that several people can use; otherwise 0.

@@ -117,9 +117,7 @@ impl Gossip {
         open.filter_map(|((feed, peer), divergence)| Some((*peer, *feed, divergence.next()?)))
             .collect()
     }
-}
 
-impl Gossip {
     /// Restarts the search for every peer after this node has switched to another branch of the
     /// feed.
     pub(crate) fn restart_searches(

@@ -89,9 +89,7 @@ impl Gossip {
         let claim = self.peers.get(&feed.member).map(|peer| peer.claims.get(&feed));
         claim.is_some_and(|claim| claim.is_none_or(|(sequence, _)| *sequence <= head))
     }
-}
 
-impl Gossip {
     /// A member has announced its heads: notes with which of its own feeds this node is level.
     pub(crate) fn note_level(
         &mut self,

@@ -217,9 +217,7 @@ impl Gossip {
             peer.delivery.claim_rose_at = Some(now);
         }
     }
-}
 
-impl Gossip {
     /// What each peer seems to withhold at `now`.
     pub(crate) fn withholding(
         &self,
@@ -297,9 +295,7 @@ impl Gossip {
             view.signs.push(WithholdingSign::Undelivered);
         }
     }
-}
 
-impl Gossip {
     /// How many peers have announced each feed.
     fn count_announcing_peers(&self) -> BTreeMap<FeedId, usize> {
         let mut peers = BTreeMap::new();

@@ -103,7 +103,11 @@ fn person(identifiers: &[Identifier], shared: &[u32]) -> Checked {
     )
 }
 
-fn update(update: &Update) -> Checked {
+/// Checks one update of a `Put`.
+///
+/// # Errors
+/// As [`operation`].
+pub fn update(update: &Update) -> Checked {
     let is_valid = match &update.action {
         Some(Action::Record(record)) => return draft(record),
         Some(Action::Loan(loan)) => {

@@ -22,6 +22,7 @@ mod ring_evidence;
 mod rings;
 mod stalled_outbox;
 mod torture;
+mod unreadable;
 
 use std::sync::Arc;
 

@@ -17,6 +17,7 @@ mod loans;
 mod local;
 mod outbox;
 mod packed;
+mod queued;
 mod records;
 mod retention;
 mod trust;
@@ -54,6 +55,7 @@ pub use outbox::{
     CountedLoanRow, CounterWrite, CounterWriteItem, FeedActivityRef, MovedActivity, OutboxItem,
     OutboxRow,
 };
+pub use queued::{QueuedItem, QueuedLoan, QueuedUpdate, QueuedWrite};
 pub(crate) use records::EncodedLogRow;
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};

@@ -29,6 +29,7 @@ pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdic
 pub use interlock_types::not_signing::NotSigning;
 pub use member::loans::{FeedActivity, LoanReplay, ReplayError, StoredLoan};
 pub use member::outbox::deferred::{deferred_items, deferred_updates, is_replaying};
+pub use member::outbox::unreadable::unreadable_writes;
 pub use member::outbox::{counter_disputes, outbox_barrier};
 pub use member::trim::MAX_TRIMMED_PER_STEP;
 pub use member::writes::UndoPage;

@@ -4,28 +4,19 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{
-    FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
-};
-use interlock_engine::ledger::{Ledger, LedgerError, row};
-use interlock_engine::replica::{CountedLoan, EvidenceReader, Input, outbox_barrier};
-use interlock_record::{ActivityKind, MemberId, SubjectTag, Time};
+use interlock_engine::ledger::rows::{OutboxItem, OutboxRow, QueuedItem};
+use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::replica::{EvidenceReader, Input, outbox_barrier};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{
-    Draft, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put, Undo,
-    Update,
-};
-use interlock_wire::{ErrorReason, refusal, v1};
-use prost::Message as _;
+use interlock_wire::counter::{OutboxPosition, Put, Update};
+use interlock_wire::{ErrorReason, refusal};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
-use super::keys::tags;
-use super::{
-    Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, sender_of, unavailable, undo_of,
-};
+use super::updates::{Batch, OutboxReader};
+use super::{Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, unavailable};
 use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
@@ -35,12 +26,6 @@ const SEND_EVERY: Duration = Duration::from_millis(250);
 /// How often a check looks whether the writes that it must not overtake have been sent.
 const BARRIER_POLL: Duration = Duration::from_millis(5);
 const STILL_SENDING: &str = "earlier writes are still being sent to the counter";
-
-/// The calls for some consecutive items of the outbox.
-struct Batch {
-    puts: Vec<Put>,
-    undo: Option<Undo>,
-}
 
 /// Runs on every node: finds a working instance before a check needs it, and offers new charter versions.
 pub(crate) async fn keep_connected(node: CounterContext) {
@@ -197,9 +182,9 @@ impl Counter {
 
     /// Sends the oldest items. Returns whether there were any.
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
-        let (node, this, reader) = (copies.node, self.clone(), copies.node.clone());
-        let (last, batch) = read_for_stream(move || this.next_batch(&reader)).await?;
-        let Some(Batch { puts, undo }) = batch else {
+        let node = copies.node;
+        let (last, batch) = self.clone().next_batch(node.clone()).await?;
+        let Some(Batch { puts, undo, unreadable }) = batch else {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);
         };
@@ -219,156 +204,32 @@ impl Counter {
             copies.reconcile(ReconcileStage::Copy).await?;
         }
         self.sent.send_modify(|it| *it = Ok(last));
+        for item in &unreadable {
+            tracing::error!(
+                item,
+                "a write for the counter cannot be read, and is set aside: run `interlock node doctor`"
+            );
+        }
         let acknowledge = copies.update(move |draft| {
+            draft.changes.unreadable = unreadable;
             draft.sent = Some(last);
             Ok(true)
         });
         acknowledge.await
     }
 
-    /// The number of the last item in the next batch, and that batch unless the outbox is empty. Blocks.
-    fn next_batch(&self, node: &CounterContext) -> Result<(u64, Option<Batch>), LedgerError> {
-        let (store, outbox) = (&node.store, OutboxRow::read(&node.store)?);
-        let (mut last, mut updates, mut undo) = (outbox.sent, Vec::new(), None);
-        let mut position = None;
-        while last < outbox.last && updates.len() < MAX_BATCH && undo.is_none() {
-            last += 1;
-            let item = row::<OutboxItem>(store, &OutboxItem::key(last))?.unwrap_or_default();
-            updates.extend(stored_update(&item, store)?);
-            if let Some(loan) =
-                item.loan.as_ref().map(|key| row::<LoanRow>(store, key)).transpose()?.flatten()
-            {
-                let mut state = self.loan(node.me, &loan, &item);
-                self.move_back(node, (&loan, &item), &mut state)?;
-                updates.push(Update { action: Some(Action::Loan(state)), ..Update::default() });
-            }
-            if let Some(number) = &item.disowned {
-                let ids = ActivityKind::ALL
-                    .iter()
-                    .flat_map(|kind| self.key.ids(node.me, *kind, number, stored(&item.tags)));
-                updates.extend(ids.map(|id| Update {
-                    id,
-                    action: Some(Action::Close(v1::WithdrawCause::DisputeUpheld.into())),
-                    queued_at: 0,
-                }));
-                // The ground of that close lets a thief's device keep its use.
-                let action = Some(Action::Dispute(v1::DisputeGround::NotMine.into()));
-                let ids = self.key.ids(node.me, ActivityKind::Applied, number, stored(&item.tags));
-                updates.extend(ids.into_iter().map(|id| Update {
-                    id,
-                    action: action.clone(),
-                    queued_at: 0,
-                }));
-            }
-            if let Some(named) = &item.followed {
-                updates.extend(self.follow(node, named, item.queued_at)?);
-            }
-            undo = item.undo.map(|id| ImportRow::find(store, id)).transpose()?.flatten();
-            if undo.is_none() {
-                position = Some(OutboxPosition { number: last, queued_at: item.queued_at });
-            }
-        }
-        let undo = undo.map(|it| undo_of(&it, store)).transpose()?;
-        let mut puts = self.buffer.puts(store, &updates)?;
-        if let Some(put) = puts.last_mut() {
-            put.position = position;
-        }
-        Ok((last, (last > outbox.sent).then_some(Batch { puts, undo })))
+    async fn next_batch(
+        self: Arc<Self>,
+        node: CounterContext,
+    ) -> Result<(u64, Option<Batch>), Status> {
+        read_for_stream(move || {
+            let charters = &node.charters.now();
+            let evidence =
+                EvidenceReader { ledger: &node.store, charters, member: node.me, now: node.now() };
+            OutboxReader { evidence, key: &self.key, buffer: &self.buffer }.next_batch()
+        })
+        .await
     }
-
-    /// The updates that give an entry the dispute and the end of its activity in the feeds.
-    fn follow(
-        &self,
-        node: &CounterContext,
-        named: &FeedActivityRef,
-        queued_at: i64,
-    ) -> Result<Vec<Update>, LedgerError> {
-        let (charters, now) = (node.charters.now(), node.clock.now());
-        let reader =
-            EvidenceReader { ledger: &node.store, charters: &charters, member: node.me, now };
-        let Some(state) = reader.feed_activity(named)? else { return Ok(Vec::new()) };
-        let dispute = state.dispute.map(|(dispute, opener, ground)| match dispute.answer {
-            Some((_, outcome)) => Action::Resolve(outcome.number().into()),
-            None => Action::Carry(EntryDispute {
-                member: opener.to_string(),
-                ground: ground.map_or(0, |it| it.number().into()),
-                since: dispute.since.micros(),
-                deadline: dispute.deadline.micros(),
-                ..EntryDispute::default()
-            }),
-        });
-        let close = state.end.map(|it| Action::Close(v1::WithdrawCause::from(it).into()));
-        let mut updates = Vec::new();
-        for id in self.key.moved_draft(node.me, &state).ids {
-            let actions = dispute.iter().chain(&close).cloned();
-            updates.extend(actions.map(|it| Update {
-                id: id.clone(),
-                action: Some(it),
-                queued_at,
-            }));
-        }
-        Ok(updates)
-    }
-
-    fn loan(&self, member: MemberId, row: &LoanRow, item: &OutboxItem) -> Loan {
-        let (counted, kind) = (row.counted(), ActivityKind::Granted);
-        let state = state_of(&counted);
-        let (shared, borrower) = (self.key.loan_draft(member, row, &counted), counted.borrower);
-        let known = tags(&borrower).chain(stored(&item.tags).filter(|_| borrower.is_empty()));
-        // A later report has named another borrower since an undo left the loan without one.
-        let replaced = stored(&item.tags)
-            .filter(|tag| !borrower.is_empty() && tags(&borrower).all(|it| it != *tag));
-        Loan {
-            draft: Some(shared.unwrap_or_else(|| Draft {
-                ids: self.key.ids(member, kind, row.number(), known),
-                ..Draft::default()
-            })),
-            former_ids: self.key.ids(
-                member,
-                kind,
-                row.number(),
-                stored(&item.former).chain(replaced),
-            ),
-            overrules: item.overrules,
-            is_correction: item.is_correction,
-            lost: item.loss.map(lost_period).filter(|it| state.as_of <= it.until),
-            ..state
-        }
-    }
-}
-
-/// An item's own update. A recording whose import was undone while it waited creates no entry. It still
-/// takes over that of a lost import, which the deferred undo then removes.
-fn stored_update(item: &OutboxItem, ledger: &dyn Ledger) -> Result<Option<Update>, LedgerError> {
-    let Some(Ok(mut update)) = item.update.as_deref().map(Update::decode) else { return Ok(None) };
-    if let (Some(undone), Some(Action::Record(draft))) = (item.import, &mut update.action) {
-        let undone = ImportRow::find(ledger, undone)?.filter(|_| !draft.lost_senders.is_empty());
-        let Some(undone) = undone else { return Ok(None) };
-        (draft.update_only, draft.sender) = (true, sender_of(&undone));
-    }
-    Ok(Some(Update { queued_at: item.queued_at, ..update }))
-}
-
-/// A loan's state in the counter's protocol, without its ids.
-pub(super) fn state_of(counted: &CountedLoan) -> Loan {
-    Loan {
-        as_of: counted.as_of,
-        end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
-        has_run: counted.has_run,
-        last_run: counted.last_run,
-        ended_until: counted.ended_until,
-        has_defaulted: counted.has_defaulted,
-        defaulted_at: counted.defaulted_at.map(Time::micros),
-        version: Some(LoanVersion {
-            closed_until: counted.closed_until,
-            reported_at: counted.reported_at,
-        }),
-        ..Loan::default()
-    }
-}
-
-pub(crate) fn lost_period(loss: LossRow) -> LostPeriod {
-    LostPeriod { since: loss.since.unwrap_or(0), until: loss.found_at }
 }
 
 /// The last item up to the counter's position. One that was queued later only has a reused number.
@@ -378,21 +239,18 @@ fn last_delivered(
     ledger: &dyn Ledger,
 ) -> Result<u64, LedgerError> {
     let mut last = outbox.sent;
-    while last < outbox.last.min(position.number)
-        && row::<OutboxItem>(ledger, &OutboxItem::key(last + 1))?
-            .is_some_and(|it| it.queued_at <= position.queued_at)
-    {
-        last += 1;
+    for number in outbox.sent + 1..=outbox.last.min(position.number) {
+        match QueuedItem::read(ledger, &OutboxItem::key(number))? {
+            Some(item) if item.queued_at <= position.queued_at => last = number,
+            Some(_) => break,
+            None => {}
+        }
     }
     Ok(last)
 }
 
 const fn carries_dispute(update: &Update) -> bool {
     matches!(update.action, Some(Action::Carry(_)))
-}
-
-fn stored(tags: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {
-    tags.iter().filter_map(|it| SubjectTag::from_slice(it))
 }
 
 #[cfg(test)]

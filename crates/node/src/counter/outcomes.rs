@@ -12,7 +12,7 @@ use interlock_wire::counter::{EntryCopy, Loan};
 use tokio::time::timeout;
 use tonic::Status;
 
-use super::outbox::state_of;
+use super::updates::state_of;
 use super::{Counter, CounterContext, NamedLoan};
 use crate::storage::reads::read_for_stream;
 

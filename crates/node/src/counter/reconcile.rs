@@ -4,8 +4,11 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 
-use interlock_engine::ledger::rows::{CopyKey, LoanRow, OutboxItem, OutboxRow};
+use interlock_engine::ledger::rows::{
+    CopyKey, LoanRow, OutboxItem, OutboxRow, QueuedItem, QueuedWrite,
+};
 use interlock_engine::ledger::{LOANS, Ledger, LedgerError, row};
+use interlock_engine::replica::unreadable_writes;
 use interlock_record::{ActivityKind, Span, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{
@@ -57,6 +60,7 @@ impl CounterContext {
             own_entries_missing: progress.has_gap,
             recovering_until: usage.recovering_until.map(|it| timestamp(time(it))),
             resent_entries: counter.resent.load(Relaxed),
+            unreadable_writes: unreadable_writes(&self.store).unwrap_or(0) as u64,
             dropped_copies: counter.buffer.dropped.load(Relaxed),
             ..Default::default()
         }
@@ -332,9 +336,11 @@ impl CopyWriter<'_> {
 fn unsent_corrections(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, i64>, LedgerError> {
     let (outbox, mut corrections) = (OutboxRow::read(ledger)?, BTreeMap::new());
     for number in outbox.sent + 1..=outbox.last {
-        let item = row::<OutboxItem>(ledger, &OutboxItem::key(number))?;
-        if let Some(OutboxItem { loan: Some(key), is_correction: true, queued_at, .. }) = item {
-            corrections.insert(key, queued_at);
+        if let Some(item) = QueuedItem::read(ledger, &OutboxItem::key(number))?
+            && let QueuedWrite::Loan(loan) = item.write
+            && loan.is_correction
+        {
+            corrections.insert(loan.key, item.queued_at);
         }
     }
     Ok(corrections)

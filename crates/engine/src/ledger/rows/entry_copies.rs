@@ -16,6 +16,8 @@ pub struct CopyChanges {
     pub loans: Vec<Vec<u8>>,
     /// The loans that only a correction may share again.
     pub erased_loans: Vec<ErasedLoan>,
+    /// The numbers of the outbox's items that the node has skipped because it cannot read them.
+    pub unreadable: Vec<u64>,
 }
 
 /// An erasure that the replica does not know, because it was made under 0.3.0 or after a backup.

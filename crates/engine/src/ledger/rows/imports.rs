@@ -144,7 +144,7 @@ impl ImportRow {
         Ok(earlier.iter().any(|it| self.is_undone_with(it)))
     }
 
-    pub(super) fn is_undone_with(&self, original: &Self) -> bool {
+    pub(crate) fn is_undone_with(&self, original: &Self) -> bool {
         original.undo > Some(self.id) && self.is_repeat_of(original)
     }
 

@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-use super::{ImportRow, LoanIdentifierRow, LossRow};
+use super::{LoanIdentifierRow, LossRow};
 use crate::ledger::{Ledger, LedgerError, row};
 
 /// The extent of the outbox. Items are numbered from 1.
@@ -19,7 +19,8 @@ pub struct OutboxRow {
     pub awaits_move: bool,
 }
 
-/// One write. At most one of the first five fields is set, except that a deferred close also names its loan.
+/// The stored form of a [`QueuedItem`](super::QueuedItem).
+/// At most one of the first five fields is set, except that a deferred close also names its loan.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct OutboxItem {
     /// An update in the counter's protocol.
@@ -211,13 +212,6 @@ impl OutboxRow {
 }
 
 impl OutboxItem {
-    /// The import whose undo covers this deferred item: its own, or one that it only repeats.
-    pub fn undone_by(&self, imports: &[ImportRow]) -> Option<u64> {
-        let own = imports.iter().find(|it| Some(it.id) == self.import)?;
-        let original = imports.iter().find(|it| self.is_repeat && own.is_undone_with(it));
-        own.undo.map(|_| own).or(original).map(|it| it.id)
-    }
-
     /// The key of an item, in the column `meta`.
     pub fn key(number: u64) -> Vec<u8> {
         [b"outbox/", &number.to_be_bytes()[..]].concat()

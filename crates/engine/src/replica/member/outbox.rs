@@ -2,6 +2,7 @@
 //! copy of the disputes that this member must answer there. The node does the sending.
 
 pub(crate) mod deferred;
+pub(crate) mod unreadable;
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,8 @@ use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, Verif
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    DisputeRow, OutboxItem, OutboxRow, StoredRow as _, loss_awaiting_replay,
+    DisputeRow, OutboxItem, OutboxRow, QueuedItem, QueuedWrite, StoredRow as _,
+    loss_awaiting_replay,
 };
 use crate::ledger::{
     Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key, number_key, number_of_key,
@@ -74,10 +76,12 @@ fn case_barrier(number: &str) -> Vec<u8> {
     entry_barrier(&Sha256::digest(entry_barrier(number.as_bytes())))
 }
 
-fn barrier_of(item: &OutboxItem) -> Option<Vec<u8>> {
-    let followed = item.followed.as_ref().and_then(|it| it.number.as_deref());
-    let case = followed.or(item.disowned.as_deref()).map(case_barrier);
-    case.or_else(|| (!item.entry.is_empty()).then(|| entry_barrier(&item.entry)))
+fn barrier_of(write: &QueuedWrite) -> Option<Vec<u8>> {
+    match write {
+        QueuedWrite::Follow(activity) => activity.number.as_deref().map(case_barrier),
+        QueuedWrite::Disown { number, .. } => Some(case_barrier(number)),
+        _ => write.entry().map(entry_barrier),
+    }
 }
 
 fn barrier(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<u64>, LedgerError> {
@@ -103,18 +107,19 @@ pub fn outbox_barrier(
     Ok(last.filter(|it| *it > outbox.sent))
 }
 
-pub(crate) fn enqueue(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
-    let loss = if item.loan.is_some() { loss_awaiting_replay(&work.draft)? } else { None };
-    let item = OutboxItem { queued_at: work.now.micros(), loss, ..item.clone() };
-    if loss.is_some() {
-        deferred::store(outbox.last, &item, work);
+    if let QueuedWrite::Loan(loan) = &mut write {
+        loan.loss = loss_awaiting_replay(&work.draft)?;
+        if loan.loss.is_some() {
+            deferred::store(outbox.last, write.clone(), work);
+        }
     }
-    if let Some(key) = barrier_of(&item) {
+    if let Some(key) = barrier_of(&write) {
         work.draft.put_bytes(Column::Meta, key, number_key(outbox.last));
     }
-    work.draft.put(OutboxItem::key(outbox.last), &item);
+    work.draft.put(OutboxItem::key(outbox.last), &write.into_row(work.now.micros()));
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(())
 }
@@ -124,27 +129,37 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     let (mut outbox, mut undone) = (OutboxRow::read(&work.draft)?, Vec::new());
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
-        let item = take(OutboxItem::key(outbox.sent), work)?;
-        if let Some(key) = barrier_of(&item)
+        let Some(item) = take(&OutboxItem::key(outbox.sent), work)? else { continue };
+        if let Some(key) = barrier_of(&item.write)
             && barrier(&work.draft, &key)? == Some(outbox.sent)
         {
             work.draft.remove(Column::Meta, key);
         }
-        // A deferred undo only repeats the counter's part.
-        undone.extend(item.undo.filter(|_| item.import.is_none()));
+        if let QueuedWrite::Undo { import, is_deferred: false } = item.write {
+            undone.push(import);
+        }
     }
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(undone)
 }
 
-/// Removes an item. One with tags also leaves the disk.
-fn take(key: Vec<u8>, work: &mut Work<'_>) -> Result<OutboxItem, LedgerError> {
-    let item = work.draft.row::<OutboxItem>(&key)?.unwrap_or_default();
-    if !item.tags.is_empty() || !item.former.is_empty() || item.followed.is_some() {
-        purge(Column::Meta, &key, work);
+/// Removes an item. One with tags also leaves the disk, and one that cannot be decoded is set aside.
+fn take(key: &[u8], work: &mut Work<'_>) -> Result<Option<QueuedItem>, LedgerError> {
+    let Some(item) = QueuedItem::read(&work.draft, key)? else {
+        unreadable::set_aside(key, work)?;
+        return Ok(None);
+    };
+    let has_tags = match &item.write {
+        QueuedWrite::Update(update) => !update.tags.is_empty(),
+        QueuedWrite::Loan(loan) => !loan.tags.is_empty() || !loan.former.is_empty(),
+        QueuedWrite::Disown { .. } | QueuedWrite::Follow(_) => true,
+        QueuedWrite::Undo { .. } | QueuedWrite::Barrier { .. } | QueuedWrite::Placeholder => false,
+    };
+    if has_tags {
+        purge(Column::Meta, key, work);
     }
-    work.draft.remove(Column::Meta, key);
-    Ok(item)
+    work.draft.remove(Column::Meta, key.to_vec());
+    Ok(Some(item))
 }
 
 /// The counter's disputes in this member's queue, by their keys.

@@ -59,6 +59,14 @@ pub(super) async fn check_running(
     };
     let (what, why) = (msg!(doctor_counter_private), msg!(doctor_counter_private_why));
     findings.push(Finding::note("ACTIVITY", what, why, msg!(doctor_counter_private_fix)));
+    if counter.unreadable_writes > 0 {
+        findings.push(Finding::warning(
+            "COUNTER_OUTBOX",
+            msg!(doctor_unreadable_writes, count = counter.unreadable_writes),
+            msg!(doctor_unreadable_writes_why),
+            msg!(doctor_unreadable_writes_fix),
+        ));
+    }
     if counter.problem.is_empty() {
         findings.push(Finding::good("COUNTER", msg!(doctor_counter_up)));
         findings.push(groups(counter.groups));

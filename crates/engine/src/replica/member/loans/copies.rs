@@ -1,9 +1,9 @@
 //! Stores the copies of this member's entries at the counter, and what they show about its loans.
 
-use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem};
+use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, QueuedWrite};
 use crate::ledger::{Column, LedgerError};
 use crate::replica::member::loans::erased::bar_loan;
-use crate::replica::member::outbox::enqueue;
+use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
@@ -21,12 +21,15 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
         if ErasedLoan::known_until(&work.draft, &number, tag)? < Some(at) {
             bar_loan(&number, tag, at, work)?;
             for update in updates {
-                enqueue(&OutboxItem { update: Some(update), ..OutboxItem::default() }, work)?;
+                enqueue(QueuedWrite::update(update), work)?;
             }
         }
     }
     for key in changes.loans {
-        enqueue(&OutboxItem { loan: Some(key), ..OutboxItem::default() }, work)?;
+        enqueue(QueuedWrite::loan(key), work)?;
+    }
+    for number in changes.unreadable {
+        unreadable::set_aside(&OutboxItem::key(number), work)?;
     }
     Ok(())
 }

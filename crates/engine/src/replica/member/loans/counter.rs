@@ -7,7 +7,8 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, LoanRow, LoanStatus, OutboxItem, PackedLoanRow, RequestRow, StoredRow as _,
+    CountedLoanRow, LoanRow, LoanStatus, PackedLoanRow, QueuedLoan, QueuedWrite, RequestRow,
+    StoredRow as _,
 };
 use crate::ledger::{
     Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix, loan_key, row,
@@ -18,7 +19,7 @@ use crate::replica::member::loans::activity::{UpheldActivity, is_disproved, own_
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
-use crate::replica::member::outbox::enqueue;
+use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::publish::{own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::activity_kept;
@@ -177,8 +178,8 @@ pub(super) fn queue(
         row.counted = Some(CountedLoanRow { resumed_at: Some(work.now.micros()), ..counted });
     }
     let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };
-    let item = OutboxItem {
-        loan: Some(loan_key(number)),
+    let item = QueuedLoan {
+        key: loan_key(number),
         tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
         undone: if loan.undone.is_empty() { Vec::new() } else { lost.to_vec() },
         former: bytes(loan.retracted.iter().copied()),
@@ -187,9 +188,9 @@ pub(super) fn queue(
             || row.voided_at != stored.voided_at
             || (stored.grant.is_some() && row.grant.is_none()),
         is_correction: loan.is_correction,
-        ..OutboxItem::default()
+        loss: None,
     };
-    enqueue(&item, work)
+    enqueue(QueuedWrite::Loan(item), work)
 }
 
 /// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not
@@ -278,6 +279,7 @@ impl DefaultWatch {
             && self.began_at.is_none_or(|at| !(at..at.plus(RECHECK.0)).contains(&now))
         {
             (self.from, self.began_at) = (Some(LOANS.to_vec()), Some(now));
+            unreadable::expire(work)?;
         }
         let Some(from) = self.from.take_if(|_| ticks) else { return Ok(()) };
         let mut rows =
@@ -310,10 +312,7 @@ fn follow_flag(
         let is_stranger =
             row.as_ref().is_some_and(|it| it.borrower().iter().all(|it| !it.all.contains(&tag)));
         let tags = if is_stranger { vec![tag] } else { reader.activity_tags(flag, tag)? };
-        enqueue(
-            &OutboxItem { disowned: Some(number), tags: bytes(tags), ..OutboxItem::default() },
-            work,
-        )?;
+        enqueue(QueuedWrite::Disown { number, tags: bytes(tags) }, work)?;
     }
     row.filter(|it| it.counted.is_some()).map_or(Ok(()), |row| reassess(row, feeds, work))
 }
@@ -329,7 +328,7 @@ pub(super) fn reassess(
         return Ok(());
     }
     work.draft.put(key.clone(), &LoanRow { counted, ..row });
-    enqueue(&OutboxItem { loan: Some(key), ..OutboxItem::default() }, work)
+    enqueue(QueuedWrite::loan(key), work)
 }
 
 impl EvidenceReader<'_> {

@@ -8,7 +8,7 @@ use interlock_record::{
     VerifiedRecord, WithdrawCause, statement_id,
 };
 
-use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, OutboxItem, PackedLoanRow};
+use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, PackedLoanRow, QueuedWrite};
 use crate::ledger::{LedgerError, loan_key};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::EvidenceReader;
@@ -165,8 +165,8 @@ pub(crate) fn move_activity(
 ) -> Result<(), LedgerError> {
     for MovedActivity { named, update } in moved {
         let Some(state) = reader(feeds, work).feed_activity(&named)? else { continue };
-        if update.is_some() {
-            enqueue(&OutboxItem { update, ..OutboxItem::default() }, work)?;
+        if let Some(update) = update {
+            enqueue(QueuedWrite::update(update), work)?;
         }
         let closed_loan = state.closed_loan();
         let is_followed = state.end.is_some() || state.is_disputed();
@@ -176,14 +176,13 @@ pub(crate) fn move_activity(
             let row = LoanRow { number: named.number.clone(), ..row };
             // Its end may have been sent before there was an entry to close.
             if row.counted.is_some() {
-                let loan = Some(loan_key(row.number()));
-                enqueue(&OutboxItem { loan, ..OutboxItem::default() }, work)?;
+                enqueue(QueuedWrite::loan(loan_key(row.number())), work)?;
             }
             reassess(row, feeds, work)?;
         }
         if is_followed {
             note_close(closed_loan, work)?;
-            enqueue(&OutboxItem { followed: Some(named), ..OutboxItem::default() }, work)?;
+            enqueue(QueuedWrite::Follow(named), work)?;
         }
     }
     Ok(())
@@ -206,7 +205,7 @@ pub(super) fn follow_activity(
     let is_new =
         last.is_some_and(|it| it.position.member == reader.member && it.position.time >= since);
     if state.is_disputed() || (is_new && (state.end.is_some() || state.dispute.is_some())) {
-        enqueue(&OutboxItem { followed: Some(named), ..OutboxItem::default() }, work)?;
+        enqueue(QueuedWrite::Follow(named), work)?;
         let closed_loan = state.closed_loan();
         if let Some(row) = state.loan.filter(|it| it.counted.is_some()) {
             reassess(row, feeds, work)?;

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use super::{enqueue, take};
 use crate::ledger::rows::{
-    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow,
-    StoredRow as _, loss_awaiting_replay,
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxRow, QueuedItem,
+    QueuedUpdate, QueuedWrite, loss_awaiting_replay,
 };
 use crate::ledger::{Column, Ledger, LedgerError, Row, loan_key, row};
 use crate::replica::step::work::Work;
@@ -33,14 +33,14 @@ pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || loss_awaiting_replay(ledger)?.is_some())
 }
 
-/// An entry's deferred updates and barriers, the oldest first.
+/// An entry's deferred updates and barriers, the oldest first. An unreadable one is reported on its release.
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<OutboxItem>, LedgerError> {
+pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<QueuedItem>, LedgerError> {
     let mut updates = Vec::new();
     for (_, key) in ledger.prefix(Column::Meta, &index_key(entry, ITEMS))? {
-        updates.extend(row::<OutboxItem>(ledger, &key)?);
+        updates.extend(QueuedItem::read(ledger, &key)?);
     }
     Ok(updates)
 }
@@ -52,8 +52,8 @@ pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<OutboxI
 pub fn deferred_items(
     ledger: &dyn Ledger,
     from: &mut Option<Vec<u8>>,
-) -> Result<Vec<OutboxItem>, LedgerError> {
-    next_page(ledger, from)?.iter().map(|(_, value)| OutboxItem::decode(value)).collect()
+) -> Result<Vec<QueuedItem>, LedgerError> {
+    Ok(next_page(ledger, from)?.iter().filter_map(|(_, value)| QueuedItem::decode(value)).collect())
 }
 
 /// Reads a page of items, and sets `from` to the key of the next one.
@@ -64,21 +64,30 @@ fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>
     Ok(rows)
 }
 
-pub(super) fn store(number: u64, item: &OutboxItem, work: &mut Work<'_>) {
+pub(super) fn store(number: u64, write: QueuedWrite, work: &mut Work<'_>) {
     let key = key(number);
-    if !item.entry.is_empty() {
-        work.draft.put_bytes(Column::Meta, index_key(&item.entry, &key), key.clone());
+    if let Some(entry) = write.entry() {
+        work.draft.put_bytes(Column::Meta, index_key(entry, &key), key.clone());
     }
+    let is_dated = matches!(write, QueuedWrite::Update(_) | QueuedWrite::Loan(_));
+    let queued_at = if is_dated { work.now.micros() } else { 0 };
     work.draft.put_key(Column::Meta, ITEMS.to_vec());
-    work.draft.put(key, item);
+    work.draft.put(key, &write.into_row(queued_at));
 }
 
-fn remove(key: &[u8], work: &mut Work<'_>) -> Result<OutboxItem, LedgerError> {
-    let item = take(key.to_vec(), work)?;
-    if !item.entry.is_empty() {
-        work.draft.remove(Column::Meta, index_key(&item.entry, key));
+fn remove_all(
+    keys: impl Iterator<Item = Vec<u8>>,
+    work: &mut Work<'_>,
+) -> Result<Vec<QueuedItem>, LedgerError> {
+    let mut items = Vec::new();
+    for key in keys {
+        let Some(item) = take(&key, work)? else { continue };
+        if let Some(entry) = item.write.entry() {
+            work.draft.remove(Column::Meta, index_key(entry, &key));
+        }
+        items.push(item);
     }
-    Ok(item)
+    Ok(items)
 }
 
 /// Defers an update that asks for it, unless the replay has ended since. Returns whether it did.
@@ -89,14 +98,14 @@ pub(crate) fn defer(
 ) -> Result<bool, LedgerError> {
     if (change.cancels_deferred || change.releases_deferred) && is_replaying(&work.draft)? {
         let rows = work.draft.prefix(Column::Meta, &index_key(&change.id, ITEMS))?;
-        let items = rows.iter().map(|(_, key)| remove(key, work)).collect::<Result<_, _>>()?;
+        let items = remove_all(rows.into_iter().map(|(_, key)| key), work)?;
         if change.releases_deferred {
             let undone = release_all(items, work)?;
-            for id in undone.iter().filter_map(|it| it.import).collect::<BTreeSet<_>>() {
-                enqueue(&repeated_undo(id), work)?;
+            for import in undone.iter().filter_map(QueuedWrite::import).collect::<BTreeSet<_>>() {
+                enqueue(QueuedWrite::Undo { import, is_deferred: true }, work)?;
             }
             if !undone.is_empty() {
-                enqueue(&OutboxItem { entry: change.id.clone(), ..OutboxItem::default() }, work)?;
+                enqueue(QueuedWrite::Barrier { entry: change.id.clone(), import: None }, work)?;
             }
         }
     }
@@ -105,15 +114,13 @@ pub(crate) fn defer(
     }
     let loan = change.loan.as_deref().map(loan_key);
     let subject = (loan.is_some() && !change.is_reported).then(|| change.subject.clone());
-    let item = OutboxItem {
-        update: change.update.clone(),
+    let item = QueuedUpdate {
+        update: change.update.clone().unwrap_or_default(),
         entry: change.id.clone(),
         loan,
         tags: subject.into_iter().collect(),
-        import: work.import.as_ref().filter(|_| !write.closes).map(|it| it.id),
+        import: if write.closes { None } else { work.import.as_ref().map(|it| it.id) },
         is_repeat: change.is_repeat,
-        queued_at: work.now.micros(),
-        ..OutboxItem::default()
     };
     if let Some(key) = item.loan.clone()
         && let Some(mut row) = work.draft.row::<LoanRow>(&key)?.filter(|it| closes(&item, it))
@@ -123,31 +130,26 @@ pub(crate) fn defer(
         counted.closed_at = counted.closed_at.max(Some(row.latest.as_of));
         work.draft.put(key, &row);
     }
-    append(&item, work)?;
+    append(QueuedWrite::Update(item), work)?;
     Ok(true)
 }
 
 /// Repeats an undo after the recordings that wait, which may take over the entries of lost imports.
-pub(crate) fn defer_undo(id: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if is_replaying(&work.draft)? {
-        append(&repeated_undo(id), work)?;
+        append(QueuedWrite::Undo { import, is_deferred: true }, work)?;
     }
     Ok(())
 }
 
-fn repeated_undo(id: u64) -> OutboxItem {
-    OutboxItem { undo: Some(id), import: Some(id), ..OutboxItem::default() }
-}
-
-fn append(item: &OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    // An empty item reserves its place among the reports.
-    enqueue(&OutboxItem::default(), work)?;
-    store(OutboxRow::read(&work.draft)?.last, item, work);
+fn append(write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    enqueue(QueuedWrite::Placeholder, work)?;
+    store(OutboxRow::read(&work.draft)?.last, write, work);
     Ok(())
 }
 
 /// Whether a deferred close is for the reported loan, and not for a co-borrower's entry with its number.
-fn closes(item: &OutboxItem, loan: &LoanRow) -> bool {
+fn closes(item: &QueuedUpdate, loan: &LoanRow) -> bool {
     let is_named = |tag| loan.identifiers.iter().any(|it| it.tags.contains(tag));
     loan.identifiers.is_empty() || item.tags.iter().all(is_named)
 }
@@ -175,13 +177,14 @@ impl DeferredItems {
             *self = Self::default();
         } else if self.from.is_some() {
             let rows = next_page(&work.draft, &mut self.from)?;
-            let items = rows.iter().map(|(key, _)| remove(key, work));
-            let undone = release_all(items.collect::<Result<_, _>>()?, work)?;
+            let items = remove_all(rows.into_iter().map(|(key, _)| key), work)?;
             // A check of an undone recording must also wait for the undo, which may be on a later page.
-            let recordings = undone.into_iter().filter(|it| it.update.is_some());
-            for OutboxItem { entry, import, .. } in recordings {
-                let barrier = OutboxItem { entry, import, ..OutboxItem::default() };
-                if self.from.is_some() { append(&barrier, work) } else { enqueue(&barrier, work) }?;
+            for undone in release_all(items, work)? {
+                let QueuedWrite::Update(QueuedUpdate { entry, import, .. }) = undone else {
+                    continue;
+                };
+                let barrier = QueuedWrite::Barrier { entry, import };
+                if self.from.is_some() { append(barrier, work) } else { enqueue(barrier, work) }?;
             }
             if self.from.is_none() && is_replaying(&work.draft)? {
                 work.draft.remove(Column::Meta, ITEMS.to_vec());
@@ -193,33 +196,63 @@ impl DeferredItems {
 
 /// Moves these items to the outbox, and returns those that an undo covers.
 fn release_all(
-    items: Vec<OutboxItem>,
+    items: Vec<QueuedItem>,
     work: &mut Work<'_>,
-) -> Result<Vec<OutboxItem>, LedgerError> {
-    let has_imports = items.iter().any(|it| it.import.is_some());
+) -> Result<Vec<QueuedWrite>, LedgerError> {
+    let has_imports = items.iter().any(|it| it.write.import().is_some());
     let imports =
         if has_imports { ImportRow::list(&work.draft, u64::MAX, usize::MAX)? } else { Vec::new() };
     let mut undone = Vec::new();
-    for mut item in items {
-        item.import = item.undone_by(&imports);
-        undone.extend(item.import.map(|_| item.clone()));
-        release(item, work)?;
+    for item in items {
+        let Some(write) = item.released(&imports, &work.draft)? else { continue };
+        if write.import().is_some() {
+            undone.push(write.clone());
+        }
+        enqueue(write, work)?;
     }
     Ok(undone)
 }
 
-fn release(mut item: OutboxItem, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let row = item.loan.as_ref().map(|key| work.draft.row::<LoanRow>(key)).transpose()?;
-    let row = row.flatten().unwrap_or_default();
-    if item.update.is_some() {
-        if row.counted.and_then(|it| it.resumed_at) > Some(item.queued_at) && closes(&item, &row) {
-            return Ok(());
+impl QueuedItem {
+    /// The write that this deferred item becomes in the outbox, unless a later report has overruled it.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn released(
+        mut self,
+        imports: &[ImportRow],
+        ledger: &dyn Ledger,
+    ) -> Result<Option<QueuedWrite>, LedgerError> {
+        match &mut self.write {
+            QueuedWrite::Update(update) => {
+                if let Some(key) = update.loan.take()
+                    && let Some(loan) = row::<LoanRow>(ledger, &key)?
+                    && loan.counted.and_then(|it| it.resumed_at) > Some(self.queued_at)
+                    && closes(update, &loan)
+                {
+                    return Ok(None);
+                }
+                update.import = undone_by(update, imports);
+                update.is_repeat = false;
+                update.tags.clear();
+            }
+            QueuedWrite::Loan(loan) => {
+                let row = row::<LoanRow>(ledger, &loan.key)?.unwrap_or_default();
+                // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
+                loan.is_correction &= row.reported_at <= self.queued_at;
+                loan.former.retain(|tag| row.identifiers.iter().all(|it| !it.tags.contains(tag)));
+            }
+            _ => {}
         }
-        let OutboxItem { update, entry, import, .. } = item;
-        return enqueue(&OutboxItem { update, entry, import, ..OutboxItem::default() }, work);
+        Ok(Some(self.write))
     }
-    // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
-    item.is_correction &= row.reported_at <= item.queued_at;
-    item.former.retain(|tag| row.identifiers.iter().all(|it| !it.tags.contains(tag)));
-    enqueue(&item, work)
+}
+
+/// The import whose undo covers a deferred recording: its own, or one that it only repeats.
+fn undone_by(update: &QueuedUpdate, imports: &[ImportRow]) -> Option<u64> {
+    let own = imports.iter().find(|it| Some(it.id) == update.import)?;
+    if own.undo.is_some() {
+        return Some(own.id);
+    }
+    imports.iter().find(|it| update.is_repeat && own.is_undone_with(it)).map(|it| it.id)
 }

@@ -7,7 +7,7 @@ use interlock_record::{DisputeGround, StatementId, SubjectTag, WithdrawCause};
 use prost::Message as _;
 
 use super::{Outcome, WriteExecutor};
-use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, OutboxItem};
+use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, QueuedUpdate, QueuedWrite};
 use crate::ledger::{Column, LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
 use crate::replica::member::loans::{bar_loan, keep_upheld};
@@ -36,11 +36,11 @@ impl WriteExecutor<'_, '_> {
         let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
         for item in &write.items {
             if !defer(write, item, self.work)? {
-                if item.update.is_some() {
-                    let update = item.update.clone();
+                if let Some(update) = item.update.clone() {
                     let is_barrier = write.closes && item.loan.is_none();
                     let entry = if is_barrier { item.id.clone() } else { Vec::new() };
-                    enqueue(&OutboxItem { update, entry, ..OutboxItem::default() }, self.work)?;
+                    let update = QueuedUpdate { update, entry, ..QueuedUpdate::default() };
+                    enqueue(QueuedWrite::Update(update), self.work)?;
                 }
                 self.note_in_loan(write, item)?;
             }
@@ -156,8 +156,7 @@ impl WriteExecutor<'_, '_> {
                 counted.closed_at = now.max(Some(row.latest.as_of));
                 // This gives the tombstone the time of the close.
                 if item.leaves_tombstone {
-                    let loan = Some(loan_key(number));
-                    enqueue(&OutboxItem { loan, ..OutboxItem::default() }, self.work)?;
+                    enqueue(QueuedWrite::loan(loan_key(number)), self.work)?;
                 }
             }
             self.work.draft.put(loan_key(number), &row);

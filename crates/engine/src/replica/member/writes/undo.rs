@@ -5,7 +5,7 @@ use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause
 use super::imports::salt_prefix;
 use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
 use crate::ledger::rows::{
-    AuditFacts, ImportKind, ImportRow, ImportState, LoanRow, OutboxItem, StoredRow as _,
+    AuditFacts, ImportKind, ImportRow, ImportState, LoanRow, QueuedWrite, StoredRow as _,
 };
 use crate::ledger::{
     Column, LOANS, Ledger as _, LedgerError, end_of_prefix, number_key, number_of_key,
@@ -164,7 +164,7 @@ impl WriteExecutor<'_, '_> {
                     ..import
                 });
                 if import.is_at_counter {
-                    enqueue(&OutboxItem { undo: Some(id), ..OutboxItem::default() }, self.work)?;
+                    enqueue(QueuedWrite::Undo { import: id, is_deferred: false }, self.work)?;
                     defer_undo(id, self.work)?;
                     return Ok(Ok(WriteOutcome::Import(id)));
                 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{
-    CounterWrite, CounterWriteItem, ImportRow, LoanRow, OutboxItem, loss_awaiting_replay,
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, QueuedWrite, loss_awaiting_replay,
 };
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::local::Mode;
@@ -12,14 +12,13 @@ use interlock_engine::replica::{Published, Write, deferred_items, deferred_updat
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Draft, Entry, Ids, LostPeriod, MAX_IDS, Tombstone, Update};
+use interlock_wire::counter::{Draft, Entry, Ids, LostPeriod, MAX_IDS, Tombstone};
 use interlock_wire::{ErrorReason, refusal, v1};
-use prost::Message as _;
 use tonic::Status;
 
 use super::entries::encoded;
 use super::{CounterSharing, recorded};
-use crate::counter::{Counter, lost_period, sender_of};
+use crate::counter::{Counter, decode_update, lost_period, sender_of};
 use crate::services::person::Origin;
 use crate::services::{ReadContext, read_store};
 
@@ -54,11 +53,11 @@ pub(super) struct ReplayState {
 }
 
 impl ReplayState {
-    fn add(&mut self, item: &OutboxItem, imports: &[ImportRow]) {
-        let updates = self.updates.entry(item.entry.clone()).or_default();
+    fn add(&mut self, id: &[u8], item: &QueuedWrite, is_undone: bool) {
+        let updates = self.updates.entry(id.to_vec()).or_default();
         match action_of(item) {
-            Some(Action::Record(draft)) if item.undone_by(imports).is_some() => {
-                self.undone.entry(item.entry.clone()).or_default().extend(draft.lost_senders);
+            Some(Action::Record(draft)) if is_undone => {
+                self.undone.entry(id.to_vec()).or_default().extend(draft.lost_senders);
             }
             action => updates.extend(action),
         }
@@ -182,8 +181,9 @@ impl ReplayState {
     }
 }
 
-fn action_of(item: &OutboxItem) -> Option<Action> {
-    Update::decode(item.update.as_deref()?).ok()?.action
+fn action_of(item: &QueuedWrite) -> Option<Action> {
+    let QueuedWrite::Update(queued) = item else { return None };
+    decode_update(queued).ok()?.action
 }
 
 fn entry_of(id: &[u8], draft: &Draft, recorded_at: i64) -> Entry {
@@ -216,7 +216,8 @@ pub(super) async fn replay_state(
         for (number, ids) in cases {
             for id in &ids {
                 for item in deferred_updates(store, id)? {
-                    replay.add(&item, &imports);
+                    let released = item.clone().released(&imports, store)?;
+                    replay.add(id, &item.write, released.is_some_and(|it| it.import().is_some()));
                 }
             }
             let row = row::<LoanRow>(store, &loan_key(&number))?;
@@ -251,13 +252,13 @@ pub(super) async fn deferred_cases(
     let key = counter.key.clone();
     let mut from = Some(from);
     read_store(move || -> Result<_, LedgerError> {
-        let items = deferred_items(&node.store, &mut from)?.into_iter();
-        let cases = items.filter(|it| it.import == Some(import)).filter_map(|item| {
+        let items = deferred_items(&node.store, &mut from)?.into_iter().map(|it| it.write);
+        let cases = items.filter(|it| it.import() == Some(import)).filter_map(|item| {
             let Action::Record(draft) = action_of(&item)? else {
                 return None;
             };
             let owned = key.open(node.me, &entry_of(&draft.ids[0], &draft, 0))?;
-            Some((owned.case_ref, vec![item.entry]))
+            Some((owned.case_ref, vec![item.entry()?.to_vec()]))
         });
         Ok((cases.collect(), from))
     })

@@ -1,0 +1,211 @@
+//! Turns the items of the outbox into calls to the counter. It only reads the ledger; `outbox` sends them.
+
+use interlock_counter_core::validate;
+use interlock_engine::ledger::rows::{
+    FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow, QueuedItem, QueuedLoan,
+    QueuedUpdate, QueuedWrite,
+};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, row};
+use interlock_engine::replica::{CountedLoan, EvidenceReader};
+use interlock_record::{ActivityKind, SubjectTag, Time};
+use interlock_wire::counter::update::Action;
+use interlock_wire::counter::{
+    Draft, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put, Undo,
+    Update,
+};
+use interlock_wire::v1;
+use prost::Message as _;
+
+use super::buffer::CopyBuffer;
+use super::keys::{CounterKey, sender_of, tags, undo_of};
+
+/// The calls for some consecutive items of the outbox.
+#[derive(Default)]
+pub(super) struct Batch {
+    pub puts: Vec<Put>,
+    pub undo: Option<Undo>,
+    /// The numbers of the items that are damaged, or refer to a damaged row.
+    pub unreadable: Vec<u64>,
+}
+
+/// Everything that the calls depend on.
+pub(super) struct OutboxReader<'a> {
+    pub evidence: EvidenceReader<'a>,
+    pub key: &'a CounterKey,
+    pub buffer: &'a CopyBuffer,
+}
+
+impl OutboxReader<'_> {
+    /// The number of the last item in the next batch, and that batch unless the outbox is empty.
+    pub(super) fn next_batch(&self) -> Result<(u64, Option<Batch>), LedgerError> {
+        let ledger = self.evidence.ledger;
+        let outbox = OutboxRow::read(ledger)?;
+        let mut last = outbox.sent;
+        let mut batch = Batch::default();
+        let mut updates = Vec::new();
+        let mut position = None;
+        while last < outbox.last && updates.len() < MAX_BATCH {
+            last += 1;
+            let Some(item) = QueuedItem::read(ledger, &OutboxItem::key(last))? else {
+                batch.unreadable.push(last);
+                continue;
+            };
+            if let QueuedWrite::Undo { import, .. } = item.write
+                && let Some(import) = ImportRow::find(ledger, import)?
+            {
+                batch.undo = Some(undo_of(&import, ledger)?);
+                break;
+            }
+            match self.updates(&item) {
+                Err(LedgerError::Corrupt { .. }) => batch.unreadable.push(last),
+                read => updates.extend(read?),
+            }
+            position = Some(OutboxPosition { number: last, queued_at: item.queued_at });
+        }
+        batch.puts = self.buffer.puts(ledger, &updates)?;
+        if let Some(put) = batch.puts.last_mut() {
+            put.position = position;
+        }
+        Ok((last, (last > outbox.sent).then_some(batch)))
+    }
+
+    fn updates(&self, item: &QueuedItem) -> Result<Vec<Update>, LedgerError> {
+        let ledger = self.evidence.ledger;
+        Ok(match &item.write {
+            QueuedWrite::Update(queued) => {
+                Vec::from_iter(update_to_send(queued, item.queued_at, ledger)?)
+            }
+            QueuedWrite::Loan(queued) => {
+                let Some(row) = row::<LoanRow>(ledger, &queued.key)? else { return Ok(Vec::new()) };
+                let mut state = self.loan(&row, queued);
+                self.move_back(&row, queued, &mut state)?;
+                vec![update(Vec::new(), Action::Loan(state))]
+            }
+            QueuedWrite::Disown { number, tags } => self.disown(number, tags),
+            QueuedWrite::Follow(activity) => self.follow(activity, item.queued_at)?,
+            QueuedWrite::Undo { .. } | QueuedWrite::Barrier { .. } | QueuedWrite::Placeholder => {
+                Vec::new()
+            }
+        })
+    }
+
+    fn disown(&self, number: &str, tags: &[Vec<u8>]) -> Vec<Update> {
+        let ids = |kind| self.key.ids(self.evidence.member, kind, number, stored(tags));
+        let mut updates = Vec::new();
+        for id in ActivityKind::ALL.iter().copied().flat_map(ids) {
+            updates.push(update(id, Action::Close(v1::WithdrawCause::DisputeUpheld.into())));
+        }
+        // The ground of that close lets a thief's device keep its use.
+        for id in ids(ActivityKind::Applied) {
+            updates.push(update(id, Action::Dispute(v1::DisputeGround::NotMine.into())));
+        }
+        updates
+    }
+
+    /// The updates that give an entry the dispute and the end of its activity in the feeds.
+    fn follow(&self, named: &FeedActivityRef, queued_at: i64) -> Result<Vec<Update>, LedgerError> {
+        let Some(state) = self.evidence.feed_activity(named)? else { return Ok(Vec::new()) };
+        let dispute = state.dispute.map(|(dispute, opener, ground)| match dispute.answer {
+            Some((_, outcome)) => Action::Resolve(outcome.number().into()),
+            None => Action::Carry(EntryDispute {
+                member: opener.to_string(),
+                ground: ground.map_or(0, |it| it.number().into()),
+                since: dispute.since.micros(),
+                deadline: dispute.deadline.micros(),
+                ..EntryDispute::default()
+            }),
+        });
+        let close = state.end.map(|it| Action::Close(v1::WithdrawCause::from(it).into()));
+        let mut updates = Vec::new();
+        for id in self.key.moved_draft(self.evidence.member, &state).ids {
+            let actions = dispute.iter().chain(&close).cloned();
+            updates.extend(actions.map(|it| Update { queued_at, ..update(id.clone(), it) }));
+        }
+        Ok(updates)
+    }
+
+    fn loan(&self, row: &LoanRow, item: &QueuedLoan) -> Loan {
+        let member = self.evidence.member;
+        let counted = row.counted();
+        let state = state_of(&counted);
+        let shared = self.key.loan_draft(member, row, &counted);
+        let ids = |tags: Vec<SubjectTag>| {
+            self.key.ids(member, ActivityKind::Granted, row.number(), tags.into_iter())
+        };
+        let mut current: Vec<_> = tags(&counted.borrower).collect();
+        let mut former: Vec<_> = stored(&item.former).collect();
+        if current.is_empty() {
+            current.extend(stored(&item.tags));
+        } else {
+            // A later report has named another borrower since an undo left the loan without one.
+            former.extend(stored(&item.tags).filter(|tag| !current.contains(tag)));
+        }
+        Loan {
+            draft: Some(shared.unwrap_or_else(|| Draft { ids: ids(current), ..Draft::default() })),
+            former_ids: ids(former),
+            overrules: item.overrules,
+            is_correction: item.is_correction,
+            lost: item.loss.map(lost_period).filter(|it| state.as_of <= it.until),
+            ..state
+        }
+    }
+}
+
+/// An item's own update. A recording whose import was undone while it waited creates no entry. It still
+/// takes over that of a lost import, which the deferred undo then removes.
+pub(super) fn update_to_send(
+    queued: &QueuedUpdate,
+    queued_at: i64,
+    ledger: &dyn Ledger,
+) -> Result<Option<Update>, LedgerError> {
+    let mut update = decode_update(queued)?;
+    if let Some(undone) = queued.import
+        && let Some(Action::Record(draft)) = &mut update.action
+    {
+        if draft.lost_senders.is_empty() {
+            return Ok(None);
+        }
+        let Some(undone) = ImportRow::find(ledger, undone)? else { return Ok(None) };
+        draft.update_only = true;
+        draft.sender = sender_of(&undone);
+    }
+    Ok(Some(Update { queued_at, ..update }))
+}
+
+/// Also validates the update, because the counter would refuse a whole batch for it.
+pub(crate) fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
+    let corrupt = |what| LedgerError::Corrupt { column: Column::Meta.name(), what };
+    let update = Update::decode(&queued.update[..]).map_err(|it| corrupt(it.to_string()))?;
+    validate::update(&update).map_err(|it| corrupt(it.to_string()))?;
+    Ok(update)
+}
+
+pub(super) const fn update(id: Vec<u8>, action: Action) -> Update {
+    Update { id, action: Some(action), queued_at: 0 }
+}
+
+/// A loan's state in the counter's protocol, without its ids.
+pub(super) fn state_of(counted: &CountedLoan) -> Loan {
+    Loan {
+        as_of: counted.as_of,
+        end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
+        has_run: counted.has_run,
+        last_run: counted.last_run,
+        ended_until: counted.ended_until,
+        has_defaulted: counted.has_defaulted,
+        defaulted_at: counted.defaulted_at.map(Time::micros),
+        version: Some(LoanVersion {
+            closed_until: counted.closed_until,
+            reported_at: counted.reported_at,
+        }),
+        ..Loan::default()
+    }
+}
+
+pub(crate) fn lost_period(loss: LossRow) -> LostPeriod {
+    LostPeriod { since: loss.since.unwrap_or(0), until: loss.found_at }
+}
+
+fn stored(tags: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {
+    tags.iter().filter_map(|it| SubjectTag::from_slice(it))
+}
